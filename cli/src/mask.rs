@@ -5,6 +5,7 @@
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
+use swarmlab_core::explore::sweep::Variation;
 use swarmlab_core::report::mask::{KnownValues, ValueMask};
 
 #[derive(Default)]
@@ -66,4 +67,13 @@ pub(crate) fn with_file(text: &str) -> ValueMask {
     let mut values = known.unwrap_or_default();
     values.add_unparsed(text);
     values.mask()
+}
+
+/// The values of `--vary` name the variants, so they stay visible.
+pub(crate) fn show_varied(variations: &[Variation]) {
+    learn(|values| {
+        for it in variations {
+            values.show(it.name.trim_start_matches("environment."), &it.values);
+        }
+    });
 }

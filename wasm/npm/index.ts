@@ -1,7 +1,7 @@
 /** The entry point of the npm package. Importing it loads the core. It is compiled in `wasm/pkg`. */
 import { start } from "./load.mjs";
 
-export { Console, Simulation } from "./swarmlab_wasm_bg.js";
+export { Console, Experiment, Simulation } from "./swarmlab_wasm_bg.js";
 export type { Answer } from "./swarmlab_wasm_bg.js";
 export type * as Json from "./json.js";
 

@@ -7,7 +7,8 @@ pub mod cluster;
 pub mod compare;
 mod console;
 pub mod course;
-pub mod play;
+pub mod experiment;
+mod play;
 mod search;
 mod stories;
 

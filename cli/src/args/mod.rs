@@ -216,7 +216,7 @@ pub(crate) struct Overrides {
     /// Override the end of the run, such as 90s
     #[arg(long, value_name = "TIME", value_parser = moment)]
     pub(crate) until: Option<SimTime>,
-    /// Override a variable or a key, such as cluster.workers=4
+    /// Make a change, or override a variable or a key: workers=4, web.replicas=3
     #[arg(long, value_name = "NAME=VALUE")]
     pub(crate) set: Vec<Setting>,
 }

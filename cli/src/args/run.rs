@@ -3,6 +3,8 @@
 use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
+use swarmlab_core::experiment::Experiment;
+use swarmlab_core::explore::sweep::Variation;
 use swarmlab_core::time::SimTime;
 
 use super::{Overrides, ReportFile, ReportFormat, moment, report_file};
@@ -18,10 +20,23 @@ Examples:
       the Raft state of each manager at 25 s
   swarmlab run --picture 30s=drain.svg scenario.yaml
       the nodes and their tasks at 30 s
+  swarmlab run --vary managers=3,4,5 scenario.yaml
+      the three outcomes side by side
+  swarmlab run --set update=web --vary down=worker2@update cluster.yaml
+      an update, with and without a node that dies during it
+  swarmlab run --set 'variant=5 managers' experiment.yaml
+      the timeline of one variant
   swarmlab run --what-if scenario.yaml
       would a health check or start-first have prevented failed requests?
   swarmlab run --format jsonl scenario.yaml | grep '\"kind\":\"fault\"'
-      stream events as JSON lines";
+      stream events as JSON lines
+
+Changes for --set and --vary:
+  managers=5  workers=+1  add-worker=NODE  remove-node=NODE
+  traffic=10x  slow-image=30s  skip=TIME
+  down=NODE  down=zone=a  drain=NODE  update=SERVICE   (then @30s or @update)
+  SERVICE.replicas=3  SERVICE.update-order=start-first  SERVICE.health-check=on
+  SERVICE.constraint=node.role==worker  SERVICE.max-per-node=1, and more";
 
 #[derive(Debug, Args)]
 pub(crate) struct Run {
@@ -42,6 +57,12 @@ pub(crate) struct Run {
     /// Also fail if the cluster refuses a command, or if a service lacks tasks at the end
     #[arg(long)]
     pub(crate) strict: bool,
+    /// Play each value side by side; a single one with and without
+    #[arg(long, value_name = "NAME=VALUES", conflicts_with_all = ["what_if", "show", "picture"])]
+    pub(crate) vary: Vec<Variation>,
+    /// Play each variant with this many more seeds, for the odds [default: up to 100]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(..=i64::from(Experiment::SEED_COUNT_MAX)))]
+    pub(crate) seeds: Option<u16>,
     /// Rerun with other service settings and show how many requests would fail
     #[arg(long)]
     pub(crate) what_if: bool,

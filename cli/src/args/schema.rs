@@ -25,6 +25,8 @@ pub(crate) enum SchemaOf {
     Scenario,
     /// Output of `swarmlab run --format json`.
     Run,
+    /// The same for a scenario with variants, or with `--vary`.
+    Experiment,
     /// Output of `swarmlab plan --format json`.
     Plan,
     /// Output of `swarmlab maintain --format json`.

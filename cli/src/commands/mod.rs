@@ -5,6 +5,7 @@ pub(crate) mod compare;
 pub(crate) mod completions;
 pub(crate) mod diagnostic;
 pub(crate) mod example;
+mod experiment;
 pub(crate) mod explain;
 pub(crate) mod import;
 pub(crate) mod learn;

@@ -7,8 +7,9 @@ use std::path::Path;
 
 use anstyle::{AnsiColor, Style};
 use serde::Serialize;
+use swarmlab_core::experiment::{Experiment, ExperimentResult};
 use swarmlab_core::report::availability::{self, Availability, AvailabilityWatch};
-use swarmlab_core::report::document::wrapped;
+use swarmlab_core::report::document::{DocumentPart, wrapped};
 use swarmlab_core::report::finding::FindingKind;
 use swarmlab_core::report::outcome::Outcome;
 use swarmlab_core::report::outcome_document::{self, Story};
@@ -22,7 +23,9 @@ use swarmlab_core::simulation::RunOptions;
 use swarmlab_core::simulation::{End, Simulation};
 use swarmlab_core::time::SimTime;
 
-use crate::args::{Color, Format, Live, Picture, Run, Show};
+use super::experiment;
+use crate::args::{Color, Format, Live, Picture, ReportFormat, Run, Show};
+use crate::batch;
 use crate::exit_code::ExitCode;
 use crate::files;
 use crate::input::{self, Past};
@@ -51,7 +54,7 @@ pub(crate) fn run(arguments: &Run, color: Color) -> io::Result<ExitCode> {
     for (index, path) in arguments.files.iter().enumerate() {
         let is_first = index == 0;
         mask::begin(mask::is_off());
-        tally.count(play(path, is_first, arguments, color, &mut out)?);
+        tally.count(open(path, is_first, arguments, color, &mut out)?);
         out.flush()?;
     }
     if arguments.files.len() > 1 && arguments.format == Format::Text {
@@ -104,10 +107,41 @@ fn timeline_builder<'s>(scenario: &'s ParsedScenario, arguments: &Run) -> Timeli
     }
 }
 
-/// Plays a file. Prints its events as they happen, and writes reports at the end.
-fn play(
+/// Reads a file, and plays it: alone, or as an experiment.
+fn open(
     path: &Path,
     is_first: bool,
+    arguments: &Run,
+    color: Color,
+    out: &mut SafeStdout,
+) -> io::Result<ExitCode> {
+    let loaded = batch::load(path, &arguments.overrides, color).unwrap_or_else(|error| {
+        complain!("swarmlab: {error}");
+        None
+    });
+    let Some((input, scenario)) = loaded else {
+        return Ok(ExitCode::Input);
+    };
+    if !is_first && arguments.format == Format::Text {
+        writeln!(out)?;
+    }
+    if !arguments.vary.is_empty() || scenario.variant_names().next().is_some() {
+        return experiment::run(path, input, arguments, color, out);
+    }
+    if arguments.seeds.is_some() && !arguments.what_if {
+        complain!(
+            "swarmlab: --seeds is for variants, and {} has none: add --vary, or use `swarmlab sweep --seeds`",
+            path.display()
+        );
+        return Ok(ExitCode::Input);
+    }
+    play((path, &input.text), &scenario, arguments, color, out)
+}
+
+/// Plays a scenario. Prints its events as they happen, and writes reports at the end.
+fn play(
+    (path, text): (&Path, &str),
+    scenario: &ParsedScenario,
     arguments: &Run,
     color: Color,
     out: &mut SafeStdout,
@@ -126,11 +160,19 @@ fn play(
     let budget = arguments.limits.budget();
     let mut options = past.options(&arguments.overrides, budget);
     options.notes_choices = arguments.show.contains(&Show::Choices);
-    let loaded = input::load_with(path, &arguments.overrides.set, &options, color);
-    let Some((scenario, mut simulation)) = loaded else {
+    let started = Simulation::start(scenario, &options).map_err(|why| {
+        input::report_with(
+            &arguments.overrides.set,
+            &why,
+            text,
+            &path.to_string_lossy(),
+            color,
+        );
+    });
+    let Ok(mut simulation) = started else {
         return Ok(ExitCode::Input);
     };
-    draw(&arguments.picture, &scenario, &simulation)?;
+    draw(&arguments.picture, scenario, &simulation)?;
     let is_streamed = telling.prints || live == Some(Live::Jsonl);
     let mut progress = Progress::new(!(is_streamed && output::is_watched()));
     let needs_series = arguments.show.contains(&Show::Availability);
@@ -141,12 +183,9 @@ fn play(
         AvailabilityWatch::without_series()
     };
     let mut seconds = traffic::TrafficWatch::default();
-    let mut timeline_builder = timeline_builder(&scenario, arguments);
+    let mut timeline_builder = timeline_builder(scenario, arguments);
     if live == Some(Live::Text) {
-        if !is_first {
-            writeln!(out)?;
-        }
-        write_head(out, &scenario, path, arguments)?;
+        write_head(out, scenario, path, arguments)?;
     }
     let end = loop {
         let end = simulation.run_events(EVENTS_PER_TURN);
@@ -174,14 +213,14 @@ fn play(
     telling.tell(out, timeline_builder.finish())?;
     let services = watch.services(simulation.moment().time);
     let traffic = seconds.with_sums(&simulation);
-    let mut outcome = Outcome::of(&scenario, &simulation, end, services, traffic);
+    let mut outcome = Outcome::of(scenario, &simulation, end, services, traffic);
     outcome.verdict = outcome.verdict_for(arguments.strict);
     let played = Played {
         path,
         title: scenario.title.as_deref(),
         simulation: &simulation,
         outcome,
-        what_if: what_if(arguments, &scenario),
+        what_if: what_if(arguments, scenario),
     };
     match live {
         Some(Live::Text) => played.write_text(out, arguments)?,
@@ -195,12 +234,18 @@ fn play(
     }
     if telling.keeps {
         let story = Story {
-            scenario: &scenario,
+            scenario,
             file: &path.to_string_lossy(),
             lines: &telling.kept,
-            picture: picture::svg(&simulation, &scenario),
+            picture: picture::svg(&simulation, scenario),
         };
-        let document = outcome_document::document(&played.outcome, story, arguments.strict);
+        let mut document = outcome_document::document(&played.outcome, story, arguments.strict);
+        if let Some((_, result)) = &played.what_if {
+            let heading = result.question.clone().map(DocumentPart::Heading);
+            document
+                .parts
+                .splice(..0, heading.into_iter().chain(result.parts()));
+        }
         let data = played.result(arguments);
         report::write_files(&document, &data, &arguments.report)?;
         if let Some(format) = report {
@@ -253,13 +298,17 @@ impl Telling {
 }
 
 /// The result of `--what-if`, if it is asked for.
-fn what_if(arguments: &Run, scenario: &ParsedScenario) -> Option<Cases> {
+fn what_if(arguments: &Run, scenario: &ParsedScenario) -> Option<(Cases, ExperimentResult)> {
     let mut options = RunOptions::from(input::options(&arguments.overrides));
     options.budget = arguments.limits.budget();
     // The scenario has been played once, so this cannot fail.
-    let cases = arguments
-        .what_if
-        .then(|| what_if::try_changes(scenario, &options).ok());
+    let cases = arguments.what_if.then(|| {
+        let variants = Experiment::of_usual_changes(scenario, &options).ok()?;
+        Some((
+            what_if::try_changes(scenario, &options).ok()?,
+            experiment::play(variants, arguments),
+        ))
+    });
     cases.flatten()
 }
 
@@ -310,6 +359,9 @@ pub(crate) struct Record<'r> {
     /// With `--what-if`: the requests that would fail with other settings.
     #[serde(skip_serializing_if = "Option::is_none")]
     what_if: Option<&'r Cases>,
+    /// With `--what-if`: all that these settings change.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    experiment: Option<&'r ExperimentResult>,
     /// With `--show raft`: the managers at the end.
     #[serde(skip_serializing_if = "Option::is_none")]
     raft: Option<BTreeMap<u32, RaftView>>,
@@ -329,7 +381,7 @@ struct Played<'p> {
     /// Its services are unknown if the run kept no records (`--quiet`).
     outcome: Outcome,
     /// The result of `--what-if`, if requested.
-    what_if: Option<Cases>,
+    what_if: Option<(Cases, ExperimentResult)>,
 }
 
 const HEADING: Style = Style::new().bold();
@@ -373,7 +425,7 @@ impl Played<'_> {
     }
 
     /// Writes what follows the timeline.
-    fn write_text(&self, out: &mut impl Write, arguments: &Run) -> io::Result<()> {
+    fn write_text(&self, out: &mut SafeStdout, arguments: &Run) -> io::Result<()> {
         if !arguments.quiet {
             writeln!(out)?;
         }
@@ -395,7 +447,7 @@ impl Played<'_> {
         self.write_end(out, arguments)
     }
 
-    fn write_end(&self, out: &mut impl Write, arguments: &Run) -> io::Result<()> {
+    fn write_end(&self, out: &mut SafeStdout, arguments: &Run) -> io::Result<()> {
         self.write_problems(out, arguments.quiet)?;
         let is_outage = |service: &str| {
             let mut findings = self.outcome.incidents();
@@ -452,8 +504,15 @@ impl Played<'_> {
                 )?;
             }
         }
-        if let Some(what_if) = &self.what_if {
-            writeln!(out, "{what_if}")?;
+        if let Some((_, result)) = &self.what_if {
+            let document = if arguments.quiet {
+                result.brief_document()
+            } else {
+                result.document()
+            };
+            writeln!(out)?;
+            report::print(out, &document, result, ReportFormat::Text)?;
+            writeln!(out)?;
         }
         let verdict = &self.outcome.verdict;
         for what in &verdict.cut_short {
@@ -501,7 +560,8 @@ impl Played<'_> {
             title: self.title,
             seed: self.seed(),
             failed: self.outcome.failed().count(),
-            what_if: self.what_if.as_ref(),
+            what_if: self.what_if.as_ref().map(|it| &it.0),
+            experiment: self.what_if.as_ref().map(|it| &it.1),
             raft: shows_raft.then(|| raft(&self.simulation.swarm().kernel)),
             choices: self.choices(arguments),
             kind: None,

@@ -12,6 +12,7 @@ pub(crate) fn run(arguments: &Schema) -> io::Result<ExitCode> {
     let schema = match arguments.of {
         SchemaOf::Scenario => include_str!("../../schemas/scenario.json"),
         SchemaOf::Run => include_str!("../../schemas/run.json"),
+        SchemaOf::Experiment => include_str!("../../schemas/experiment.json"),
         SchemaOf::Plan => include_str!("../../schemas/plan.json"),
         SchemaOf::Maintain => include_str!("../../schemas/maintain.json"),
         SchemaOf::Size => include_str!("../../schemas/size.json"),
@@ -38,11 +39,15 @@ pub fn derive_schemas() -> Vec<(&'static str, serde_json::Value)> {
     use swarmlab_core::sizing::Sizing;
     use swarmlab_core::{plan, scenario};
 
-    use super::{compare, run, sweep};
+    use super::{compare, experiment, run, sweep};
 
     vec![
         ("scenario", scenario::json_schema()),
         ("run", schema::of::<run::Record<'_>>("swarmlab run")),
+        (
+            "experiment",
+            schema::of::<experiment::Record<'_>>("swarmlab run, with variants"),
+        ),
         ("plan", plan::json_schema()),
         ("maintain", schema::of::<Maintenance>("swarmlab maintain")),
         ("size", schema::of::<Sizing>("swarmlab size")),

@@ -29,11 +29,7 @@ pub(crate) fn run(arguments: &args::Sweep, color: Color) -> io::Result<ExitCode>
     } = arguments;
     let is_document = matches!(format, SweepFormat::Csv | SweepFormat::Json);
     batch::check_shard(parts, *format == SweepFormat::Jsonl, is_document)?;
-    mask::learn(|values| {
-        for it in &arguments.vary {
-            values.show(it.name.trim_start_matches("environment."), &it.values);
-        }
-    });
+    mask::show_varied(&arguments.vary);
     let Some((input, scenario)) = batch::load(file, &arguments.overrides, color)? else {
         return Ok(ExitCode::Input);
     };

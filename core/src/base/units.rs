@@ -207,6 +207,14 @@ impl Rate {
     /// The maximum: a million requests per second.
     const MAX: u64 = 1_000_000_000;
 
+    /// None if that is more than the maximum.
+    pub(crate) fn times(self, factor: u64) -> Option<Self> {
+        self.0
+            .checked_mul(factor)
+            .filter(|&it| it <= Self::MAX)
+            .map(Self)
+    }
+
     fn parse(text: &str) -> Result<Self, UnitError> {
         let number = text.strip_suffix("/s").unwrap_or(text);
         decimal(number, 1_000, false)

@@ -127,6 +127,7 @@ impl Outcome {
             watch,
             see,
         )
+        .map(|(outcome, _)| outcome)
     }
 }
 

@@ -2,10 +2,11 @@
 //! for tests.
 //!
 //! May use: `base`, `shell`, `state`, `manager`, `node`, `swarm`, `docker`, `run`.
-//! Modules, each using only those before it: `rehearse`, `explore`, `plan`, `import`,
+//! Modules, each using only those before it: `rehearse`, `explore`, `experiment`, `plan`, `import`,
 //! `maintenance`, `sizing`, `lab`, `course`, `playground_schema`, `strategies`.
 
 pub mod course;
+pub mod experiment;
 pub mod explore;
 pub mod import;
 pub mod lab;

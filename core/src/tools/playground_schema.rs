@@ -7,6 +7,7 @@ use crate::run::report::{document, incremental, mechanism, reasons, requests, ti
 use crate::run::scenario::Verb;
 use crate::state::message;
 use crate::tools::course::{self, author};
+use crate::tools::experiment;
 use crate::tools::explore::{compare, sequences, summary};
 use crate::tools::import::ImportView;
 
@@ -28,6 +29,9 @@ pub fn json_schema() -> Value {
     generator.subschema_for::<ImportView>();
     generator.subschema_for::<document::DocumentView>();
     generator.subschema_for::<compare::ComparisonView>();
+    generator.subschema_for::<experiment::ExperimentView>();
+    generator.subschema_for::<experiment::ExperimentEdit>();
+    generator.subschema_for::<experiment::ExperimentResult>();
     generator.subschema_for::<course::LessonView>();
     generator.subschema_for::<course::Goal>();
     generator.subschema_for::<course::Prediction>();

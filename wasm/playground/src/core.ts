@@ -213,6 +213,59 @@ export interface ElectionTimeout {
   until_ns: number;
 }
 
+/** A change to the file of an experiment. */
+export type ExperimentEdit = {
+  sessions: string[];
+} | {
+  add: {
+  /** The name of the unchanged variant, which a plain scenario gets first. */
+  first_name: string;
+  /** The variant whose changes and steps it has too. */
+  like: number | null;
+  /** Its name. */
+  name: string;
+  /** Its changes. */
+  set: string[];
+};
+} | {
+  remove: number;
+} | {
+  rename: unknown[];
+} | {
+  question: string;
+} | {
+  hide: boolean;
+} | {
+  share: string[];
+};
+
+/** A question, and its variants side by side. */
+export interface ExperimentResult {
+  /** Whether no variant has failed. */
+  passes: boolean;
+  /** The title of the scenario. */
+  question: string | null;
+  /** Those that differ come first. Of the others, it has those that are bad news, and a few more. */
+  rows: OutcomeRow[];
+  /** How many further seeds were played of each variant, to see what depends on chance. */
+  runs: number;
+  /** The run of each variant with the scenario's own seed. */
+  variants: VariantOutcome[];
+}
+
+/** The columns of an experiment. */
+export interface ExperimentView {
+  /** Whether a class is to guess the outcomes first. */
+  hides_outcomes: boolean;
+  /** The title of the scenario. */
+  question: string | null;
+  /** Empty for a scenario without variants. */
+  variants: VariantView[];
+}
+
+/** What a fact is about, the most important first. */
+export type FactTopic = "data" | "quorum" | "outage" | "requests" | "command" | "tasks" | "fewest" | "update" | "copies" | "notice" | "latency" | "nodes" | "pitfall" | "expectation";
+
 /** The result of requests at the end of their second. */
 export type Fate = "ok" | "refused" | "reset" | "open";
 
@@ -229,6 +282,9 @@ export interface FindingSubject {
   /** Its name. */
   name: string;
 }
+
+/** Identifies everything that happened in a run. */
+export type Fingerprint = string;
 
 /** A goal of a lesson. */
 export interface Goal {
@@ -845,6 +901,186 @@ export interface MessageArgs {
   /** Anything else: a state, an error, a part of the output.
    * @example {what} {value} */
   "expect.value": { what: string; value: string };
+  /** A row: whether a majority of the managers could agree.
+   * @example quorum */
+  "experiment.quorum": Record<never, never>;
+  /** A row: the requests of all clients.
+   * @example requests */
+  "experiment.requests": Record<never, never>;
+  /** A row: those of one of several clients.
+   * @example requests of {client} */
+  "experiment.requests_of": { client: string };
+  /** A row: the response times of a client.
+   * @example answers to {client} */
+  "experiment.latency_of": { client: string };
+  /** A row: the tasks of a service at the end.
+   * @example {service} at the end */
+  "experiment.tasks_of": { service: string };
+  /** A row: its tasks at the worst moment.
+   * @example {service} at worst */
+  "experiment.fewest_of": { service: string };
+  /** A row: its last update.
+   * @example update of {service} */
+  "experiment.update_of": { service: string };
+  /** A row: its volumes.
+   * @example data of {service} */
+  "experiment.data_of": { service: string };
+  /** A row: whether its one replica had two containers.
+   * @example copies of {service} */
+  "experiment.copies_of": { service: string };
+  /** A row: how many nodes have its tasks at the end.
+   * @example placement of {service} */
+  "experiment.nodes_of": { service: string };
+  /** A row: any other finding about something.
+   * @example notice about {subject} */
+  "experiment.notice_of": { subject: string };
+  /** A row: an expectation.
+   * @example expected {claim} */
+  "experiment.expected": { claim: Message };
+  /** The quorum, or data, was never lost.
+   * @example kept */
+  "experiment.kept": Record<never, never>;
+  /** The quorum came back.
+   * @example lost for {lasting_ns} */
+  "experiment.lost_for": { lasting_ns: number };
+  /** It did not.
+   * @example lost */
+  "experiment.lost": Record<never, never>;
+  /** A command has succeeded.
+   * @example works */
+  "experiment.works": Record<never, never>;
+  /** It has failed.
+   * @example refused */
+  "experiment.refused": Record<never, never>;
+  /** It has not returned by the end.
+   * @example hangs */
+  "experiment.hangs": Record<never, never>;
+  /** Some task of a service always served.
+   * @example stays up */
+  "experiment.stays_up": Record<never, never>;
+  /** None did for a while.
+   * @example down for {lasting_ns} */
+  "experiment.down_for": { lasting_ns: number };
+  /** None does at the end.
+   * @example stays down */
+  "experiment.stays_down": Record<never, never>;
+  /** All requests were answered.
+   * @example none fail */
+  "experiment.none_fail": Record<never, never>;
+  /** Some were not.
+   * @example {failed} of {sent} {failed?fails|fail} */
+  "experiment.some_fail": { failed: number; sent: number };
+  /** The time within which 99 of 100 requests were answered.
+   * @example 99% within {latency_ns} */
+  "experiment.within": { latency_ns: number };
+  /** So many of the wanted tasks run.
+   * @example {running} of {wanted} {running?runs|run} */
+  "experiment.running": { running: number; wanted: number };
+  /** A service always had its tasks.
+   * @example all run */
+  "experiment.all_run": Record<never, never>;
+  /** Its tasks are on so many nodes.
+   * @example on {count} {count?node|nodes} */
+  "experiment.on_nodes": { count: number };
+  /** An update has completed.
+   * @example takes {lasting_ns} */
+  "experiment.takes": { lasting_ns: number };
+  /** It waits for ever.
+   * @example stuck */
+  "experiment.stuck": Record<never, never>;
+  /** It is paused.
+   * @example paused */
+  "experiment.paused": Record<never, never>;
+  /** It was taken back.
+   * @example rolled back */
+  "experiment.rolled_back": Record<never, never>;
+  /** A task has started without its data.
+   * @example left behind */
+  "experiment.left_behind": Record<never, never>;
+  /** One replica had two containers.
+   * @example two for {lasting_ns} */
+  "experiment.two_for": { lasting_ns: number };
+  /** A variant has a finding.
+   * @example yes */
+  "experiment.yes": Record<never, never>;
+  /** An expectation holds.
+   * @example holds */
+  "experiment.holds": Record<never, never>;
+  /** It does not.
+   * @example fails */
+  "experiment.fails": Record<never, never>;
+  /** A row with one of its cells, as the answer of a variant.
+   * @example {what}: {value} */
+  "experiment.answer": { what: Message; value: Message };
+  /** The answer of a variant without any finding.
+   * @example nothing goes wrong */
+  "experiment.nothing_wrong": Record<never, never>;
+  /** An answer that depends on chance.
+   * @example {answer} (in {count} of {runs} runs) */
+  "experiment.by_chance": { answer: Message; count: number; runs: number };
+  /** How often other seeds give a cell like this one, and the commonest other.
+   * @example in {count} of {runs} runs; otherwise {other} */
+  "experiment.often": { count: number; runs: number; other: Message };
+  /** The best and the worst of the cells that other seeds give.
+   * @example in {runs} runs, from "{best}" to "{worst}" */
+  "experiment.between": { best: Message; worst: Message; runs: number };
+  /** A cause that only some variants have.
+   * @example {variants}: {cause} */
+  "experiment.in_variants": { variants: string[]; cause: Message };
+  /** The causes of several variants.
+   * @example {first}; {rest} */
+  "experiment.causes": { first: Message; rest: Message };
+  /** Why the quorum is lost.
+   * @example {left} of {total} {left?is|are} left, and a majority takes {needed} */
+  "experiment.no_majority": { left: number; total: number; needed: number };
+  /** Why a command is refused.
+   * @example without a quorum, no manager takes a command */
+  "experiment.needs_quorum": Record<never, never>;
+  /** Why a command does not return.
+   * @example what it waits for has not happened by the end */
+  "experiment.never_converges": Record<never, never>;
+  /** Why tasks are missing for a while.
+   * @example after {step}, {lost} of {wanted} {lost?is|are} missing */
+  "experiment.after_step": { step: string; lost: number; wanted: number };
+  /** The same during an update.
+   * @example the update stops old tasks before new ones serve, so {lost} of {wanted} {lost?is|are} missing */
+  "experiment.stops_first": { lost: number; wanted: number };
+  /** The same for a fault during such an update.
+   * @example {step} strikes while the update stops old tasks first, so {lost} of {wanted} {lost?is|are} missing */
+  "experiment.struck_during_update": { step: string; lost: number; wanted: number };
+  /** How an outage has ended.
+   * @example {cause}, until a new task runs on {node} */
+  "experiment.until_runs_on": { cause: Message; node: string };
+  /** Why tasks are missing for good.
+   * @example without a quorum, no task is replaced */
+  "experiment.not_replaced": Record<never, never>;
+  /** Why an update takes its time.
+   * @example it replaces {tasks} {tasks?task|tasks}, {at_once} at a time, and stops each old one first */
+  "experiment.update_stop_first": { tasks: number; at_once: number };
+  /** The same with the other order.
+   * @example it replaces {tasks} {tasks?task|tasks}, {at_once} at a time, and starts each new one first */
+  "experiment.update_start_first": { tasks: number; at_once: number };
+  /** A further reason for that.
+   * @example {cause}, waiting for each health check */
+  "experiment.with_health_check": { cause: Message };
+  /** Another one.
+   * @example {cause}, with {delay_ns} more for each start */
+  "experiment.with_slow_image": { cause: Message; delay_ns: number };
+  /** Why a service has so many tasks.
+   * @example the swarm was asked for {count} */
+  "experiment.wanted": { count: number };
+  /** Why its tasks are on so many nodes.
+   * @example it has {tasks} {tasks?task|tasks}, and may use {nodes} {nodes?node|nodes} */
+  "experiment.eligible": { tasks: number; nodes: number };
+  /** The same if they could be on more.
+   * @example {nodes} nodes could take its tasks, but none that runs is moved */
+  "experiment.not_rebalanced": { nodes: number };
+  /** A difference that other seeds do not show.
+   * @example chance, not the change: in {runs} runs of each, the variants do alike */
+  "experiment.only_chance": { runs: number };
+  /** No more is known of a difference.
+   * @example it follows from {changes} */
+  "experiment.follows_from": { changes: string[] };
   /** A node crashes.
    * @example {node} loses power */
   "fault.power_lost": { node: string };
@@ -1827,6 +2063,52 @@ export interface Odds {
   runs: number;
 }
 
+/** What has become of a variant in a row. */
+export interface OutcomeCell {
+  /** What those runs give, unless they all agree with it. */
+  chance: Message | null;
+  /** Whether that is bad news. */
+  is_bad: boolean;
+  /** In how many of the runs with other seeds the same happens, though perhaps for another time. */
+  same_runs: number;
+  /** The value in its own run; `-` if that has no such fact. */
+  value: Message;
+}
+
+/** One thing that has become of a variant. */
+export interface OutcomeFact {
+  /** The number that its topic names; 0 if there is none. */
+  amount: number;
+  /** Why it is so, if that is known. */
+  cause: Message | null;
+  /** Whether it is bad news. */
+  is_bad: boolean;
+  /** The service, client, command or expectation; empty for the whole swarm. */
+  subject: string;
+  /** Both in words. */
+  title: Message;
+  /** What it is about. */
+  topic: FactTopic;
+  /** What has happened, in a few words. */
+  value: Message;
+}
+
+/** One fact of each variant. */
+export interface OutcomeRow {
+  /** Why they differ, in a sentence. */
+  cause: Message | null;
+  /** One for each variant. */
+  cells: OutcomeCell[];
+  /** Whether the variants differ in it: in their own runs, or in their odds. */
+  differs: boolean;
+  /** The subject of its facts. */
+  subject: string;
+  /** Both in words. */
+  title: Message;
+  /** What it is about. */
+  topic: FactTopic;
+}
+
 /** An event of one of the two runs. */
 export interface PartLine {
   /** The event as a line of the timeline. */
@@ -2300,6 +2582,38 @@ export interface UpdateWait {
 
 /** What an update can wait for. */
 export type UpdateWaitKind = "node" | "stop" | "start" | "health" | "delay" | "monitor";
+
+/** What has become of one variant in one run. */
+export interface VariantOutcome {
+  /** What matters most, in a few words. Beside other variants, that is the first thing in which they differ. */
+  answer: Message;
+  /** What it takes for granted. */
+  assumed: Assumption[];
+  /** What it changes in the shared story. */
+  changes: string[];
+  /** What the run has not reached. */
+  cut_short: string[];
+  /** All that can be compared, the most important first. */
+  facts: OutcomeFact[];
+  /** Why it fails: mistakes in commands, and expectations that have to hold. */
+  failed: string[];
+  /** Identifies everything that happened. */
+  fingerprint: Fingerprint;
+  /** Whether that answer is bad news. */
+  is_bad: boolean;
+  /** Its name. */
+  name: string;
+}
+
+/** One of them. */
+export interface VariantView {
+  /** What it changes in the shared story. */
+  changes: string[];
+  /** Its name. */
+  name: string;
+  /** Its plain scenario. */
+  yaml: string;
+}
 
 /** Whether a result is good, and what that rests on. */
 export interface Verdict {

@@ -25,5 +25,7 @@ traffic:
 lesson: {task: Bring the lost replica back., solution: recover worker1}
 expect:
 - {at: end, service: shop_web, serving: 2}
+overrides: [shop_web.update-order=start-first]
+hide_outcomes: true
 operations: {except: [join]}
 until: 2m

@@ -23,9 +23,10 @@ pub fn create_service(context: &mut Context, spec: ServiceSpec) -> Result<Servic
 /// The same for a spec that was sent in a known form.
 pub(crate) fn create_service_as(
     context: &mut Context,
-    spec: ServiceSpec,
+    mut spec: ServiceSpec,
     form: SpecForm,
 ) -> Result<ServiceId, ControlError> {
+    context.override_spec(&mut spec);
     let spec = amend(context, spec);
     validate::spec(&spec)?;
     networks(context, &spec)?;

@@ -23,7 +23,9 @@ pub(super) fn failure(context: &Context, task: TaskId, is_start: bool) -> Option
 /// Starting the container of a task until its process is running.
 pub(super) fn start_ns(context: &Context, task: TaskId, spec: &TaskSpec) -> u64 {
     let recorded = context.choice(task).and_then(|choice| choice.start_ns);
-    recorded.unwrap_or_else(|| usual_start_ns(&context.settings, spec))
+    recorded.unwrap_or_else(|| {
+        usual_start_ns(&context.settings, spec).saturating_add(context.start_delay_ns(task))
+    })
 }
 
 /// The same for any other start.

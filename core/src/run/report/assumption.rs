@@ -103,6 +103,12 @@ assumptions! {
     Straggler "straggler",
         "when a manager fails, at most one worker that used it is slow enough to be marked down",
         "`--seeds` draws all delays at random";
+    Variants "variants",
+        "only the shared story of the experiment counts, without its variants",
+        "`--set variant=NAME`";
+    Clients "clients",
+        "each of these gets 10 requests per second, without retries, through the nodes that answer",
+        "clients under `traffic`";
 }
 
 impl AssumptionKind {

@@ -5,6 +5,8 @@
 //! and decides the exit code of every command; `gate` lets findings
 //! pass if they are `accepted`, and `metrics` writes it for Prometheus.
 //!
+//! `variants` puts the outcomes of several runs side by side.
+//!
 //! `timeline` is for people, `json` for programs; `stalls` has what waits for ever, and `life` and `why` explain one task.
 //! `document` has a result as headings, tables and charts, and
 //! writes it in each format; `mask` takes the values of variables out of all of them. `view`, `reasons`, `notices`, `mechanism` and `incremental` serve the page.
@@ -39,6 +41,7 @@ pub mod schema;
 pub mod stalls;
 pub mod timeline;
 pub mod traffic;
+pub(crate) mod variants;
 pub mod verdict;
 pub mod view;
 pub mod what_if;

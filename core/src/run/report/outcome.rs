@@ -110,6 +110,15 @@ impl Outcome {
         prepared: &Prepared,
         options: &RunOptions,
     ) -> Result<Self, Diagnostics> {
+        Ok(Self::with_simulation(scenario, prepared, options)?.0)
+    }
+
+    /// The same, with the simulation at its end.
+    pub(crate) fn with_simulation(
+        scenario: &ParsedScenario,
+        prepared: &Prepared,
+        options: &RunOptions,
+    ) -> Result<(Self, Simulation), Diagnostics> {
         Self::watched(
             scenario,
             prepared,
@@ -126,7 +135,7 @@ impl Outcome {
         options: &RunOptions,
         mut watch: AvailabilityWatch,
         mut see: impl FnMut(&Record),
-    ) -> Result<Self, Diagnostics> {
+    ) -> Result<(Self, Simulation), Diagnostics> {
         let options = RunOptions {
             forget_past: true,
             hand_over_records: true,
@@ -142,7 +151,8 @@ impl Outcome {
             if let Some(end) = end {
                 let services = watch.services(simulation.moment().time);
                 let traffic = traffic::sums(&simulation);
-                return Ok(Self::of(scenario, &simulation, end, services, traffic));
+                let outcome = Self::of(scenario, &simulation, end, services, traffic);
+                return Ok((outcome, simulation));
             }
         }
     }

@@ -15,6 +15,7 @@ use crate::base::credentials::{TextKind, masked};
 use crate::base::time::format_unix;
 use crate::docker::cli::Failure;
 use crate::node::agent::is_well_known;
+use crate::run::scenario::written_override;
 use crate::run::scenario::{Expectation, ParsedScenario};
 use crate::run::simulation::Simulation;
 use crate::state::context::Context;
@@ -161,6 +162,16 @@ impl Verdict {
             verdict.abort(format!("what happens after {at}: {why}"));
         }
         let context = &simulation.swarm().kernel;
+        for unused in context.overrides.specs.iter().filter(|it| !it.is_used) {
+            let (change, service) = (written_override(unused), &unused.service);
+            verdict.abort(format!(
+                "what `{change}` does: the run creates no service `{service}` that can have it"
+            ));
+        }
+        verdict.assume(
+            AssumptionKind::Variants,
+            context.unplayed_variants.iter().cloned(),
+        );
         let specs = context.store.services().map(|service| &service.spec.task);
         let unknown = specs.filter(|spec| {
             spec.container.command.is_empty()
@@ -481,7 +492,7 @@ fn add_section(document: &mut Document, heading: &str, rating: Rating, lines: &[
 }
 
 /// Adds a section of statements, each with what can be done about it.
-fn add_notes(document: &mut Document, heading: &str, notes: Vec<(String, &String)>) {
+pub(super) fn add_notes(document: &mut Document, heading: &str, notes: Vec<(String, &String)>) {
     if notes.is_empty() {
         return;
     }

@@ -17,7 +17,7 @@ use crate::run::simulation::RunOptions;
 use crate::state::context::Amendment;
 
 /// The changes to try, named after docker's flags where there is one.
-const AMENDMENTS: [(&str, Amendment); 7] = [
+pub(crate) const AMENDMENTS: [(&str, Amendment); 7] = [
     ("as it is", NOTHING),
     (
         "with a health check",

@@ -386,6 +386,20 @@ impl Action {
         verb.nodes(&words).cloned().collect()
     }
 
+    /// The words after the name of a fault; none for a command.
+    pub(super) fn operands(&self) -> Vec<String> {
+        self.written().map(|it| it.1).unwrap_or_default()
+    }
+
+    /// As it is typed in the shell.
+    pub(crate) fn line(&self) -> String {
+        match (self, self.written()) {
+            (Self::Run { line, .. }, _) => line.trim().to_owned(),
+            (_, Some((verb, words))) => format!("{} {}", verb.word(), words.join(" ")),
+            (_, None) => String::new(),
+        }
+    }
+
     /// Its row of the table; none for a command.
     pub(crate) fn verb(&self) -> Option<&'static Verb> {
         Some(self.written()?.0)

@@ -14,6 +14,7 @@ mod action;
 mod check;
 mod choices;
 mod cluster;
+mod edit;
 mod existing;
 mod expect;
 mod image;
@@ -35,6 +36,7 @@ mod tests;
 mod time;
 mod timing;
 mod traffic;
+mod variant;
 
 use serde::{Deserialize, Serialize};
 
@@ -42,6 +44,7 @@ pub use action::{Action, FaultKind, FaultTarget};
 pub(crate) use action::{Operand, Verb};
 pub(crate) use cluster::default_address;
 pub use cluster::{ClusterBuilder, NodeBuilder, node};
+pub(crate) use edit::{ScenarioEdit, is_zone_name, twin, written_override};
 pub use existing::{Existing, Located};
 pub use expect::{
     Claim, Expectation, NodeClaim, OutputClaim, PageClaim, PlacementClaim, ServiceClaim, TaskClaim,
@@ -64,6 +67,7 @@ pub use step::Step;
 pub(crate) use teaching::{AnswerKind, FIRST_REVISION, Teaching};
 pub use timing::Timing;
 pub(crate) use traffic::CLIENT_COUNT_MAX;
+pub(crate) use variant::{ScenarioVariant, VARIANT_COUNT_MAX};
 
 use crate::base::collections::{BTreeMap, CollectTree as _};
 use crate::base::diagnostic::{Code, Diagnostic, Diagnostics, Span};
@@ -226,6 +230,16 @@ struct ScenarioFile {
     /// Ties, delays and races that are decided in advance. `swarmlab run --show choices` prints those of a run.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     choices: Vec<choices::ChoiceFile>,
+    /// Changes to services, such as `web.replicas=3`, as if their `service create` or their stack file had them. A file
+    /// that is saved with `--set` keeps them here.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    overrides: Vec<String>,
+    /// Makes the scenario an experiment: `swarmlab run` plays each variant, and shows them side by side.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    variants: Vec<variant::VariantFile>,
+    /// `true`: the playground hides the outcomes of the variants until they are revealed, so that a class can guess.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    hide_outcomes: bool,
 }
 
 impl Scenario {
@@ -363,6 +377,9 @@ fn lower(file: &ScenarioFile, root: NodeRef<'_>, diagnostics: &mut Diagnostics) 
     let choices = root.get("choices").filter(|_| !file.choices.is_empty());
     let choices = choices.map(|tree| choices::lower(&file.choices, tree, &names, &mut checker));
     warn_about_the_end(&scenario, diagnostics);
+    let overrides = root
+        .get("overrides")
+        .map(|tree| edit::lower_overrides(&file.overrides, tree, diagnostics));
     ParsedScenario {
         scenario,
         uses_well_known_images: file.well_known_images,
@@ -370,6 +387,9 @@ fn lower(file: &ScenarioFile, root: NodeRef<'_>, diagnostics: &mut Diagnostics) 
         choices: choices.unwrap_or_default(),
         fixes_ties: file.ties == Some(Ties::ByName),
         edits: Vec::new(),
+        overrides: overrides.unwrap_or_default(),
+        variants: Vec::new(),
+        hides_outcomes: file.hide_outcomes,
         operations: operations.unwrap_or_default(),
         teaching,
     }
@@ -422,6 +442,9 @@ fn raise(parsed: &ParsedScenario) -> ScenarioFile {
     let ParsedScenario {
         fixes_ties,
         edits: _,
+        overrides,
+        variants,
+        hides_outcomes,
         scenario,
         uses_well_known_images,
         engine_versions,
@@ -439,6 +462,12 @@ fn raise(parsed: &ParsedScenario) -> ScenarioFile {
     ScenarioFile {
         version: Some(VERSION),
         operations: operations.raise(),
+        overrides: edit::raise_overrides(overrides),
+        variants: variants
+            .iter()
+            .map(|it| variant::raise(it, first_manager))
+            .collect(),
+        hide_outcomes: *hides_outcomes,
         choices: choices.entries().iter().map(choices::raise).collect(),
         title: scenario.title.clone(),
         description: scenario.description.clone(),

@@ -4,11 +4,16 @@ use std::ops::{Deref, DerefMut};
 
 use serde::{Serialize, Serializer};
 
-use super::{NodeSetup, OperationFilter, Scenario, ScenarioFile, Setting, Teaching};
+use super::edit::EditError;
+use super::setting::LaterSettings;
+use super::{
+    NodeSetup, OperationFilter, Scenario, ScenarioFile, ScenarioVariant, Setting, Teaching, variant,
+};
 use crate::base::collections::BTreeMap;
 use crate::base::diagnostic::Diagnostics;
-use crate::base::yaml::YamlDocument;
+use crate::base::yaml::{NodeRef, YamlDocument};
 use crate::state::chance::ChoiceList;
+use crate::state::context::ServiceOverrides;
 use crate::state::model::SpecEdit;
 
 /// Everything that a scenario file says. It dereferences to its [`Scenario`].
@@ -36,6 +41,9 @@ pub struct ParsedScenario {
     pub(crate) fixes_ties: bool,
     /// Changes to the services with these names, with which a remedy is tested. No file has them.
     pub(crate) edits: Vec<(String, SpecEdit)>,
+    pub(crate) overrides: ServiceOverrides,
+    pub(crate) variants: Vec<ScenarioVariant>,
+    pub(crate) hides_outcomes: bool,
     pub(crate) operations: OperationFilter,
     /// It is written only with [`Scenario::lesson`].
     pub(crate) teaching: Teaching,
@@ -68,12 +76,23 @@ impl<'t> ScenarioText<'t> {
 
     fn parse(self) -> Result<(ParsedScenario, Diagnostics), Diagnostics> {
         let mut document = YamlDocument::parse(self.text)?;
+        let mut later = LaterSettings::default();
         for setting in self.settings {
-            setting.put_into(&mut document, self.files)?;
+            setting.put_into(&mut document, self.files, &mut later)?;
         }
         let mut diagnostics = Diagnostics::new();
         let file: Option<ScenarioFile> = document.decode(&mut diagnostics);
-        let parsed = file.map(|file| super::lower(&file, document.root(), &mut diagnostics));
+        let parsed = file.map(|file| {
+            let mut parsed = super::lower(&file, document.root(), &mut diagnostics);
+            let has_changes = !self.settings.is_empty() || !file.variants.is_empty();
+            if has_changes
+                && !diagnostics.has_errors()
+                && let Err(error) = parsed.finish(&file, document.root(), &later, &mut diagnostics)
+            {
+                diagnostics.push(error.at(Setting::place(self.text)));
+            }
+            parsed
+        });
         diagnostics.sort();
         match parsed {
             Some(parsed) if !diagnostics.has_errors() => Ok((parsed, diagnostics)),
@@ -95,6 +114,25 @@ impl ParsedScenario {
         text: impl Into<ScenarioText<'t>>,
     ) -> Result<(Self, Diagnostics), Diagnostics> {
         text.into().parse()
+    }
+
+    /// Makes the changes among the settings, and reads the variants, which build on them.
+    #[inline(never)]
+    fn finish(
+        &mut self,
+        file: &ScenarioFile,
+        root: NodeRef<'_>,
+        later: &LaterSettings,
+        diagnostics: &mut Diagnostics,
+    ) -> Result<(), EditError> {
+        later.edits.iter().try_for_each(|it| self.change(it))?;
+        if let Some(tree) = root.get("variants").filter(|_| !file.variants.is_empty()) {
+            self.variants = variant::lower(&file.variants, tree, self, diagnostics);
+        }
+        if let Some(name) = later.variant.as_ref().filter(|_| !diagnostics.has_errors()) {
+            *self = self.only_variant(name)?;
+        }
+        Ok(())
     }
 
     /// Writes YAML that parses to the same scenario. Comments, anchors and the order of steps with different times

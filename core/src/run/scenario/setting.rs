@@ -1,23 +1,38 @@
 //! Overrides of scenario values: `REPLICAS=3`, `cluster.workers=4`.
 //!
-//! The name is an environment variable that the scenario declares or uses, or the path of a key.
+//! The name is an environment variable that the scenario declares or uses, a change (`edit`), `variant`, or the path
+//! of a key.
 
 use std::fmt;
 use std::str::FromStr;
 
+use super::edit::{self, ScenarioEdit};
 use super::{ParsedScenario, ScenarioText};
 use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _};
-use crate::base::diagnostic::{Code, Diagnostic, Diagnostics, nearest, quoted_list};
+use crate::base::diagnostic::{
+    Code, Diagnostic, Diagnostics, SourceText, Span, nearest, quoted_list,
+};
 use crate::base::yaml::{NodeRef, YamlDocument, first_key};
 use crate::state::engine::ALL_OTHER_IMAGES;
+use crate::state::model::NodeRole;
 
 /// Top-level keys with a plain value.
 const KEYS: [&str; 3] = ["seed", "ties", "until"];
 
+/// Selects one variant of an experiment.
+const VARIANT: &str = "variant";
+
+/// The settings that need the whole scenario, and not only its text.
+#[derive(Debug, Default)]
+pub(super) struct LaterSettings {
+    pub(super) edits: Vec<ScenarioEdit>,
+    pub(super) variant: Option<String>,
+}
+
 /// A name with the value that overrides it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Setting {
-    /// A variable, or the path of a key.
+    /// A variable, a change such as `managers` or `web.replicas`, or the path of a key.
     pub name: String,
     /// The new value.
     pub value: String,
@@ -50,11 +65,18 @@ impl Setting {
         diagnostic.span.start as usize == text.len() && diagnostic.code != Code::Syntax
     }
 
-    /// Applies the override to the parsed YAML tree.
+    /// The place of such an error.
+    pub(crate) fn place(text: &str) -> Span {
+        SourceText::new(text).span(text.len()..text.len())
+    }
+
+    /// Applies the override to the parsed YAML tree, or keeps it for later.
+    #[inline(never)]
     pub(super) fn put_into(
         &self,
         document: &mut YamlDocument<'_>,
         files: &BTreeMap<String, String>,
+        later: &mut LaterSettings,
     ) -> Result<(), Diagnostics> {
         let text = document.source().text();
         let end = document.source().span(text.len()..text.len());
@@ -67,6 +89,23 @@ impl Setting {
         if variables.contains(variable) {
             let path = format!("environment.{variable}");
             return document.put(&path, &self.value, true).map_err(refusal);
+        }
+        if name == VARIANT {
+            later.variant = Some(self.value.clone());
+            return Ok(());
+        }
+        if let Some(edit) = ScenarioEdit::parse(self).map_err(|it| it.at(end))? {
+            // The text is changed where that gives the total, so its steps may name the new machines.
+            if let Some(role) = edit
+                .total_of()
+                .filter(|&it| later.edits.is_empty() && is_only_counted(document, it))
+            {
+                return document
+                    .put(&format!("cluster.{role}s"), &self.value, false)
+                    .map_err(refusal);
+            }
+            later.edits.push(edit);
+            return Ok(());
         }
         if variable != name || !(name.contains('.') || KEYS.contains(&name)) {
             return Err(refusal(self.unknown(text, &variables)));
@@ -91,7 +130,10 @@ impl Setting {
                     .is_ok();
             fits.then_some(setting.name)
         });
-        let near = nearest(name, known().chain(KEYS));
+        let near = nearest(
+            name,
+            known().chain(KEYS).chain(edit::NAMES).chain([VARIANT]),
+        );
         let help = match key.as_deref().or(near) {
             Some(near) => format!("did you mean `{near}`?"),
             None if variables.is_empty() => {
@@ -104,6 +146,17 @@ impl Setting {
         };
         (message, help)
     }
+}
+
+/// Whether a cluster lists no machine with a role.
+fn is_only_counted(document: &YamlDocument<'_>, role: NodeRole) -> bool {
+    let listed = |key: &str| {
+        let list = document.root().get("cluster").and_then(|it| it.get(key));
+        list.into_iter().flat_map(NodeRef::elements)
+    };
+    let mut roles = listed("nodes").map(|it| it.get("role").and_then(NodeRef::text));
+    listed(&format!("{role}s")).next().is_none()
+        && !roles.any(|it| it.unwrap_or(NodeRole::default().as_str()) == role.as_str())
 }
 
 /// All variables that the document declares or uses anywhere, and those of the files beside it.

@@ -94,7 +94,7 @@ pub(super) fn stage(
         swarm.kernel.chance.write_down();
     }
     swarm.kernel.chance.explore(explorer);
-    swarm.kernel.edits = scenario.edits.as_slice().into();
+    give_changes(&mut swarm, scenario);
     swarm.kernel.meter = Meter::new(options.budget);
     if let Some(latency) = scenario.timing.network_latency {
         swarm.kernel.network = crate::state::network::HostNetwork::new(latency.0);
@@ -276,6 +276,15 @@ pub(super) fn node(setup: &NodeSetup, engine_versions: &BTreeMap<String, String>
         role: setup.role,
         attachments: Vec::new(),
         certificate: crate::state::model::Certificate::default(),
+    }
+}
+
+/// What a remedy or a what-if changes, and which what-ifs are left out.
+fn give_changes(swarm: &mut Swarm, scenario: &ParsedScenario) {
+    swarm.kernel.edits = scenario.edits.as_slice().into();
+    swarm.kernel.overrides = scenario.overrides.clone().into();
+    if !scenario.variants.is_empty() {
+        swarm.kernel.unplayed_variants = scenario.variant_names().map(str::to_owned).collect();
     }
 }
 

@@ -9,6 +9,7 @@ mod event;
 mod future;
 mod gaps;
 mod incidents;
+mod overrides;
 mod recent;
 mod record;
 mod settings;
@@ -19,6 +20,7 @@ pub use choices::{Choices, RecordedSlot, Replay, StartFailure, TaskChoice};
 pub use event::Event;
 pub(crate) use gaps::{GapKind, Gaps};
 pub(crate) use incidents::{Incidents, LeftData};
+pub(crate) use overrides::{ServiceOverrides, SpecOverride};
 pub use recent::RecentChanges;
 pub use record::{RaftStep, Record, RecordKind, Trace};
 pub use settings::{Amendment, Components, Settings, Ties};
@@ -106,6 +108,10 @@ pub struct Context {
     pub(crate) container_news: ContainerNews,
     /// Changes that a remedy makes to the services with these names, whatever commands say.
     pub(crate) edits: Arc<[(String, SpecEdit)]>,
+    /// Changes that a what-if makes.
+    pub(crate) overrides: Arc<ServiceOverrides>,
+    /// The names of the scenario's variants, none of which this run has.
+    pub(crate) unplayed_variants: Arc<[String]>,
     /// Decisions taken from a recording, if the run follows one.
     pub followed: Option<Replay>,
 }
@@ -170,6 +176,8 @@ impl Context {
             meter: Meter::default(),
             container_news: ContainerNews::default(),
             edits: Arc::default(),
+            overrides: Arc::default(),
+            unplayed_variants: Arc::default(),
             followed: settings.choices.clone().map(Replay::new),
             settings: Arc::new(settings),
         }

@@ -16,6 +16,7 @@ pub mod compare;
 mod define;
 pub mod event;
 pub mod expect;
+pub(crate) mod experiment;
 pub mod fault;
 pub(crate) mod finding;
 pub mod placement;
@@ -172,6 +173,7 @@ pub fn catalog() -> impl Iterator<Item = &'static CatalogueEntry> {
         compare::CATALOG,
         event::CATALOG,
         expect::CATALOG,
+        experiment::CATALOG,
         fault::CATALOG,
         finding::CATALOG,
         placement::CATALOG,

@@ -21,6 +21,7 @@ pub(crate) enum SpecEdit {
     RestartAlways,
     RollBackOnFailure,
     ContinueOnFailure,
+    PauseOnFailure,
     PerNode(u64),
     /// Over a label such as `node.labels.zone`.
     Spread(String),
@@ -33,6 +34,7 @@ pub(crate) enum SpecEdit {
     /// A number of replicas, and perhaps a maximum per node.
     Replicas(u64, Option<u64>),
     HealthCheck,
+    NoHealthCheck,
     /// In nanoseconds.
     StopGrace(u64),
 }
@@ -93,6 +95,9 @@ impl SpecEdit {
             Self::ContinueOnFailure => {
                 (configs.take(1)).for_each(|it| it.failure_action = FailureAction::Continue);
             }
+            Self::PauseOnFailure => {
+                (configs.take(1)).for_each(|it| it.failure_action = FailureAction::Pause);
+            }
             Self::RestartWindow(window_ns) => {
                 let restart = &mut Arc::make_mut(task).restart;
                 restart.get_or_insert_default().window_ns = window_ns;
@@ -123,6 +128,12 @@ impl SpecEdit {
                     test: vec!["CMD-SHELL".to_owned(), LISTENS.to_owned()],
                     interval_ns: SECOND,
                     retries: LISTENS_RETRIES,
+                    ..HealthConfig::default()
+                });
+            }
+            Self::NoHealthCheck => {
+                Arc::make_mut(task).container.healthcheck = Some(HealthConfig {
+                    test: vec!["NONE".to_owned()],
                     ..HealthConfig::default()
                 });
             }
@@ -165,6 +176,20 @@ impl SpecEdit {
                 (
                     "--update-failure-action continue".to_owned(),
                     deploy("update_config: {failure_action: continue}"),
+                ),
+            ),
+            Self::PauseOnFailure => (
+                format!("pause an update of {name} if a task fails"),
+                (
+                    "--update-failure-action pause".to_owned(),
+                    deploy("update_config: {failure_action: pause}"),
+                ),
+            ),
+            Self::NoHealthCheck => (
+                format!("no health check for {name}"),
+                (
+                    "--no-healthcheck".to_owned(),
+                    "healthcheck: {disable: true}".to_owned(),
                 ),
             ),
             Self::RestartAlways => (
@@ -322,6 +347,8 @@ mod tests {
             SpecEdit::RestartWindow(30 * SECOND),
             SpecEdit::RollBackOnFailure,
             SpecEdit::ContinueOnFailure,
+            SpecEdit::PauseOnFailure,
+            SpecEdit::NoHealthCheck,
             SpecEdit::PerNode(2),
             SpecEdit::Spread("node.labels.zone".to_owned()),
             SpecEdit::Constraint("node.hostname==w1".to_owned()),

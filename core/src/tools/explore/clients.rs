@@ -11,8 +11,7 @@ use crate::run::scenario::{
     CLIENT_COUNT_MAX, Claim, Expectation, ParsedScenario, TrafficClaim, Translated, When,
 };
 use crate::run::simulation::{RunOptions, Simulation};
-use crate::swarm::{Entrance, ServiceStatus, Swarm};
-use crate::tools::rehearse::{ClientHabit, open_entrances, proxy_wait_ns};
+use crate::tools::rehearse::{ClientHabit, complete_entrances, open_entrances, proxy_wait_ns};
 
 /// How often the run is looked at to find out since when an entrance works.
 const LOOK_COUNT_MAX: u64 = 1_000;
@@ -89,16 +88,4 @@ pub(super) fn add(
         place: ScalarPlace::default(),
     });
     Ok((period.into_iter().collect(), unknown))
-}
-
-/// The entrances that work, and whose services have all their tasks.
-fn complete_entrances(swarm: &Swarm) -> Vec<Entrance> {
-    let is_complete = |name: &str| {
-        let service = swarm.kernel.store.service_by_name(name);
-        let status = service.map(|it| ServiceStatus::of(swarm, it));
-        status.is_none_or(|it| it.running >= it.wanted)
-    };
-    let (mut open, _) = open_entrances(swarm, false);
-    open.retain(|it| is_complete(&it.service) && it.upstream.as_deref().is_none_or(is_complete));
-    open
 }

@@ -99,7 +99,14 @@ pub(super) fn of(scenario: &ParsedScenario, scaled: FlatSet<String>) -> Arc<Like
     let edits = scenario
         .edits
         .iter()
-        .map(|(service, it)| it.forms(service).flags);
+        .map(|(service, it)| it.forms(service).flags)
+        .chain(
+            scenario
+                .overrides
+                .specs
+                .iter()
+                .map(|it| it.edit.forms(&it.service).flags),
+        );
     let files = (files.into_iter()).chain(scenario.environment.values().cloned());
     let existing = scenario
         .existing

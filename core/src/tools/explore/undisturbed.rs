@@ -54,7 +54,7 @@ impl Undisturbed {
         // Expectations must not excuse a service that lacks tasks, or change what else is required.
         let scenario = &scenario.edited(|it| it.expectations.clear());
         let mut changes: Vec<SimTime> = Vec::new();
-        let mut outcome = Outcome::watched(
+        let (mut outcome, _) = Outcome::watched(
             scenario,
             &Prepared::new(scenario),
             options,

@@ -4,7 +4,10 @@ use std::time::Duration;
 
 use super::session::nanoseconds;
 use super::{Error, Lab, Operation, ParsedScenario, SequenceFindings, SequenceSearch, Session};
+use crate::run::scenario::ScenarioVariant;
+use crate::run::simulation::bring_files;
 use crate::run::simulation::bring_files_of;
+use crate::tools::experiment::{Experiment, ExperimentResult};
 use crate::tools::explore::sequences::{SequenceBatch, operations};
 use crate::tools::maintenance::{self, Maintenance, MaintenanceOptions, Order, Rehearsal};
 use crate::tools::plan::{self, Deployment, DeploymentPlan, SettledCluster};
@@ -40,6 +43,25 @@ impl Lab {
     /// --depth` does. Tests assert [`SequenceFindings::hold`].
     pub fn search(&self, search: &SequenceSearch) -> Result<SequenceFindings, Error> {
         Ok(SequenceBatch::search(&self.scenario()?, search)?)
+    }
+
+    /// Plays the variants of the scenario, and puts them side by side, as `swarmlab run` does.
+    pub fn experiment(&self) -> Result<ExperimentResult, Error> {
+        let mut scenario = self.scenario()?;
+        scenario.bring_to_variants(&|it| bring_files(it, |name| (self.files)(name)));
+        Ok(Experiment::of(&scenario, &self.budget.into())?.run())
+    }
+
+    /// Adds a variant for [`Self::experiment`], with changes such as `managers=5` or `web.update-order=start-first`.
+    #[must_use]
+    pub fn variant(mut self, name: &str, changes: &[&str]) -> Self {
+        self.scenario = self.scenario.and_then(|mut it| {
+            let added = it.add_variant(name, changes, ScenarioVariant::default());
+            added
+                .map(|()| it)
+                .map_err(|why| Error::Scenario(format!("variant `{name}`: {why}")))
+        });
+        self
     }
 
     /// What deploying a file as this stack would do, as `swarmlab plan` tells it.

@@ -57,3 +57,15 @@ pub(crate) fn open_entrances(swarm: &Swarm, is_fresh: bool) -> (Vec<Entrance>, V
 pub(crate) fn proxy_wait_ns(swarm: &Swarm) -> u64 {
     swarm.proxies.refresh_ns().min(10 * MINUTE)
 }
+
+/// The entrances that work, and whose services have all their tasks.
+pub(crate) fn complete_entrances(swarm: &Swarm) -> Vec<Entrance> {
+    let is_complete = |name: &str| {
+        let service = swarm.kernel.store.service_by_name(name);
+        let status = service.map(|it| ServiceStatus::of(swarm, it));
+        status.is_none_or(|it| it.running >= it.wanted)
+    };
+    let (mut open, _) = open_entrances(swarm, false);
+    open.retain(|it| is_complete(&it.service) && it.upstream.as_deref().is_none_or(is_complete));
+    open
+}

@@ -1,21 +1,9 @@
 //! Failure domains: the nodes that have a label in common, and so may fail together.
 
 use crate::base::collections::{BTreeMap, FlatSet};
-use crate::run::scenario::{Claim, Scenario};
+use crate::run::scenario::{Claim, Scenario, is_zone_name};
 use crate::state::model::{Labels, Node, NodeState};
 use crate::swarm::Swarm;
-
-/// Words in the keys of labels that stand for a place.
-const ZONE_WORDS: [&str; 8] = [
-    "az",
-    "datacenter",
-    "dc",
-    "rack",
-    "region",
-    "room",
-    "site",
-    "zone",
-];
 
 /// The nodes with one value of a label.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -92,9 +80,7 @@ pub(crate) fn is_zone_key(swarm: &Swarm, scenario: &Scenario, key: &str) -> bool
         _ => None,
     });
     let is_used = |label: &String| label.strip_prefix("node.labels.").unwrap_or(label) == key;
-    let name = key.to_ascii_lowercase();
-    let mut words = name.split(['.', '/', '-', '_']);
-    words.any(|word| ZONE_WORDS.contains(&word)) || spread.chain(counted).any(is_used)
+    is_zone_name(key) || spread.chain(counted).any(is_used)
 }
 
 /// The keys of zones that have several values, so that tasks can be spread over them.

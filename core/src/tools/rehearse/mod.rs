@@ -10,7 +10,7 @@ mod operator;
 mod settle;
 mod unplaced;
 
-pub(crate) use clients::{ClientHabit, open_entrances, proxy_wait_ns};
+pub(crate) use clients::{ClientHabit, complete_entrances, open_entrances, proxy_wait_ns};
 pub(crate) use domains::{
     FailureDomain, is_meant, is_zone_key, live_nodes, nodes_named, zone_keys,
 };

@@ -325,6 +325,7 @@ impl StackDeployer<'_> {
         let done = match &known {
             Some(service) => {
                 let (id, seen) = (service.id, service.meta.version);
+                self.context.override_spec(&mut spec);
                 control::update_service_as(self.context, id, seen, spec, form).map(|()| id)
             }
             None => control::create_service_as(self.context, spec, form),

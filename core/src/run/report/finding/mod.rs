@@ -26,7 +26,7 @@ use crate::base::time::SimTime;
 use crate::state::message::Message;
 
 /// The name of the subject of findings about the whole swarm.
-const SWARM: &str = "swarm";
+pub(super) const SWARM: &str = "swarm";
 
 /// What a finding is about, under the name that the user has given it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -152,6 +152,9 @@ pub struct RatedFinding {
     /// Whether it has ended by the end of its run.
     #[serde(skip)]
     pub(crate) is_over: bool,
+    /// See [`SwarmFinding::lasting_ns`].
+    #[serde(skip)]
+    pub(crate) lasting_ns: u64,
     /// For an expectation that says the same as a built-in requirement, the finding of that. They are shown as one.
     #[serde(skip)]
     pub(crate) repeats: Option<(FindingKind, FindingSubject)>,
@@ -179,6 +182,7 @@ impl From<SwarmFinding> for RatedFinding {
             accepted: None,
             acceptance: None,
             is_over: finding.is_over,
+            lasting_ns: finding.lasting_ns,
             repeats: None,
             place: None,
             former: None,

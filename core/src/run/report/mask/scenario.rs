@@ -44,6 +44,9 @@ impl KnownValues {
         }
         let operations: Vec<Line> = scenario.operations.commands().map(Line::from).collect();
         self.add_lines(scenario, &operations);
+        for variant in scenario.plain_variants() {
+            self.add_scenario(&variant);
+        }
     }
 
     /// The same without the variables that nothing uses, for a scenario that has the caller's whole environment.

@@ -103,6 +103,7 @@ pub fn load(
     }));
     bring(scenario);
     scenario.steps.truncate(count);
+    parsed.bring_to_variants(&bring);
     Ok((parsed, warnings))
 }
 

@@ -119,6 +119,7 @@ pub(super) fn between(a: &ParsedScenario, b: &ParsedScenario) -> Vec<ScenarioCha
         });
         clients.collect()
     };
+    found.field("overrides", from, to, "none");
     found.entries("client", &clients(from), &clients(to));
     found.steps(&steps(a, from), &steps(b, to));
     found.0

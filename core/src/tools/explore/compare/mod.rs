@@ -28,6 +28,7 @@ use crate::base::time::SimTime;
 use crate::run::report::outcome::Outcome;
 use crate::run::report::problems::Problem;
 use crate::run::report::timeline::{TimelineBuilder, TimelineEntry};
+use crate::run::report::variants::{ExperimentResult, VariantOutcome};
 use crate::run::report::verdict::Verdict;
 use crate::run::report::{availability, traffic};
 use crate::run::scenario::ParsedScenario;
@@ -101,6 +102,8 @@ pub struct Comparison {
     pub parting: Option<Parting>,
     /// The first task that the scheduler places differently, and why.
     pub placement: Option<PlacementDifference>,
+    /// Both outcomes, as the variants `A` and `B` of an experiment.
+    pub outcomes: ExperimentResult,
     /// The differences between the results.
     pub results: Vec<Difference>,
     /// Services and clients without any difference.
@@ -207,7 +210,16 @@ impl<'s> Comparing<'s> {
         let changes = changes::between(scenarios.a, scenarios.b);
         let ends = runs.map(ComparedRun::into_end);
         let (results, same) = results::compare(&ends);
+        let variants = [("A", &ends.a), ("B", &ends.b)].map(|(name, it)| {
+            VariantOutcome::of(
+                name,
+                (&it.scenario, &it.simulation),
+                &it.outcome,
+                &it.outcome.verdict,
+            )
+        });
         Comparison {
+            outcomes: ExperimentResult::of(None, &variants, variants.len()),
             schema_version: SCHEMA_VERSION,
             fingerprints: ends.as_ref().map(|end| end.outcome.fingerprint),
             ended_at_ns: ends.as_ref().map(|end| end.outcome.ended_at_ns),
@@ -233,6 +245,7 @@ enum WhichRun {
 
 /// A run that has ended.
 struct FinishedRun {
+    scenario: ParsedScenario,
     simulation: Simulation,
     outcome: Outcome,
 }
@@ -272,6 +285,7 @@ impl<'s> ComparedRun<'s> {
         let end = self.end.unwrap_or(End::Quiet);
         let outcome = Outcome::of(&self.scenario, &self.simulation, end, services, traffic);
         FinishedRun {
+            scenario: self.scenario,
             simulation: self.simulation,
             outcome,
         }

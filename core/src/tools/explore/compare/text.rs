@@ -20,6 +20,7 @@ const CELL_WIDTH_MAX: usize = 36;
 /// Renders a comparison. `names` are the names of the two runs.
 pub fn render(comparison: &Comparison, names: Both<&str>) -> String {
     let mut text = format!("A  {}\nB  {}\n", names.a, names.b);
+    write_answer(&mut text, comparison);
     if !comparison.changes.is_empty() {
         text.push_str("\nHow the scenarios differ:\n");
         for change in comparison.changes.iter().take(CHANGE_COUNT_MAX) {
@@ -54,6 +55,23 @@ pub fn render(comparison: &Comparison, names: Both<&str>) -> String {
     }
     write_common(&mut text, comparison);
     text
+}
+
+/// Writes the row of the outcomes that matters most, if they differ.
+fn write_answer(text: &mut String, comparison: &Comparison) {
+    let Some(row) = comparison.outcomes.rows.first().filter(|it| it.differs) else {
+        return;
+    };
+    if let [a, b] = &row.cells[..] {
+        let _ = writeln!(
+            text,
+            "\nAbove all, {}: {} in A, {} in B.",
+            row.title, a.value, b.value
+        );
+    }
+    if let Some(cause) = &row.cause {
+        let _ = writeln!(text, "  {cause}");
+    }
 }
 
 /// Writes the findings that both runs have, in the words of the first.

@@ -1,12 +1,12 @@
 //! The small changes that may remove a finding.
 
-use super::operations::{replicas, twin};
+use super::operations::replicas;
 use crate::base::collections::StableSort as _;
 use crate::base::diagnostic::Span;
 use crate::base::time::{SECOND, SimTime};
 use crate::base::units::Bytes;
 use crate::node::traffic::TrafficTarget;
-use crate::run::scenario::{Action, Claim, NodeSetup, ParsedScenario, Scenario, Step};
+use crate::run::scenario::{Action, Claim, NodeSetup, ParsedScenario, Scenario, Step, twin};
 use crate::shell::quoted;
 use crate::state::engine::Behaviour;
 use crate::state::model::{

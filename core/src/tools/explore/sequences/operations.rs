@@ -2,10 +2,8 @@
 
 use crate::base::collections::StableSort as _;
 use crate::base::diagnostic::{Diagnostics, quoted_list};
-use crate::run::scenario::{
-    Claim, NodeSetup, Operation, OperationKind, ParsedScenario, Scenario, When, default_address,
-};
-use crate::state::model::{Availability, Node, NodeRole, Service, ServiceMode};
+use crate::run::scenario::{Claim, Operation, OperationKind, ParsedScenario, Scenario, When};
+use crate::state::model::{Availability, Node, Service, ServiceMode};
 use crate::swarm::Swarm;
 use crate::tools::explore::cases::CaseList;
 use crate::tools::rehearse::{FailureDomain, is_zone_key, live_nodes, nodes_named, zone_keys};
@@ -200,30 +198,4 @@ pub(super) fn sequence_count(all: &[Operation], depth: usize) -> u64 {
         possible -= 1 + added;
     }
     count(possible as u64, outside, depth)
-}
-
-/// A new worker like `model`, outside of the swarm. It lacks the labels that mark only that node.
-pub(super) fn twin(scenario: &Scenario, model: &NodeSetup, name: &str) -> NodeSetup {
-    let (nodes, mut twin) = (&scenario.nodes, model.clone());
-    twin.labels.retain(|key, _| {
-        nodes
-            .iter()
-            .filter(|it| it.labels.contains_key(key))
-            .count()
-            > 1
-    });
-    name.clone_into(&mut twin.name);
-    while nodes.iter().any(|it| it.name == twin.name) {
-        twin.name.push('2');
-    }
-    twin.address = (nodes.len()..=2 * nodes.len())
-        .map(default_address)
-        .find(|address| nodes.iter().all(|it| it.address != *address))
-        .unwrap_or_default();
-    NodeSetup {
-        role: NodeRole::Worker,
-        availability: Availability::Active,
-        joined: false,
-        ..twin
-    }
 }

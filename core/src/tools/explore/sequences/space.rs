@@ -12,7 +12,7 @@ use crate::run::report::finding::{RatedFinding, SwarmFinding};
 use crate::run::report::outcome::Outcome;
 use crate::run::report::problems::{self, Problem};
 use crate::run::report::verdict::{AssumptionKind, Verdict};
-use crate::run::scenario::{Claim, Count, Operation, OperationKind, ParsedScenario, When};
+use crate::run::scenario::{Claim, Count, Operation, OperationKind, ParsedScenario, When, twin};
 use crate::run::simulation::{ExpectationOutcome, Prepared, RunLimit, RunOptions, Simulation};
 use crate::state::chance::{Explorer, Likeness, Tape};
 use crate::state::context::Ties;
@@ -402,7 +402,7 @@ fn add_spare(scenario: &mut ParsedScenario) -> Option<String> {
         .nodes
         .iter()
         .rfind(|it| it.availability == Availability::Active)?;
-    let spare = operations::twin(scenario, model, "new-node");
+    let spare = twin(scenario, model, "new-node");
     let name = spare.name.clone();
     let version = scenario.engine_version(&model.name);
     scenario.add_node(spare, version);

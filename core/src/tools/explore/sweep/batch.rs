@@ -5,6 +5,7 @@ use serde_json::{Map, Value};
 
 use super::{Summary, Sweep, Variation};
 use crate::run::report::outcome::Outcome;
+use crate::run::report::variants::VariantOutcome;
 use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::{Budget, Prepared};
 use crate::state::context::Ties;
@@ -46,6 +47,8 @@ pub struct SweepRecord<'r> {
     seed: u64,
     /// The result.
     outcome: &'r Outcome,
+    /// The same as a variant of an experiment, with the facts that are bad news. Versions before 0.3 did not write it.
+    variant: &'r VariantOutcome,
     /// What `--resume` reads back. Its form may change with any version.
     #[cfg_attr(feature = "schema", schemars(with = "Map<String, Value>"))]
     summary: &'r Summary,
@@ -121,8 +124,22 @@ impl Batch for SweepBatch {
         let seed = options.seed.unwrap_or(scenario.seed).wrapping_add(offset);
         options.seed = Some(seed);
         options.ties = options.ties.or(sweep.seeds.map(|_| Ties::Seeded));
-        let outcome = Outcome::play_prepared(scenario, prepared, &options).map_err(invalid)?;
-        let summary = Summary::of(seed, &outcome);
+        let (outcome, simulation) =
+            Outcome::with_simulation(scenario, prepared, &options).map_err(invalid)?;
+        let changes: Vec<String> = sweep
+            .settings(number)
+            .iter()
+            .map(ToString::to_string)
+            .collect();
+        let mut variant = VariantOutcome::of(
+            &changes.join(", "),
+            (scenario, &simulation),
+            &outcome,
+            &outcome.verdict,
+        );
+        variant.changes = changes;
+        variant.facts.retain(|it| it.is_bad);
+        let summary = Summary::of(seed, &outcome).answered(&variant);
         if let Some(records) = records {
             let values = sweep.choices(number).zip(&self.values);
             let values =
@@ -133,6 +150,7 @@ impl Batch for SweepBatch {
                 values: values.collect(),
                 seed,
                 outcome: &outcome,
+                variant: &variant,
                 summary: &summary,
             }));
         }

@@ -36,6 +36,8 @@ pub(super) enum Metric {
     Stuck,
     /// When the swarm settled.
     Rest,
+    /// The longest time without a quorum.
+    Quorum,
 }
 
 /// A measured value.
@@ -75,6 +77,7 @@ impl Metric {
             Self::Lines => "lines that fail",
             Self::Stuck => "stuck",
             Self::Rest => "at rest",
+            Self::Quorum => "quorum back after",
         }
     }
 
@@ -103,6 +106,7 @@ impl Metric {
             Self::Lines => "lines_failed",
             Self::Stuck => "stuck",
             Self::Rest => "rest_s",
+            Self::Quorum => "quorum_lost_s",
         }
     }
 }
@@ -129,6 +133,9 @@ impl Measure {
             add(&client, &Metric::OF_CLIENTS);
         }
         add("", &Metric::OF_RUNS);
+        if runs.iter().any(|it| it.quorum_lost.is_some()) {
+            add("", &[Metric::Quorum]);
+        }
         all
     }
 
@@ -169,6 +176,7 @@ impl Measure {
                 run.stuck.len() as u64,
                 MeasuredAmount::Texts(run.stuck.clone()),
             )),
+            Metric::Quorum => Some(MeasuredValue::took(run.quorum_lost.unwrap_or(Took::Ns(0)))),
             Metric::Rest => run.rest.map(MeasuredValue::took),
         };
         value.unwrap_or_default()

@@ -6,6 +6,7 @@ use super::measure::distinct;
 use crate::run::report::finding::{FindingKind, FindingSeverity};
 use crate::run::report::outcome::Outcome;
 use crate::run::report::stalls::StallKind;
+use crate::run::report::variants::VariantOutcome;
 use crate::run::report::verdict::Assumption;
 use crate::run::simulation::End;
 
@@ -32,6 +33,12 @@ pub struct Summary {
     /// What is wrong with its swarm.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(super) findings: Vec<(FindingKind, String, FindingSeverity)>,
+    /// The longest time without a quorum.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) quorum_lost: Option<Took>,
+    /// Its worst news, with the cause.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) answer: Option<(String, Option<String>)>,
     /// What it has taken for granted.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub assumed: Vec<Assumption>,
@@ -69,6 +76,15 @@ pub(super) struct RequestTotals {
 }
 
 impl Summary {
+    pub(super) fn answered(self, variant: &VariantOutcome) -> Self {
+        let worst = variant.facts.iter().find(|it| it.is_bad);
+        let cause = worst.map(|it| it.cause.as_ref().map(ToString::to_string));
+        Self {
+            answer: cause.map(|cause| (variant.answer.to_string(), cause)),
+            ..self
+        }
+    }
+
     pub(super) fn of(seed: u64, outcome: &Outcome) -> Self {
         let mistakes = outcome.problems.iter().filter(|one| one.is_mistake());
         let mistakes = mistakes.map(|problem| Mistake {
@@ -98,7 +114,7 @@ impl Summary {
             .verdict
             .cut_short
             .first()
-            .filter(|_| outcome.end == End::TooManyEvents)
+            .filter(|_| outcome.verdict.is_aborted())
             .map(|text| Mistake {
                 text: text.clone(),
                 remedy: None,
@@ -106,9 +122,18 @@ impl Summary {
         // Expectations have their columns.
         let findings = outcome.verdict.findings.iter();
         let findings = findings.filter(|it| it.kind != FindingKind::Expected);
+        let quorum = findings.clone().find(|it| it.kind == FindingKind::Quorum);
         let ended_at_ns = outcome.ended_at_ns.as_nanos();
         Self {
             seed,
+            answer: None,
+            quorum_lost: quorum.map(|it| {
+                if it.is_over {
+                    Took::Ns(it.lasting_ns)
+                } else {
+                    Took::Forever
+                }
+            }),
             mistakes: mistakes.chain(aborted).collect(),
             assumed: outcome.verdict.assumed.clone(),
             failed: outcome

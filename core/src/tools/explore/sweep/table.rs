@@ -12,6 +12,9 @@ use crate::run::report::document::wrap;
 /// If more expectations fail than this, they share one column.
 const FAILURE_COLUMNS_MAX: usize = 3;
 
+/// The answers of at most so many variants are written out.
+const ANSWER_COUNT_MAX: usize = 3;
+
 /// A column of the table: two lines of heading and a cell for each variant.
 struct Column {
     subject: String,
@@ -105,6 +108,7 @@ impl Sweep {
             text.push_str(if index == 0 { "\nFindings:\n" } else { "" });
             wrap(&mut text, line, "  ", "      ", width);
         }
+        self.write_answers(&mut text, &variants, width);
         if !is_complete {
             let (done, all) = (played.len(), self.run_count());
             let _ = writeln!(
@@ -119,6 +123,41 @@ impl Sweep {
             }
         }
         text
+    }
+
+    /// The worst news of the variants that have findings, each with its cause.
+    fn write_answers(&self, text: &mut String, variants: &[&[Summary]], width: usize) {
+        let mut all: Vec<_> = (variants.iter().enumerate())
+            .filter_map(|(index, runs)| {
+                Some((
+                    index,
+                    runs.iter()
+                        .find(|it| !it.findings.is_empty())?
+                        .answer
+                        .as_ref()?,
+                ))
+            })
+            .collect();
+        all.dedup_by_key(|it| it.1);
+        for (place, (index, (answer, cause))) in all.into_iter().take(ANSWER_COUNT_MAX).enumerate()
+        {
+            text.push_str(if place == 0 { "\nFor example:\n" } else { "" });
+            let settings = self.settings(index * self.runs_per_variant());
+            let name = settings
+                .iter()
+                .fold(String::new(), |all, it| format!("{all}{it}, "));
+            let cause = cause
+                .as_ref()
+                .map(|it| format!(" — {it}"))
+                .unwrap_or_default();
+            wrap(
+                text,
+                &format!("{name}{answer}{cause}"),
+                "  ",
+                "      ",
+                width,
+            );
+        }
     }
 
     /// Splits the columns into tables that fit into the width with the parameters before them.
@@ -208,6 +247,7 @@ impl Sweep {
             "expectations_failed",
             "ended_at_s",
             "fingerprint",
+            "answer",
         ];
         let head = names
             .chain(["seed".to_owned()])
@@ -223,6 +263,10 @@ impl Sweep {
                 run.failed.len().to_string(),
                 seconds(run.ended_at_ns),
                 run.fingerprint.clone(),
+                run.answer
+                    .as_ref()
+                    .map(|it| it.0.clone())
+                    .unwrap_or_default(),
             ];
             let record = values
                 .chain([run.seed.to_string()])

@@ -9,6 +9,7 @@ use serde_json::Value;
 
 use super::measure::distinct;
 use crate::base::units::decimal_text;
+use crate::run::scenario::Setting;
 
 /// The maximum number of values in the ranges of a parameter.
 const VALUE_COUNT_MAX: u64 = 1_000_000;
@@ -16,7 +17,7 @@ const VALUE_COUNT_MAX: u64 = 1_000_000;
 /// A parameter and its values, in order.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Variation {
-    /// A variable or the path of a key: see [`Setting`](crate::run::scenario::Setting).
+    /// A variable or the path of a key: see [`Setting`].
     pub name: String,
     /// The values as written, without duplicates.
     pub values: Vec<String>,
@@ -62,6 +63,14 @@ impl Variation {
             name: name.to_owned(),
             values: distinct(values.iter()),
         }
+    }
+
+    /// A setting for each value.
+    pub fn settings(&self) -> impl Iterator<Item = Setting> {
+        self.values.iter().map(|value| Setting {
+            name: self.name.clone(),
+            value: value.clone(),
+        })
     }
 
     /// The values as JSON: numbers if all of them are numbers, and no two the same (tags 1.1 and 1.10).

@@ -1,0 +1,111 @@
+//! `swarmlab run` with variants: those of the file, of `--vary`, or of `--what-if`.
+
+use std::borrow::Cow;
+use std::io;
+use std::path::Path;
+
+use serde::Serialize;
+use swarmlab_core::experiment::{Experiment, ExperimentResult};
+use swarmlab_core::explore::batch::BatchInput;
+use swarmlab_core::report::json::SCHEMA_VERSION;
+
+use crate::args::{Color, Live, ReportFormat, Run};
+use crate::exit_code::ExitCode;
+use crate::output::{SafeStdout, complain};
+use crate::{input, many, mask, report};
+
+/// An experiment as JSON.
+#[derive(Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", schemars(rename = "Experiment"))]
+pub(crate) struct Record<'r> {
+    /// The version of this format.
+    schema_version: u32,
+    /// `experiment`, which tells it from the result of a plain scenario.
+    kind: &'static str,
+    /// The scenario file.
+    file: Cow<'r, str>,
+    #[serde(flatten)]
+    result: &'r ExperimentResult,
+}
+
+/// Plays the variants of a file, and writes them side by side.
+pub(super) fn run(
+    path: &Path,
+    mut input: BatchInput,
+    arguments: &Run,
+    color: Color,
+    out: &mut SafeStdout,
+) -> io::Result<ExitCode> {
+    if arguments.what_if || !arguments.show.is_empty() || !arguments.picture.is_empty() {
+        complain!(
+            "swarmlab: --show, --picture and --what-if are for one run, and {} has variants: choose one with --set variant=NAME",
+            path.display()
+        );
+        return Ok(ExitCode::Input);
+    }
+    let file = path.to_string_lossy();
+    mask::show_varied(&arguments.vary);
+    // A value may name a file that the scenario does not read without it.
+    for setting in arguments
+        .vary
+        .iter()
+        .flat_map(|it| it.settings())
+        .take(Experiment::VARIANT_COUNT_MAX)
+    {
+        if let Ok(mut scenario) = input.parse(&[setting]) {
+            input::bring_files(&mut scenario, path)?;
+            input.files = scenario.scenario.files;
+        }
+    }
+    let experiment = match Experiment::varying(&input, &arguments.vary, arguments.limits.budget()) {
+        Ok(experiment) => experiment,
+        Err(invalid) => {
+            input::report_with(
+                &invalid.settings,
+                &invalid.diagnostics,
+                &input.text,
+                &file,
+                color,
+            );
+            return Ok(ExitCode::Input);
+        }
+    };
+    for (_, scenario) in experiment.variants() {
+        mask::learn(|values| values.add_scenario(scenario));
+    }
+    let result = play(experiment, arguments);
+    let record = Record {
+        schema_version: SCHEMA_VERSION,
+        kind: "experiment",
+        file,
+        result: &result,
+    };
+    let document = result.document();
+    report::write_files(&document, &record, &arguments.report)?;
+    match arguments.format.live() {
+        Ok(Live::Text) if arguments.quiet => {
+            report::print(out, &result.brief_document(), &record, ReportFormat::Text)?
+        }
+        Ok(Live::Text) => report::print(out, &document, &record, ReportFormat::Text)?,
+        Ok(Live::Json | Live::Jsonl) => {
+            out.write_json(&serde_json::to_value(&record)?.to_string())?
+        }
+        Err(format) => report::print(out, &document, &record, format)?,
+    }
+    Ok(if result.passes {
+        ExitCode::Ok
+    } else {
+        ExitCode::Failed
+    })
+}
+
+/// Plays all runs, on all processors.
+pub(super) fn play(mut experiment: Experiment, arguments: &Run) -> ExperimentResult {
+    experiment = experiment.strict(arguments.strict);
+    if let Some(count) = arguments.seeds {
+        experiment = experiment.seeds(count);
+    }
+    let numbers: Vec<usize> = (0..experiment.run_count()).collect();
+    experiment.result(&many::map(&numbers, |&it| experiment.play(it)))
+}

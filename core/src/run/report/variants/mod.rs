@@ -1,0 +1,127 @@
+//! The outcomes of variants, side by side: of an experiment, a sweep, a comparison or `--what-if`.
+//!
+//! A [`VariantOutcome`] is one run as a list of `facts`, which come from its findings; `causes` says why each is so.
+//! `rows` puts several beside each other, and `document` writes the [`ExperimentResult`].
+
+mod causes;
+mod document;
+mod facts;
+mod rows;
+
+use serde::Serialize;
+
+pub use facts::{FactTopic, OutcomeFact};
+pub use rows::{OutcomeCell, OutcomeRow};
+
+use super::outcome::Outcome;
+use super::verdict::{Assumption, Verdict};
+use crate::base::kernel::Fingerprint;
+use crate::run::scenario::Scenario;
+use crate::run::simulation::Simulation;
+use crate::state::message::{Message, experiment as message};
+
+/// What has become of one variant in one run.
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct VariantOutcome {
+    /// Its name.
+    pub name: String,
+    /// What it changes in the shared story.
+    pub changes: Vec<String>,
+    /// What matters most, in a few words. Beside other variants, that is the first thing in which they differ.
+    pub answer: Message,
+    /// Whether that answer is bad news.
+    pub is_bad: bool,
+    /// All that can be compared, the most important first.
+    pub facts: Vec<OutcomeFact>,
+    /// Why it fails: mistakes in commands, and expectations that have to hold.
+    pub failed: Vec<String>,
+    /// What the run has not reached.
+    pub cut_short: Vec<String>,
+    /// What it takes for granted.
+    pub assumed: Vec<Assumption>,
+    /// Identifies everything that happened.
+    pub fingerprint: Fingerprint,
+}
+
+impl VariantOutcome {
+    /// The outcome of a simulation that has ended. `verdict` says whether it fails.
+    pub(crate) fn of(
+        name: &str,
+        (scenario, simulation): (&Scenario, &Simulation),
+        outcome: &Outcome,
+        verdict: &Verdict,
+    ) -> Self {
+        let facts = facts::of(scenario, simulation, outcome);
+        let worst = facts.iter().find(|it| it.is_bad);
+        let aborted = verdict.cut_short.iter().filter(|_| verdict.is_aborted());
+        let failed = verdict
+            .failed
+            .iter()
+            .chain(&verdict.not_simulated)
+            .chain(aborted);
+        Self {
+            name: name.to_owned(),
+            changes: Vec::new(),
+            answer: worst.map_or_else(message::nothing_wrong, OutcomeFact::answer),
+            is_bad: worst.is_some(),
+            failed: failed.cloned().collect(),
+            cut_short: [&verdict.cut_short[..], &verdict.unfollowed].concat(),
+            assumed: verdict.assumed.clone(),
+            fingerprint: outcome.fingerprint,
+            facts,
+        }
+    }
+
+    /// The fact about a service or a client. The quorum, and the requests of all clients, have an empty subject.
+    pub fn fact(&self, topic: FactTopic, subject: &str) -> Option<&OutcomeFact> {
+        self.facts
+            .iter()
+            .find(|it| it.topic == topic && it.subject == subject)
+    }
+}
+
+/// A question, and its variants side by side.
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct ExperimentResult {
+    /// The title of the scenario.
+    pub question: Option<String>,
+    /// The run of each variant with the scenario's own seed.
+    pub variants: Vec<VariantOutcome>,
+    /// Those that differ come first. Of the others, it has those that are bad news, and a few more.
+    pub rows: Vec<OutcomeRow>,
+    /// How many further seeds were played of each variant, to see what depends on chance.
+    pub runs: usize,
+    /// Whether no variant has failed.
+    pub passes: bool,
+}
+
+impl ExperimentResult {
+    /// `played` has a run of each of `count` variants, and then any number of such rounds with other seeds.
+    pub(crate) fn of(question: Option<String>, played: &[VariantOutcome], count: usize) -> Self {
+        let (own, drawn) = played.split_at(count.min(played.len()));
+        let runs = drawn.len().checked_div(count).unwrap_or(0);
+        let rows = rows::of(own, &drawn[..runs * count]);
+        let mut variants = own.to_vec();
+        for (index, variant) in variants.iter_mut().enumerate() {
+            if let Some(answer) = rows::answer(&rows, index, runs) {
+                (variant.answer, variant.is_bad) = answer;
+            }
+        }
+        Self {
+            question,
+            passes: variants.iter().all(|it| it.failed.is_empty()),
+            variants,
+            rows,
+            runs,
+        }
+    }
+
+    /// The variant with a name.
+    pub fn variant(&self, name: &str) -> Option<&VariantOutcome> {
+        self.variants.iter().find(|it| it.name == name)
+    }
+}

@@ -1,0 +1,139 @@
+//! The rows, the cells and the causes of an experiment.
+
+#![expect(unreachable_pub, reason = "`messages!` declares public functions")]
+
+use super::{CommandLine, Message, messages};
+use crate::base::units::Duration;
+
+messages! {
+    in "experiment";
+
+    /// A row: whether a majority of the managers could agree.
+    quorum() = "quorum";
+    /// A row: the requests of all clients.
+    requests() = "requests";
+    /// A row: those of one of several clients.
+    requests_of(client: &str) = "requests of {client}";
+    /// A row: the response times of a client.
+    latency_of(client: &str) = "answers to {client}";
+    /// A row: the tasks of a service at the end.
+    tasks_of(service: &str) = "{service} at the end";
+    /// A row: its tasks at the worst moment.
+    fewest_of(service: &str) = "{service} at worst";
+    /// A row: its last update.
+    update_of(service: &str) = "update of {service}";
+    /// A row: its volumes.
+    data_of(service: &str) = "data of {service}";
+    /// A row: whether its one replica had two containers.
+    copies_of(service: &str) = "copies of {service}";
+    /// A row: how many nodes have its tasks at the end.
+    nodes_of(service: &str) = "placement of {service}";
+    /// A row: any other finding about something.
+    notice_of(subject: &str) = "notice about {subject}";
+    /// A row: an expectation.
+    expected(claim: Message) = "expected {claim}";
+
+    /// The quorum, or data, was never lost.
+    kept() = "kept";
+    /// The quorum came back.
+    lost_for(lasting_ns: Duration) = "lost for {lasting_ns}";
+    /// It did not.
+    lost() = "lost";
+    /// A command has succeeded.
+    works() = "works";
+    /// It has failed.
+    refused() = "refused";
+    /// It has not returned by the end.
+    hangs() = "hangs";
+    /// Some task of a service always served.
+    stays_up() = "stays up";
+    /// None did for a while.
+    down_for(lasting_ns: Duration) = "down for {lasting_ns}";
+    /// None does at the end.
+    stays_down() = "stays down";
+    /// All requests were answered.
+    none_fail() = "none fail";
+    /// Some were not.
+    some_fail(failed: u64, sent: u64) = "{failed} of {sent} {failed?fails|fail}";
+    /// The time within which 99 of 100 requests were answered.
+    within(latency_ns: Duration) = "99% within {latency_ns}";
+    /// So many of the wanted tasks run.
+    running(running: u64, wanted: u64) = "{running} of {wanted} {running?runs|run}";
+    /// A service always had its tasks.
+    all_run() = "all run";
+    /// Its tasks are on so many nodes.
+    on_nodes(count: u64) = "on {count} {count?node|nodes}";
+    /// An update has completed.
+    takes(lasting_ns: Duration) = "takes {lasting_ns}";
+    /// It waits for ever.
+    stuck() = "stuck";
+    /// It is paused.
+    paused() = "paused";
+    /// It was taken back.
+    rolled_back() = "rolled back";
+    /// A task has started without its data.
+    left_behind() = "left behind";
+    /// One replica had two containers.
+    two_for(lasting_ns: Duration) = "two for {lasting_ns}";
+    /// A variant has a finding.
+    yes() = "yes";
+    /// An expectation holds.
+    holds() = "holds";
+    /// It does not.
+    fails() = "fails";
+
+    /// A row with one of its cells, as the answer of a variant.
+    answer(what: Message, value: Message) = "{what}: {value}";
+    /// The answer of a variant without any finding.
+    nothing_wrong() = "nothing goes wrong";
+    /// An answer that depends on chance.
+    by_chance(answer: Message, count: u64, runs: u64) = "{answer} (in {count} of {runs} runs)";
+    /// How often other seeds give a cell like this one, and the commonest other.
+    often(count: u64, runs: u64, other: Message) = "in {count} of {runs} runs; otherwise {other}";
+    /// The best and the worst of the cells that other seeds give.
+    between(best: Message, worst: Message, runs: u64) = "in {runs} runs, from \"{best}\" to \"{worst}\"";
+
+    /// A cause that only some variants have.
+    in_variants(variants: &[String], cause: Message) = "{variants}: {cause}";
+    /// The causes of several variants.
+    causes(first: Message, rest: Message) = "{first}; {rest}";
+    /// Why the quorum is lost.
+    no_majority(left: u64, total: u64, needed: u64) =
+        "{left} of {total} {total?manager|managers} {left?is|are} left, and a majority takes {needed}";
+    /// Why a command is refused.
+    needs_quorum() = "without a quorum, no manager takes a command";
+    /// Why a command does not return.
+    never_converges() = "what it waits for has not happened by the end";
+    /// Why tasks are missing for a while.
+    after_step(step: CommandLine, lost: u64, wanted: u64) = "after {step}, {lost} of {wanted} {lost?is|are} missing";
+    /// The same during an update.
+    stops_first(lost: u64, wanted: u64) =
+        "the update stops old tasks before new ones serve, so {lost} of {wanted} {lost?is|are} missing";
+    /// The same for a fault during such an update.
+    struck_during_update(step: CommandLine, lost: u64, wanted: u64) =
+        "{step} strikes while the update stops old tasks first, so {lost} of {wanted} {lost?is|are} missing";
+    /// How an outage has ended.
+    until_runs_on(cause: Message, node: &str) = "{cause}, until a new task runs on {node}";
+    /// Why tasks are missing for good.
+    not_replaced() = "without a quorum, no task is replaced";
+    /// Why an update takes its time.
+    update_stop_first(tasks: u64, at_once: u64) =
+        "it replaces {tasks} {tasks?task|tasks}, {at_once} at a time, and stops each old one first";
+    /// The same with the other order.
+    update_start_first(tasks: u64, at_once: u64) =
+        "it replaces {tasks} {tasks?task|tasks}, {at_once} at a time, and starts each new one first";
+    /// A further reason for that.
+    with_health_check(cause: Message) = "{cause}, waiting for each health check";
+    /// Another one.
+    with_slow_image(cause: Message, delay_ns: Duration) = "{cause}, with {delay_ns} more for each start";
+    /// Why a service has so many tasks.
+    wanted(count: u64) = "the swarm was asked for {count}";
+    /// Why its tasks are on so many nodes.
+    eligible(tasks: u64, nodes: u64) = "it has {tasks} {tasks?task|tasks}, and may use {nodes} {nodes?node|nodes}";
+    /// The same if they could be on more.
+    not_rebalanced(nodes: u64) = "{nodes} nodes could take its tasks, but none that runs is moved";
+    /// A difference that other seeds do not show.
+    only_chance(runs: u64) = "chance, not the change: in {runs} runs of each, the variants do alike";
+    /// No more is known of a difference.
+    follows_from(changes: &[String]) = "it follows from {changes}";
+}

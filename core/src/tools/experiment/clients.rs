@@ -1,0 +1,123 @@
+//! The clients of an experiment whose story has none: one for each published port, and for each route of a proxy.
+
+use super::columns::ExperimentColumn;
+use crate::base::collections::FlatSet;
+use crate::base::diagnostic::Diagnostics;
+use crate::base::time::{MINUTE, SECOND, SimTime};
+use crate::run::scenario::CLIENT_COUNT_MAX;
+use crate::run::simulation::{Budget, RunLimit, RunOptions, Simulation};
+use crate::state::message::listed;
+use crate::state::registry::image_of;
+use crate::swarm::Entrance;
+use crate::tools::explore::batch::Invalid;
+use crate::tools::rehearse::{ClientHabit, complete_entrances};
+
+/// How often a run is looked at to find out since when an entrance works.
+const LOOK_COUNT_MAX: u64 = 300;
+/// The clients go on until all variants are at rest, but at least and at most so long after the last step.
+const AFTERMATH_NS: [u64; 2] = [MINUTE, 5 * MINUTE];
+/// Clients for a story of days would use up its budget.
+const LASTING_MAX_NS: u64 = 30 * MINUTE;
+
+/// Adds them, and then makes the changes that have waited for them.
+pub(super) fn add(columns: &mut [ExperimentColumn], budget: Budget) -> Result<(), Invalid> {
+    if columns.iter().all(|it| it.scenario.traffic.is_empty()) {
+        let starts = columns
+            .iter()
+            .map(|it| start(it, budget).map_err(|why| it.invalid(why)));
+        let starts: Vec<Simulation> = starts.collect::<Result<_, _>>()?;
+        let ends = columns.iter().zip(&starts).map(|(column, start)| {
+            let [least, most] = AFTERMATH_NS.map(|it| column.scenario.last_step_at() + it);
+            let mut run = start.fork();
+            run.run_while(RunLimit::until(most), |it| !it.is_quiet());
+            SimTime(
+                run.moment()
+                    .time
+                    .clamp(least, most)
+                    .0
+                    .next_multiple_of(SECOND),
+            )
+        });
+        let until = ends.max().unwrap_or_default();
+        for (column, start) in columns.iter_mut().zip(starts) {
+            add_to(
+                column,
+                start,
+                column.scenario.until.map_or(until, |it| it.min(until)),
+            );
+        }
+    }
+    for column in columns {
+        for (edit, span) in std::mem::take(&mut column.waiting) {
+            let made = column.scenario.change(&edit);
+            made.map_err(|it| column.invalid(it.at(span).into()))?;
+        }
+    }
+    Ok(())
+}
+
+fn start(column: &ExperimentColumn, budget: Budget) -> Result<Simulation, Diagnostics> {
+    let options = RunOptions {
+        forget_past: true,
+        untraced: true,
+        ..column.options(budget)
+    };
+    Simulation::start(&column.scenario, &options)
+}
+
+/// Each client begins when its services have all their tasks: a deployment is no failure.
+fn add_to(column: &mut ExperimentColumn, mut run: Simulation, until: SimTime) {
+    let first = SimTime(until.0.saturating_sub(LASTING_MAX_NS));
+    let step_ns = (until.since(first) / LOOK_COUNT_MAX)
+        .max(1)
+        .next_multiple_of(SECOND);
+    let (mut now, mut served, mut seen) = (first, FlatSet::new(), None);
+    while now + step_ns + SECOND < until {
+        now = now + step_ns;
+        run.run_until(now);
+        if seen.replace(run.moment().events) == Some(run.moment().events) {
+            continue;
+        }
+        for entrance in complete_entrances(run.swarm()) {
+            if served.len() < CLIENT_COUNT_MAX && served.insert(entrance.name.clone()) {
+                let from = (now + SECOND + warm_up_ns(&run, &entrance)).min(until);
+                column
+                    .scenario
+                    .traffic
+                    .push(ClientHabit::STRICT.client(&entrance, from, until));
+                column.added_clients.push(entrance.name);
+            }
+        }
+    }
+    let others = run
+        .swarm()
+        .entrances(true)
+        .into_iter()
+        .filter(|it| !served.contains(&it.name));
+    let others: Vec<String> = others.map(|it| it.name).collect();
+    if !others.is_empty() {
+        let names = listed(&others);
+        column.unknown.push(format!(
+            "what becomes of requests to {names}: no client was added; `traffic` can have one"
+        ));
+    }
+    if first > SimTime::ZERO && !served.is_empty() {
+        column.unknown.push(format!(
+            "what becomes of requests before {first}: the added clients begin then"
+        ));
+    }
+}
+
+/// How long the tasks behind an entrance run before they listen.
+fn warm_up_ns(run: &Simulation, entrance: &Entrance) -> u64 {
+    let context = &run.swarm().kernel;
+    let names = [&*entrance.service]
+        .into_iter()
+        .chain(entrance.upstream.as_deref());
+    let services = names.filter_map(|it| context.store.service_by_name(it));
+    let images = services.filter_map(|it| image_of(&context.settings, &it.spec.task));
+    images
+        .filter_map(|it| Some(it.serving.warm_up?.0))
+        .max()
+        .unwrap_or(0)
+}

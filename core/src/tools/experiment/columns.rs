@@ -1,0 +1,202 @@
+//! Lists the variants of an experiment: those of its file, of `--vary`, or of `--what-if`.
+
+use crate::base::diagnostic::{Code, Diagnostic, Diagnostics, Span};
+use crate::base::time::format_duration;
+use crate::run::report::what_if::AMENDMENTS;
+use crate::run::scenario::{
+    ParsedScenario, ScenarioEdit, ScenarioVariant, Setting, VARIANT_COUNT_MAX,
+};
+use crate::run::simulation::{Budget, RunOptions};
+use crate::state::context::Amendment;
+use crate::tools::explore::batch::{BatchInput, Invalid};
+use crate::tools::explore::sweep::Variation;
+
+/// The name of a variant without changes.
+const UNCHANGED: &str = "as it is";
+
+/// A variant as it is played.
+#[derive(Clone, Debug, Default)]
+pub(super) struct ExperimentColumn {
+    pub(super) name: String,
+    pub(super) changes: Vec<String>,
+    pub(super) scenario: ParsedScenario,
+    amendment: Amendment,
+    /// Whether it has changes that its file does not know of.
+    pub(super) is_trial: bool,
+    /// The changes that wait for its clients, each with its place in the file.
+    pub(super) waiting: Vec<(ScenarioEdit, Span)>,
+    /// Those of `--vary`.
+    settings: Vec<Setting>,
+    pub(super) added_clients: Vec<String>,
+    /// What no client can tell.
+    pub(super) unknown: Vec<String>,
+}
+
+impl ExperimentColumn {
+    fn of(scenario: &ParsedScenario, variant: &ScenarioVariant) -> Result<Self, Diagnostics> {
+        let edits = variant.edits.iter();
+        let steps = variant
+            .steps
+            .iter()
+            .map(|it| format!("`{}` at {}", it.action.line(), format_duration(it.at.0)));
+        let waiting = edits.clone().filter(|it| it.needs_clients());
+        Ok(Self {
+            name: variant.name.clone(),
+            changes: edits
+                .map(|it| it.setting.to_string())
+                .chain(steps)
+                .collect(),
+            scenario: scenario
+                .with_variant(variant)
+                .map_err(|it| it.at(variant.span))?,
+            waiting: waiting.map(|it| (it.clone(), variant.span)).collect(),
+            ..Self::default()
+        })
+    }
+
+    pub(super) fn options(&self, budget: Budget) -> RunOptions {
+        RunOptions {
+            amendment: self.amendment,
+            ..budget.into()
+        }
+    }
+
+    pub(super) fn invalid(&self, diagnostics: Diagnostics) -> Invalid {
+        Invalid {
+            settings: self.settings.clone(),
+            diagnostics,
+        }
+    }
+}
+
+pub(super) fn of_file(scenario: &ParsedScenario) -> Result<Vec<ExperimentColumn>, Diagnostics> {
+    let only = [ScenarioVariant {
+        name: UNCHANGED.to_owned(),
+        ..ScenarioVariant::default()
+    }];
+    let all = if scenario.variants.is_empty() {
+        &only[..]
+    } else {
+        &scenario.variants
+    };
+    all.iter()
+        .map(|it| ExperimentColumn::of(scenario, it))
+        .collect()
+}
+
+pub(super) fn amended(scenario: &ParsedScenario) -> Vec<ExperimentColumn> {
+    let all = AMENDMENTS.iter().map(|&(name, amendment)| {
+        let is_trial = amendment != Amendment::default();
+        ExperimentColumn {
+            name: name.to_owned(),
+            changes: is_trial.then(|| name.to_owned()).into_iter().collect(),
+            scenario: scenario.clone(),
+            amendment,
+            is_trial,
+            ..ExperimentColumn::default()
+        }
+    });
+    all.collect()
+}
+
+/// Each variant of the file with each combination of the values.
+pub(super) fn varied(
+    input: &BatchInput,
+    variations: &[Variation],
+    options: &RunOptions,
+) -> Result<Vec<ExperimentColumn>, Invalid> {
+    let end = Setting::place(&input.text);
+    let too_many = || {
+        let message = format!("an experiment has 1 to {VARIANT_COUNT_MAX} variants");
+        let values = variations.iter().map(|it| Setting {
+            name: it.name.clone(),
+            value: "…".to_owned(),
+        });
+        Invalid {
+            settings: values.collect(),
+            diagnostics: Diagnostic::new(Code::Limit, end, message)
+                .help("`swarmlab sweep` takes more")
+                .into(),
+        }
+    };
+    let mut columns = Vec::new();
+    for settings in combinations(variations).ok_or_else(too_many)? {
+        let invalid = |diagnostics| Invalid {
+            settings: settings.clone(),
+            diagnostics,
+        };
+        let waiting: Vec<_> = settings
+            .iter()
+            .filter_map(ScenarioEdit::of_clients)
+            .collect();
+        let at_once = settings
+            .iter()
+            .filter(|&it| waiting.iter().all(|edit| edit.setting != *it));
+        let scenario = input
+            .parse(&at_once.cloned().collect::<Vec<_>>())
+            .map_err(invalid)?;
+        for mut column in of_file(&scenario.with_options(options)).map_err(invalid)? {
+            if !settings.is_empty() {
+                let own = (!scenario.variants.is_empty()).then_some(column.name);
+                let names = own
+                    .into_iter()
+                    .chain(settings.iter().map(|it| heading(it, variations)));
+                column.name = names.collect::<Vec<_>>().join(", ");
+                column
+                    .changes
+                    .extend(settings.iter().map(ToString::to_string));
+                column
+                    .waiting
+                    .extend(waiting.iter().map(|it| (it.clone(), end)));
+                (column.is_trial, column.settings) = (true, settings.clone());
+            }
+            columns.push(column);
+        }
+        if columns.len() > VARIANT_COUNT_MAX {
+            return Err(too_many());
+        }
+    }
+    Ok(columns)
+}
+
+/// None if there are none, or too many.
+fn combinations(variations: &[Variation]) -> Option<Vec<Vec<Setting>>> {
+    variations
+        .iter()
+        .try_fold(vec![Vec::new()], |known, variation| {
+            let without = (variation.values.len() == 1).then_some(None);
+            let options = without.into_iter().chain(variation.settings().map(Some));
+            let all = options.flat_map(|setting| {
+                known
+                    .iter()
+                    .map(move |it| it.iter().cloned().chain(setting.clone()).collect())
+            });
+            let all: Vec<_> = all.take(VARIANT_COUNT_MAX + 1).collect();
+            (1..=VARIANT_COUNT_MAX).contains(&all.len()).then_some(all)
+        })
+}
+
+/// `replicas=3` for `shop_web.replicas=3`: the question has the whole name.
+fn heading(setting: &Setting, variations: &[Variation]) -> String {
+    let last = |name: &str| name.rsplit('.').next().unwrap_or_default().to_owned();
+    let name = last(&setting.name);
+    if variations
+        .iter()
+        .any(|it| it.name != setting.name && last(&it.name) == name)
+    {
+        return setting.to_string();
+    }
+    format!("{name}={}", setting.value)
+}
+
+/// `What if managers=3, 4 or 5?`
+pub(super) fn question(variations: &[Variation]) -> Option<String> {
+    let parts = variations.iter().filter_map(|Variation { name, values }| {
+        Some(match values.split_last()? {
+            (only, []) => format!("{name}={only}"),
+            (last, others) => format!("{name}={} or {last}", others.join(", ")),
+        })
+    });
+    let parts: Vec<String> = parts.collect();
+    (!parts.is_empty()).then(|| format!("What if {}?", parts.join(", and ")))
+}

@@ -1,0 +1,287 @@
+//! An experiment as the playground has it: a console for each variant, and one file for all of them.
+
+use serde::{Deserialize, Serialize};
+
+use super::clients;
+use super::columns::{self, ExperimentColumn};
+use crate::base::collections::StableSort as _;
+use crate::base::diagnostic::Diagnostics;
+use crate::base::time::MINUTE;
+use crate::run::scenario::{Action, ParsedScenario, ScenarioEdit, ScenarioVariant, Step};
+use crate::run::simulation::Budget;
+
+/// A run with a fixed end goes on for this long after a new step.
+const AFTERMATH_NS: u64 = MINUTE;
+
+/// The columns of an experiment.
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct ExperimentView {
+    /// The title of the scenario.
+    pub question: Option<String>,
+    /// Whether a class is to guess the outcomes first.
+    pub hides_outcomes: bool,
+    /// Empty for a scenario without variants.
+    pub variants: Vec<VariantView>,
+}
+
+/// One of them.
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct VariantView {
+    /// Its name.
+    pub name: String,
+    /// What it changes in the shared story.
+    pub changes: Vec<String>,
+    /// Its plain scenario.
+    pub yaml: String,
+}
+
+/// A change to the file of an experiment.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum ExperimentEdit {
+    /// Adds what was typed in the columns, given their saved sessions. What all of them have is shared.
+    Sessions(Vec<String>),
+    /// Adds a variant.
+    Add {
+        /// Its name.
+        name: String,
+        /// Its changes.
+        set: Vec<String>,
+        /// The variant whose changes and steps it has too.
+        like: Option<usize>,
+        /// The name of the unchanged variant, which a plain scenario gets first.
+        first_name: String,
+    },
+    /// Removes a variant. The last one that is left becomes a plain scenario.
+    Remove(usize),
+    /// Gives a variant another name.
+    Rename(usize, String),
+    /// Sets the title.
+    Question(String),
+    /// Sets `hide_outcomes`.
+    Hide(bool),
+    /// Makes changes to the shared story.
+    Share(Vec<String>),
+}
+
+impl ExperimentView {
+    /// The columns of a scenario.
+    pub fn of(scenario: &ParsedScenario) -> Result<Self, Diagnostics> {
+        let variants = columns_of(scenario)?.into_iter().map(|it| VariantView {
+            yaml: it.scenario.to_yaml(),
+            name: it.name,
+            changes: it.changes,
+        });
+        Ok(Self {
+            question: scenario.title.clone(),
+            hides_outcomes: scenario.hides_outcomes,
+            variants: variants.collect(),
+        })
+    }
+}
+
+fn columns_of(scenario: &ParsedScenario) -> Result<Vec<ExperimentColumn>, Diagnostics> {
+    if scenario.variants.is_empty() {
+        return Ok(Vec::new());
+    }
+    let mut all = columns::of_file(scenario)?;
+    clients::add(&mut all, Budget::RUN).map_err(|it| it.diagnostics)?;
+    Ok(all)
+}
+
+impl ExperimentEdit {
+    /// The scenario with this change, or why it cannot be made.
+    pub fn apply(self, mut scenario: ParsedScenario) -> Result<ParsedScenario, String> {
+        let missing = |index| format!("the experiment has no variant {index}");
+        pin(&mut scenario)?;
+        match self {
+            Self::Sessions(sessions) => add_sessions(&mut scenario, &sessions)?,
+            Self::Add {
+                name,
+                set,
+                like,
+                first_name,
+            } => {
+                if scenario.variants.is_empty() {
+                    scenario.lesson = None;
+                    scenario.add_variant(&first_name, &[], ScenarioVariant::default())?;
+                }
+                let model = like.map(|it| {
+                    scenario
+                        .variants
+                        .get(it)
+                        .cloned()
+                        .ok_or_else(|| missing(it))
+                });
+                let mut variant = model.transpose()?.unwrap_or_default();
+                variant.expectations.clear();
+                hand_out_expectations(&mut scenario);
+                let set: Vec<&str> = set.iter().map(String::as_str).collect();
+                scenario.add_variant(&name, &set, variant)?;
+                prolong(&mut scenario)?;
+            }
+            Self::Remove(index) | Self::Rename(index, _) if index >= scenario.variants.len() => {
+                return Err(missing(index));
+            }
+            Self::Remove(index) => {
+                scenario.variants.remove(index);
+                if scenario.variants.len() == 1 {
+                    scenario = columns_of(&scenario)
+                        .map_err(|it| brief(&it))?
+                        .remove(0)
+                        .scenario;
+                }
+            }
+            Self::Rename(index, name) => {
+                scenario.variants[index].name.clear();
+                scenario.variants[index].name = scenario.free_variant_name(&name)?;
+            }
+            Self::Question(text) => scenario.title = Some(text).filter(|it| !it.trim().is_empty()),
+            Self::Hide(hides) => scenario.hides_outcomes = hides,
+            Self::Share(set) => {
+                for text in &set {
+                    scenario.change(&ScenarioEdit::of_variant(text, &scenario)?)?;
+                }
+                prolong(&mut scenario)?;
+            }
+        }
+        columns_of(&scenario).map_err(|it| brief(&it))?;
+        Ok(scenario)
+    }
+}
+
+/// The first error, without a place: the user has not written this file.
+fn brief(errors: &Diagnostics) -> String {
+    let parts = errors
+        .iter()
+        .take(1)
+        .flat_map(|it| [Some(&*it.message), it.help.as_deref()]);
+    parts.flatten().collect::<Vec<_>>().join(": ")
+}
+
+/// The shared expectations were written for the variants so far, and a new one is not to fail on them.
+fn hand_out_expectations(scenario: &mut ParsedScenario) {
+    let shared = std::mem::take(&mut scenario.expectations);
+    for variant in &mut scenario.variants {
+        variant.expectations.splice(..0, shared.iter().cloned());
+    }
+}
+
+/// Gives a time to the events that come after the last step or during the last update: new steps would move them.
+fn pin(scenario: &mut ParsedScenario) -> Result<(), String> {
+    let story = scenario.shared_story();
+    for variant in &mut scenario.variants {
+        let mut changed = story.clone();
+        for edit in variant.edits.iter_mut().filter(|it| !it.needs_clients()) {
+            changed.pin(edit)?;
+            changed.change(edit)?;
+        }
+    }
+    Ok(())
+}
+
+/// A saved session ends at the moment of saving, which is before the outcome.
+fn prolong(scenario: &mut ParsedScenario) -> Result<(), String> {
+    let all = columns::of_file(scenario).map_err(|it| brief(&it))?;
+    let ends = all
+        .iter()
+        .map(|it| it.scenario.last_step_at() + AFTERMATH_NS);
+    if let Some(old) = scenario.until {
+        let new = ends.fold(old, Ord::max);
+        scenario.until = Some(new);
+        for client in scenario.traffic.iter_mut().filter(|it| it.until == old) {
+            client.until = new;
+        }
+    }
+    Ok(())
+}
+
+fn add_sessions(scenario: &mut ParsedScenario, sessions: &[String]) -> Result<(), String> {
+    if sessions.len() != scenario.variants.len() || sessions.is_empty() {
+        return Err("each variant needs one session".to_owned());
+    }
+    let mut typed = Vec::new();
+    for (text, column) in sessions
+        .iter()
+        .zip(columns::of_file(scenario).map_err(|it| brief(&it))?)
+    {
+        let (mut session, _) = ParsedScenario::parse(text).map_err(|it| brief(&it))?;
+        for step in &column.scenario.steps {
+            take(&mut session.steps, step);
+        }
+        share_setting(scenario, &column.scenario, &session);
+        typed.push(session.scenario.steps);
+    }
+    if typed.iter().all(Vec::is_empty) {
+        return Ok(());
+    }
+    for step in typed[0].clone() {
+        let on = if let Action::Run { on, .. } = &step.action {
+            vec![on.clone()]
+        } else {
+            step.action.nodes()
+        };
+        let has_nodes = on
+            .iter()
+            .all(|name| scenario.nodes.iter().any(|it| it.name == *name));
+        // A step that fails in some columns only is expected to in just those.
+        let is_in = |all: &Vec<Step>| {
+            all.iter()
+                .any(|it| is_same(it, &step) && it.fails == step.fails)
+        };
+        if has_nodes && typed.iter().all(is_in) {
+            for all in &mut typed {
+                take(all, &step);
+            }
+            scenario.steps.push(step);
+        }
+    }
+    scenario.steps.order_by_key(|it| it.at);
+    for (variant, own) in scenario.variants.iter_mut().zip(typed) {
+        variant.steps.extend(own);
+        variant.steps.order_by_key(|it| it.at);
+    }
+    prolong(scenario)
+}
+
+/// Variants share their draw, their end and the machines that can join. So where a session has other ones than it
+/// `began` with, the story gets them.
+fn share_setting(story: &mut ParsedScenario, began: &ParsedScenario, session: &ParsedScenario) {
+    if (session.seed, session.ties) != (began.seed, began.ties) {
+        (story.seed, story.ties) = (session.seed, session.ties);
+    }
+    if session.choices.entries().len() > began.choices.entries().len() {
+        story.choices = session.choices.clone();
+    }
+    story.until = story.until.map(|it| it.max(session.until.unwrap_or(it)));
+    for client in &mut story.traffic {
+        let same = session.traffic.iter().filter(|it| it.name == client.name);
+        client.until = same.map(|it| it.until).fold(client.until, Ord::max);
+    }
+    for node in session.nodes.iter().filter(|it| !it.joined) {
+        if began
+            .nodes
+            .iter()
+            .chain(&story.nodes)
+            .all(|it| it.name != node.name)
+        {
+            story.add_node(node.clone(), session.engine_version(&node.name));
+        }
+    }
+}
+
+fn is_same(a: &Step, b: &Step) -> bool {
+    a.at == b.at && a.action == b.action
+}
+
+fn take(all: &mut Vec<Step>, step: &Step) {
+    if let Some(place) = all.iter().position(|it| is_same(it, step)) {
+        all.remove(place);
+    }
+}

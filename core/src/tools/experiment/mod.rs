@@ -1,0 +1,195 @@
+//! Experiments: one question, and its variants side by side.
+//!
+//! ```
+//! use swarmlab_core::experiment::Experiment;
+//! use swarmlab_core::scenario::ParsedScenario;
+//!
+//! let (scenario, _) = ParsedScenario::parse(
+//!     "
+//!     cluster: {managers: 3}
+//!     steps: [{at: 10s, crash: manager2}, {crash: manager3}]
+//!     variants: [{name: three}, {name: five, set: [managers=5]}]
+//!     ",
+//! )?;
+//! let result = Experiment::of(&scenario, &Default::default())?.seeds(10).run();
+//! assert_eq!(result.variants[0].answer.to_string(), "quorum: lost");
+//! assert_eq!(result.variants[1].answer.to_string(), "quorum: kept");
+//! # Ok::<(), swarmlab_core::diagnostic::Diagnostics>(())
+//! ```
+//!
+//! `columns` lists the variants, `clients` adds requests to a story that has none, and `editor` changes the file for
+//! the playground.
+
+mod clients;
+mod columns;
+mod editor;
+
+pub use editor::{ExperimentEdit, ExperimentView, VariantView};
+
+pub use crate::run::report::variants::{
+    ExperimentResult, FactTopic, OutcomeCell, OutcomeFact, OutcomeRow, VariantOutcome,
+};
+
+use self::columns::ExperimentColumn;
+use crate::base::diagnostic::Diagnostics;
+use crate::run::report::outcome::Outcome;
+use crate::run::report::problems::Problem;
+use crate::run::report::verdict::AssumptionKind;
+use crate::run::scenario::{ParsedScenario, VARIANT_COUNT_MAX};
+use crate::run::simulation::{Budget, Prepared, RunOptions, Simulation};
+use crate::state::context::Ties;
+use crate::tools::explore::batch::{BatchInput, Invalid};
+use crate::tools::explore::sweep::Variation;
+
+/// The seeds of each variant, unless they would take more than `WORK_MAX`: events, and requests as a fraction of one.
+const SEED_COUNT: u64 = 100;
+const WORK_MAX: u64 = 2_000_000;
+const REQUESTS_PER_EVENT: u64 = 8;
+/// What a task costs at the start and at the end of a run, in events.
+const TASK_WORK: u64 = 10;
+
+/// The runs of an experiment. The first ones are each variant's own; the others have further seeds, and give the odds.
+#[derive(Debug)]
+pub struct Experiment {
+    question: Option<String>,
+    columns: Vec<(ExperimentColumn, Prepared)>,
+    /// The own runs, which have shown that each variant can be played and what that costs.
+    own: Vec<(Outcome, Simulation)>,
+    budget: Budget,
+    seed_count: usize,
+    is_strict: bool,
+}
+
+impl Experiment {
+    /// The most variants.
+    pub const VARIANT_COUNT_MAX: usize = VARIANT_COUNT_MAX;
+    /// The most seeds of each variant.
+    pub const SEED_COUNT_MAX: u16 = 1_000;
+
+    /// The variants of a scenario. One without any is its only variant.
+    pub fn of(scenario: &ParsedScenario, options: &RunOptions) -> Result<Self, Diagnostics> {
+        let columns = columns::of_file(&scenario.with_options(options))?;
+        Self::new(scenario.title.clone(), columns, options.budget).map_err(|it| it.diagnostics)
+    }
+
+    /// The same with each combination of some values, as `swarmlab run --vary`. A single value is tried with and without.
+    pub fn varying(
+        input: &BatchInput,
+        variations: &[Variation],
+        budget: Budget,
+    ) -> Result<Self, Invalid> {
+        let columns = columns::varied(input, variations, &input.run_options(budget))?;
+        let title = columns.first().and_then(|it| it.scenario.title.clone());
+        Self::new(columns::question(variations).or(title), columns, budget)
+    }
+
+    /// A scenario with the usual remedies for failed requests, as `swarmlab run --what-if`.
+    pub fn of_usual_changes(
+        scenario: &ParsedScenario,
+        options: &RunOptions,
+    ) -> Result<Self, Diagnostics> {
+        let question = Some("What if all services had other settings?".to_owned());
+        let columns = columns::amended(&scenario.with_options(options));
+        Self::new(question, columns, options.budget).map_err(|it| it.diagnostics)
+    }
+
+    fn new(
+        question: Option<String>,
+        mut columns: Vec<ExperimentColumn>,
+        budget: Budget,
+    ) -> Result<Self, Invalid> {
+        clients::add(&mut columns, budget)?;
+        let (mut own, mut ready, mut work) = (Vec::new(), Vec::new(), 1);
+        for column in columns {
+            let prepared = Prepared::new(&column.scenario);
+            let played =
+                Outcome::with_simulation(&column.scenario, &prepared, &column.options(budget));
+            let (outcome, simulation) = played.map_err(|it| column.invalid(it))?;
+            let requests: u64 = outcome.traffic.iter().map(|it| it.counts.sent).sum();
+            let tasks = simulation.swarm().kernel.store.task_count() as u64;
+            work += outcome.events + requests / REQUESTS_PER_EVENT + tasks * TASK_WORK;
+            own.push((outcome, simulation));
+            ready.push((column, prepared));
+        }
+        Ok(Self {
+            question,
+            columns: ready,
+            own,
+            budget,
+            seed_count: usize::try_from((WORK_MAX / work).min(SEED_COUNT)).unwrap_or(0),
+            is_strict: false,
+        })
+    }
+
+    /// Plays so many further seeds of each variant. By default that is 100, or fewer if the runs are long.
+    #[must_use]
+    pub fn seeds(mut self, count: u16) -> Self {
+        self.seed_count = count.min(Self::SEED_COUNT_MAX).into();
+        self
+    }
+
+    /// Lets each variant fail on warnings and on any expectation, as `swarmlab run --strict` does.
+    #[must_use]
+    pub const fn strict(mut self, is_strict: bool) -> Self {
+        self.is_strict = is_strict;
+        self
+    }
+
+    /// The name and the plain scenario of each variant.
+    pub fn variants(&self) -> impl Iterator<Item = (&str, &ParsedScenario)> {
+        self.columns
+            .iter()
+            .map(|(it, _)| (it.name.as_str(), &it.scenario))
+    }
+
+    /// The number of runs.
+    pub const fn run_count(&self) -> usize {
+        self.columns.len() * (1 + self.seed_count)
+    }
+
+    /// Plays the run with a number. The runs do not depend on each other.
+    pub fn play(&self, number: usize) -> VariantOutcome {
+        let (round, index) = (number / self.columns.len(), number % self.columns.len());
+        let (column, prepared) = &self.columns[index];
+        let scenario = &column.scenario;
+        let drawn = round.checked_sub(1).map(|offset| {
+            let options = RunOptions {
+                seed: Some(scenario.seed.wrapping_add(offset as u64)),
+                ties: (!scenario.fixes_ties).then_some(Ties::Seeded),
+                ..column.options(self.budget)
+            };
+            Outcome::with_simulation(scenario, prepared, &options)
+                .expect("it has started with another seed")
+        });
+        let (outcome, simulation) = drawn.as_ref().unwrap_or(&self.own[index]);
+        let mut verdict = outcome.verdict_for(self.is_strict);
+        if column.is_trial && !self.is_strict {
+            // What the file expects, `fails: true` included, was not written for it.
+            verdict = verdict.without_failures();
+            let is_mistake = |it: &&Problem| {
+                it.is_mistake() && matches!(it, Problem::Line(line) if line.failure.is_some())
+            };
+            verdict.add_problems(outcome.problems.iter().filter(is_mistake));
+        }
+        verdict.assume(
+            AssumptionKind::Clients,
+            column.added_clients.iter().cloned(),
+        );
+        verdict.cut_short.extend(column.unknown.iter().cloned());
+        VariantOutcome {
+            changes: column.changes.clone(),
+            ..VariantOutcome::of(&column.name, (scenario, simulation), outcome, &verdict)
+        }
+    }
+
+    /// The result of the first runs, in the order of their numbers.
+    pub fn result(&self, played: &[VariantOutcome]) -> ExperimentResult {
+        ExperimentResult::of(self.question.clone(), played, self.columns.len())
+    }
+
+    /// Plays all runs, one after the other.
+    pub fn run(&self) -> ExperimentResult {
+        let played: Vec<_> = (0..self.run_count()).map(|it| self.play(it)).collect();
+        self.result(&played)
+    }
+}

@@ -1,0 +1,68 @@
+//! Experiments: their columns, changes to their file, and their result.
+
+use swarmlab_core::experiment::{self, ExperimentEdit, ExperimentView, VariantOutcome};
+use swarmlab_core::scenario::ParsedScenario;
+use swarmlab_core::simulation::RunOptions;
+use wasm_bindgen::prelude::*;
+
+use crate::error;
+use crate::play::text;
+
+fn parse(yaml: &str) -> Result<ParsedScenario, JsError> {
+    let (scenario, _warnings) = ParsedScenario::parse(yaml).map_err(|why| error(yaml, &why))?;
+    Ok(scenario)
+}
+
+/// The plain scenario of each variant: the JSON of an `ExperimentView`.
+#[wasm_bindgen]
+pub fn variants(yaml: &str) -> Result<String, JsError> {
+    let view = ExperimentView::of(&parse(yaml)?).map_err(|why| error(yaml, &why))?;
+    Ok(text(&view))
+}
+
+/// A scenario file with a change, which is the JSON of an `ExperimentEdit`.
+#[wasm_bindgen(js_name = editExperiment)]
+pub fn edit_experiment(yaml: &str, edit: &str) -> Result<String, JsError> {
+    let edit: ExperimentEdit = serde_json::from_str(edit)?;
+    let edited = edit.apply(parse(yaml)?).map_err(|why| JsError::new(&why))?;
+    Ok(edited.to_yaml())
+}
+
+/// The runs of an experiment: one of each variant, and then further seeds for the odds.
+#[wasm_bindgen]
+pub struct Experiment {
+    runs: experiment::Experiment,
+    played: Vec<VariantOutcome>,
+}
+
+#[wasm_bindgen]
+impl Experiment {
+    /// Prepares the runs of a scenario with variants.
+    #[wasm_bindgen(constructor)]
+    pub fn new(yaml: &str) -> Result<Self, JsError> {
+        let runs = experiment::Experiment::of(&parse(yaml)?, &RunOptions::default());
+        Ok(Self {
+            runs: runs.map_err(|why| error(yaml, &why))?,
+            played: Vec::new(),
+        })
+    }
+
+    /// The number of runs.
+    #[wasm_bindgen(getter, js_name = runCount)]
+    pub fn run_count(&self) -> usize {
+        self.runs.run_count()
+    }
+
+    /// Plays the next run, and returns how many have been played.
+    pub fn play(&mut self) -> usize {
+        if self.played.len() < self.run_count() {
+            self.played.push(self.runs.play(self.played.len()));
+        }
+        self.played.len()
+    }
+
+    /// What the runs so far show: the JSON of an `ExperimentResult`.
+    pub fn result(&self) -> String {
+        text(&self.runs.result(&self.played))
+    }
+}
