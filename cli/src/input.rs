@@ -146,7 +146,9 @@ pub(crate) fn parse_beside(
 ) -> io::Result<Result<(ParsedScenario, Diagnostics), Diagnostics>> {
     let brought = RefCell::new(Ok(()));
     let parsed = batch::load(text, settings, |scenario| {
-        *brought.borrow_mut() = bring_files(scenario, path);
+        if let Err(refusal) = bring_files(scenario, path) {
+            *brought.borrow_mut() = Err(refusal);
+        }
     });
     if let Ok((scenario, _)) = &parsed {
         mask::learn(|values| values.add_scenario(scenario));

@@ -3,6 +3,7 @@
 from . import _native
 from ._check import Findings, Search, check
 from ._cluster import Machines, Node
+from ._experiment import Experiment, experiment
 from ._frames import Rows
 from ._lab import Lab, Report
 from ._property import Property
@@ -26,6 +27,7 @@ __version__ = _native.VERSION
 __all__ = [
     "Answer",
     "CommandError",
+    "Experiment",
     "FaultError",
     "Findings",
     "Lab",
@@ -47,6 +49,7 @@ __all__ = [
     "Sweep",
     "ViolationError",
     "check",
+    "experiment",
     "maintain",
     "plan",
     "search",

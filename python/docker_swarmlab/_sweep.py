@@ -55,7 +55,8 @@ class Sweep(Table):
                 name, kind, cells if kind is str else [kind(values[cell]) for cell in cells]
             )
         for name, *cells in columns:
-            kind = str if name == "fingerprint" else float if name.endswith("_s") else int
+            is_text = name in ("fingerprint", "answer")
+            kind = str if is_text else float if name.endswith("_s") else int
             yield Column(name, kind, [kind(cell) if cell else None for cell in cells])
 
     def __len__(self) -> int:
@@ -94,6 +95,17 @@ def sweep_on(
 ) -> Sweep:
     """`sweep` on threads or on Dask."""
     check_count("seeds", seeds)
+    given, texts = read_vary(vary)
+    result = Sweep(*collect(partial(_batch, lab, texts, seeds), engine, resume, progress), given)
+    if check and result.mistakes:
+        raise RunError("\n".join(result.mistakes))
+    return result
+
+
+def read_vary(
+    vary: Vary | None,
+) -> tuple[dict[str, list[Value]], list[tuple[str, str | list[str]]]]:
+    """The values that were given as lists, and all of them as the core takes them."""
     given: dict[str, list[Value]] = {}
     texts: list[tuple[str, str | list[str]]] = []
     for name, values in (vary or {}).items():
@@ -105,10 +117,7 @@ def sweep_on(
             texts.append((name, [written(value) for value in given[name]]))
         else:
             raise TypeError(f"expected a list of values for {name}, found {values!r}")
-    result = Sweep(*collect(partial(_batch, lab, texts, seeds), engine, resume, progress), given)
-    if check and result.mistakes:
-        raise RunError("\n".join(result.mistakes))
-    return result
+    return given, texts
 
 
 def _batch(lab: Lab, vary: list[tuple[str, str | list[str]]], seeds: int | None) -> _native.Batch:

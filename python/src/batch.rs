@@ -58,7 +58,7 @@ enum Runs {
 
 /// The values of a parameter: as `--vary` takes them, or one by one.
 #[derive(FromPyObject)]
-enum Values {
+pub(crate) enum Values {
     Written(String),
     Listed(Vec<String>),
 }
@@ -117,17 +117,20 @@ pub(crate) struct Batch {
     warning: Option<String>,
 }
 
+/// The parameters of a sweep or an experiment.
+pub(crate) fn variations(vary: Vec<(String, Values)>) -> Result<Vec<Variation>, String> {
+    let all = vary.into_iter().map(|(name, values)| match values {
+        Values::Written(text) => format!("{name}={text}").parse(),
+        Values::Listed(values) => Ok(Variation::new(&name, &values)),
+    });
+    all.collect()
+}
+
 #[pymethods]
 impl Batch {
     #[staticmethod]
     fn sweep(lab: Py<Lab>, vary: Vec<(String, Values)>, seeds: Option<u32>) -> PyResult<Self> {
-        let variations = vary.into_iter().map(|(name, values)| match values {
-            Values::Written(text) => format!("{name}={text}").parse(),
-            Values::Listed(values) => Ok(Variation::new(&name, &values)),
-        });
-        let sweep = variations
-            .collect::<Result<_, _>>()
-            .and_then(|all| Sweep::new(all, seeds));
+        let sweep = variations(vary).and_then(|all| Sweep::new(all, seeds));
         let batch = SweepBatch::prepare(
             lab.get().input.clone(),
             sweep.map_err(error::of_value)?,

@@ -79,8 +79,8 @@ impl Lab {
                 for (name, content) in source.files.clone() {
                     scenario.files.entry(name).or_insert(content);
                 }
-                if let Some(loader) = &loader {
-                    *brought.borrow_mut() = loader.bring(scenario);
+                if let Some(Err(refusal)) = loader.as_ref().map(|it| it.bring(scenario)) {
+                    *brought.borrow_mut() = Err(refusal);
                 }
             };
             let (scenario, warnings) = batch::load(&text, &settings, bring)

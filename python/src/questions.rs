@@ -1,14 +1,16 @@
-//! The results of `plan`, `maintain`, `size` and the search for sequences.
+//! The results of `plan`, `maintain`, `size`, experiments and the search for sequences.
 
 use std::time::Duration;
 
 use pyo3::prelude::*;
 use serde::Serialize;
+use swarmlab_core::experiment::Experiment;
 use swarmlab_core::explore::document::Extent;
 use swarmlab_core::lab::{Lose, SequenceFindings};
 use swarmlab_core::report::document::Document;
 use swarmlab_core::{maintenance, plan, sizing};
 
+use crate::batch::{Values, variations};
 use crate::error;
 use crate::lab::Lab;
 
@@ -73,6 +75,26 @@ impl Answer {
             })
         })?;
         Self::new(lab, &found, sizing::document(&found))
+    }
+
+    #[staticmethod]
+    fn experiment(
+        py: Python<'_>,
+        lab: Py<Lab>,
+        vary: Vec<(String, Values)>,
+        seeds: Option<u16>,
+    ) -> PyResult<Self> {
+        let (own, vary) = (lab.get(), variations(vary).map_err(error::of_value)?);
+        let result = py.detach(|| {
+            Experiment::varying(&own.input, &vary, own.budget).map(|it| match seeds {
+                Some(count) => it.seeds(count).run(),
+                None => it.run(),
+            })
+        });
+        let result = result.map_err(|it| {
+            error::of_scenario(&it.diagnostics, &own.input.text, &own.name, &it.settings)
+        })?;
+        Self::new(lab, &result, result.document())
     }
 
     fn json(&self) -> &str {

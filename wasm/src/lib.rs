@@ -8,7 +8,7 @@ pub mod compare;
 mod console;
 pub mod course;
 pub mod experiment;
-mod play;
+pub mod play;
 mod search;
 mod stories;
 

@@ -7,6 +7,7 @@ use std::path::Path;
 use serde::Serialize;
 use swarmlab_core::experiment::{Experiment, ExperimentResult};
 use swarmlab_core::explore::batch::BatchInput;
+use swarmlab_core::explore::sweep::Variation;
 use swarmlab_core::report::json::SCHEMA_VERSION;
 
 use crate::args::{Color, Live, ReportFormat, Run};
@@ -50,7 +51,7 @@ pub(super) fn run(
     for setting in arguments
         .vary
         .iter()
-        .flat_map(|it| it.settings())
+        .flat_map(Variation::settings)
         .take(Experiment::VARIANT_COUNT_MAX)
     {
         if let Ok(mut scenario) = input.parse(&[setting]) {
@@ -85,15 +86,15 @@ pub(super) fn run(
     report::write_files(&document, &record, &arguments.report)?;
     match arguments.format.live() {
         Ok(Live::Text) if arguments.quiet => {
-            report::print(out, &result.brief_document(), &record, ReportFormat::Text)?
+            report::print(out, &result.brief_document(), &record, ReportFormat::Text)?;
         }
         Ok(Live::Text) => report::print(out, &document, &record, ReportFormat::Text)?,
         Ok(Live::Json | Live::Jsonl) => {
-            out.write_json(&serde_json::to_value(&record)?.to_string())?
+            out.write_json(&serde_json::to_value(&record)?.to_string())?;
         }
         Err(format) => report::print(out, &document, &record, format)?,
     }
-    Ok(if result.passes {
+    Ok(if result.verdict.passes {
         ExitCode::Ok
     } else {
         ExitCode::Failed

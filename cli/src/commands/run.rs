@@ -9,7 +9,7 @@ use anstyle::{AnsiColor, Style};
 use serde::Serialize;
 use swarmlab_core::experiment::{Experiment, ExperimentResult};
 use swarmlab_core::report::availability::{self, Availability, AvailabilityWatch};
-use swarmlab_core::report::document::{DocumentPart, wrapped};
+use swarmlab_core::report::document::{Document, DocumentPart, wrapped};
 use swarmlab_core::report::finding::FindingKind;
 use swarmlab_core::report::outcome::Outcome;
 use swarmlab_core::report::outcome_document::{self, Story};
@@ -222,16 +222,7 @@ fn play(
         outcome,
         what_if: what_if(arguments, scenario),
     };
-    match live {
-        Some(Live::Text) => played.write_text(out, arguments)?,
-        Some(Live::Json) => write_json(out, &played.result(arguments))?,
-        Some(Live::Jsonl) => {
-            let mut result = played.result(arguments);
-            result.kind = Some("result");
-            write_json(out, &result)?;
-        }
-        None => {}
-    }
+    played.write(out, live, arguments)?;
     if telling.keeps {
         let story = Story {
             scenario,
@@ -239,13 +230,7 @@ fn play(
             lines: &telling.kept,
             picture: picture::svg(&simulation, scenario),
         };
-        let mut document = outcome_document::document(&played.outcome, story, arguments.strict);
-        if let Some((_, result)) = &played.what_if {
-            let heading = result.question.clone().map(DocumentPart::Heading);
-            document
-                .parts
-                .splice(..0, heading.into_iter().chain(result.parts()));
-        }
+        let document = played.document(story, arguments);
         let data = played.result(arguments);
         report::write_files(&document, &data, &arguments.report)?;
         if let Some(format) = report {
@@ -422,6 +407,32 @@ impl Played<'_> {
     fn is_stalled(&self, service: &str) -> bool {
         let mut stalls = self.outcome.stalls.iter();
         stalls.any(|stall| stall.subject == service)
+    }
+
+    /// Writes the result, unless it is to be a report.
+    fn write(&self, out: &mut SafeStdout, live: Option<Live>, arguments: &Run) -> io::Result<()> {
+        match live {
+            Some(Live::Text) => self.write_text(out, arguments)?,
+            Some(Live::Json) => write_json(out, &self.result(arguments))?,
+            Some(Live::Jsonl) => {
+                let mut result = self.result(arguments);
+                result.kind = Some("result");
+                write_json(out, &result)?;
+            }
+            None => {}
+        }
+        Ok(())
+    }
+
+    fn document(&self, story: Story<'_>, arguments: &Run) -> Document {
+        let mut document = outcome_document::document(&self.outcome, story, arguments.strict);
+        if let Some((_, result)) = &self.what_if {
+            let heading = result.question.clone().map(DocumentPart::Heading);
+            document
+                .parts
+                .splice(..0, heading.into_iter().chain(result.parts()));
+        }
+        document
     }
 
     /// Writes what follows the timeline.

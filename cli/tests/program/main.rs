@@ -5,6 +5,7 @@ mod certificates;
 mod check;
 mod compare;
 mod docker;
+mod experiments;
 mod files;
 mod gating;
 mod help;

@@ -33,8 +33,8 @@ struct Saver {
     replaces: &'static [&'static str],
 }
 
-/// What a check writes into the scenario of a finding.
-const OF_A_FINDING: [&str; 4] = ["title", "description", "until", "expect"];
+/// What a check writes into the scenario of a finding. That is one run, so it has no variants.
+const OF_A_FINDING: [&str; 5] = ["title", "description", "until", "expect", "variants"];
 
 #[test]
 fn plan_loses_no_key() {
@@ -102,7 +102,14 @@ fn the_search_for_sequences_loses_no_key() {
             saved
         },
         // Clients stay to the end of the story.
-        replaces: &["title", "description", "until", "expect", "traffic.until"],
+        replaces: &[
+            "title",
+            "description",
+            "until",
+            "expect",
+            "variants",
+            "traffic.until",
+        ],
     });
 }
 

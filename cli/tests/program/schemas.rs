@@ -26,7 +26,14 @@ fn outputs_follow_their_schemas() {
     let path = |name: &str| directory.join(name).to_string_lossy().into_owned();
     let (world, shop) = (path("world.yaml"), path("shop.yml"));
     for (name, arguments) in [
-        ("run", &["run", "--what-if", "--show", "raft", &world][..]),
+        (
+            "run",
+            &["run", "--what-if", "--seeds=2", "--show", "raft", &world][..],
+        ),
+        (
+            "experiment",
+            &["run", "--vary", "web.replicas=1", "--seeds", "3", &world],
+        ),
         ("plan", &["plan", &shop, "--against", &world]),
         ("maintain", &["maintain", &world]),
         ("size", &["size", &shop, "--against", &world]),

@@ -56,6 +56,16 @@ fn what_depends_on_the_values_is_a_table() {
               short of web (high) for cluster.workers 2 with any REPLICAS; cluster.workers 3 with REPLICAS 12,
                   in 3 of 8 runs
 
+            For example:
+              cluster.workers=2, REPLICAS=8, web at the end: 4 of 8 run — web.2, web.3, web.5, web.7 wait for a
+                  node: no suitable node (2 nodes not available for new tasks; insufficient resources on 1 node)
+              cluster.workers=2, REPLICAS=12, web at the end: 4 of 12 run — web.2, web.3, web.5 and 5 more wait
+                  for a node: no suitable node (2 nodes not available for new tasks; insufficient resources on 1
+                  node)
+              cluster.workers=3, REPLICAS=12, web at the end: 8 of 12 run — web.2, web.6, web.9, web.12 wait for
+                  a node: no suitable node (2 nodes not available for new tasks; insufficient resources on 2
+                  nodes)
+
             All 3 expectations hold for
               cluster.workers 3 with REPLICAS 8
               cluster.workers 4 or 5 with any REPLICAS
@@ -82,6 +92,10 @@ fn what_depends_on_the_values_is_a_table() {
 
             Findings:
               short of web (high), in 5 of 5 runs
+
+            For example:
+              web at the end: 8 of 12 run — web.2, web.7, web.8, web.11 wait for a node: no suitable node (2
+                  nodes not available for new tasks; insufficient resources on 2 nodes)
 
             One of them in full: swarmlab run - --seed 1 --ties seeded
         "#]],
@@ -120,10 +134,10 @@ fn programs_get_every_run() {
         SCENARIO,
         0,
         &expect![[r#"
-        REPLICAS,seed,web.unplaced,web.lowest,web.short_s,web.update_s,lines_failed,stuck,rest_s,expectations,expectations_failed,ended_at_s,fingerprint
-        2,1,0,1,0.6,,0,0,32.25,3,0,32.25,e2196a52b89eb608
-        12,1,4,8,0.25,,0,0,31.65,3,1,31.65,1b5e696b431282b4
-    "#]],
+            REPLICAS,seed,web.unplaced,web.lowest,web.short_s,web.update_s,lines_failed,stuck,rest_s,expectations,expectations_failed,ended_at_s,fingerprint,answer
+            2,1,0,1,0.6,,0,0,32.25,3,0,32.25,e2196a52b89eb608,web at worst: 1 of 2 runs
+            12,1,4,8,0.25,,0,0,31.65,3,1,31.65,1b5e696b431282b4,web at the end: 8 of 12 run
+        "#]],
     );
     let (stdout, ..) = run(&[&vary[..], &["json"]].concat(), SCENARIO);
     let result: serde_json::Value = serde_json::from_str(&stdout).expect("one object");

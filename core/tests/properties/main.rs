@@ -8,6 +8,7 @@
 mod broken;
 mod choices;
 mod comparisons;
+mod experiments;
 mod findings;
 mod history;
 mod hostile;

@@ -78,6 +78,9 @@ fn an_additional_worker() {
             A  one
             B  other
 
+            Above all, placement of web: on 3 nodes in A, on 4 nodes in B.
+              A: it has 5 tasks, and may use 3 nodes; B: it has 5 tasks, and may use 4 nodes
+
             How the scenarios differ:
               + node worker4
 
@@ -141,33 +144,36 @@ fn a_service_that_uses_up_the_resources() {
     check_step(
         &format!("at: 10s, run: {create}"),
         &expect![[r#"
-        A  one
-        B  other
+            A  one
+            B  other
 
-        How the scenarios differ:
-          + at 10.000s  docker service create -d --name db --reserve-memory 3GiB --constraint node.role==worker postgres
+            Above all, db at the end: - in A, 1 of 1 runs in B.
+              B: the swarm was asked for 1
 
-        Everything is the same before 10.000s.
+            How the scenarios differ:
+              + at 10.000s  docker service create -d --name db --reserve-memory 3GiB --constraint node.role==worker postgres
 
-        Different actions:
-          B   10.000s    manager1$ docker service create -d --name db --reserve-memory 3GiB --constraint node.role==worker postgres
+            Everything is the same before 10.000s.
 
-        The first difference:
-          A   30.050s  · web.4  assigned to worker1
-          A   30.050s  · web.5  assigned to worker2
-          B   30.050s  · web.4  assigned to worker2
-          B   30.050s  · web.5  assigned to worker3
+            Different actions:
+              B   10.000s    manager1$ docker service create -d --name db --reserve-memory 3GiB --constraint node.role==worker postgres
 
-        Why web.4 goes elsewhere:
-          A   30.050s  worker1: it is as good as worker2, and the tie is broken by name
-          B   30.050s  worker2: worker1 cannot take it: needs 1 GiB of memory, 0 B free
+            The first difference:
+              A   30.050s  · web.4  assigned to worker1
+              A   30.050s  · web.5  assigned to worker2
+              B   30.050s  · web.4  assigned to worker2
+              B   30.050s  · web.5  assigned to worker3
 
-        Results:
-                                    A                      B
-          db        running tasks   -                      1
-                    tasks on        -                      worker1 1
-          web       tasks on        worker1 2, worker3 1   worker1 1, worker3 2
-    "#]],
+            Why web.4 goes elsewhere:
+              A   30.050s  worker1: it is as good as worker2, and the tie is broken by name
+              B   30.050s  worker2: worker1 cannot take it: needs 1 GiB of memory, 0 B free
+
+            Results:
+                                        A                      B
+              db        running tasks   -                      1
+                        tasks on        -                      worker1 1
+              web       tasks on        worker1 2, worker3 1   worker1 1, worker3 2
+        "#]],
     );
 }
 
@@ -180,6 +186,9 @@ fn a_task_that_cannot_be_scheduled() {
         &expect![[r#"
             A  one
             B  other
+
+            Above all, web at the end: 5 of 5 run in A, 3 of 5 run in B.
+              B: web.4, web.5 wait for a node: no suitable node (insufficient resources on 3 nodes; scheduling constraints not satisfied on 1 node)
 
             How the scenarios differ:
               ~ at 1.000s  docker service create: --reserve-memory 1GiB → --reserve-memory 3GiB
@@ -212,32 +221,35 @@ fn a_task_that_cannot_be_scheduled() {
     check_step(
         &format!("at: 30s, run: {drain}"),
         &expect![[r#"
-        A  one
-        B  other
+            A  one
+            B  other
 
-        How the scenarios differ:
-          + at 30.000s  docker node update --availability drain worker3
+            Above all, web at worst: all run in A, 4 of 5 run in B.
+              B: after `node update --availability drain worker3`, 1 of 5 is missing
 
-        Everything is the same before 30.000s.
+            How the scenarios differ:
+              + at 30.000s  docker node update --availability drain worker3
 
-        Different actions:
-          B   30.000s    manager1$ docker node update --availability drain worker3
+            Everything is the same before 30.000s.
 
-        The first difference:
-          B   30.000s  · node worker3 is now drain
-          B   30.000s  · web.3  to be shut down
-          B   30.000s  · web.3  created; will wait in the state ready
+            Different actions:
+              B   30.000s    manager1$ docker node update --availability drain worker3
 
-        Why web.4 goes elsewhere:
-          A   30.050s  worker1: it is as good as worker2, and the tie is broken by name
-          B   30.050s  worker2: it has fewer tasks of the service (1) than worker1 (2)
+            The first difference:
+              B   30.000s  · node worker3 is now drain
+              B   30.000s  · web.3  to be shut down
+              B   30.000s  · web.3  created; will wait in the state ready
 
-        Results:
-                                     A                      B
-          web       tasks on         worker1 2, worker3 1   worker1 3
-                    short of tasks   never                  600ms
-                    fewest tasks     -                      4 of 5
-    "#]],
+            Why web.4 goes elsewhere:
+              A   30.050s  worker1: it is as good as worker2, and the tie is broken by name
+              B   30.050s  worker2: it has fewer tasks of the service (1) than worker1 (2)
+
+            Results:
+                                         A                      B
+              web       tasks on         worker1 2, worker3 1   worker1 3
+                        short of tasks   never                  600ms
+                        fewest tasks     -                      4 of 5
+        "#]],
     );
 }
 
@@ -260,32 +272,35 @@ fn a_label_that_comes_in_one_alone() {
         &read(&waiting),
         &read(&placed),
         &expect![[r#"
-        A  one
-        B  other
+            A  one
+            B  other
 
-        How the scenarios differ:
-          + at 20.000s  docker node update --label-add disk=ssd worker2
+            Above all, db: stays down in A, stays up in B.
+              A: db.1 waits for a node: no suitable node (scheduling constraints not satisfied on 4 nodes)
 
-        Everything is the same before 20.000s.
+            How the scenarios differ:
+              + at 20.000s  docker node update --label-add disk=ssd worker2
 
-        Different actions:
-          B   20.000s    manager1$ docker node update --label-add disk=ssd worker2
+            Everything is the same before 20.000s.
 
-        The first difference:
-          B   20.000s  · node worker2 has labels {"disk": "ssd"}
+            Different actions:
+              B   20.000s    manager1$ docker node update --label-add disk=ssd worker2
 
-        Why db.1 goes elsewhere:
-          A   20.050s  nowhere: worker2 cannot take it: node.labels.disk==ssd, but it is not set here
-          B   20.050s  worker2: it can take it
+            The first difference:
+              B   20.000s  · node worker2 has labels {"disk": "ssd"}
 
-        Results:
-                                    A                      B
-          db        running tasks   0                      1
-                    tasks on        -                      worker2 1
-          web       tasks on        worker2 2, worker3 1   worker2 1, worker3 2
-          db waits:
-            A  db.1 waits for a node: no suitable node (scheduling constraints not satisfied on 4 nodes)
-    "#]],
+            Why db.1 goes elsewhere:
+              A   20.050s  nowhere: worker2 cannot take it: node.labels.disk==ssd, but it is not set here
+              B   20.050s  worker2: it can take it
+
+            Results:
+                                        A                      B
+              db        running tasks   0                      1
+                        tasks on        -                      worker2 1
+              web       tasks on        worker2 2, worker3 1   worker2 1, worker3 2
+              db waits:
+                A  db.1 waits for a node: no suitable node (scheduling constraints not satisfied on 4 nodes)
+        "#]],
     );
 }
 
@@ -296,6 +311,9 @@ fn a_node_that_crashes() {
         &expect![[r#"
             A  one
             B  other
+
+            Above all, web at worst: all run in A, 3 of 5 run in B.
+              B: after `crash worker1`, 2 of 5 are missing
 
             How the scenarios differ:
               + at 40.000s  crash worker1
@@ -374,6 +392,9 @@ fn a_different_end() {
         &expect![[r#"
             A  one
             B  other
+
+            Above all, web at the end: 5 of 5 run in A, 3 of 3 run in B.
+              B: the swarm was asked for 3; A: the swarm was asked for 5
 
             How the scenarios differ:
               ~ until: nothing is left to do → 20s
@@ -456,6 +477,9 @@ fn lines_that_fail_and_images_that_are_slow() {
             A  one
             B  other
 
+            Above all, scale web=5: works in A, refused in B.
+              B: web: Error response from daemon: service web not found
+
             How the scenarios differ:
               + at 20.000s  docker service rm web
 
@@ -495,6 +519,9 @@ fn clients_whose_requests_fail() {
         &expect![[r#"
             A  one
             B  other
+
+            Above all, web: down for 600ms in A, stays up in B.
+              A: the update stops old tasks before new ones serve, so 1 of 1 is missing
 
             How the scenarios differ:
               ~ at 20.000s  docker service update: --update-order stop-first → --update-order start-first

@@ -19,6 +19,7 @@ mod engine_bugs;
 mod engine_model;
 mod engines;
 mod expectations;
+mod experiments;
 mod explain;
 mod findings;
 mod first_release;

@@ -12,7 +12,7 @@ use swarmlab_core::time::SimTime;
 
 use crate::simulation;
 
-fn files() -> Vec<(String, String)> {
+pub(crate) fn files() -> Vec<(String, String)> {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../scenarios");
     let entries = std::fs::read_dir(folder).expect("the folder of scenarios");
     let mut files: Vec<(String, String)> = entries

@@ -241,8 +241,6 @@ export type ExperimentEdit = {
 
 /** A question, and its variants side by side. */
 export interface ExperimentResult {
-  /** Whether no variant has failed. */
-  passes: boolean;
   /** The title of the scenario. */
   question: string | null;
   /** Those that differ come first. Of the others, it has those that are bad news, and a few more. */
@@ -251,6 +249,8 @@ export interface ExperimentResult {
   runs: number;
   /** The run of each variant with the scenario's own seed. */
   variants: VariantOutcome[];
+  /** It passes if no variant has failed. Each of its lines begins with the name of a variant. */
+  verdict: Verdict;
 }
 
 /** The columns of an experiment. */
@@ -1031,7 +1031,7 @@ export interface MessageArgs {
    * @example {first}; {rest} */
   "experiment.causes": { first: Message; rest: Message };
   /** Why the quorum is lost.
-   * @example {left} of {total} {left?is|are} left, and a majority takes {needed} */
+   * @example {left} of {total} {total?manager|managers} {left?is|are} left, and a majority takes {needed} */
   "experiment.no_majority": { left: number; total: number; needed: number };
   /** Why a command is refused.
    * @example without a quorum, no manager takes a command */
@@ -2601,6 +2601,8 @@ export interface VariantOutcome {
   fingerprint: Fingerprint;
   /** Whether that answer is bad news. */
   is_bad: boolean;
+  /** The machines that it has, or lacks, unlike the first variant: `+manager4 (zone=a)`, `-worker3`. */
+  machines: string[];
   /** Its name. */
   name: string;
 }

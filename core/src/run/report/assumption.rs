@@ -106,6 +106,9 @@ assumptions! {
     Variants "variants",
         "only the shared story of the experiment counts, without its variants",
         "`--set variant=NAME`";
+    Capacity "capacity",
+        "a task of these images handles any number of requests at once, so more traffic does no harm",
+        "`images.NAME.capacity` and `service_time`";
     Clients "clients",
         "each of these gets 10 requests per second, without retries, through the nodes that answer",
         "clients under `traffic`";

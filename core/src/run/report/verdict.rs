@@ -132,12 +132,9 @@ impl std::fmt::Display for Assumption {
 }
 
 impl Verdict {
-    /// The verdict on a simulation with these failures.
-    pub(crate) fn of<'p>(
-        simulation: &Simulation,
-        failures: impl IntoIterator<Item = &'p Problem>,
-    ) -> Self {
-        let mut verdict = Self {
+    /// One that passes, and rests on nothing.
+    pub(super) fn empty() -> Self {
+        Self {
             passes: true,
             failed: Vec::new(),
             not_simulated: Vec::new(),
@@ -145,7 +142,7 @@ impl Verdict {
             assumed: Vec::new(),
             findings: Vec::new(),
             certainty: None,
-            races: races::deciding(&simulation.swarm().kernel),
+            races: Vec::new(),
             unfollowed: Vec::new(),
             engine_bugs: Vec::new(),
             stale: Vec::new(),
@@ -155,6 +152,17 @@ impl Verdict {
             is_aborted: false,
             question: String::new(),
             is_gated: false,
+        }
+    }
+
+    /// The verdict on a simulation with these failures.
+    pub(crate) fn of<'p>(
+        simulation: &Simulation,
+        failures: impl IntoIterator<Item = &'p Problem>,
+    ) -> Self {
+        let mut verdict = Self {
+            races: races::deciding(&simulation.swarm().kernel),
+            ..Self::empty()
         };
         verdict.add_problems(failures);
         verdict.note_snapshot(&simulation.swarm().kernel);
@@ -165,7 +173,7 @@ impl Verdict {
         for unused in context.overrides.specs.iter().filter(|it| !it.is_used) {
             let (change, service) = (written_override(unused), &unused.service);
             verdict.abort(format!(
-                "what `{change}` does: the run creates no service `{service}` that can have it"
+                "`{change}` was not tried: the run creates no service `{service}` that can have it"
             ));
         }
         verdict.assume(
@@ -492,7 +500,7 @@ fn add_section(document: &mut Document, heading: &str, rating: Rating, lines: &[
 }
 
 /// Adds a section of statements, each with what can be done about it.
-pub(super) fn add_notes(document: &mut Document, heading: &str, notes: Vec<(String, &String)>) {
+fn add_notes(document: &mut Document, heading: &str, notes: Vec<(String, &String)>) {
     if notes.is_empty() {
         return;
     }

@@ -152,13 +152,6 @@ pub(super) fn lower(
             (files.len() == 1).then(|| "add one without changes: `- name: as it is`".to_owned());
         return Vec::new();
     }
-    if story.lesson.is_some() {
-        checker.error(
-            Code::KeyConflict,
-            tree.head_span(),
-            "a lesson cannot have variants",
-        );
-    }
     let mut all: Vec<ScenarioVariant> = Vec::new();
     for (file, tree) in files.iter().zip(tree.elements()) {
         if file.name.trim().is_empty() || file.name.contains(char::is_control) {

@@ -99,7 +99,7 @@ messages! {
     causes(first: Message, rest: Message) = "{first}; {rest}";
     /// Why the quorum is lost.
     no_majority(left: u64, total: u64, needed: u64) =
-        "{left} of {total} {total?manager|managers} {left?is|are} left, and a majority takes {needed}";
+        "{left} of {total} {left?is|are} left, and a majority takes {needed}";
     /// Why a command is refused.
     needs_quorum() = "without a quorum, no manager takes a command";
     /// Why a command does not return.

@@ -1,21 +1,23 @@
 //! The clients of an experiment whose story has none: one for each published port, and for each route of a proxy.
 
 use super::columns::ExperimentColumn;
-use crate::base::collections::FlatSet;
+use crate::base::collections::{FlatMap, FlatSet};
 use crate::base::diagnostic::Diagnostics;
 use crate::base::time::{MINUTE, SECOND, SimTime};
 use crate::run::scenario::CLIENT_COUNT_MAX;
 use crate::run::simulation::{Budget, RunLimit, RunOptions, Simulation};
 use crate::state::message::listed;
 use crate::state::registry::image_of;
-use crate::swarm::Entrance;
+use crate::swarm::{Entrance, Swarm};
 use crate::tools::explore::batch::Invalid;
-use crate::tools::rehearse::{ClientHabit, complete_entrances};
+use crate::tools::rehearse::{ClientHabit, complete_entrances, open_entrances};
 
 /// How often a run is looked at to find out since when an entrance works.
 const LOOK_COUNT_MAX: u64 = 300;
 /// The clients go on until all variants are at rest, but at least and at most so long after the last step.
 const AFTERMATH_NS: [u64; 2] = [MINUTE, 5 * MINUTE];
+/// A service that has had some tasks for so long gets its client, though it lacks others.
+const DEPLOYMENT_MAX_NS: u64 = 30 * SECOND;
 /// Clients for a story of days would use up its budget.
 const LASTING_MAX_NS: u64 = 30 * MINUTE;
 
@@ -48,9 +50,9 @@ pub(super) fn add(columns: &mut [ExperimentColumn], budget: Budget) -> Result<()
         }
     }
     for column in columns {
-        for (edit, span) in std::mem::take(&mut column.waiting) {
-            let made = column.scenario.change(&edit);
-            made.map_err(|it| column.invalid(it.at(span).into()))?;
+        for (edit, span) in &column.traffic_edits {
+            let made = column.scenario.change(edit);
+            made.map_err(|it| column.invalid(it.at(*span).into()))?;
         }
     }
     Ok(())
@@ -65,21 +67,33 @@ fn start(column: &ExperimentColumn, budget: Budget) -> Result<Simulation, Diagno
     Simulation::start(&column.scenario, &options)
 }
 
-/// Each client begins when its services have all their tasks: a deployment is no failure.
+/// Each client begins when its services have all the tasks that they will get: a deployment is no failure.
 fn add_to(column: &mut ExperimentColumn, mut run: Simulation, until: SimTime) {
     let first = SimTime(until.0.saturating_sub(LASTING_MAX_NS));
     let step_ns = (until.since(first) / LOOK_COUNT_MAX)
         .max(1)
         .next_multiple_of(SECOND);
     let (mut now, mut served, mut seen) = (first, FlatSet::new(), None);
+    let mut opened = FlatMap::new();
     while now + step_ns + SECOND < until {
         now = now + step_ns;
         run.run_until(now);
         if seen.replace(run.moment().events) == Some(run.moment().events) {
             continue;
         }
-        for entrance in complete_entrances(run.swarm()) {
-            if served.len() < CLIENT_COUNT_MAX && served.insert(entrance.name.clone()) {
+        let complete: FlatSet<String> = complete_entrances(run.swarm())
+            .into_iter()
+            .map(|it| it.name)
+            .collect();
+        for entrance in open_entrances(run.swarm(), false).0 {
+            let opened_at = *opened.entry(entrance.name.clone()).or_insert(now);
+            let is_deployed = complete.contains(&entrance.name)
+                || run.is_settled()
+                || now.since(opened_at) >= DEPLOYMENT_MAX_NS;
+            if is_deployed
+                && served.len() < CLIENT_COUNT_MAX
+                && served.insert(entrance.name.clone())
+            {
                 let from = (now + SECOND + warm_up_ns(&run, &entrance)).min(until);
                 column
                     .scenario
@@ -120,4 +134,17 @@ fn warm_up_ns(run: &Simulation, entrance: &Entrance) -> u64 {
         .filter_map(|it| Some(it.serving.warm_up?.0))
         .max()
         .unwrap_or(0)
+}
+
+/// The images behind the entrances of a swarm whose tasks are never too busy.
+pub(super) fn unlimited_images(swarm: &Swarm) -> Vec<String> {
+    let context = &swarm.kernel;
+    let specs = swarm.entrances(true).into_iter().filter_map(|it| {
+        let name = it.upstream.as_deref().unwrap_or(&it.service);
+        Some(&context.store.service_by_name(name)?.spec.task)
+    });
+    let unlimited = specs.filter(|it| {
+        image_of(&context.settings, it).is_none_or(|it| it.serving.capacity.is_none())
+    });
+    unlimited.map(|it| it.container.image.clone()).collect()
 }

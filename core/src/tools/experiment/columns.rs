@@ -1,10 +1,11 @@
 //! Lists the variants of an experiment: those of its file, of `--vary`, or of `--what-if`.
 
+use crate::base::collections::FlatSet;
 use crate::base::diagnostic::{Code, Diagnostic, Diagnostics, Span};
 use crate::base::time::format_duration;
 use crate::run::report::what_if::AMENDMENTS;
 use crate::run::scenario::{
-    ParsedScenario, ScenarioEdit, ScenarioVariant, Setting, VARIANT_COUNT_MAX,
+    ParsedScenario, ScenarioEdit, ScenarioVariant, Setting, VARIANT_COUNT_MAX, is_zone_name,
 };
 use crate::run::simulation::{Budget, RunOptions};
 use crate::state::context::Amendment;
@@ -24,7 +25,7 @@ pub(super) struct ExperimentColumn {
     /// Whether it has changes that its file does not know of.
     pub(super) is_trial: bool,
     /// The changes that wait for its clients, each with its place in the file.
-    pub(super) waiting: Vec<(ScenarioEdit, Span)>,
+    pub(super) traffic_edits: Vec<(ScenarioEdit, Span)>,
     /// Those of `--vary`.
     settings: Vec<Setting>,
     pub(super) added_clients: Vec<String>,
@@ -49,7 +50,7 @@ impl ExperimentColumn {
             scenario: scenario
                 .with_variant(variant)
                 .map_err(|it| it.at(variant.span))?,
-            waiting: waiting.map(|it| (it.clone(), variant.span)).collect(),
+            traffic_edits: waiting.map(|it| (it.clone(), variant.span)).collect(),
             ..Self::default()
         })
     }
@@ -59,6 +60,26 @@ impl ExperimentColumn {
             amendment: self.amendment,
             ..budget.into()
         }
+    }
+
+    /// The machines that it has, or lacks, unlike another.
+    pub(super) fn machines_beside(&self, other: &Self) -> Vec<String> {
+        let only = |sign, a: &Self, b: &Self| -> Vec<String> {
+            let known: FlatSet<&str> = b.scenario.nodes.iter().map(|it| it.name.as_str()).collect();
+            let own = a
+                .scenario
+                .nodes
+                .iter()
+                .filter(|it| !known.contains(&it.name.as_str()));
+            own.map(|node| {
+                let zones = node.labels.iter().filter(|(key, _)| is_zone_name(key));
+                zones.fold(format!("{sign}{}", node.name), |text, (key, value)| {
+                    format!("{text} ({key}={value})")
+                })
+            })
+            .collect()
+        };
+        [only('+', self, other), only('-', other, self)].concat()
     }
 
     pub(super) fn invalid(&self, diagnostics: Diagnostics) -> Invalid {
@@ -90,7 +111,8 @@ pub(super) fn amended(scenario: &ParsedScenario) -> Vec<ExperimentColumn> {
         ExperimentColumn {
             name: name.to_owned(),
             changes: is_trial.then(|| name.to_owned()).into_iter().collect(),
-            scenario: scenario.clone(),
+            // The run itself has judged them.
+            scenario: scenario.edited(|it| it.expectations.clear()),
             amendment,
             is_trial,
             ..ExperimentColumn::default()
@@ -146,7 +168,7 @@ pub(super) fn varied(
                     .changes
                     .extend(settings.iter().map(ToString::to_string));
                 column
-                    .waiting
+                    .traffic_edits
                     .extend(waiting.iter().map(|it| (it.clone(), end)));
                 (column.is_trial, column.settings) = (true, settings.clone());
             }

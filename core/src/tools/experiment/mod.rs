@@ -175,9 +175,16 @@ impl Experiment {
             AssumptionKind::Clients,
             column.added_clients.iter().cloned(),
         );
+        if !column.traffic_edits.is_empty() {
+            verdict.assume(
+                AssumptionKind::Capacity,
+                clients::unlimited_images(simulation.swarm()),
+            );
+        }
         verdict.cut_short.extend(column.unknown.iter().cloned());
         VariantOutcome {
             changes: column.changes.clone(),
+            machines: column.machines_beside(&self.columns[0].0),
             ..VariantOutcome::of(&column.name, (scenario, simulation), outcome, &verdict)
         }
     }

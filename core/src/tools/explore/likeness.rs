@@ -53,6 +53,17 @@ fn expanded<'t>(texts: impl Iterator<Item = &'t str>, scenario: &ParsedScenario)
     all
 }
 
+/// The changes of a remedy or a what-if as flags, which may name nodes.
+fn edit_flags(scenario: &ParsedScenario) -> impl Iterator<Item = String> {
+    let remedies = scenario.edits.iter().map(|(service, it)| it.forms(service));
+    let what_ifs = scenario
+        .overrides
+        .specs
+        .iter()
+        .map(|it| it.edit.forms(&it.service));
+    remedies.chain(what_ifs).map(|it| it.flags)
+}
+
 /// What a scenario cannot tell apart. `scaled` are the services whose slots matter to its operations.
 pub(super) fn of(scenario: &ParsedScenario, scaled: FlatSet<String>) -> Arc<Likeness> {
     let lines = scenario.steps.iter().filter_map(|it| match &it.action {
@@ -96,17 +107,7 @@ pub(super) fn of(scenario: &ParsedScenario, scaled: FlatSet<String>) -> Arc<Like
             .values()
             .flat_map(|it| it.preloaded_on.iter().cloned()),
     );
-    let edits = scenario
-        .edits
-        .iter()
-        .map(|(service, it)| it.forms(service).flags)
-        .chain(
-            scenario
-                .overrides
-                .specs
-                .iter()
-                .map(|it| it.edit.forms(&it.service).flags),
-        );
+    let edits = edit_flags(scenario);
     let files = (files.into_iter()).chain(scenario.environment.values().cloned());
     let existing = scenario
         .existing

@@ -1,95 +1,105 @@
 //! Variants side by side as a document: the table first, then the causes and the odds.
 
 use std::fmt;
+use std::iter::once;
 
 use super::{ExperimentResult, OutcomeCell, OutcomeRow, VariantOutcome};
 use crate::run::report::document::{
     self, Document, DocumentPart, ListItem, Rating, Table, TestCase,
 };
-use crate::run::report::verdict::add_notes;
+use crate::state::message::listed;
 
 /// A document has at most so many rows. The data has all.
 const ROW_COUNT_MAX: usize = 16;
-/// More variants than this go into further tables.
-const COLUMN_COUNT_MAX: usize = 4;
-/// The width of the text that `Display` writes.
+/// The width of a table, and of the text that `Display` writes.
 const WIDTH: usize = 100;
 
 impl ExperimentResult {
     /// The result for people, in any [format](document).
     pub fn document(&self) -> Document {
-        let mut document = self.with_parts(self.parts());
-        let mut assumed = Vec::new();
-        for one in self.variants.iter().flat_map(|it| &it.assumed) {
-            one.clone().merge_into(&mut assumed);
-        }
-        let notes = assumed.iter().map(|it| (it.to_string(), &it.remedy));
-        add_notes(&mut document, "Assumed", notes.collect());
-        document
+        self.verdict.sign(self.with_parts(self.parts()))
     }
 
-    /// The same with only the table and what has failed.
+    /// The same with only the rows that differ, and what has failed or is not known.
     pub fn brief_document(&self) -> Document {
-        let mut document = self.with_parts(self.tables());
-        if self.variants.iter().any(|it| !it.assumed.is_empty()) {
-            document.headline.push_str(" It rests on assumptions.");
+        let rows = self.shown_rows();
+        let mut document =
+            self.with_parts(self.tables(&rows[..rows.partition_point(|it| it.differs)]));
+        let mut verdict = self.verdict.clone();
+        let kinds: Vec<String> = verdict.assumed.drain(..).map(|it| it.kind).collect();
+        if !kinds.is_empty() {
+            document.headline = format!("{} Assumed: {}.", document.headline, kinds.join(", "));
         }
-        document
+        verdict.sign(document)
     }
 
-    fn with_parts(&self, parts: Vec<DocumentPart>) -> Document {
-        let mut document = Document {
+    fn with_parts(&self, mut parts: Vec<DocumentPart>) -> Document {
+        let failed = self
+            .verdict
+            .failed
+            .iter()
+            .map(|it| ListItem::judged(Rating::Bad, it));
+        parts.extend(titled("Problems", failed.collect()));
+        Document {
             title: self
                 .question
                 .clone()
                 .unwrap_or_else(|| "What if?".to_owned()),
             headline: self.headline(),
-            verdict: if self.passes {
-                Rating::Good
-            } else {
-                Rating::Bad
-            },
+            verdict: Rating::Good,
             parts,
-            cases: self.variants.iter().map(case).collect(),
-        };
-        let mut section =
-            |heading: &str, rating, lines: &dyn Fn(&VariantOutcome) -> Vec<&String>| {
-                let items = self.variants.iter().flat_map(|variant| {
-                    let all = lines(variant).into_iter();
-                    all.map(move |line| {
-                        ListItem::judged(rating, format!("{}: {line}", variant.name))
-                    })
-                });
-                let parts = titled(heading, items.collect());
-                if !parts.is_empty() {
-                    document.verdict = document.verdict.max(rating);
-                }
-                document.parts.extend(parts);
-            };
-        section("Problems", Rating::Bad, &|it| {
-            it.failed
+            cases: self
+                .variants
                 .iter()
-                .filter(|line| !it.cut_short.contains(line))
-                .collect()
-        });
-        section("Not known", Rating::Warning, &|it| {
-            it.cut_short.iter().collect()
-        });
-        document
+                .map(case)
+                .chain(self.differences())
+                .collect(),
+        }
+    }
+
+    /// A test report has no tables, so each row that differs is a case with a warning.
+    fn differences(&self) -> impl Iterator<Item = TestCase> {
+        self.shown_rows().iter().filter(|it| it.differs).map(|row| {
+            let cells =
+                row.cells
+                    .iter()
+                    .zip(&self.variants)
+                    .map(|(cell, variant)| match &cell.chance {
+                        Some(chance) => format!("{}: {} ({chance})", variant.name, cell.value),
+                        None => format!("{}: {}", variant.name, cell.value),
+                    });
+            let lines: Vec<String> = cells
+                .chain(row.cause.iter().map(ToString::to_string))
+                .collect();
+            TestCase {
+                name: row.title.to_string(),
+                verdict: Rating::Warning,
+                text: lines.join("\n"),
+                place: None,
+            }
+        })
     }
 
     fn shown_rows(&self) -> &[OutcomeRow] {
         &self.rows[..self.rows.len().min(ROW_COUNT_MAX)]
     }
 
-    fn tables(&self) -> Vec<DocumentPart> {
-        let rows = self.shown_rows();
-        let firsts = (0..self.variants.len()).step_by(COLUMN_COUNT_MAX);
-        let mut parts: Vec<_> = firsts
-            .map(|it| DocumentPart::Table(self.table(rows, it)))
-            .collect();
-        if rows.len() < self.rows.len() {
-            let (shown, all) = (rows.len(), self.rows.len());
+    /// A column for each variant; or a line for each, if that takes fewer tables.
+    fn tables(&self, rows: &[OutcomeRow]) -> Vec<DocumentPart> {
+        if rows.is_empty() {
+            return Vec::new();
+        }
+        let lines = self.lines(rows);
+        let turned =
+            (0..lines[0].len()).map(|column| lines.iter().map(|it| it[column].clone()).collect());
+        let (upright, turned) = (split(&lines), split(&turned.collect::<Vec<_>>()));
+        let mut parts = if turned.len() < upright.len() {
+            turned
+        } else {
+            upright
+        };
+        let (shown, all) = (rows.len(), self.rows.len());
+        if shown == ROW_COUNT_MAX && shown < all {
             parts.push(DocumentPart::Paragraph(format!(
                 "These are {shown} of {all} rows; `--format json` has all."
             )));
@@ -99,7 +109,8 @@ impl ExperimentResult {
 
     /// The table, the causes and the odds, to be a part of another document.
     pub fn parts(&self) -> Vec<DocumentPart> {
-        let (rows, mut parts) = (self.shown_rows(), self.tables());
+        let rows = self.shown_rows();
+        let mut parts = self.tables(rows);
         let causes = rows.iter().filter_map(|row| {
             let cause = row.cause.as_ref()?;
             Some(ListItem::new(format!("{} — {cause}", row.title)))
@@ -120,14 +131,16 @@ impl ExperimentResult {
                 })
         });
         parts.extend(titled("* By chance", odds.collect()));
+        let changed = self.variants.iter().filter(|it| !it.machines.is_empty());
+        let machines =
+            changed.map(|it| ListItem::new(format!("{}: {}", it.name, listed(&it.machines))));
+        parts.extend(titled("Machines", machines.collect()));
         parts
     }
 
-    fn table(&self, rows: &[OutcomeRow], first: usize) -> Table {
-        let columns = first..self.variants.len().min(first + COLUMN_COUNT_MAX);
-        let names = self.variants[columns.clone()]
-            .iter()
-            .map(|it| it.name.clone());
+    /// The names of the variants, and then each row.
+    fn lines(&self, rows: &[OutcomeRow]) -> Vec<Vec<String>> {
+        let names = self.variants.iter().map(|it| it.name.clone());
         let cell = |it: &OutcomeCell| {
             format!(
                 "{}{}",
@@ -136,17 +149,13 @@ impl ExperimentResult {
             )
         };
         let rows = rows.iter().map(|row| {
-            let cells = row.cells[columns.clone()].iter().map(cell);
-            [row.title.to_string()].into_iter().chain(cells).collect()
+            once(row.title.to_string())
+                .chain(row.cells.iter().map(cell))
+                .collect()
         });
-        Table {
-            columns: [String::new()]
-                .into_iter()
-                .chain(names)
-                .map(|it| (it, false))
-                .collect(),
-            rows: rows.collect(),
-        }
+        once(once(String::new()).chain(names).collect())
+            .chain(rows)
+            .collect()
     }
 
     fn headline(&self) -> String {
@@ -156,9 +165,9 @@ impl ExperimentResult {
             .filter(|it| !it.failed.is_empty())
             .count();
         let result = match (failed, self.rows.iter().filter(|it| it.differs).count()) {
-            (0, 0) => "The variants do not differ".to_owned(),
-            (0, 1) => "The variants differ in the first row".to_owned(),
-            (0, count) => format!("The variants differ in the first {count} rows"),
+            (0, 0) => "Nothing differs".to_owned(),
+            (0, 1) => "1 outcome differs".to_owned(),
+            (0, count) => format!("{count} outcomes differ"),
             _ => format!("{failed} of {} variants fail", self.variants.len()),
         };
         let has_odds = self
@@ -167,7 +176,12 @@ impl ExperimentResult {
             .flat_map(|it| &it.cells)
             .any(|it| it.chance.is_some());
         match self.runs {
-            0 => format!("{result}. Each was played once: a real swarm may decide otherwise."),
+            0 => format!(
+                "{result}. Each variant was played once: a real swarm may decide otherwise."
+            ),
+            1 => format!(
+                "{result}. Each variant was played only twice: a real swarm may decide otherwise."
+            ),
             runs if has_odds => {
                 format!("{result}. In {runs} more runs, only cells with * change.")
             }
@@ -180,6 +194,32 @@ impl fmt::Display for ExperimentResult {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&document::text(&self.document(), WIDTH))
     }
+}
+
+/// Tables that each have the first column, and as many others as fit: at least two. The first line has the headings.
+fn split(lines: &[Vec<String>]) -> Vec<DocumentPart> {
+    let width = |column: usize| {
+        2 + lines
+            .iter()
+            .map(|it| it[column].chars().count())
+            .max()
+            .unwrap_or(0)
+    };
+    let (mut tables, mut first, count) = (Vec::new(), 1, lines[0].len());
+    while first < count {
+        let fits = |&end: &usize| once(0).chain(first..end).map(width).sum::<usize>() <= WIDTH;
+        let end = (first + 2..=count)
+            .take_while(fits)
+            .last()
+            .unwrap_or(count.min(first + 2));
+        let part = |line: &Vec<String>| [&line[..1], &line[first..end]].concat();
+        tables.push(DocumentPart::Table(Table {
+            columns: part(&lines[0]).into_iter().map(|it| (it, false)).collect(),
+            rows: lines[1..].iter().map(part).collect(),
+        }));
+        first = end;
+    }
+    tables
 }
 
 fn titled(heading: &str, items: Vec<ListItem>) -> Vec<DocumentPart> {

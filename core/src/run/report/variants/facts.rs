@@ -13,7 +13,7 @@ use crate::run::report::traffic::TrafficView;
 use crate::run::scenario::{Action, Scenario};
 use crate::run::simulation::{ExpectationOutcome, Simulation};
 use crate::state::message::{Message, compare, experiment as message};
-use crate::state::model::{Service, TaskState};
+use crate::state::model::{Service, ServiceMode, TaskState};
 use crate::swarm::ServiceStatus;
 use crate::swarm::local_data::has_local_data;
 
@@ -175,6 +175,18 @@ impl<'r> FactSource<'r> {
         all.fold(None, Option::or)
     }
 
+    /// A task that an update waits for has its reason in the finding about that update.
+    fn cause_of_shortage(&self, shortage: &'r RatedFinding) -> Message {
+        let swarm = self.simulation.swarm();
+        let own = causes::of_finding(swarm, shortage);
+        let stuck = self
+            .untold
+            .get(&(FindingKind::UpdateStuck, &shortage.subject.name));
+        stuck
+            .filter(|_| own == shortage.message)
+            .map_or(own, |it| causes::of_finding(swarm, it))
+    }
+
     fn quorum(&mut self) {
         let mut fact = OutcomeFact::new(FactTopic::Quorum, "", message::quorum(), message::kept());
         if let Some(lost) = self.take(&[FindingKind::Quorum], SWARM) {
@@ -294,7 +306,7 @@ impl<'r> FactSource<'r> {
         let shortage = SHORTAGES
             .iter()
             .find_map(|&kind| self.untold.get(&(kind, name)));
-        let lasting_cause = shortage.map(|it| causes::of_finding(swarm, it));
+        let lasting_cause = shortage.map(|it| self.cause_of_shortage(it));
         self.facts.push(match found {
             Some(it) if it.is_over => {
                 let cause = lowest
@@ -319,7 +331,7 @@ impl<'r> FactSource<'r> {
         match lowest {
             Some(it) => {
                 self.facts
-                    .push(fewest.bad(message::running(it.running, it.of), it.running, cause))
+                    .push(fewest.bad(message::running(it.running, it.of), it.running, cause));
             }
             None if never_serves => {}
             None => self.facts.push(fewest),
@@ -344,11 +356,14 @@ impl<'r> FactSource<'r> {
             message::tasks_of(name),
             value(count, status.wanted),
         );
-        let asked = (count == status.wanted).then(|| message::wanted(count));
+        let asked = (count == status.wanted).then(|| match service.spec.mode {
+            ServiceMode::Global => message::eligible(count, count),
+            _ => message::wanted(count),
+        });
         self.facts.push(OutcomeFact {
             amount: count,
             is_bad: short.is_some(),
-            cause: short.map(|it| causes::of_finding(swarm, it)).or(asked),
+            cause: short.map(|it| self.cause_of_shortage(it)).or(asked),
             ..fact
         });
         let tasks = swarm.kernel.store.tasks_of_service(service.id);
@@ -433,7 +448,7 @@ impl<'r> FactSource<'r> {
         match self.take(&[FindingKind::DataLeftBehind], name) {
             Some(it) => {
                 self.facts
-                    .push(fact.bad(message::left_behind(), 0, Some(it.message.clone())))
+                    .push(fact.bad(message::left_behind(), 0, Some(it.message.clone())));
             }
             None => self
                 .facts
@@ -458,10 +473,9 @@ impl<'r> FactSource<'r> {
             let title = message::expected(one.message.clone());
             let mut fact =
                 OutcomeFact::new(FactTopic::Expectation, &one.claim, title, message::holds());
-            fact.place = *counts
-                .entry(&one.claim)
-                .and_modify(|it| *it += 1)
-                .or_default();
+            let count = counts.entry(&one.claim).or_default();
+            fact.place = *count;
+            *count += 1;
             self.facts.push(match one.judgement.outcome {
                 ExpectationOutcome::Holds => fact,
                 ExpectationOutcome::Fails => {

@@ -29,6 +29,8 @@ pub struct VariantOutcome {
     pub name: String,
     /// What it changes in the shared story.
     pub changes: Vec<String>,
+    /// The machines that it has, or lacks, unlike the first variant: `+manager4 (zone=a)`, `-worker3`.
+    pub machines: Vec<String>,
     /// What matters most, in a few words. Beside other variants, that is the first thing in which they differ.
     pub answer: Message,
     /// Whether that answer is bad news.
@@ -64,6 +66,7 @@ impl VariantOutcome {
         Self {
             name: name.to_owned(),
             changes: Vec::new(),
+            machines: Vec::new(),
             answer: worst.map_or_else(message::nothing_wrong, OutcomeFact::answer),
             is_bad: worst.is_some(),
             failed: failed.cloned().collect(),
@@ -95,8 +98,8 @@ pub struct ExperimentResult {
     pub rows: Vec<OutcomeRow>,
     /// How many further seeds were played of each variant, to see what depends on chance.
     pub runs: usize,
-    /// Whether no variant has failed.
-    pub passes: bool,
+    /// It passes if no variant has failed. Each of its lines begins with the name of a variant.
+    pub verdict: Verdict,
 }
 
 impl ExperimentResult {
@@ -113,7 +116,7 @@ impl ExperimentResult {
         }
         Self {
             question,
-            passes: variants.iter().all(|it| it.failed.is_empty()),
+            verdict: verdict(&variants),
             variants,
             rows,
             runs,
@@ -124,4 +127,21 @@ impl ExperimentResult {
     pub fn variant(&self, name: &str) -> Option<&VariantOutcome> {
         self.variants.iter().find(|it| it.name == name)
     }
+}
+
+fn verdict(variants: &[VariantOutcome]) -> Verdict {
+    let mut verdict = Verdict::empty();
+    for variant in variants {
+        let named = |line: &String| format!("{}: {line}", variant.name);
+        verdict.fail(variant.failed.iter().map(named));
+        let unknown = variant
+            .cut_short
+            .iter()
+            .filter(|it| !variant.failed.contains(it));
+        verdict.cut_short.extend(unknown.map(named));
+        for one in &variant.assumed {
+            one.clone().merge_into(&mut verdict.assumed);
+        }
+    }
+    verdict
 }

@@ -3,9 +3,7 @@
 use serde::Serialize;
 
 use super::{FactTopic, OutcomeFact, VariantOutcome};
-use crate::base::collections::{
-    BTreeMap, BTreeSet, CollectTree as _, FlatMap, FlatSet, StableSort as _,
-};
+use crate::base::collections::{BTreeMap, CollectTree as _, FlatMap, FlatSet, StableSort as _};
 use crate::base::time::SECOND;
 use crate::state::message::{Argument, Message, compare, experiment as message, joined};
 
@@ -105,11 +103,12 @@ pub(super) fn of(own: &[VariantOutcome], drawn: &[VariantOutcome]) -> Vec<Outcom
         let row = row(model, &samples, own);
         let is_shown = match model.topic {
             // A step or an expectation that only one variant has is a change, and no outcome.
-            FactTopic::Command => has_bad_news,
+            FactTopic::Command | FactTopic::Fewest => has_bad_news,
             FactTopic::Expectation => samples.iter().any(|it| is_bad(it.own)),
             FactTopic::Latency | FactTopic::Nodes => row.differs && !row.is_by_chance,
-            FactTopic::Fewest => has_bad_news,
             FactTopic::Pitfall => row.differs,
+            // That a variant lacks a service shows in the row of its tasks.
+            FactTopic::Data | FactTopic::Outage if row.differs => has_bad_news,
             topic => {
                 has_bad_news
                     || row.differs
@@ -121,26 +120,45 @@ pub(super) fn of(own: &[VariantOutcome], drawn: &[VariantOutcome]) -> Vec<Outcom
     });
     let mut rows: Vec<OutcomeRow> = rows.collect();
     let differing = rows.iter().filter(|it| it.differs && !it.is_by_chance);
-    let differing: BTreeSet<_> = differing
-        .map(|it| (it.topic, it.subject.clone()))
+    let differing = differing
+        .map(|it| ((it.topic, it.subject.clone()), it.cause.clone()))
         .collect_tree();
     rows.retain(|it| !is_implied(it, &differing));
-    rows.order_by_key(|it| (!it.differs, it.is_by_chance, it.topic));
+    rows.order_by_key(|it| {
+        // Another number of tasks is mostly the change itself.
+        let is_as_asked = it.topic == FactTopic::Tasks && it.cells.iter().all(|it| !it.is_bad);
+        (
+            !it.differs,
+            it.is_by_chance,
+            if is_as_asked {
+                FactTopic::Nodes
+            } else {
+                it.topic
+            },
+        )
+    });
     rows
 }
 
-/// Whether a row would only repeat, in other numbers, one of those that differ.
-fn is_implied(row: &OutcomeRow, differing: &BTreeSet<(FactTopic, String)>) -> bool {
-    let differs = |topic, subject: &str| differing.contains(&(topic, subject.to_owned()));
+/// Whether a row would only repeat, in other numbers, one of those that differ. These come with their causes.
+fn is_implied(
+    row: &OutcomeRow,
+    differing: &BTreeMap<(FactTopic, String), Option<Message>>,
+) -> bool {
+    let differs = |topic, subject: &str| differing.contains_key(&(topic, subject.to_owned()));
     match row.topic {
         FactTopic::Fewest => {
             differs(FactTopic::Outage, &row.subject)
                 || differs(FactTopic::Tasks, &row.subject)
                     && row.cells.iter().all(|it| it.value == row.cells[0].value)
         }
+        FactTopic::Tasks => {
+            row.cause.is_some()
+                && differing.get(&(FactTopic::Outage, row.subject.clone())) == Some(&row.cause)
+        }
         FactTopic::Latency => differs(FactTopic::Requests, ""),
         FactTopic::Nodes | FactTopic::Pitfall => {
-            differing.first().is_some_and(|it| it.0 < row.topic)
+            differing.keys().next().is_some_and(|it| it.0 < row.topic)
         }
         _ => false,
     }

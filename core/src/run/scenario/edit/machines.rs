@@ -274,7 +274,9 @@ impl ParsedScenario {
         for client in &self.traffic {
             match &client.target {
                 TrafficTarget::Port { nodes, .. } => {
-                    nodes.iter().for_each(|it| note(it, "a client"))
+                    for node in nodes {
+                        note(node, "a client");
+                    }
                 }
                 TrafficTarget::Name { on, .. } => note(on, "a client"),
             }

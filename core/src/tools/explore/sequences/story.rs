@@ -272,6 +272,7 @@ impl SearchSpace {
             let broken = judged
                 .claim()
                 .map_or(judged.promise.to_string(), ToString::to_string);
+            it.variants.clear();
             it.description = Some(format!("What this breaks: {broken}"));
             (it.seed, it.until) = (seed, Some(until));
             it.expectations = judged.expectation.iter().cloned().collect();

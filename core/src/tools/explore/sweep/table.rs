@@ -8,6 +8,7 @@ use super::{Summary, Sweep};
 use crate::base::collections::FlatMap;
 use crate::docker::cli::print::TextTable;
 use crate::run::report::document::wrap;
+use crate::run::report::finding::FindingKind;
 
 /// If more expectations fail than this, they share one column.
 const FAILURE_COLUMNS_MAX: usize = 3;
@@ -132,7 +133,7 @@ impl Sweep {
                 Some((
                     index,
                     runs.iter()
-                        .find(|it| !it.findings.is_empty())?
+                        .find(|run| run.findings.iter().any(|it| it.0 != FindingKind::Pitfall))?
                         .answer
                         .as_ref()?,
                 ))

@@ -1,0 +1,176 @@
+//! `swarmlab run` with variants.
+
+use expect_test::expect;
+
+use crate::{check, plan, run, run_in};
+
+const STORY: &str = "\
+cluster:
+  nodes:
+  - {name: boss, role: manager, availability: drain, labels: {zone: a}}
+  - {name: w1, labels: {zone: a}}
+  - {name: w2, labels: {zone: b}}
+  - {name: w3, labels: {zone: c}}
+steps:
+- {at: 1s, run: docker service create -d --name web --replicas 3 --replicas-max-per-node 1 -p 80:80 nginx}
+expect:
+- {at: end, service: web, serving: 3}
+";
+
+#[test]
+fn a_count_is_a_total_and_the_report_names_the_machines() {
+    let arguments = ["run", "-", "--seeds=3", "--vary", "cluster.workers=3,2,5"];
+    check(
+        &arguments,
+        STORY,
+        0,
+        &expect![[r#"
+            What if cluster.workers=3, 2 or 5?
+
+                                       workers=3   workers=2   workers=5
+              web at the end           3 of 3 run  2 of 3 run  3 of 3 run
+              expected web: serving 3  holds       fails       holds
+              quorum                   kept        kept        kept
+              web                      stays up    stays up    stays up
+              requests                 none fail   none fail   none fail
+
+            Why:
+              web at the end — workers=2: web.3 waits for a node: no suitable node (max replicas per node limit
+                exceed; 1 node not available for new tasks)
+              expected web: serving 3 — workers=2: serving 2
+
+            Machines:
+              workers=2: -w3 (zone=c)
+              workers=5: +w4 (zone=a), +w5 (zone=b)
+
+            Assumed:
+              each of these gets 10 requests per second, without retries, through the nodes that answer: web:80
+                  → clients under `traffic`
+
+            ✓ 2 rows differ. In 3 more runs, no cell changes.
+        "#]],
+    );
+    assert_eq!(
+        run(&[&arguments[..], &["--strict"]].concat(), STORY).2,
+        Some(1)
+    );
+}
+
+#[test]
+fn more_traffic_says_what_it_does_not_know() {
+    check(
+        &["run", "-", "--seeds=0", "--vary", "traffic=10x"],
+        STORY,
+        0,
+        &expect![[r#"
+            What if traffic=10x?
+
+                              as it is    traffic=10x
+              quorum          kept        kept
+              web             stays up    stays up
+              requests        none fail   none fail
+              web at the end  3 of 3 run  3 of 3 run
+
+            Assumed:
+              each of these gets 10 requests per second, without retries, through the nodes that answer: web:80
+                  → clients under `traffic`
+              a task of these images handles any number of requests at once, so more traffic does no harm:
+                nginx:latest
+                  → `images.NAME.capacity` and `service_time`
+
+            ✓ Nothing differs. Each variant was played once: a real swarm may decide otherwise.
+        "#]],
+    );
+}
+
+#[test]
+fn a_change_to_no_service_fails_every_command() {
+    for command in ["run", "check --runs=5", "sweep --seeds=1", "maintain"] {
+        let arguments: Vec<_> = command
+            .split(' ')
+            .chain(["-", "--set", "wbe.replicas=2"])
+            .collect();
+        let (text, error, code) = run(&arguments, STORY);
+        assert!(
+            text.contains("`wbe.replicas=2` was not tried"),
+            "{command}: {text}{error}"
+        );
+        assert_eq!(code, Some(1), "{command}");
+    }
+}
+
+#[test]
+fn mistakes_in_variants_have_a_place() {
+    let variants = "variants:
+- {name: a, set: [manager=3, web.replica=2, down=zone=d, down=w1@update]}
+- {name: a, set: [remove-node=w3], steps: [{crash: w3}]}
+- {name: c, set: [down=w1, remove-node=w1, workers=2@5s]}";
+    let (_, error, code) = run(&["run", "-"], &format!("{STORY}{variants}"));
+    let lines: Vec<&str> = error.lines().filter(|it| !it.contains('|')).collect();
+    expect![[r#"
+        -:12:19: error[E0007]: a variant cannot change `manager`
+           = help: did you mean `managers`?
+        -:12:30: error[E0007]: there is no setting of a service `replica`
+           = help: did you mean `replicas`?
+        -:12:45: error[E0007]: there is no label `zone=d`
+           = help: did you mean `zone=a`?
+        -:12:58: error[E0007]: the scenario has no update
+           = help: add one before it, with `update=SERVICE`, or give a time such as `@30s`
+        -:13:10: error[E0012]: two variants are called `a`
+        -:13:52: error[E0013]: there is no node `w3`
+           = help: did you mean `w1`?
+        -:14:28: error[E0007]: the cluster cannot do without `w1`: a step names it
+           = help: `down=w1` lets it fail instead
+        -:14:44: error[E0007]: `workers` holds from the start
+           = help: leave out the `@` and the time"#]]
+    .assert_eq(&lines.join("\n"));
+    assert_eq!(code, Some(2));
+}
+
+#[test]
+fn other_commands_take_one_variant_or_say_that_they_do_not() {
+    let text = format!("{STORY}variants: [{{name: a}}, {{name: b, set: [workers=1]}}]");
+    assert!(
+        run(&["check", "--runs=5", "-"], &text)
+            .0
+            .contains("without its variants: a, b")
+    );
+    let code = |name| run(&["run", "-", "--set", name], &text).2;
+    assert_eq!(
+        ["variant=a", "variant=b", "variant=c"].map(code),
+        [0, 1, 2].map(Some)
+    );
+    assert_eq!(run(&["run", "-", "--show", "raft"], &text).2, Some(2));
+}
+
+#[test]
+fn every_format_keeps_names_as_text_and_hides_passwords() {
+    let text = format!(
+        "{STORY}variants:
+- name: <script>a|b
+- name: b
+  steps:
+  - {{at: 5s, run: docker stack deploy -d -c own.yml own}}
+  - {{at: 9s, run: docker service update -d --env-add PASSWORD=zq81hunter7 nosuch}}"
+    );
+    let stack = "services: {db: {image: redis}}";
+    let directory = plan::directory("experiment", &[("s.yaml", &text), ("own.yml", stack)]);
+    for format in [
+        "text", "json", "jsonl", "markdown", "html", "junit", "github",
+    ] {
+        let (text, error, _) = run_in(
+            &directory,
+            &["run", "s.yaml", "--seeds=0", "--format", format],
+            &[],
+        );
+        assert!(
+            !text.contains("zq81hunter7") && error.is_empty(),
+            "{format}: {text}{error}"
+        );
+        assert!(text.contains("db"), "{format}: {text}");
+        assert!(
+            !["html", "junit"].contains(&format) || !text.contains("<script>"),
+            "{text}"
+        );
+    }
+}

@@ -1,0 +1,41 @@
+"""One question, and its variants side by side."""
+
+from . import _native
+from ._lab import Lab
+from ._questions import Answer
+from ._sweep import Vary, read_vary
+
+_SEED_COUNT_MAX = 1000
+
+
+class Experiment(Answer):
+    """The result of `experiment`. It is true if no variant has failed."""
+
+    @property
+    def answers(self) -> dict[str, str]:
+        """By the name of each variant, what matters most: `quorum: kept`."""
+        return {it["name"]: it["answer"]["text"] for it in self.data()["variants"]}
+
+    @property
+    def table(self) -> dict[str, dict[str, str]]:
+        """The cells by variant and by row, as `pandas.DataFrame` takes them."""
+        data = self.data()
+        table: dict[str, dict[str, str]] = {it["name"]: {} for it in data["variants"]}
+        for row in data["rows"]:
+            for column, cell in zip(table.values(), row["cells"], strict=True):
+                # A story can have the same command twice.
+                title = row["title"]["text"]
+                while title in column:
+                    title += " (again)"
+                column[title] = cell["value"]["text"]
+        return table
+
+
+def experiment(lab: Lab, vary: Vary | None = None, *, seeds: int | None = None) -> Experiment:
+    """Play the lab's variants, and each combination of some values, as `swarmlab run --vary` does.
+
+    A single value is tried with and without. `seeds` further runs of each variant give the odds.
+    """
+    if seeds is not None and not 0 <= seeds <= _SEED_COUNT_MAX:
+        raise ValueError(f"seeds must be from 0 to {_SEED_COUNT_MAX}, found {seeds}")
+    return Experiment(_native.Answer.experiment(lab._core, read_vary(vary)[1], seeds))
