@@ -32,8 +32,9 @@ const REPEAT_COUNT: usize = 4;
 const FAULT_SEARCH_SHARE: usize = 5;
 /// The part for other failures in the last operation of a story.
 const FAULT_STORY_SHARE: usize = 10;
-/// The part for the search that finds what breaks without a change.
-const FAULT_BASELINE_SHARE: usize = 25;
+/// The parts for the searches that find what breaks without a change. The small one mostly settles it. A change is blamed
+/// only for what a search as large as its own has not found.
+const FAULT_BASELINE_SHARES: [usize; 2] = [25, FAULT_SEARCH_SHARE];
 /// No such part is smaller.
 const FAULT_RUN_COUNT_MIN: usize = 1_000;
 
@@ -78,8 +79,28 @@ pub struct TestedRemedy {
 #[derive(Clone, Debug)]
 pub(super) struct RemedyGround {
     cluster: Option<TrialCluster>,
-    /// By depth, for a search without the built-in requirements: those that break.
-    built_in: [OnceLock<Vec<Requirement>>; SequenceSearch::DEPTH_MAX + 1],
+    /// By depth and by share, for a search without the built-in requirements: those that break.
+    built_in: [[OnceLock<Vec<Requirement>>; 2]; SequenceSearch::DEPTH_MAX + 1],
+}
+
+impl RemedyGround {
+    /// Whether up to so many operations break a built-in requirement without any change.
+    fn breaks(
+        &self,
+        space: &SearchSpace,
+        promise: &Requirement,
+        depth: usize,
+        go_on: GoOn<'_>,
+    ) -> bool {
+        let mut counts = FAULT_BASELINE_SHARES
+            .map(|part| share(&space.search, part))
+            .to_vec();
+        counts.dedup();
+        self.built_in[depth].iter().zip(counts).any(|(all, count)| {
+            all.get_or_init(|| built_in_breaks(space, depth, count, go_on))
+                .contains(promise)
+        })
+    }
 }
 
 impl TestedRemedy {
@@ -171,12 +192,7 @@ impl SequenceBatch {
             match own {
                 Some(own) => (own.counterexample.as_ref())
                     .is_some_and(|it| it.operations().count() <= length),
-                None if space.search.only_expected => {
-                    let all = ground.built_in[length]
-                        .get_or_init(|| built_in_breaks(space, length, go_on));
-                    all.contains(promise)
-                }
-                None => false,
+                None => space.search.only_expected && ground.breaks(space, promise, length, go_on),
             }
         };
         let trials = cluster.try_changes(&need(broken, story), &mut |change, changed, risks| {
@@ -194,20 +210,27 @@ impl SequenceBatch {
             };
             // It is searched against the requirements alone.
             new.calm_findings = None;
+            // The search that follows needs runs too.
+            let most = (runs_left / 2).min(share(&space.search, FAULT_STORY_SHARE));
+            let (is_repeated, run_count) = repeats(&new, story, &broken.promise, most, go_on);
+            runs_left = runs_left.saturating_sub(run_count);
+            if is_repeated {
+                return TrialResult::Fails;
+            } else if runs_left <= space.operations.len() {
+                return TrialResult::Untried;
+            }
+            new.search.run_count_max = search.run_count_max.min(runs_left);
             let is_worse = |length: usize, result: &SequenceResult| {
                 let mut all = result
                     .broken
                     .iter()
                     .map(|&it| &new.requirements[it].promise);
-                all.any(|it| {
-                    *it == broken.promise
-                        || !is_known(it, length) && !risks.include(change, it, result.has_bystander)
-                })
+                // Asking about another requirement can take a search.
+                all.clone().any(|it| *it == broken.promise)
+                    || all.any(|it| {
+                        !is_known(it, length) && !risks.include(change, it, result.has_bystander)
+                    })
             };
-            let most = runs_left.min(share(&space.search, FAULT_STORY_SHARE));
-            if repeats(&new, story, &broken.promise, most, go_on) {
-                return TrialResult::Fails;
-            }
             let (tree, results) = search_until(&new, &is_worse, go_on);
             let coverage = tree.coverage(&new, &results);
             runs_left = runs_left.saturating_sub(coverage.runs);
@@ -287,19 +310,19 @@ fn share(search: &SequenceSearch, part: usize) -> usize {
 }
 
 /// Whether a story still breaks its requirement: in one of a few draws, or with one of up to `most` other failures in its
-/// last operation. That rules most changes out without a search.
+/// last operation. That rules most changes out without a search. Also returns the number of runs that it took.
 fn repeats(
     space: &SearchSpace,
     story: &Counterexample,
     promise: &Requirement,
     most: usize,
     go_on: GoOn<'_>,
-) -> bool {
+) -> (bool, usize) {
     let indexes = story
         .operations()
         .map(|told| space.operations.iter().position(|it| it == told));
     let Some(indexes) = indexes.collect::<Option<Vec<usize>>>() else {
-        return false;
+        return (false, 0);
     };
     let breaks = |branch: &SequenceBranch| {
         let mut all = space.broken(branch).into_iter();
@@ -309,7 +332,9 @@ fn repeats(
         .into_iter()
         .chain(indexes.into_iter().map(Some))
         .collect();
+    let mut run_count = 0;
     let is_repeated = (0..if space.has_draws() { REPEAT_COUNT } else { 1 }).any(|draw| {
+        run_count += moves.len();
         let tape = |step: usize| {
             Tape::new(
                 DrawScript::default(),
@@ -326,7 +351,7 @@ fn repeats(
         breaks(&branch)
     });
     if is_repeated || story.faults.is_empty() {
-        return is_repeated;
+        return (is_repeated, run_count);
     }
     let (operation, mut is_broken) = (moves.pop().flatten(), false);
     let path = moves.into_iter().map(|it| (it, DrawScript::default()));
@@ -335,11 +360,11 @@ fn repeats(
         sample: most.div_ceil(4),
     };
     let run = TreeRun::new(story.seed, path.collect(), operation, limits);
-    space.each_draw(&mut SequencePlayer::default(), &run, &mut |branch| {
+    let draws = space.each_draw(&mut SequencePlayer::default(), &run, &mut |branch| {
         is_broken = breaks(branch);
         !is_broken && go_on(0, 0)
     });
-    is_broken
+    (is_broken, run_count + draws.count)
 }
 
 /// The search with a change. None if the change alone is worse, or leaves nothing to require of a service.
@@ -366,11 +391,16 @@ fn changed_space(
 }
 
 /// The requirements, the built-in ones too, that sequences of up to so many operations break.
-fn built_in_breaks(space: &SearchSpace, depth: usize, go_on: GoOn<'_>) -> Vec<Requirement> {
+fn built_in_breaks(
+    space: &SearchSpace,
+    depth: usize,
+    run_count_max: usize,
+    go_on: GoOn<'_>,
+) -> Vec<Requirement> {
     let search = SequenceSearch {
         only_expected: false,
         depth,
-        run_count_max: share(&space.search, FAULT_BASELINE_SHARE),
+        run_count_max,
         ..space.search.clone()
     };
     let Ok(mut whole) = SearchSpace::new(
