@@ -23,6 +23,8 @@ pub(crate) struct Tape {
     /// Stands for all that the decisions have changed.
     effect: u64,
     is_pending: bool,
+    /// The runs that are left for this draw and for those that depart from it; 0 in a sample.
+    pub(crate) spare_count: usize,
 }
 
 /// A point after which draws with the same effect go on alike.
@@ -82,6 +84,13 @@ impl Tape {
         if std::mem::take(&mut self.is_pending) {
             self.mark(digest((self.effect, effect())), false);
         }
+    }
+
+    /// Whether [`Self::note_rest`] can spare a draw. It cannot before draws have parted, or once they are too many to play all.
+    pub(crate) fn wants_rest(&self) -> bool {
+        let free = self.taken.iter().skip(self.script.len());
+        let other_count = free.fold(0_usize, |sum, it| sum.saturating_add(it.1 as usize - 1));
+        !self.taken.is_empty() && other_count < self.spare_count
     }
 
     /// Says that the swarm has come to rest in a state, after which the past no longer matters.

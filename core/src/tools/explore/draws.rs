@@ -64,6 +64,10 @@ impl DrawLimits {
         let (mut open, mut seen) = (Vec::<Vec<Departure>>::new(), BTreeSet::new());
         let (mut count, mut least_guess, mut is_hopeless) = (0, u64::MAX, false);
         loop {
+            if !is_hopeless {
+                let open_count: usize = open.iter().map(Vec::len).sum();
+                tape.spare_count = self.most.saturating_sub(count + open_count);
+            }
             count += 1;
             let Some(played) = play(tape) else {
                 return DrawCount {

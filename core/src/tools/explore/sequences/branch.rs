@@ -205,10 +205,12 @@ impl BusyBranch<'_> {
         }
     }
 
-    /// Tells the tape the state, if the cluster is at rest.
+    /// Tells the tape the state, if the cluster is at rest. On a large one, that costs as much as the operation.
     fn mark(&mut self) {
         self.rest_count += 1;
-        if matches!(self.source, FaultSource::Tape { has_marks: true }) {
+        if matches!(self.source, FaultSource::Tape { has_marks: true })
+            && self.branch.tape().wants_rest()
+        {
             let state = self.space.digest(self.branch);
             // The second half of an operation is about its own nodes.
             let subject = self.operation.filter(|it| it.is_on_nodes());

@@ -245,7 +245,8 @@ impl SequenceTree {
         let factor = (self.states.len() * space.search.depth) as u64;
         let mut sum = 0_u64;
         for operation in (0..self.weights.len()).filter(|&it| space.may_follow(&[], it)) {
-            let tape = Tape::new(DrawScript::default(), Some(Stream::new(seed, "guess")));
+            let mut tape = Tape::new(DrawScript::default(), Some(Stream::new(seed, "guess")));
+            tape.spare_count = usize::MAX;
             let tape = std::mem::take(space.step(from, Some(operation), tape, true).tape());
             self.weights[operation] = if space.search.fault_count_max > 0 {
                 fault_guess(&tape, space)
