@@ -39,7 +39,10 @@ impl Swarm {
         });
         drop(wanted);
         if let Some(explorer) = self.kernel.chance.explorer() {
-            (explorer.pace.lost, explorer.pace.has_waiting_task) = (lost, has_waiting_task);
+            explorer
+                .pace
+                .set_lost(lost, self.kernel.now, explorer.likeness.lasting_ns);
+            explorer.pace.has_waiting_task = has_waiting_task;
         }
     }
 }

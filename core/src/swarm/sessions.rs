@@ -493,7 +493,7 @@ impl Swarm {
             .kernel
             .chance
             .explorer()
-            .is_some_and(|it| it.pace.lost.contains(&node))
+            .is_some_and(|it| it.pace.is_lost(node))
         {
             self.note_lost_nodes();
         }

@@ -30,6 +30,8 @@ pub(crate) struct Likeness {
     pub(crate) managers_differ: bool,
     /// Whether a node that has pulled an image starts its next task sooner.
     pub(crate) has_slow_images: bool,
+    /// How long a failure lasts. All times after that are alike for noticing it: it is not noticed.
+    pub(crate) lasting_ns: u64,
 }
 
 /// The part of a search that is inside its runs.

@@ -1,13 +1,14 @@
 //! The delays that a search tries: the two ends of each range that can change what becomes of a task.
 //!
 //! The loss of each node is noticed as early and as late as it can be, and so each node comes back if a task waits.
+//! A node that is repaired before the latest time may not be missed at all, so it is also missed just before its repair.
 //! The delays of Raft and of the other sessions are all long or all short. Workers use one manager, which does not
 //! lead. If that one fails, one worker at a time is slow enough to be marked down.
 
 use super::{ChoiceKind, Tape};
-use crate::base::collections::FlatSet;
+use crate::base::collections::{FlatMap, FlatSet};
 use crate::base::ids::NodeId;
-use crate::base::time::MILLISECOND;
+use crate::base::time::{MILLISECOND, SimTime};
 
 /// Managers that tick at the same instant would split every vote.
 const PHASE_GAP_NS: u64 = 3 * MILLISECOND;
@@ -19,8 +20,10 @@ const PROMPT_ATTEMPT_COUNT_MAX: u32 = 3;
 /// What a search has decided about time.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Pace {
-    /// The nodes that cannot reach a manager. The swarm keeps it up to date.
-    pub(crate) lost: FlatSet<NodeId>,
+    /// The nodes that cannot reach a manager, and when each is to be repaired.
+    lost: FlatMap<NodeId, SimTime>,
+    /// When the swarm has last told them, which it does before it asks for a delay.
+    now: SimTime,
     /// Whether a task that is to run does not. The swarm keeps it up to date.
     pub(crate) has_waiting_task: bool,
     /// The manager that workers use.
@@ -55,8 +58,27 @@ impl Pace {
         };
     }
 
-    pub(super) fn is_lost(&self, node: NodeId) -> bool {
-        self.lost.contains(&node)
+    #[inline(never)]
+    pub(crate) fn is_lost(&self, node: NodeId) -> bool {
+        self.lost.contains_key(&node)
+    }
+
+    /// Takes the nodes that cannot reach a manager now.
+    pub(crate) fn set_lost(&mut self, nodes: FlatSet<NodeId>, now: SimTime, lasting_ns: u64) {
+        let repaired_at = |node| self.lost.get(&node).copied().unwrap_or(now + lasting_ns);
+        self.lost = nodes.into_iter().map(|it| (it, repaired_at(it))).collect();
+        self.now = now;
+    }
+
+    /// How long it takes to notice the loss of a node.
+    fn missed_after_ns(&self, tape: &mut Tape, node: NodeId, [least_ns, most_ns]: [u64; 2]) -> u64 {
+        let left_ns = self.lost.get(&node).map_or(0, |it| it.since(self.now));
+        // A repaired node takes a while to come back. Meanwhile it can get the tasks of another that was missed first.
+        let soon_ns = least_ns.saturating_add(MOMENT_NS);
+        let between_ns = left_ns.saturating_sub(MILLISECOND).max(soon_ns);
+        let is_distinct = between_ns > soon_ns || left_ns > 0 && self.lost.len() > 1;
+        let count = 2 + usize::from(is_distinct && between_ns < most_ns);
+        [most_ns, least_ns, between_ns][tape.decide(count)]
     }
 
     /// A duration within a range.
@@ -74,7 +96,7 @@ impl Pace {
             }
             (ChoiceKind::LossNoticed | ChoiceKind::UnknownDown, _) if self.is_lost(node) => {
                 self.missed.insert(node);
-                tape.decide(2) == 0
+                return self.missed_after_ns(tape, node, [least_ns, most_ns]);
             }
             (ChoiceKind::LossNoticed, None) if self.straggler.is_none() => {
                 let way = tape.decide(3);

@@ -103,7 +103,7 @@ impl CheckDraws {
                 faults: Vec::new(),
             },
         );
-        let mut likeness = likeness::of(&check.scenario, FlatSet::new());
+        let mut likeness = likeness::of(&check.scenario, FlatSet::new(), check.lasting_ns);
         if check.given.1.fault_count_max > 1 {
             // Combinations are drawn by name, so one node does not stand for another.
             let own = Arc::make_mut(&mut likeness);

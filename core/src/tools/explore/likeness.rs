@@ -54,7 +54,11 @@ fn expanded<'t>(texts: impl Iterator<Item = &'t str>, scenario: &ParsedScenario)
 }
 
 /// What a scenario cannot tell apart. `scaled` are the services whose slots matter to its operations.
-pub(super) fn of(scenario: &ParsedScenario, scaled: FlatSet<String>) -> Arc<Likeness> {
+pub(super) fn of(
+    scenario: &ParsedScenario,
+    scaled: FlatSet<String>,
+    lasting_ns: u64,
+) -> Arc<Likeness> {
     let lines = scenario.steps.iter().filter_map(|it| match &it.action {
         Action::Run { line, .. } => Some(line.as_str()),
         _ => None,
@@ -150,6 +154,7 @@ pub(super) fn of(scenario: &ParsedScenario, scaled: FlatSet<String>) -> Arc<Like
         kinds: kinds.into_iter().collect(),
         names_slots: sees_all || names_slots,
         scalable: scaled,
+        lasting_ns,
         has_slow_images: scenario.images.values().any(|it| it.size.is_some()),
     })
 }

@@ -212,7 +212,24 @@ fn of_service(service: &Availability) -> Vec<Judged> {
     let (Some(from), Some(last)) = (served_since(service), service.series.last()) else {
         return Vec::new();
     };
-    let name = || service.service.clone();
+    let is_one = |point: &Point| point.running.max(point.desired) <= 1;
+    let is_single = service.series.iter().all(is_one);
+    of_serving(
+        &service.service,
+        from,
+        Count::Exactly(last.running),
+        is_single,
+    )
+}
+
+/// The same for a service that serves from a moment on, with so many tasks in the end.
+pub(super) fn of_serving(
+    service: &str,
+    from: SimTime,
+    last: Count,
+    is_single: bool,
+) -> Vec<Judged> {
+    let name = || service.to_owned();
     let serving = |when, promise, count| {
         let claim = ServiceClaim {
             service: name(),
@@ -227,10 +244,9 @@ fn of_service(service: &Availability) -> Vec<Judged> {
     let recovers = Requirement::Recovers { service: name() };
     let mut promises = vec![
         serving(always, served, between(Some(1), None)),
-        serving(When::End, recovers, Count::Exactly(last.running)),
+        serving(When::End, recovers, last),
     ];
-    let is_one = |point: &Point| point.running.max(point.desired) <= 1;
-    if service.series.iter().all(is_one) {
+    if is_single {
         let alone = Requirement::Alone { service: name() };
         promises.push(serving(always, alone, between(None, Some(1))));
     }

@@ -3,10 +3,12 @@
 //! Swarm never moves a task back, so a cluster that survives every failure today may not after a maintenance.
 
 // `operations` derives what can be done, and `perform` does it to a `branch`. A `space` has the requirements and the
-// start. The `tree` lists the runs, shortest first, and skips each `state` that it has seen (`earlier` for old files).
+// start, where they ask for the `best_start`.
+// The `tree` lists the runs, shortest first, and skips each `state` that it has seen (`earlier` for old files).
 // `play` plays one under each choice, and `batch` all. `findings` has a `story` for what breaks, with its `plot`, and a
 // `remedy` among the `changes`, whose `trial` also tells what it costs.
 mod batch;
+mod best_start;
 mod branch;
 pub(super) mod changes;
 mod document;

@@ -47,6 +47,8 @@ pub(super) struct SearchSpace {
     played: ParsedScenario,
     prepared: Arc<Prepared>,
     pub(super) is_large: bool,
+    /// Whether a draw of the set-up that was not tried may call for stricter requirements.
+    pub(super) may_start_better: bool,
     /// Whether branches count the tasks that wait.
     pub(super) counts_waiting: bool,
     /// The labels whose nodes can fail together.
@@ -120,6 +122,7 @@ impl SearchSpace {
             played: ParsedScenario::default(),
             prepared: Arc::new(Prepared::new(&scenario)),
             is_large: false,
+            may_start_better: false,
             counts_waiting: false,
             zones: Vec::new(),
             scenario,
@@ -201,7 +204,7 @@ impl SearchSpace {
             .edited(|it| (it.until, it.expectations) = (None, expectations));
     }
 
-    /// Notes what the cluster at its start means for choices and failures.
+    /// Notes what the cluster at its start means for choices, failures and requirements.
     fn look_at(&mut self, start: &SequenceBranch, explores: bool) {
         let swarm = start.run.swarm();
         self.is_large = draws::is_large(&start.run);
@@ -223,7 +226,12 @@ impl SearchSpace {
                 && (step_count > 2 || is_seen && count >= NUMBERED_REPLICA_COUNT)
         });
         let scaled: FlatSet<String> = scaled.map(|it| it.subject.clone()).collect();
-        self.likeness = explores.then(|| likeness::of(&self.played, scaled));
+        self.likeness =
+            explores.then(|| likeness::of(&self.played, scaled, self.search.lasting_ns));
+        if explores && !self.search.only_expected {
+            self.require_best_start(start);
+            self.set_expectations();
+        }
     }
 
     /// The number of results after which every requirement is broken, if nothing else is to be learned from more.

@@ -120,12 +120,7 @@ impl SequenceTree {
         let seed_count = search
             .seed_count
             .clamp(1, search.run_count_max.max(1) as u64);
-        let share = sample_size(space) / usize::try_from(seed_count).unwrap_or(usize::MAX);
-        let sample = START_COUNTS[usize::from(space.is_large)] * (1 + search.fault_count_max);
-        let limits = DrawLimits {
-            most: (share / 2).max(1),
-            sample: sample.min(share / 4).max(1),
-        };
+        let limits = start_limits(space, seed_count);
         let starts = (0..seed_count).map(|offset| {
             let seed = space.scenario.seed.wrapping_add(offset);
             TreeRun::new(seed, Arc::default(), None, limits)
@@ -133,7 +128,7 @@ impl SequenceTree {
         Self {
             runs: starts.collect(),
             is_listed: search.depth == 0,
-            is_sample: has_unlisted_chance(&space.scenario),
+            is_sample: space.may_start_better || has_unlisted_chance(&space.scenario),
             ..Self::default()
         }
     }
@@ -453,6 +448,16 @@ impl SequenceTree {
             covered,
             runs: results.iter().map(|it| it.draws).sum(),
         }
+    }
+}
+
+/// The draws of the set-up with each of so many seeds.
+pub(super) fn start_limits(space: &SearchSpace, seed_count: u64) -> DrawLimits {
+    let share = sample_size(space) / usize::try_from(seed_count).unwrap_or(usize::MAX);
+    let sample = START_COUNTS[usize::from(space.is_large)] * (1 + space.search.fault_count_max);
+    DrawLimits {
+        most: (share / 2).max(1),
+        sample: sample.min(share / 4).max(1),
     }
 }
 

@@ -1,0 +1,94 @@
+//! The built-in requirements ask for what a service has after the set-up. If services compete for room, that depends on
+//! chance, and the one that loses the default draw would be asked for less. So each is held to its best draw.
+
+use super::branch::SequenceBranch;
+use super::operations::replicas;
+use super::space::SearchSpace;
+use super::tree::start_limits;
+use crate::base::collections::FlatMap;
+use crate::run::scenario::{Claim, Count};
+use crate::state::model::Service;
+use crate::swarm::{ServiceStatus, Swarm};
+use crate::tools::explore::requirement::{Requirement, of_serving};
+
+/// How a service fares in a draw; greater is better.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct StartShare {
+    serving: u64,
+    is_placed: bool,
+}
+
+impl StartShare {
+    fn of(swarm: &Swarm, service: &Service) -> Self {
+        let tasks = || {
+            swarm
+                .kernel
+                .store
+                .tasks_of_service(service.id)
+                .filter(|it| it.is_wanted())
+        };
+        Self {
+            serving: tasks().filter(|it| swarm.serves(it)).count() as u64,
+            is_placed: tasks().all(|it| it.node_id.is_some()),
+        }
+    }
+}
+
+impl SearchSpace {
+    /// Raises the requirements of the services that lack tasks at `start`, and have more in another draw.
+    pub(super) fn require_best_start(&mut self, start: &SequenceBranch) {
+        let swarm = start.run.swarm();
+        let services = swarm.kernel.store.services();
+        let short: Vec<_> = services
+            .filter(|it| !it.spec.mode.is_job())
+            .map(|it| (it, StartShare::of(swarm, it)))
+            .filter(|(it, own)| own.serving < ServiceStatus::of(swarm, it).wanted)
+            .collect();
+        // Tasks that come and go have no number to compare.
+        if short.is_empty() || !start.has_settled {
+            return;
+        }
+        let (seed, mut best) = (self.scenario.seed, FlatMap::new());
+        let draws = start_limits(self, 1).each((seed, "best start"), false, &mut |tape| {
+            let mut branch = self.start_drawn(seed, tape, false);
+            let drawn = branch.run.swarm();
+            for (index, (service, own)) in short.iter().enumerate().filter(|_| branch.has_settled) {
+                let same = drawn.kernel.store.service_by_name(service.name());
+                let share = same.map(|it| StartShare::of(drawn, it));
+                if let Some(share) =
+                    share.filter(|it| it.serving > 0 && it > best.get(&index).unwrap_or(own))
+                {
+                    best.insert(index, share);
+                }
+            }
+            Some(std::mem::take(branch.tape()))
+        });
+        self.may_start_better = !draws.is_whole;
+        for (index, share) in best {
+            self.require(short[index].0, share);
+        }
+    }
+
+    fn require(&mut self, service: &Service, share: StartShare) {
+        let count = Count::Between {
+            at_least: Some(share.serving),
+            at_most: None,
+        };
+        let (all, is_single) = (&mut self.requirements, replicas(service) == Some(1));
+        for mut new in of_serving(service.name(), self.begins_at, count, is_single) {
+            let is_count = matches!(new.promise, Requirement::Recovers { .. });
+            if is_count
+                && let Some(Claim::Service(claim)) =
+                    new.expectation.as_mut().map(|it| &mut it.claim)
+            {
+                claim.pending = share.is_placed.then_some(Count::Exactly(0));
+            }
+            match all.iter().position(|it| it.promise == new.promise) {
+                Some(index) if is_count => all[index] = new,
+                Some(_) => {}
+                // Those without an expectation stay last.
+                None => all.insert(all.partition_point(|it| it.expectation.is_some()), new),
+            }
+        }
+    }
+}
