@@ -9,6 +9,7 @@ use swarmlab_core::explore::fault::Kind;
 use swarmlab_core::lab::{Error, Lab, Search, SequenceFindings, SequenceSearch};
 use swarmlab_core::report::document::text;
 use swarmlab_core::report::verdict::{CertaintyKind, Verdict};
+use swarmlab_core::time::SECOND;
 
 const FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/data/chance");
 
@@ -382,4 +383,97 @@ steps:
         matches!(Lab::new(story.kept.to_yaml()).run(), Err(Error::Failed(_))),
         "{story}"
     );
+}
+
+/// The number of operations that break a requirement. Its kept file has to fail too.
+fn breaking_length(findings: &SequenceFindings, requirement: &str) -> Option<usize> {
+    let mut all = findings.requirements.iter();
+    let story = all
+        .find(|it| it.text == requirement)?
+        .counterexample
+        .as_ref()?;
+    assert!(
+        matches!(Lab::new(story.kept.to_yaml()).run(), Err(Error::Failed(_))),
+        "{story}"
+    );
+    Some(story.operations().count())
+}
+
+/// The task moves to the second node before that is missed, which uses up its one restart.
+#[test]
+fn two_nodes_are_missed_one_after_the_other_in_a_short_outage() {
+    let lab = Lab::new(
+        "cluster: {managers: [{name: m, availability: drain}], workers: [{count: 2, labels: {zone: b}}]}
+operations: {only: [outage zone=b]}
+steps: [{run: docker service create -d --name web --replicas 2 --restart-max-attempts 1 nginx}]",
+    );
+    let findings = search(&lab, 1, |it| {
+        (it.only_expected, it.lasting_ns) = (false, 14 * SECOND)
+    });
+    assert_eq!(
+        breaking_length(&findings, "web runs again in the end"),
+        Some(1),
+        "{findings}"
+    );
+}
+
+#[test]
+fn a_service_that_loses_the_default_draw_is_held_to_its_best() {
+    // In the default draw, `b` has no task, or one of two.
+    for workers in [2, 3] {
+        let lab = Lab::new(format!(
+            "cluster: {{managers: [{{name: m, availability: drain}}], workers: {workers}}}
+operations: {{only: [join]}}
+steps:
+- run: docker service create -d --name a --replicas 2 --publish mode=host,published=80,target=80 nginx
+- run: docker service create -d --name b --replicas 2 --publish mode=host,published=80,target=80 nginx"
+        ));
+        let findings = search(&lab, 1, |it| it.only_expected = false);
+        for name in ["a", "b"] {
+            let lengths = ["runs again in the end", "is served at every moment"]
+                .map(|it| breaking_length(&findings, &format!("{name} {it}")));
+            assert_eq!(
+                lengths,
+                [Some(0), (workers == 2).then_some(0)],
+                "{findings}"
+            );
+        }
+    }
+}
+
+/// After each operation, the tasks are where they were. The scheduler avoids a node after five failures.
+#[test]
+fn a_state_is_not_skipped_for_its_counts_of_failures_and_restarts() {
+    for (workers, operation, flags, length) in [
+        (2, "outage", "", 5),
+        (1, "maintain", "--restart-max-attempts 2", 3),
+    ] {
+        let lab = Lab::new(format!(
+            "cluster: {{managers: [{{name: m, availability: drain}}], workers: {workers}}}
+operations: {{only: [{operation} worker1]}}
+expect: [{{at: end, service: web, node: worker1, serving: 1}}]
+steps: [{{run: docker service create -d --name web --replicas {workers} {flags} nginx}}]"
+        ));
+        let findings = search(&lab, length, |it| it.lasting_ns = SECOND);
+        assert_eq!(
+            breaking_length(&findings, &findings.requirements[0].text),
+            Some(length),
+            "{findings}"
+        );
+    }
+}
+
+/// A run that stands still uses up its budget, and then counts as breaking every requirement.
+#[test]
+fn a_search_goes_on_while_a_worker_finds_no_leader() {
+    let lab = Lab::new(
+        "cluster: {managers: [{name: m, count: 3, availability: drain}], workers: 1}
+operations: {only: [outage m2]}
+expect: [{at: end, service: web, exists: true}]
+steps: [{run: docker service create -d --name web nginx}]",
+    );
+    let findings = search(&lab, 1, |it| {
+        (it.fault_count_max, it.run_count_max) = (1, 1_000)
+    });
+    assert!(findings.hold(), "{findings}");
 }
