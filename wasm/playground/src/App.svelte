@@ -1,10 +1,9 @@
 <script lang="ts">
   /** The layout of the page. */
-  import { clock } from "./format";
   import { onKey } from "./keys";
-  import { t, words } from "./messages";
+  import { t } from "./messages";
   import type { Opened } from "./opened.svelte";
-  import type { Pair } from "./pair.svelte";
+  import type { Player } from "./player.svelte";
   import { shownTitle } from "./scenarios";
   import { settled } from "./sim";
   import Cluster from "./parts/Cluster.svelte";
@@ -17,12 +16,12 @@
   /** How long the page waits for its first picture before it shows itself without. */
   const PATIENCE_MS = 400;
 
-  let { pair, opened }: { pair: Pair; opened: Opened } = $props();
-  let { active, other, player, watched } = $derived(pair);
+  let { player, opened }: { player: Player; opened: Opened } = $props();
+  let { active, experiment } = $derived(player);
 
   /** The lesson that is open. */
   let lesson = $derived(opened.course?.current ?? null);
-  let title = $derived(lesson?.title ?? (player.view?.title ? shownTitle(player.view.title) : ""));
+  let title = $derived(lesson?.title ?? shownTitle(player.title ?? ""));
 
   let tab = $state<Tab>("console");
   let work: Work | undefined = $state();
@@ -37,8 +36,6 @@
   const noticesPart = settled.then(() => import("./parts/Notices.svelte"));
   const panesPart = settled.then(() => import("./parts/Panes.svelte"));
   const announcerPart = settled.then(() => import("./parts/Announcer.svelte"));
-
-  $effect(() => pair.follow());
 
   $effect(() => {
     if (player.changes > 0) return opened.saveSoon();
@@ -60,7 +57,7 @@
 <svelte:window
   onkeydown={(event) => {
     if (event.key === "Escape") hasHelp = false;
-    onKey(event, pair, {
+    onKey(event, player, {
       table: () => (isTable = !isTable),
       console: () => work?.focus(),
       help: () => (hasHelp = !hasHelp),
@@ -70,20 +67,17 @@
 
 <div
   class="page"
-  class:early={!player.view && !isLate}
+  class:early={!active.view && !isLate}
   class:learning={lesson !== null}
   data-ready={opened.isReady}
   data-playing={active.isPlaying}
   data-at={active.frame?.now ?? ""}
-  data-known={active.ahead?.complete ?? false}
+  data-known={player.future?.complete ?? false}
   data-busy={active.typing > 0}
   data-fingerprint={active.frame?.fingerprint ?? ""}
 >
   <Header
-    player={active}
-    isComparing={other !== null}
-    part={pair.part}
-    oncompare={() => (other ? pair.keepOne() : void pair.compare())}
+    {player}
     scenario={opened.name}
     {title}
     onlessons={() => opened.list()}
@@ -98,52 +92,31 @@
       <button onclick={() => (opened.before = null)}>{t.dismiss}</button>
     </p>
   {/if}
-  {#if watched}
-    {@const { what, at, story } = watched}
-    {@const fault = other?.lines.find((line) => line.kind === "fault" && line.at_ns >= at)}
-    <p class="banner" role="status">
-      {#if story}
-        {#await import("./search/Told.svelte") then { default: Told }}<Told {story} player={active} />{/await}
-      {:else}{t.watched(words(what, fault?.message), clock(at, 2))}{/if}
-      <button class="outlined" onclick={() => pair.leave()}>{t.watchedBack}</button>
-      <button class="outlined" onclick={() => (isSearching = true)}>{t.watchedMore}</button>
-    </p>
-  {/if}
-  {#if player.crash}
-    <p class="banner trouble" role="alert">{t.crashed} <span class="mono">{player.crash}</span></p>
+  {#if active.crash}
+    <p class="banner trouble" role="alert">{t.crashed} <span class="mono">{active.crash}</span></p>
   {/if}
   <main bind:this={main}>
-    <section class="cluster" class:two={other !== null} class:watched={watched !== null} aria-label={t.cluster}>
-      {#each other ? [player, other] : [player] as part, index (part)}
-        <div
-          class="part"
-          role="presentation"
-          onpointerdown={() => pair.choose(index === 1)}
-          onfocusin={() => pair.choose(index === 1)}
-        >
-          <Cluster
-            player={part}
-            label={other ? (index === 1 ? "B" : "A") : ""}
-            isActive={part === active}
-            parted={pair.parted}
-            bind:isTable
+    <section class="cluster" aria-label={t.cluster}>
+      {#if experiment}
+        {#key experiment}<experiment.parts.Board
+            {experiment}
+            {isTable}
             onsearch={() => (isSearching = true)}
-            prefill={(line, select) => work?.prefill(line, select)}
-          />
-        </div>
-      {/each}
+            leave={() => opened.part(true)}
+          />{/key}
+      {:else}
+        <Cluster
+          {player}
+          bind:isTable
+          onsearch={() => (isSearching = true)}
+          prefill={(line, select) => work?.prefill(line, select)}
+        />
+      {/if}
     </section>
     <section class="time" aria-label={t.timeline} inert={opened.course?.race === "running"}>
-      <Timeline player={active} other={pair.passive} part={other ? pair.part : ""} />
+      <Timeline {player} />
     </section>
     <div class="right">
-      {#if other}
-        <section class="comparison" aria-label={t.compared}>
-          {#await import("./parts/Comparison.svelte") then { default: Comparison }}
-            <Comparison a={player} b={other} onseek={(at) => active.seek(at)} />
-          {/await}
-        </section>
-      {/if}
       {#if opened.course && lesson}
         {#await import("./parts/Lesson.svelte") then { default: Lesson }}
           <Lesson
@@ -165,12 +138,12 @@
         class:unwanted={lesson !== null && active.selected === null}
         aria-label={t.events}
       >
-        <Side player={active} isPlain={watched !== null} />
+        <Side player={active} isPlain={experiment !== null} />
       </section>
     </div>
     <div class="work" inert={lesson !== null && opened.course?.isAsking}>
       <Work
-        player={active}
+        {player}
         bind:this={work}
         bind:tab
         {isNarrow}
@@ -180,9 +153,9 @@
     </div>
     {#await panesPart then { default: Panes }}{#if main}<Panes {main} />{/if}{/await}
   </main>
-  {#if isSearching || watched}
+  {#if isSearching || experiment?.watched}
     {#await import("./search/Search.svelte") then { default: Search }}
-      <Search {pair} bind:isOpen={isSearching} leave={() => opened.part(true)} />
+      <Search {player} bind:isOpen={isSearching} leave={() => opened.part(true)} />
     {/await}
   {/if}
   {#if opened.course}
@@ -249,19 +222,6 @@
   .cluster {
     grid-area: cluster;
   }
-  .part {
-    height: 100%;
-    min-width: 0;
-    min-height: 0;
-  }
-  .two {
-    display: grid;
-    grid-template-columns: minmax(0, 1fr) minmax(0, 1fr);
-    grid-template-rows: minmax(0, 1fr);
-  }
-  .two .part + .part {
-    border-left: 1px solid var(--line);
-  }
   .time {
     grid-area: time;
     border-block: 1px solid var(--line);
@@ -279,12 +239,6 @@
   /* A lesson has room for its task, and events only about a task that is looked at. */
   .learning main {
     grid-template-columns: minmax(0, 1fr) var(--side, clamp(320px, 31vw, 500px));
-  }
-  .comparison {
-    flex: none;
-    max-height: 50%;
-    overflow: auto;
-    border-bottom: 1px solid var(--line);
   }
   .notices {
     flex: none;
@@ -317,27 +271,11 @@
       display: contents;
     }
     .cluster,
-    .comparison,
     .notices {
       order: -1;
     }
-    .comparison,
     .notices {
       max-height: none;
-    }
-    .two {
-      grid-template-columns: minmax(0, 1fr);
-      grid-template-rows: auto;
-    }
-    .two .part + .part {
-      border-left: 0;
-      border-top: 1px solid var(--line);
-    }
-    /* The swarm with the failure comes first. */
-    .watched .part + .part {
-      order: -1;
-      border-top: 0;
-      border-bottom: 1px solid var(--line);
     }
     .work {
       order: 1;

@@ -1,7 +1,7 @@
 /** The page inside an `<iframe>`: it leaves the focus and the scroll position of its host alone. */
 import { mount } from "svelte";
 import type { Opened } from "./opened.svelte";
-import type { Pair } from "./pair.svelte";
+import type { Player } from "./player.svelte";
 import Embed from "./parts/Embed.svelte";
 
 /** Scrolls the nearest box of this page. The browser's own method scrolls the host, too. */
@@ -32,7 +32,7 @@ function stayWide() {
   document.head.addEventListener("load", adapt, true);
 }
 
-export function embed(pair: Pair, opened: Opened) {
+export function embed(player: Player, opened: Opened) {
   // Replaced here once, so that no part and no library has to know where it is shown.
   const { focus } = HTMLElement.prototype;
   HTMLElement.prototype.focus = function (options) {
@@ -43,5 +43,5 @@ export function embed(pair: Pair, opened: Opened) {
   history.pushState = history.replaceState;
   stayWide();
   document.documentElement.classList.add("embedded");
-  mount(Embed, { target: document.body, anchor: document.body.firstChild as Node, props: { pair, opened } });
+  mount(Embed, { target: document.body, anchor: document.body.firstChild as Node, props: { player, opened } });
 }

@@ -97,7 +97,7 @@ export const open = (player: Player, yaml: string, leave: () => Promise<void>, a
     await leave();
     if (!(await player.open(yaml, at))) return false;
     player.changes += 1;
-    player.isPlaying = true;
+    player.begin();
     return true;
   });
 
@@ -111,7 +111,7 @@ export async function take(player: Player, brought: Brought, page: Page) {
   withdraw("plan");
   const refused: string[] = [];
   const all = isText
-    ? [{ name: freeName(pastedName(brought), player.files), text: brought }]
+    ? [{ name: freeName(pastedName(brought), player.active.files), text: brought }]
     : await read(brought, refused);
   const inspected = all.filter(({ text }) => !isStack(text) && !isScenario(text) && isInspected(text));
   const files = all.filter((one) => !inspected.includes(one));
@@ -129,10 +129,10 @@ export async function take(player: Player, brought: Brought, page: Page) {
   }
   const stacks = written.filter((one) => loose.includes(one) && isStack(one.text));
   if (stacks.length > 0 && !scenario) {
-    const running = await runningStack(player, stacks);
+    const running = await runningStack(player.active, stacks);
     const line = deployLine(stacks, running);
     if (line) page.prefill(line.text, line.select);
-    offerPlan(player, stacks, page.prefill);
+    offerPlan(player.active, stacks, page.prefill);
   }
   const more = refused.length > NAMED_MAX ? [texts.moreRefused(refused.length - NAMED_MAX)] : [];
   if (refused.length > 0) alert("files", [...refused.slice(0, NAMED_MAX), ...more].join("\n"));

@@ -1,5 +1,5 @@
 /** Keys that work wherever no text is typed. `messages/help.ts` lists them. */
-import type { Pair } from "./pair.svelte";
+import type { Player } from "./player.svelte";
 
 const JUMP_NS = 10e9;
 
@@ -17,28 +17,27 @@ const isTyping = (element: HTMLElement) =>
   element.isContentEditable ||
   (["INPUT", "TEXTAREA", "SELECT"].includes(element.tagName) && (element as HTMLInputElement).type !== "range");
 
-export function onKey(event: KeyboardEvent, pair: Pair, acts: Acts) {
-  const { active } = pair;
+export function onKey(event: KeyboardEvent, player: Player, acts: Acts) {
   if (isTyping(event.composedPath()[0] as HTMLElement) || event.ctrlKey || event.metaKey || event.altKey) return;
   const isButton = (event.target as HTMLElement).closest("button, a, [role=menuitem]") !== null;
   const move = (direction: 1 | -1) =>
-    event.shiftKey ? active.seek(active.now + direction * JUMP_NS) : active.step(direction);
+    event.shiftKey ? player.seek(player.now + direction * JUMP_NS) : player.step(direction);
   const keys: Record<string, () => void> = {
-    a: () => pair.choose(!pair.isOther),
+    a: () => player.experiment?.chooseNext(),
     ArrowRight: () => move(1),
     ArrowLeft: () => move(-1),
-    Home: () => active.seek(0),
-    End: () => active.seek(active.end),
-    "[": () => active.faster(-1),
-    "]": () => active.faster(1),
-    u: () => void active.type("undo"),
-    r: () => void active.type("redo"),
+    Home: () => player.seek(0),
+    End: () => player.seek(player.end),
+    "[": () => player.faster(-1),
+    "]": () => player.faster(1),
+    u: () => void player.type("undo"),
+    r: () => void player.type("redo"),
     t: acts.table,
     c: acts.console,
     "?": acts.help,
   };
   // A button is pressed with it.
-  if (!isButton) keys[" "] = () => active.toggle();
+  if (!isButton) keys[" "] = () => player.toggle();
   const act = keys[event.key];
   if (!act) return;
   event.preventDefault();

@@ -12,7 +12,7 @@ export interface Link {
 /** It names a lesson or a scenario of the project, and contains a scenario that was changed. */
 export async function link(player: Player, name: string): Promise<Link> {
   if (player.isLesson) return { fragment: location.hash.slice(1), values: [] };
-  const [yaml, at] = [await player.sim.ask("scenario"), Math.round(player.now)];
+  const [yaml, at] = [await player.file(), Math.round(player.now)];
   if (!name.startsWith(OWN) && yaml === (await load(name))) return { fragment: `${name}@${at / 1e9}`, values: [] };
   return { fragment: await pack({ yaml, at }), values: valuesIn(yaml) };
 }

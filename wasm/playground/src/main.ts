@@ -3,7 +3,7 @@ import "./style.css";
 import App from "./App.svelte";
 import { language } from "./messages";
 import { isEmbedded, Opened } from "./opened.svelte";
-import { Pair } from "./pair.svelte";
+import { Player } from "./player.svelte";
 import { settled } from "./sim";
 import { begun } from "./start";
 import { restoreTheme } from "./theme";
@@ -12,16 +12,16 @@ import { restoreTheme } from "./theme";
 const HEAD_START_MS = 250;
 
 // The worker computes the first picture while this thread builds the page for it.
-const pair = new Pair();
-const opened = new Opened(pair);
+const player = new Player();
+const opened = new Opened(player);
 opened.listen();
 
 restoreTheme();
 document.documentElement.lang = language;
 void Promise.race([begun, new Promise((resolve) => setTimeout(resolve, HEAD_START_MS))]).then(async () => {
-  if (isEmbedded) (await import("./embed")).embed(pair, opened);
+  if (isEmbedded) (await import("./embed")).embed(player, opened);
   const target = document.getElementById("app");
-  if (target) mount(App, { target, props: { pair, opened } });
+  if (target) mount(App, { target, props: { player, opened } });
 });
 
 if ("serviceWorker" in navigator && import.meta.env.PROD) {

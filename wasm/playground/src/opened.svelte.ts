@@ -2,9 +2,8 @@
  * What is open: a scenario of the project, a link, or a work of the user. It is saved when it changes, and the
  * address and the browser's history follow it.
  */
-import { tick } from "svelte";
 import type { Course } from "./lessons/course.svelte";
-import type { Pair } from "./pair.svelte";
+import type { Player } from "./player.svelte";
 import { address, first, load, OWN, wanted } from "./scenarios";
 import { settled } from "./sim";
 import { t } from "./messages";
@@ -39,7 +38,7 @@ export class Opened {
   /** The lessons, once they are wanted. */
   course = $state.raw<Course | null>(null);
 
-  #pair: Pair;
+  #player: Player;
   /** The work that is being changed; null before the first change. */
   #work: number | null = null;
   /** What the store held of it when this tab last read or wrote it. */
@@ -48,12 +47,8 @@ export class Opened {
   /** The saves that are on their way, one after the other. */
   #saving: Promise<void> | null = null;
 
-  constructor(pair: Pair) {
-    this.#pair = pair;
-  }
-
-  get #player() {
-    return this.#pair.player;
+  constructor(player: Player) {
+    this.#player = player;
   }
 
   /** Opens what the address or the history names, now and whenever the user goes back or forward. */
@@ -64,14 +59,13 @@ export class Opened {
     addEventListener("pagehide", () => keepMoment(entryName(), this.#player.now));
     addEventListener("storage", () => (this.mine = works()));
     addEventListener("beforeunload", (event) => {
-      // Of a comparison only A is saved, and a lesson is saved as the page is left.
-      const isAtRisk = this.#saving || this.#pair.other?.changes || (this.#isUnsaved && !this.course?.current);
+      // A lesson is saved as the page is left.
+      const isAtRisk = this.#saving || (this.#isUnsaved && !this.course?.current);
       if (isAtRisk && !isEmbedded) event.preventDefault();
     });
   }
 
   async #begin() {
-    await this.#beAlone();
     // The browser is at another entry already, whose address must stay.
     await this.save(false);
     const opened = { ...entry() };
@@ -159,16 +153,7 @@ export class Opened {
     this.before = null;
   }
 
-  /** Ends a comparison before another scenario is opened. The changes in the active swarm are kept. */
-  async #beAlone() {
-    if (!this.#pair.other) return;
-    if (this.#pair.active.changes === 0) this.#pair.leave();
-    else this.#pair.keepOne();
-    await tick();
-  }
-
   async #choose(name: string, at?: number): Promise<boolean> {
-    await this.#beAlone();
     await this.save();
     this.course?.leave();
     const own = this.mine.find((one) => OWN + one.id === name);
@@ -180,7 +165,7 @@ export class Opened {
     if (!(await player.open(yaml, at ?? (name === first.name ? first.at : 0)))) return false;
     this.#work = null;
     this.name = name;
-    player.isPlaying = at === undefined;
+    if (at === undefined) player.begin();
     return true;
   }
 
@@ -216,8 +201,8 @@ export class Opened {
     const id = (this.#work ??= Date.now());
     // Writing a scenario needs the second half of the core.
     const [{ keep }] = await Promise.all([import("./keep"), settled]);
-    const [title, at] = [this.#player.view?.title ?? t.untitled, this.#player.now];
-    keep({ id, title, at, yaml: await this.#player.sim.ask("scenario") }, this.#stored, (kept) => {
+    const [title, at] = [this.#player.title ?? t.untitled, this.#player.now];
+    keep({ id, title, at, yaml: await this.#player.file() }, this.#stored, (kept) => {
       this.mine = works();
       if (this.#work !== id) return;
       this.#work = kept.id;

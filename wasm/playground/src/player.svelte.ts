@@ -1,5 +1,7 @@
 /** The state of the page: a swarm, the present moment, and the timeline of the run. */
 import { settled, Sim } from "./sim";
+import { Clock } from "./clock.svelte";
+import type { Experiment } from "./experiment/experiment.svelte";
 import type { Line, Pulse, Requests, View } from "./core";
 import type { Ahead, Answer, Diagnostic, Frame, Series } from "./protocol";
 import type { Named } from "./files";
@@ -42,6 +44,18 @@ export interface Typed {
   undoCount: number;
 }
 
+/** A line that a swarm has answered. */
+export interface Entered {
+  answer: Answer;
+  /** Whether it has become a step of the run. */
+  isStep: boolean;
+  /** The moment at which it has left the swarm. */
+  now: number;
+}
+
+const firstWord = (line: string) => line.split(/\s/)[0] ?? "";
+const isMove = (line: string) => ["undo", "redo", "goto", "tick", "run", "seed"].includes(firstWord(line));
+
 /** How the last frame was reached: animations are shown only while the run plays. */
 export type Motion = "flow" | "jump";
 
@@ -63,9 +77,8 @@ export class Player {
       ...(this.view?.services ?? []).map((one) => [one.id, one.name] as const),
     ]),
   );
-  /** The moment that is wanted; the frame follows it. */
-  now = $state(0);
-  isPlaying = $state(false);
+  /** While one is open, its columns are shown. This player then keeps the time, and hands lines on to them. */
+  experiment = $state.raw<Experiment | null>(null);
   speed = $state<number>(1);
   /** Whether a learner is at work: nothing that is judged or proposed is shown. */
   isLesson = $state(false);
@@ -94,8 +107,6 @@ export class Player {
   motion: Motion = "jump";
   /** Incremented by every change that should be saved. */
   changes = $state(0);
-  /** Lines that have been typed and are not answered yet. */
-  typing = $state(0);
 
   #sim: Sim;
   #isAsking = false;
@@ -107,12 +118,10 @@ export class Player {
   #filesTimer: ReturnType<typeof setTimeout> | undefined;
   /** The lines that were later than the one typed last. */
   #later: Line[] = [];
-  /** Up to this moment, lines have been given that the clock has not reached. A line before them would drop them. */
-  #queuedUntil = 0;
   /** Typed lines wait for this: another scenario is being opened, or another line runs. */
   #change: Promise<unknown> = Promise.resolve();
 
-  constructor() {
+  constructor(readonly clock = new Clock()) {
     this.#sim = new Sim(
       (ahead) => this.#onAhead(ahead),
       (why) => {
@@ -122,7 +131,8 @@ export class Player {
     );
     const turn = (time: number) => {
       if (this.#isClosed) return;
-      this.#turn(time);
+      this.turn(time);
+      this.#look();
       requestAnimationFrame(turn);
     };
     requestAnimationFrame(turn);
@@ -132,8 +142,56 @@ export class Player {
     return this.#sim;
   }
 
+  get now() {
+    return this.clock.now;
+  }
+
+  set now(now) {
+    this.clock.now = now;
+  }
+
+  get isPlaying() {
+    return this.clock.isPlaying;
+  }
+
+  set isPlaying(isPlaying) {
+    this.clock.isPlaying = isPlaying;
+  }
+
+  get typing() {
+    return this.clock.typing;
+  }
+
+  set typing(typing) {
+    this.clock.typing = typing;
+  }
+
+  /** The swarm whose console and events are shown. */
+  get active(): Player {
+    return this.experiment?.active ?? this;
+  }
+
+  /** What lies ahead of all swarms on the page. */
+  get future(): Ahead | null {
+    return (this.experiment ?? this).ahead;
+  }
+
+  get title() {
+    return (this.experiment ?? this.view)?.title;
+  }
+
+  /** How much can be undone and redone. */
+  get history(): Pick<Frame, "undoCount" | "redoCount"> | null {
+    return this.experiment ?? this.frame;
+  }
+
+  /** What is open as a file, with everything that was typed. */
+  async file(): Promise<string> {
+    return this.experiment ? this.yaml : this.#sim.ask("scenario");
+  }
+
   get end() {
-    return Math.max(this.ahead?.end ?? 0, this.now);
+    return Math.max(this.future?.end ?? 0, this.now);
   }
 
   get lines(): Line[] {
@@ -165,12 +223,24 @@ export class Player {
   }
 
   /** Does something after everything that was asked for before. */
-  #inTurn<T>(work: () => Promise<T>): Promise<T> {
+  inTurn<T>(work: () => Promise<T>): Promise<T> {
     return this.change(() => this.#change.then(work));
   }
 
-  /** Opens a scenario. False if it has errors. */
+  /** Opens a scenario or an experiment. False if it has errors. */
   async open(yaml: string, at = 0): Promise<boolean> {
+    const isPlain = !this.experiment && !/\bvariants["']?\s*:/.test(yaml);
+    return isPlain ? this.load(yaml, at) : (await import("./experiment")).open(this, yaml, at);
+  }
+
+  /** Begins to play what was opened. */
+  begin() {
+    this.isPlaying = !this.experiment;
+    this.experiment?.cue();
+  }
+
+  /** Gives this swarm a scenario. False if it has errors. */
+  async load(yaml: string, at: number): Promise<boolean> {
     const { diagnostics, frame } = await this.#sim.ask("open", yaml, at);
     this.diagnostics = diagnostics;
     if (!frame) return false;
@@ -182,7 +252,7 @@ export class Player {
     this.dropped = [];
     this.tips = [];
     this.stopAt = Infinity;
-    this.returnsAt = this.#queuedUntil = 0;
+    this.returnsAt = this.clock.queuedUntil = 0;
     this.log = [];
     this.#later = [];
     this.now = at;
@@ -192,7 +262,7 @@ export class Player {
 
   /** Goes to a moment. */
   seek(at: number) {
-    this.returnsAt = this.#queuedUntil = 0;
+    this.returnsAt = this.clock.queuedUntil = 0;
     this.now = Math.max(0, at);
     this.#wantsJump = true;
     this.#isStale = true;
@@ -200,10 +270,8 @@ export class Player {
     this.#look();
   }
 
-  /** Follows the other swarm of a comparison. */
-  follow(at: number, isJump: boolean) {
-    if (at === this.now) return;
-    this.now = at;
+  /** Asks for a new frame soon. */
+  protected refresh(isJump: boolean) {
     this.#isStale = true;
     if (isJump) this.#wantsJump = true;
   }
@@ -222,14 +290,14 @@ export class Player {
   }
 
   toggle() {
-    if (!this.isPlaying && this.ahead?.quiet && this.now >= this.ahead.end) this.seek(0);
+    if (!this.isPlaying && this.future?.quiet && this.now >= this.future.end) this.seek(0);
     this.isPlaying = !this.isPlaying;
   }
 
   /** To the next or previous moment at which something happens. */
   step(direction: 1 | -1) {
     this.isPlaying = false;
-    const moments = this.lines.map((line) => line.at_ns);
+    const moments = (this.future?.lines ?? []).map((line) => line.at_ns);
     const found =
       direction > 0 ? moments.find((at) => at > this.now + 0.5) : moments.findLast((at) => at < this.now - 0.5);
     if (found !== undefined) this.seek(found);
@@ -273,22 +341,31 @@ export class Player {
     const trimmed = line.trim();
     if (!trimmed) return null;
     this.remember(trimmed);
-    return this.#inTurn(() => this.#type(trimmed, wanted, isPasted));
+    return this.inTurn(() => this.#type(trimmed, wanted, isPasted));
   }
 
   async #type(line: string, wanted: number | undefined, isPasted: boolean): Promise<Answer> {
-    const word = line.split(/\s/)[0] ?? "";
-    const isMove = ["undo", "redo", "goto", "tick", "run", "seed"].includes(word);
     const wasPlaying = this.isPlaying;
     this.isPlaying = false;
     // Ctrl-C does not wait for what it is to end.
-    if (word === "interrupt") this.#queuedUntil = 0;
-    const at = Math.max(wanted ?? Math.max(this.now, wasPlaying ? this.returnsAt : 0), this.#queuedUntil);
+    if (firstWord(line) === "interrupt") this.clock.queuedUntil = 0;
+    const at = Math.max(wanted ?? Math.max(this.now, wasPlaying ? this.returnsAt : 0), this.clock.queuedUntil);
+    const { answer, isStep, now } = await (this.experiment ?? this).enter(line, at);
+    // A lesson has its own patience with a line that does not return.
+    this.clock.queuedUntil = isMove(line) ? 0 : this.isLesson || (!isPasted && ONLY_WAITS.test(line)) ? at : answer.to;
+    // A step has run to its end; the page plays it from its beginning.
+    if (isStep) this.playFrom(answer.from);
+    else this.now = now;
+    // In an experiment a clock that stands stays, so that the next line lands at the same moment.
+    if (!isStep || this.experiment) this.isPlaying = wasPlaying && !isMove(line);
+    return answer;
+  }
+
+  /** Gives a line to this swarm, and leaves the clock alone. */
+  async enter(line: string, at: number): Promise<Entered> {
     this.dropped = [];
     const { answer, isTraced, prompt, frame } = await this.#sim.ask("type", line, at);
-    const isStep = isTraced && !isMove;
-    // A lesson has its own patience with a line that does not return.
-    this.#queuedUntil = isMove ? 0 : this.isLesson || (!isPasted && ONLY_WAITS.test(line)) ? at : answer.to;
+    const isStep = isTraced && !isMove(line);
     // Outside of a lesson the clock runs on after a line.
     this.tips = answer.tips.filter((tip) => this.isLesson || tip.code !== "tip.clock_stands");
     this.said = [
@@ -310,31 +387,26 @@ export class Player {
     this.log = [...this.log, { at, to: answer.to, line, undoCount: frame.undoCount }];
     this.changes += 1;
     this.#later = isStep ? this.lines.filter((one) => one.kind === "command" && one.at_ns > at) : [];
-    if (isStep) {
-      // The line has run to its end; the page plays it from its beginning.
-      this.playFrom(answer.from);
-    } else {
-      this.now = frame.now;
-      this.#show(frame, "jump");
-      this.isPlaying = wasPlaying && !isMove;
-    }
+    if (!isStep) this.#show(frame, "jump");
     this.#filesTimer = setTimeout(() => void this.#askFiles(), 3 * FILES_MS);
-    return answer;
+    return { answer, isStep, now: frame.now };
   }
 
   /** Writes a file at the present moment, in place of what it held. False if the node refuses it. */
-  write({ name, text }: Named): Promise<boolean> {
-    return this.#inTurn(async () => {
-      const at = Math.max(this.now, this.#queuedUntil);
-      const frame = await this.#sim.ask("write", name, text, at);
-      if (this.ahead) this.ahead = { ...this.ahead, complete: false };
-      this.log = [...this.log, { at, to: frame.now, line: name, text, undoCount: frame.undoCount }];
-      this.changes += 1;
-      this.now = frame.now;
-      this.#show(frame, "jump");
-      await this.#askFiles();
-      return frame.isWritten;
-    });
+  write(file: Named): Promise<boolean> {
+    return this.inTurn(() => (this.experiment ?? this).put(file, Math.max(this.now, this.clock.queuedUntil)));
+  }
+
+  /** Writes a file in this swarm. */
+  async put({ name, text }: Named, at: number): Promise<boolean> {
+    const frame = await this.#sim.ask("write", name, text, at);
+    if (this.ahead) this.ahead = { ...this.ahead, complete: false };
+    this.log = [...this.log, { at, to: frame.now, line: name, text, undoCount: frame.undoCount }];
+    this.changes += 1;
+    this.now = frame.now;
+    this.#show(frame, "jump");
+    await this.#askFiles();
+    return frame.isWritten;
   }
 
   /** Types again what was typed in this run before. */
@@ -352,7 +424,7 @@ export class Player {
     // Files need the second half of the core, and nothing waits for them.
     await settled;
     if (this.#isClosed) return;
-    const files = await this.#sim.ask("files", Math.max(this.now, this.#queuedUntil));
+    const files = await this.#sim.ask("files", Math.max(this.now, this.clock.queuedUntil));
     if (files) this.files = files.map(([name, text]) => ({ name, text }));
   }
 
@@ -378,11 +450,12 @@ export class Player {
     this.#filesTimer = setTimeout(() => void this.#askFiles(), FILES_MS);
   }
 
-  #turn(time: number) {
+  /** Moves the clock, once in every animation frame. */
+  protected turn(time: number) {
     const passed = Math.min(100, time - this.#last);
     this.#last = time;
-    if (this.isPlaying && this.frame) {
-      const ahead = this.ahead;
+    if (this.isPlaying && this.active.frame) {
+      const ahead = this.future;
       let now = this.now + (passed / 1000) * this.speed * SECOND;
       if (ahead?.complete && now >= ahead.end) {
         if (ahead.quiet || ahead.tooLarge) {
@@ -390,7 +463,7 @@ export class Player {
           this.isPlaying = false;
           this.stopAt = Infinity;
         } else {
-          void this.#sim.ask("extend", ahead.end + 60 * SECOND);
+          for (const { sim } of this.experiment?.columns ?? [this]) void sim.ask("extend", ahead.end + 60 * SECOND);
         }
       }
       if (now >= this.stopAt) {
@@ -403,7 +476,6 @@ export class Player {
         this.#isStale = true;
       }
     }
-    this.#look();
   }
 
   /**
@@ -411,7 +483,7 @@ export class Player {
    * brings its own frame: until then this one would belong to another run.
    */
   #look() {
-    if (this.#isStale && !this.#isAsking && this.typing === 0 && this.frame) void this.#ask();
+    if (this.#isStale && !this.#isAsking && this.typing === 0 && this.frame && !this.experiment) void this.#ask();
   }
 
   async #ask() {

@@ -1,8 +1,10 @@
 /** What the page and the worker with the simulation say to each other. */
 import type {
   CauseView,
-  ComparisonView,
   DocumentView,
+  ExperimentEdit,
+  ExperimentResult,
+  ExperimentView,
   ImportView,
   PossibleGoal,
   Goal,
@@ -161,8 +163,14 @@ export interface Questions {
   likelyStack(files: string[], at: number): string | undefined;
   /** The run in which a way broke a promise, and when something went wrong in it. */
   foundRun(promise: number, way: number): { yaml: string; at: number };
-  /** How two scenarios go up to a moment, side by side. */
-  compare(a: string, b: string, until: number): ComparisonView;
+  /** The variants of a scenario, each as a plain one. */
+  variants(yaml: string): ExperimentView;
+  /** The file after some edits. */
+  edit(yaml: string, edits: ExperimentEdit[]): string;
+  /** Prepares the runs of an experiment for `searchOn`, and says how many. */
+  experiment(yaml: string): number;
+  /** What they have shown so far. Each variant must have been played once. */
+  outcomes(): ExperimentResult;
   /** The texts of a lesson. */
   lesson(yaml: string, language: string): LessonView;
   /** The run that answers the question of a lesson, if it has one. */

@@ -1,5 +1,4 @@
 /** The scenarios of the project, and the one that is shown first. */
-import titles from "virtual:titles";
 import { language, t } from "./messages";
 import start from "../../../scenarios/playground.yaml?raw";
 
@@ -9,12 +8,8 @@ export const OWN = "own:";
 /** The first paint is a running cluster: this is the moment at which it runs. */
 export const first = { name: "playground", yaml: start, at: 5_500_000_000 };
 
-export interface Entry {
-  name: string;
-  title: string;
-}
-
-export const entry = (name: string): Entry => ({ name, title: t.titles[name] ?? titles[name] ?? name });
+/** Only a translation needs the English titles before the menu does. */
+const titles = language === "en" ? {} : (await import("virtual:titles")).default;
 
 /** The name of a scenario of the project, by the title in its file: works that began with one keep it. */
 const named = new Map(Object.entries(titles).map(([name, title]) => [title, name]));
@@ -44,6 +39,6 @@ export const address = (name: string) => location.pathname + location.search + (
 export function wanted(fragment: string): { name: string; at?: number } | null {
   const found = /^#([a-z][\w-]*)(?:@(\d+(?:\.\d+)?))?$/.exec(fragment);
   const name = found?.[1];
-  if (!name || !(name in titles)) return null;
+  if (!name) return null;
   return found[2] === undefined ? { name } : { name, at: Number(found[2]) * 1e9 };
 }

@@ -1,11 +1,19 @@
 /** The menu of scenarios, by topic. The first picture does not need it. */
 import titles from "virtual:titles";
-import { entry, type Entry } from "./scenarios";
+import { t } from "./messages";
+
+export interface Entry {
+  name: string;
+  title: string;
+}
+
+const entry = (name: string): Entry => ({ name, title: t.titles[name] ?? titles[name] ?? name });
 
 /** The groups of the menu, in order. */
 const TOPICS = {
   start:
     "playground machines first-cluster course scaling load-balancing visualizer rolling-update drain-and-return stack-deploy node-management",
+  experiments: "what-if-two-managers-fail what-if-a-worker-dies-during-the-update",
   nodes:
     "node-lost node-returns lost-for-good zone-lost engine-lost pause database-moves lost-disk slow-link certificate-ended",
   placement:

@@ -8,13 +8,15 @@ import { start } from "../../load.mjs";
 import restUrl from "../../pkg/rest.wasm?url";
 import {
   Console,
+  Experiment,
   Search,
   Stories,
   check,
-  compare,
+  editExperiment,
   importCluster,
   lesson,
   prediction,
+  variants,
 } from "../../pkg/swarmlab_wasm_bg.js";
 import type { Line, Mechanism, Message, News, Pulse, Requests } from "./core";
 import type { Ahead, Diagnostic, Frame, Method, Questions, Reply, Request, Series } from "./protocol";
@@ -37,6 +39,7 @@ let swarm: Console | null = null;
 /** A worker that searches does nothing else, and makes one search. */
 let runs: Search;
 let stories: Stories;
+let experiment: Experiment | undefined;
 /** The scenario as it was opened; null once a line was typed. */
 let source: string | null = null;
 let lastRequests = "";
@@ -311,7 +314,7 @@ const questions: { [M in Method]: (...args: Parameters<Questions[M]>) => ReturnT
   search: (yaml, onlyWhenSettled) => (runs = new Search(yaml, onlyWhenSettled)).runCount,
   searchStories: (yaml, depth, count) => (stories = new Stories(yaml, depth, count)).runCount,
   searchOn() {
-    const [search, until] = [runs ?? stories, performance.now() + SEARCH_MS];
+    const [search, until] = [experiment ?? runs ?? stories, performance.now() + SEARCH_MS];
     let played = 0;
     while (played < search.runCount && performance.now() < until) played = search.play();
     return played;
@@ -327,7 +330,14 @@ const questions: { [M in Method]: (...args: Parameters<Questions[M]>) => ReturnT
   importCluster: (sources, redact) => JSON.parse(importCluster(JSON.stringify(sources), redact)),
   plan: (files, stack, prune, at) => JSON.parse(standing(at).plan(JSON.stringify(files), stack, prune)),
   likelyStack: (files, at) => standing(at).likelyStack(JSON.stringify(files)),
-  compare: (a, b, until) => JSON.parse(compare(a, b, moment(until))),
+  variants: (yaml) => JSON.parse(variants(yaml)),
+  edit: (yaml, edits) => edits.reduce((file, edit) => editExperiment(file, JSON.stringify(edit)), yaml),
+  experiment(yaml) {
+    const next = new Experiment(yaml);
+    experiment?.free();
+    return (experiment = next).runCount;
+  },
+  outcomes: () => JSON.parse(experiment?.result() ?? ""),
   lesson: (yaml, language) => JSON.parse(lesson(yaml, language)),
   prediction: (yaml) => JSON.parse(prediction(yaml)),
   goals: (language, at) => JSON.parse(standing(at).goals(language)),

@@ -12,6 +12,7 @@ export const en = {
   untitled: "Untitled",
   topics: {
     start: "First steps",
+    experiments: "What if…",
     nodes: "Nodes come and go",
     placement: "Where tasks run",
     updates: "Updates",
@@ -47,18 +48,9 @@ export const en = {
   alsoFound: "Also found",
   notKnown: "Not known",
   race: "Race",
-  watched: (what: string, when: string) => `In B ${what} at ${when}. A is the same swarm without that.`,
-  watchedBack: "Back to A alone",
-  watchedMore: "What else breaks it",
 
-  compare: "A | B",
-  compareAbout: "Fork here and run two swarms side by side",
-  keepOne: (part: string) => `Keep ${part}`,
-  keepOneAbout: "Go on with this one and forget the other",
-  sameSoFar: "the same so far",
-  differs: (when: string) => `different since ${when}`,
-
-  compared: "A and B",
+  whatIf: "What if…",
+  whatIfAbout: "Ask a question, and see its variants side by side",
 
   cluster: "Cluster",
   picture: "Picture",

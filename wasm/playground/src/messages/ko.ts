@@ -11,6 +11,7 @@ export const ko: Messages = {
   untitled: "제목 없음",
   topics: {
     start: "첫걸음",
+    experiments: "만약에…",
     nodes: "노드가 떠나고 돌아올 때",
     placement: "태스크 배치",
     updates: "업데이트",
@@ -107,18 +108,9 @@ export const ko: Messages = {
   alsoFound: "그 밖의 발견",
   notKnown: "알 수 없음",
   race: "경쟁 상태",
-  watched: (what, when) => `B에서는 ${when}에 장애가 납니다: ${what}. A는 장애가 없는 같은 스웜입니다.`,
-  watchedBack: "A로 돌아가기",
-  watchedMore: "다른 장애 보기",
 
-  compare: "A | B",
-  compareAbout: "지금 시점을 복제해 두 스웜을 나란히 비교합니다",
-  keepOne: (part) => `${part}만 남기기`,
-  keepOneAbout: "이것으로 계속하고 다른 것은 버립니다",
-  sameSoFar: "아직 같음",
-  differs: (when) => `${when}부터 다름`,
-
-  compared: "A와 B 비교",
+  whatIf: "만약에…",
+  whatIfAbout: "질문 하나의 여러 경우를 나란히 비교합니다",
 
   cluster: "클러스터",
   picture: "그림",

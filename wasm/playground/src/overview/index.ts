@@ -1,6 +1,7 @@
 /** What makes a large cluster readable. It comes in one later file with the mechanism, on which it builds. */
 import { shown as mechanism } from "../mechanism";
 import type { Player } from "../player.svelte";
+import WhatIf from "../experiment/WhatIf.svelte";
 import Bar from "./Bar.svelte";
 import Finder from "./Finder.svelte";
 import Free from "./Free.svelte";
@@ -13,7 +14,7 @@ import "./marks.css";
 /** Everything that is added to the first picture of a swarm. */
 export function shown(player: Player) {
   const parts = mechanism(player);
-  return { ...parts, overview: new Overview(player, parts.sight), Bar, Finder, Free, Groups, Where };
+  return { ...parts, overview: new Overview(player, parts.sight), Bar, Finder, Free, Groups, Where, WhatIf };
 }
 
 export type Shown = ReturnType<typeof shown>;

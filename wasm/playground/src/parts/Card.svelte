@@ -164,7 +164,7 @@
   {/if}
   {#if isOpen && card}
     {#await import("./NodeMenu.svelte") then { default: NodeMenu }}
-      <NodeMenu {node} {cuts} {card} {run} onclose={onmenu} />
+      <NodeMenu {player} {node} {card} {run} onclose={onmenu} />
     {/await}
   {/if}
 </article>

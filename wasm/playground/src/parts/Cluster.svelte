@@ -15,24 +15,11 @@
   interface Props {
     player: Player;
     isTable: boolean;
-    /** Its name where two stand beside each other, and whether it is the one that is typed at. */
-    label?: string;
-    isActive?: boolean;
-    /** From when on the two differ. */
-    parted?: number | null;
     prefill: (line: string, select?: string) => void;
     /** Looks for what breaks the swarm. */
     onsearch: () => void;
   }
-  let {
-    player,
-    isTable = $bindable(),
-    label = "",
-    isActive = true,
-    parted = null,
-    prefill,
-    onsearch,
-  }: Props = $props();
+  let { player, isTable = $bindable(), prefill, onsearch }: Props = $props();
 
   /** More nodes than this are drawn as cells. */
   const CARD_COUNT_MAX = 20;
@@ -82,28 +69,23 @@
   }
 </script>
 
-<div class="cluster" class:beside={label} class:listed={overview?.hasList}>
+<div class="cluster" class:listed={overview?.hasList}>
   <div class="head">
-    {#if label}
-      <h2 class="label" class:active={isActive}>{label}</h2>
-      <span class="muted">{parted === null ? t.sameSoFar : t.differs(clock(parted, 2))}</span>
-    {:else}
-      <span class="muted">{t.nodes(nodes.length)}, {t.tasks(shown)}</span>
-    {/if}
+    <span class="muted">{t.nodes(nodes.length)}, {t.tasks(shown)}</span>
     <span class="space"></span>
     {#if attempt}
-      {#if !label}<code class="mono muted">{attempt.line}</code>{/if}
+      <code class="mono muted">{attempt.line}</code>
       <button class="primary" onclick={() => attempt && run(attempt.line)}>{attempt.label}</button>
     {/if}
-    {#if !label && !player.isLesson}<button class="outlined" onclick={onsearch} title={t.searchAbout}>
+    {#if !player.isLesson}<button class="outlined" onclick={onsearch} title={t.searchAbout}>
         {t.search}
       </button>{/if}
     <button class="muted" aria-pressed={isTable} onclick={() => (isTable = !isTable)} aria-keyshortcuts="t">
       {isTable ? t.picture : t.table}
     </button>
-    {#if !label}<span class="tools">
-        {#if more}<more.Tools sight={more.sight} />{/if}
-      </span>{/if}
+    <span class="tools">
+      {#if more}<more.Tools sight={more.sight} />{/if}
+    </span>
   </div>
   {#if more}<more.Strips sight={more.sight} /><more.Bar overview={more.overview} />{/if}
   <div class="stage">
@@ -176,6 +158,7 @@
             >
               {t.updateShort}
             </button>
+            {#if more}<more.WhatIf {player} subject={{ service }} name={service.name} />{/if}
             <button
               onclick={() => takeAway(service)}
               aria-label={t.removeService(service.name)}
@@ -233,16 +216,6 @@
   }
   .head .primary {
     font-weight: 600;
-  }
-  .label {
-    border: 1px solid var(--line-strong);
-    border-radius: 4px;
-    padding: 0 0.4rem;
-  }
-  .label.active {
-    background: var(--accent);
-    border-color: var(--accent);
-    color: var(--accent-ink);
   }
   .space {
     flex: 1;
@@ -316,10 +289,6 @@
   .count,
   .acts button {
     white-space: nowrap;
-  }
-  /* Two beside each other have no room for everything. */
-  .beside .image {
-    display: none;
   }
   .count {
     font-variant-numeric: tabular-nums;

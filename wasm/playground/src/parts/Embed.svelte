@@ -3,33 +3,32 @@
   import { addressOf, link } from "../link";
   import { t } from "../messages";
   import type { Opened } from "../opened.svelte";
-  import type { Pair } from "../pair.svelte";
+  import type { Player } from "../player.svelte";
   import { OWN, shownTitle } from "../scenarios";
   import { texts } from "../texts";
 
-  let { pair, opened }: { pair: Pair; opened: Opened } = $props();
-  let { active } = $derived(pair);
+  let { player, opened }: { player: Player; opened: Opened } = $props();
 
   let hasEvents = $state(false);
 
   // The column on the right is only there when it is needed.
   $effect(() => {
-    const isNeeded = hasEvents || active.selected !== null || active.isLesson || pair.other !== null;
+    const isNeeded = hasEvents || player.active.selected !== null || player.experiment?.hasEvents || player.isLesson;
     document.documentElement.classList.toggle("aside", isNeeded);
   });
 
   /** Nothing is saved here, so the whole page gets what the reader has typed. */
   async function openWhole(event: MouseEvent) {
-    if (active.changes === 0) return;
+    if (player.changes === 0) return;
     event.preventDefault();
-    open(addressOf((await link(active, OWN)).fragment), "_blank", "noopener");
+    open(addressOf((await link(player, OWN)).fragment), "_blank", "noopener");
   }
 </script>
 
 <header>
-  <h1>{opened.course?.current?.title ?? shownTitle(active.view?.title ?? t.name)}</h1>
-  <button disabled={!active.frame?.undoCount} onclick={() => active.type("undo")}>{t.undo}</button>
-  {#if !active.isLesson}
+  <h1>{opened.course?.current?.title ?? shownTitle((!player.experiment && player.title) || t.name)}</h1>
+  <button disabled={!player.history?.undoCount} onclick={() => player.type("undo")}>{t.undo}</button>
+  {#if !player.isLesson && !player.experiment}
     <button aria-pressed={hasEvents} onclick={() => (hasEvents = !hasEvents)}>{t.events}</button>
   {/if}
   <a href={addressOf(location.hash)} target="_blank" rel="noopener" onclick={openWhole}>{texts.openWhole}</a>

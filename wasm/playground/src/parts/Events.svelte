@@ -1,5 +1,7 @@
 <script lang="ts">
   import type { Player } from "../player.svelte";
+  import { isStep } from "../experiment/steps";
+  import WhatIf from "../experiment/WhatIf.svelte";
   import { clock } from "../format";
   import { eventText, t } from "../messages";
   import { shownDescription } from "../scenarios";
@@ -84,6 +86,9 @@
         <span class="text" class:mono={line.kind === "command"} title={line.kind === "error" ? line.text : undefined}>
           {line.kind === "command" ? brief(line.text) : eventText(line)}
         </span>
+        {#if isStep(line)}<span class="ask">
+            <WhatIf {player} subject={{ step: line }} name={clock(line.at_ns, 2)} />
+          </span>{/if}
       </li>
     {:else}
       <li class="muted">{t.noEvents}</li>
@@ -149,6 +154,11 @@
     color: var(--muted);
     font-size: 11.5px;
     border-radius: 3px;
+  }
+  .ask {
+    grid-column: 3;
+    margin-left: -0.4rem;
+    font-size: 12px;
   }
   .sign {
     color: var(--faint);

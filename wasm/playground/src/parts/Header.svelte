@@ -1,7 +1,7 @@
 <script lang="ts">
   import type { Player } from "../player.svelte";
   import { language, speak, t } from "../messages";
-  import { entry, OWN, shownTitle } from "../scenarios";
+  import { OWN, shownTitle } from "../scenarios";
   import { painted } from "../sim";
   import type { Work } from "../works";
   import { keepTheme } from "../theme";
@@ -16,12 +16,8 @@
     mine: Work[];
     onchoose: (name: string) => void;
     onhelp: () => void;
-    /** Whether two swarms stand beside each other, and which one is typed at. */
-    isComparing: boolean;
-    part: string;
-    oncompare: () => void;
   }
-  let { player, scenario, title, onlessons, mine, onchoose, onhelp, isComparing, part, oncompare }: Props = $props();
+  let { player, scenario, title, onlessons, mine, onchoose, onhelp }: Props = $props();
 
   /** The time of today, the day of all before. */
   function when(moment: number): string {
@@ -39,6 +35,7 @@
   void painted.then(() => import("../topics")).then((it) => (topics = it.menu));
 
   const savesPart = painted.then(() => import("./SaveMenu.svelte"));
+  let isAsking = $state(false);
   let isSaving = $state(false);
   /** Counts the clicks on Share; 0 while nothing is shared. */
   let shares = $state(0);
@@ -77,7 +74,7 @@
       {#if scenario === OWN}<option value={OWN}>{title || t.ownScenario}</option>{/if}
       {@render works(mine.slice(0, RECENT_COUNT))}
       {#if topics.length === 0 && !scenario.startsWith(OWN)}
-        <option value={scenario}>{entry(scenario).title}</option>
+        <option value={scenario}>{title}</option>
       {/if}
       {#each topics as { topic, entries } (topic)}
         <optgroup label={t.topics[topic]}>
@@ -88,19 +85,22 @@
     </select>
   </label>
   <button class="lessons" onclick={onlessons} title={t.course.about}>{t.course.name}</button>
+  <button onclick={() => (isAsking = true)} title={t.whatIfAbout}>{t.whatIf}</button>
+  {#if isAsking}
+    {#await import("../experiment") then { Questions }}<Questions
+        {player}
+        {onchoose}
+        onclose={() => (isAsking = false)}
+      />{/await}
+  {/if}
   <span class="space"></span>
-  <button disabled={!player.frame?.undoCount} onclick={() => player.type("undo")} aria-keyshortcuts="u">
+  <button disabled={!player.history?.undoCount} onclick={() => player.type("undo")} aria-keyshortcuts="u">
     {t.undo}
   </button>
-  <button disabled={!player.frame?.redoCount} onclick={() => player.type("redo")} aria-keyshortcuts="r">
+  <button disabled={!player.history?.redoCount} onclick={() => player.type("redo")} aria-keyshortcuts="r">
     {t.redo}
   </button>
   <span class="rule"></span>
-  {#if !player.isLesson}
-    <button onclick={oncompare} title={isComparing ? t.keepOneAbout : t.compareAbout}>
-      {isComparing ? t.keepOne(part) : t.compare}
-    </button>
-  {/if}
   <button onclick={() => (shares += 1)}>{t.share}</button>
   {#if shares > 0}
     {#await import("./Share.svelte") then { default: Share }}

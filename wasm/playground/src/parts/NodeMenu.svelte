@@ -1,60 +1,48 @@
 <script lang="ts">
   /** What can be done with a node, each with the line that does it. */
-  import type { CutView, NodeView } from "../core";
-  import { menu } from "../menu";
+  import type { NodeView } from "../core";
+  import Offers from "../experiment/Offers.svelte";
+  import type { Player } from "../player.svelte";
+  import Popup from "./Popup.svelte";
   import { t } from "../messages";
   import { nodeActions } from "../node-actions";
 
   interface Props {
+    player: Player;
     node: NodeView;
-    cuts: CutView[];
     card: HTMLElement;
     run: (line: string) => void;
     onclose: () => void;
   }
-  let { node, cuts, card, run, onclose }: Props = $props();
-
-  /** Positions the menu next to its card, inside the viewport. */
-  function place(element: HTMLElement) {
-    const own = element.getBoundingClientRect();
-    const from = card.getBoundingClientRect();
-    element.style.left = `${Math.max(8, Math.min(from.right - own.width, innerWidth - own.width - 8))}px`;
-    element.style.top = `${Math.max(8, Math.min(from.top + 32, innerHeight - own.height - 8))}px`;
-  }
+  let { player, node, card, run, onclose }: Props = $props();
 </script>
 
-<div class="menu" role="menu" tabindex="-1" aria-label={t.actions(node.name)} use:place use:menu={onclose}>
-  {#each nodeActions(node, cuts) as action (action.line)}
-    <button
-      role="menuitem"
-      onclick={() => {
-        run(action.line);
-        onclose();
-      }}
-    >
-      {action.label}<span class="mono muted">{action.line}</span>
-    </button>
-  {/each}
-</div>
+<Popup anchor={card} label={t.actions(node.name)} {onclose}>
+  <div class="acts">
+    {#each nodeActions(node, player.view?.cuts) as action (action.line)}
+      <button
+        role="menuitem"
+        onclick={() => {
+          run(action.line);
+          onclose();
+        }}
+      >
+        {action.label}<span class="mono muted">{action.line}</span>
+      </button>
+    {/each}
+  </div>
+  {#if !player.isLesson}<Offers {player} subject={{ node }} {onclose} />{/if}
+</Popup>
 
 <style>
-  .menu {
-    position: fixed;
-    z-index: 10;
-    width: max-content;
-    max-width: calc(100vw - 16px);
-    background: var(--raised);
-    border: 1px solid var(--line-strong);
-    border-radius: 8px;
-    padding: 0.25rem;
+  .acts {
     display: grid;
-    font-size: 12.5px;
   }
-  .menu button {
+  button {
     display: grid;
     text-align: left;
   }
-  .menu .mono {
+  .mono {
     font-size: 11px;
   }
 </style>

@@ -8,10 +8,13 @@
 
   type Saves = typeof import("../save");
   const saves: [string, (files: Saves) => unknown][] = [
-    [t.saveScenario, async ({ saveText }) => saveText("scenario.yaml", await player.sim.ask("scenario"))],
-    [t.saveTrace, async ({ saveText }) => saveText("trace.jsonl", await player.sim.ask("trace"))],
-    [t.saveSvg, ({ savePicture }) => savePicture(player, "svg")],
-    [t.savePng, ({ savePicture }) => savePicture(player, "png")],
+    [
+      t.saveScenario,
+      async ({ saveText }) => saveText(player.experiment ? "experiment.yaml" : "scenario.yaml", await player.file()),
+    ],
+    [t.saveTrace, async ({ saveText }) => saveText("trace.jsonl", await player.active.sim.ask("trace"))],
+    [t.saveSvg, ({ savePicture }) => savePicture(player.active, "svg")],
+    [t.savePng, ({ savePicture }) => savePicture(player.active, "png")],
   ];
 </script>
 

@@ -25,6 +25,7 @@
   }
   let { player, tab = $bindable(), isNarrow, isLesson, onplay }: Props = $props();
 
+  let { active } = $derived(player);
   let panel = $derived((tab === "events" && !isNarrow) || (tab === "scenario" && isLesson) ? "console" : tab);
   let terminal: Console | undefined = $state();
   let editor: Editor | undefined = $state();
@@ -36,7 +37,7 @@
   /** A file that is being edited has a tab before it is first saved. */
   let names = $derived(
     new Set([
-      ...player.files.map((file) => file.name),
+      ...player.active.files.map((file) => file.name),
       ...[...Object.keys(drafts), panel].filter((one) => one.startsWith("/")).map((one) => one.slice(1)),
     ]),
   );
@@ -53,12 +54,11 @@
   }
 
   export async function take(brought: Brought) {
-    const taker = player;
-    taker.typing += 1;
+    player.typing += 1;
     try {
       await (
         await import("../intake")
-      ).take(taker, brought, {
+      ).take(player, brought, {
         leave: () => onplay(true),
         prefill,
         paste(text) {
@@ -73,7 +73,7 @@
         },
       });
     } finally {
-      taker.typing -= 1;
+      player.typing -= 1;
     }
   }
 
@@ -106,26 +106,27 @@
     tabindex="-1"
     onfocus={() => (tab = "scenario")}></textarea>
 {/if}
-{#key player}
+{#if player.experiment && panel === "console"}<player.experiment.parts.Target experiment={player.experiment} />{/if}
+{#key active}
   <section class:current={panel === "console"} class:short={isLesson} aria-label={t.console}>
-    <Console {player} bind:this={terminal} onedit={(name) => (tab = `/${name}`)} onfile={take} />
-  </section>
-  <section class="editor" class:current={panel === "scenario"} aria-label={t.scenario}>
-    {#await editorPart then { default: Editor }}
-      <Editor {player} bind:this={editor} isOpen={panel === "scenario"} onfiles={choose} {onplay} />
-    {/await}
+    <Console player={active} bind:this={terminal} onedit={(name) => (tab = `/${name}`)} onfile={take} />
   </section>
   {#if panel.startsWith("/")}
     {@const name = panel.slice(1)}
     <section class="current editor" aria-label={name}>
       {#key name}
         {#await import("./FileEditor.svelte") then { default: FileEditor }}
-          <FileEditor {player} {name} onclose={focus} {prefill} />
+          <FileEditor player={active} {name} onclose={focus} {prefill} />
         {/await}
       {/key}
     </section>
   {/if}
 {/key}
+<section class="editor" class:current={panel === "scenario"} aria-label={t.scenario}>
+  {#await editorPart then { default: Editor }}
+    <Editor {player} bind:this={editor} isOpen={panel === "scenario"} onfiles={choose} {onplay} />
+  {/await}
+</section>
 
 <style>
   section {

@@ -8,7 +8,7 @@
   interface Props {
     sheet: Sheet;
     causes: CauseView[];
-    watch: (promise: number, way: number) => void;
+    watch: (promise: number, way: number, what: string) => void;
   }
   let { sheet, causes, watch }: Props = $props();
 
@@ -38,7 +38,7 @@
               {words(cost.text, cost)}
               {#if fault.text !== what.text}<span class="muted">({how})</span>{/if}
             </span>
-            <button class="outlined" aria-label={texts.watchAbout(how)} onclick={() => watch(promise, way)}>
+            <button class="outlined" aria-label={texts.watchAbout(how)} onclick={() => watch(promise, way, how)}>
               {texts.watch}
             </button>
           </li>

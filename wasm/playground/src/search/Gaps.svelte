@@ -4,6 +4,7 @@
   import { t, words } from "../messages";
   import Prose from "../parts/Prose.svelte";
   import Races from "../parts/Races.svelte";
+  import { withoutFlags } from "./advice";
 
   /** What another search on the page has assumed too is not repeated. */
   let { verdict, told }: { verdict: Verdict; told?: Verdict } = $props();
@@ -24,7 +25,7 @@
   <p class="finding"><strong>{t.alsoFound}:</strong> <Prose text={words(text, message) + advice} /></p>
 {/each}
 {#each verdict.cut_short as gap, index (index)}
-  <p class="muted">{t.notKnown}: <span lang="en"><Prose text={gap} /></span></p>
+  <p class="muted">{t.notKnown}: <span lang="en"><Prose text={withoutFlags(gap)} /></span></p>
 {/each}
 <Races races={verdict.races} />
 {#each assumed as { kind, what, subjects, remedy } (kind)}

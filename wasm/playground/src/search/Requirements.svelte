@@ -8,7 +8,7 @@
   interface Props {
     sheet: Sheet;
     isOpen: boolean;
-    watch: (promise: number, way: number) => void;
+    watch: (promise: number, way: number, what: string) => void;
   }
   let { sheet, isOpen, watch }: Props = $props();
 
@@ -42,7 +42,11 @@
                   {words(row.cost, row.messages.cost)}
                   <span class="muted">({words(row.when, row.messages.when)})</span>
                 </span>
-                <button class="outlined" aria-label={texts.watchAbout(what)} onclick={() => watch(index, row.way)}>
+                <button
+                  class="outlined"
+                  aria-label={texts.watchAbout(what)}
+                  onclick={() => watch(index, row.way, what)}
+                >
                   {texts.watch}
                 </button>
               </li>

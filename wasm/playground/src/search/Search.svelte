@@ -10,7 +10,7 @@
   import type { StoryView } from "../core";
   import { open } from "../intake";
   import { t, words } from "../messages";
-  import type { Pair } from "../pair.svelte";
+  import type { Player } from "../player.svelte";
   import Prose from "../parts/Prose.svelte";
   import Causes from "./Causes.svelte";
   import Gaps from "./Gaps.svelte";
@@ -20,17 +20,16 @@
   import { texts } from "./texts";
 
   interface Props {
-    pair: Pair;
+    player: Player;
     /** What was found is kept while it is not looked at. */
     isOpen: boolean;
     /** Called before another scenario is opened. */
     leave: () => Promise<void>;
   }
-  let { pair, isOpen = $bindable(), leave }: Props = $props();
+  let { player, isOpen = $bindable(), leave }: Props = $props();
 
-  const player = untrack(() => pair.active);
-  const isRemedied = player.yaml === remedied;
-  const yaml = player.sim.ask("scenario");
+  const isRemedied = untrack(() => player.yaml === remedied);
+  const yaml = untrack(() => player.file());
   const job = new Job(
     async (sim) => sim.ask("search", await yaml, isRemedied),
     (sim) => sim.ask("found"),
@@ -39,22 +38,20 @@
   withdraw("import");
   onDestroy(() => job.sim.close());
 
-  async function play(run: string, at: number, story?: StoryView) {
-    // The dialog stays until B is there: without either, what was found would be forgotten.
-    await pair.watch(run, at, story);
+  async function play(run: string, at: number, cause: string | StoryView) {
+    // The dialog stays until the columns are there: without either, what was found would be forgotten.
+    await (await import("../experiment")).watch(player, await yaml, run, at, cause);
     isOpen = false;
   }
 
-  async function watch(promise: number, way: number) {
+  async function watch(promise: number, way: number, what: string) {
     const run = await job.sim.ask("foundRun", promise, way);
-    await play(run.yaml, run.at);
+    await play(run.yaml, run.at, what);
   }
 
   /** Opens the changed scenario shortly before the change. The one without it stays among the user's works. */
   async function apply(changed: string, at: number) {
-    if (pair.watched) pair.leave();
-    else if (pair.other) pair.keepOne();
-    if (!(await open(pair.player, changed, leave, Math.max(0, at - 1e9)))) return false;
+    if (!(await open(player, changed, leave, Math.max(0, at - 1e9)))) return false;
     remedied = changed;
     isOpen = false;
     return true;

@@ -1,5 +1,5 @@
 <script lang="ts">
-  /** The steps of the story that B plays. Each leads to its moment. */
+  /** The steps of the story that is watched. Each leads to its moment. */
   import type { StoryView } from "../core";
   import { words } from "../messages";
   import type { Player } from "../player.svelte";
@@ -14,7 +14,6 @@
 </script>
 
 <span class="hidden">{texts.story}</span>
-<strong aria-hidden="true">B:</strong>
 {#each steps as step, place (place)}
   <button
     class="outlined"

@@ -180,46 +180,14 @@ test("several managers by click", async ({ page }) => {
   await expect(page.getByRole("article", { name: /swarm-worker1, worker/ })).toBeVisible();
 });
 
-test("two futures side by side", async ({ page }) => {
+test("another scenario ends an experiment, and what was done in it is kept", async ({ page }) => {
   await open(page);
-  await pause(page);
-  await seek(page, 10);
-  await page.getByRole("button", { name: "A | B" }).click();
-  await expect(page.getByRole("article")).toHaveCount(6);
-  await expect(page.getByText("the same so far")).toHaveCount(2);
-  const comparison = page.getByRole("region", { name: "A and B" });
-  await expect(comparison).toContainText("Both are the same.");
-  await type(page, "docker service scale --detach web-alb=7");
-  await pause(page);
-  await seek(page, 25);
-  await expect(page.getByText("different since 10.00 s")).toHaveCount(2);
-  await expect(page.getByText("7 of 7 running")).toHaveCount(1);
-  await expect(page.getByText("4 of 4 running")).toHaveCount(1);
-  // The change, its first effect, and the outcome.
-  await expect(comparison.getByRole("listitem").first()).toContainText("docker service scale --detach web-alb=7");
-  await expect(comparison).toContainText("service web-alb scaled to 7 replicas");
-  await expect(comparison.getByRole("row", { name: "running tasks 4 7" })).toBeVisible();
-  await type(page, "undo");
-  await expect(comparison).toContainText("Both are the same.");
-  await type(page, "redo");
-  await expect(comparison.getByRole("row", { name: "running tasks 4 7" })).toBeVisible();
-  await seek(page, 25);
-  const print = await fingerprint(page);
-  await page.locator("body").press("a");
-  await expect.poll(() => fingerprint(page)).not.toBe(print);
-  await page.getByRole("button", { name: "Keep A" }).click();
-  await expect(page.getByRole("article")).toHaveCount(3);
-  await expect(page.getByText("4 of 4 running")).toBeVisible();
-});
-
-test("another scenario ends a comparison, and what was done in it is kept", async ({ page }) => {
-  await open(page);
-  await page.getByRole("button", { name: "A | B" }).click();
+  await act(page, "swarm-worker2", /fails: now/);
   await expect(page.getByRole("article")).toHaveCount(6);
   await type(page, "docker service scale --detach web-alb=7");
   await page.getByRole("combobox", { name: "Scenario" }).selectOption("database-moves");
   await expect(page.getByRole("article")).toHaveCount(3);
-  await expect(page.getByRole("button", { name: "A | B" })).toBeVisible();
+  await expect(page.getByRole("button", { name: "Break it" })).toBeVisible();
   await expect.poll(() => kept(page)).toContain("web-alb=7");
 });
 
@@ -239,19 +207,20 @@ test("everything goes wrong once, and what breaks can be watched", async ({ page
   await expect(page.getByRole("article")).toHaveCount(6);
   await page.getByRole("combobox", { name: "Speed" }).selectOption("10×");
   await expect(page.getByRole("article", { name: /no power/ })).toHaveCount(1);
-  await expect(page.getByText(/In B .* loses power at .* A is the same swarm/)).toBeVisible();
-  const comparison = page.getByRole("region", { name: "A and B" });
-  await expect(comparison.getByRole("row", { name: /failed requests/ })).toBeVisible();
-  // What was found is still there, and what is watched next stands beside the same A.
+  await expect(page.getByRole("heading", { name: /What if .* loses power/ })).toBeVisible();
+  const comparison = page.getByRole("table", { name: "Outcomes" });
+  await expect(comparison.getByRole("rowheader", { name: /requests/ })).toBeVisible();
+  // What was found is still there, and what is watched next stands beside the same swarm.
   await page.getByRole("button", { name: "What else breaks it" }).click();
   await found
     .getByRole("button", { name: /is cut off/ })
     .first()
     .click();
-  await expect(page.getByText(/In B .* is cut off at/)).toBeVisible();
+  await expect(page.getByRole("heading", { name: /What if .* is cut off/ })).toBeVisible();
   await expect(page.getByRole("article")).toHaveCount(6);
   await expect(page.getByRole("article", { name: /no power/ })).toHaveCount(0);
-  await page.getByRole("button", { name: "Back to A alone" }).click();
+  await page.getByRole("button", { name: "Back to the swarm alone" }).click();
+  expect(await kept(page)).toBe("");
   await expect(page.getByRole("article")).toHaveCount(3);
   await expect(page.getByRole("article", { name: /no power/ })).toHaveCount(0);
 });
@@ -545,11 +514,8 @@ for (const scheme of ["light", "dark"] as const) {
     await pause(page);
     await page.getByRole("button", { name: /web-alb\.3 running/ }).click();
     await expect.poll(() => violations(page)).toEqual([]);
-    await page.getByRole("button", { name: "A | B" }).click();
-    await expect(page.getByRole("article")).toHaveCount(6);
-    await type(page, "docker service scale --detach web-alb=7");
-    await expect(page.getByRole("row", { name: "running tasks 4 7" })).toBeVisible();
-    await pause(page);
+    await page.getByRole("button", { name: "What to do with swarm-worker1" }).click();
+    await expect(page.getByRole("menu")).toBeVisible();
     await expect.poll(() => violations(page)).toEqual([]);
   });
 }

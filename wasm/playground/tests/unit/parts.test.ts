@@ -9,7 +9,7 @@ import { en } from "../../src/messages/en";
 import { descriptions } from "../../src/messages/descriptions.ko";
 import { ko } from "../../src/messages/ko";
 import { ko as mechanism } from "../../src/mechanism/texts";
-import { ko as comparison } from "../../src/messages/comparison";
+import { ko as experiment } from "../../src/experiment/texts";
 import * as help from "../../src/messages/help";
 import { ko as overview } from "../../src/overview/texts";
 import { ko as cluster } from "../../src/cluster/texts";
@@ -173,7 +173,7 @@ describe("completion of scenarios", () => {
 
 describe("the Korean texts", () => {
   /** Words that are the same in both, or belong to the other language. */
-  const SAME = ["compare", "name", "language", "languageLabel", "consoleHint"];
+  const SAME = ["name", "language", "languageLabel", "consoleHint"];
 
   test("are Korean, every one", () => {
     const check = (name: string, value: unknown) => {
@@ -183,7 +183,7 @@ describe("the Korean texts", () => {
       else if (Array.isArray(value)) value.forEach(([key, about]) => check(`${name} ${key}`, about));
       else for (const [key, inner] of Object.entries(value as object)) check(`${name}.${key}`, inner);
     };
-    const later = { lessons, texts, mechanism, selection, overview, cluster, search, comparison, help: help.ko };
+    const later = { lessons, texts, mechanism, selection, overview, cluster, search, experiment, help: help.ko };
     for (const [key, inner] of Object.entries(ko)) check(key, inner);
     for (const [key, inner] of Object.entries(later)) check(key, inner);
     expect(Object.keys(ko)).toEqual(Object.keys(en));

@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { isCommands, placeholder } from "../../src/console/lines";
 import { freeName, isInspected, isScenario, isStack } from "../../src/files";
 import { valuesIn } from "../../src/link";
+import { withoutFlags } from "../../src/search/advice";
 
 test("a command that writes a file is not that file", () => {
   expect(isStack("# mine\n\n---\nservices:\r\n  a: {}\n")).toBe(true);
@@ -48,4 +49,12 @@ test("the output of docker inspect is told from commands that hold JSON", () => 
   ];
   expect(outputs.filter((one) => !isInspected(one))).toEqual([]);
   expect(others.filter(isInspected)).toEqual([]);
+});
+
+test.each([
+  ["only 3 of 9 single failures were tried", ": `--runs` allows more"],
+  ["what the other sequences do: this is a sample", ", and `--runs` allows more"],
+  ["web: no run has a failure while it applies", "; allow more `--runs` or another `--kind`"],
+])("the page advises no option of the command line after %j", (gap, advice) => {
+  expect(withoutFlags(gap + advice)).toBe(gap);
 });

@@ -1,0 +1,193 @@
+<script lang="ts">
+  /** Above the columns: their names, their answers in large type, and the rows that differ, each with its cause. */
+  import type { Message } from "../core";
+  import { words } from "../messages";
+  import Prose from "../parts/Prose.svelte";
+  import type { Experiment } from "./experiment.svelte";
+  import Head from "./Head.svelte";
+  import { texts } from "./texts";
+
+  let { experiment, leave, ondetails }: { experiment: Experiment; leave: () => Promise<void>; ondetails: () => void } =
+    $props();
+
+  /** So many rows that are the same are named. The details have all. */
+  const SAME_COUNT_MAX = 3;
+
+  let { columns, outcomes, isHidden } = $derived(experiment);
+  let { result } = $derived(outcomes);
+  /** Even which rows differ would give the answer away. */
+  let rows = $derived(isHidden ? [] : (result?.rows ?? []));
+  let differing = $derived(rows.filter((row) => row.differs));
+  let same = $derived(rows.filter((row) => !row.differs).slice(0, SAME_COUNT_MAX));
+
+  const say = (message: Message) => words(message.text, message);
+
+  function tone(index: number): string {
+    const variant = result?.variants[index];
+    return !variant || columns[index]?.isHidden ? "" : variant.is_bad ? "bad" : "good";
+  }
+</script>
+
+<div class="answers" role="table" aria-label={texts.outcomes} aria-busy={outcomes.isStale}>
+  <div class="across names" role="row">
+    <div role="columnheader"><span class="hidden">{texts.variant}</span></div>
+    {#each columns as column (column)}
+      <div class="plate {tone(column.index)}" role="columnheader"><Head {experiment} {column} {leave} /></div>
+    {/each}
+  </div>
+  <div class="across large" role="row">
+    <div role="rowheader"><span class="hidden">{texts.answer}</span></div>
+    {#each columns as column (column)}
+      {@const variant = result?.variants[column.index]}
+      <div class="plate {tone(column.index)}" role="cell">
+        {#if column.isHidden}
+          <button
+            class="answer muted"
+            aria-label={texts.revealOne(column.name)}
+            onclick={() => (column.isHidden = false)}
+          >
+            {texts.guess}
+          </button>
+        {:else if variant}
+          <strong class="answer">
+            <span aria-hidden="true">{variant.is_bad ? "✗" : "✓"}</span>
+            <span><Prose text={say(variant.answer)} /></span>
+          </strong>
+          {#if variant.failed.length > 0 && !isHidden}<button class="checks muted" onclick={ondetails}>
+              {texts.failed(variant.failed.length)}
+            </button>{/if}
+        {:else}<span class="answer muted">…</span>{/if}
+      </div>
+    {/each}
+  </div>
+  {#each differing as row, place (place)}
+    <div class="differs" role="rowgroup">
+      <div class="across" role="row">
+        <div role="rowheader"><Prose text={say(row.title)} /></div>
+        {#each row.cells.slice(0, columns.length) as cell, index (index)}
+          <div class="value" class:wrong={cell.is_bad} role="cell">
+            <Prose text={say(cell.value)} />
+            {#if cell.chance}<small class="muted">{say(cell.chance)}</small>{/if}
+          </div>
+        {/each}
+      </div>
+      {#if row.cause}
+        <div class="across" class:later-cause={place > 0} role="row">
+          <div class="cause muted" role="cell" aria-colspan={columns.length + 1}><Prose text={say(row.cause)} /></div>
+        </div>
+      {/if}
+    </div>
+  {/each}
+</div>
+{#if outcomes.failure}<p class="wrong" role="alert">{outcomes.failure}</p>
+{:else if result && !isHidden}
+  <p class="muted">
+    {#if differing.length === 0}<strong>{texts.noDifference}</strong>{/if}
+    {#if same.length > 0}<span>{texts.same}</span>{/if}
+    {#each same as { title, cells: [cell] }, index (index)}
+      {#if cell}<span>
+          <Prose text={say(title)} /> <b class:wrong={cell.is_bad}><Prose text={say(cell.value)} /></b>
+        </span>{/if}
+    {/each}
+    <span class="end">
+      {#if outcomes.isCounting}{texts.counting}{/if}
+      <button onclick={ondetails}>{texts.details}</button>
+    </span>
+  </p>
+{/if}
+
+<style>
+  .answers {
+    overflow-wrap: anywhere;
+  }
+  [aria-busy="true"] :is(strong, .differs) {
+    opacity: 0.5;
+  }
+  .plate {
+    padding: 0.4em var(--inset) 0;
+    border-radius: 0.6em 0.6em 0 0;
+    background: var(--wash);
+  }
+  .large .plate {
+    padding-block: 0.1em 0.5em;
+    border-radius: 0 0 0.6em 0.6em;
+  }
+  .bad {
+    --tone: var(--down);
+    background: var(--down-wash);
+  }
+  .good {
+    --tone: var(--good);
+    background: color-mix(in srgb, var(--good) 11%, var(--raised));
+  }
+  .answer {
+    display: flex;
+    gap: 0.3em;
+    padding: 0;
+    font-size: calc(2.4em - var(--columns) * 0.22em);
+    font-weight: 700;
+    line-height: 1.15;
+    text-align: left;
+  }
+  strong.answer {
+    color: var(--tone);
+  }
+  .checks {
+    padding: 0;
+    font-size: 0.85em;
+    text-decoration: underline;
+  }
+  .differs {
+    padding: 0.25em 0;
+    border-bottom: 1px solid var(--line);
+  }
+  .differs [role="rowheader"],
+  .value {
+    font-size: 1.07em;
+    font-weight: 600;
+  }
+  .value,
+  .cause {
+    padding-left: var(--inset);
+  }
+  small {
+    font-weight: 400;
+    display: inline-block;
+  }
+  .wrong {
+    color: var(--trouble);
+  }
+  .cause {
+    grid-column: 2 / -1;
+  }
+  p {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 0 1em;
+    margin: 0.3em 0 0;
+    font-size: 0.93em;
+  }
+  b {
+    font-weight: 600;
+  }
+  .end {
+    margin-left: auto;
+  }
+  .end button {
+    padding-block: 0;
+    color: var(--accent);
+  }
+  @media (max-width: 760px) {
+    .across > :first-child {
+      grid-column: 1 / -1;
+      padding-left: var(--inset);
+    }
+    .answer {
+      display: block;
+      font-size: calc(1.9em - var(--columns) * 0.2em);
+    }
+    .value {
+      font-weight: 400;
+    }
+  }
+</style>

@@ -1,0 +1,84 @@
+<script lang="ts">
+  /** All that is known of an experiment: what it teaches, every row of every variant, and what was assumed. */
+  import type { ExperimentResult, Message } from "../core";
+  import { t, words } from "../messages";
+  import Prose from "../parts/Prose.svelte";
+  import { shownDescription, shownTitle } from "../scenarios";
+  import type { Experiment } from "./experiment.svelte";
+  import { shownName } from "./names";
+  import Sheet from "./Sheet.svelte";
+  import { texts } from "./texts";
+
+  let { experiment, result, onclose }: { experiment: Experiment; result: ExperimentResult; onclose: () => void } =
+    $props();
+
+  let description = $derived(experiment.active?.view?.description ?? "");
+  let assumed = $derived(
+    new Set(
+      result.variants.flatMap((one) =>
+        one.assumed.map(({ what, subjects, remedy }) => `${what}: ${subjects.join(", ")} → ${remedy}`),
+      ),
+    ),
+  );
+  const say = (message: Message) => words(message.text, message);
+</script>
+
+<Sheet title={shownTitle(experiment.title ?? t.whatIf)} {onclose}>
+  {#await shownDescription(experiment.title ?? "", description) then about}
+    {#each about.split(/\n\s*\n/) as text, index (index)}<p><Prose {text} /></p>{/each}
+  {/await}
+  <table>
+    <thead>
+      <tr>
+        <td></td>
+        {#each experiment.view.variants as { name, changes }, index (index)}
+          <th scope="col">{shownName(name)} <small class="mono muted">{changes.join(" ")}</small></th>
+        {/each}
+      </tr>
+    </thead>
+    {#each result.rows as { title, cells, cause }, place (place)}
+      <tbody>
+        <tr>
+          <th scope="row" rowspan={cause ? 2 : 1}><Prose text={say(title)} /></th>
+          {#each cells as { value, is_bad, chance }, index (index)}
+            <td class:wrong={is_bad}>
+              <Prose text={say(value)} />
+              {#if chance}<small class="muted">{say(chance)}</small>{/if}
+            </td>
+          {/each}
+        </tr>
+        {#if cause}<tr><td class="muted" colspan={cells.length}><Prose text={say(cause)} /></td></tr>{/if}
+      </tbody>
+    {/each}
+  </table>
+  {#each result.variants as { name, failed }, index (index)}
+    {#each failed as text, place (place)}<p class="wrong">
+        {shownName(name)}: <span lang="en"><Prose {text} /></span>
+      </p>{/each}
+  {/each}
+  {#each assumed as text (text)}<p class="muted">{t.assumed}: <span lang="en"><Prose {text} /></span></p>{/each}
+  <p class="muted">{experiment.outcomes.isCounting ? texts.counting : texts.runs(result.runs)}</p>
+</Sheet>
+
+<style>
+  table {
+    width: 100%;
+    border-collapse: collapse;
+  }
+  tbody {
+    border-top: 1px solid var(--line);
+  }
+  th,
+  td {
+    padding: 0.25rem 1rem 0.25rem 0;
+    text-align: left;
+    vertical-align: baseline;
+  }
+  small {
+    display: block;
+    font-weight: 400;
+  }
+  .wrong {
+    color: var(--trouble);
+  }
+</style>

@@ -1,0 +1,51 @@
+<svelte:options namespace="svg" />
+
+<script lang="ts">
+  /** A lane in the timeline for each column: when it is short of tasks, and when requests fail. */
+  import type { Column } from "./column.svelte";
+  import type { Experiment } from "./experiment.svelte";
+
+  interface Props {
+    experiment: Experiment;
+    x: (at: number) => number;
+    /** The room for the names. */
+    left: number;
+    height: number;
+  }
+  let { experiment, x, left, height }: Props = $props();
+
+  let pitch = $derived(height / experiment.columns.length);
+  let size = $derived(Math.min(14, pitch - 2));
+
+  const span = (from: number, to: number) => `M${x(from).toFixed(1)} 0H${x(to).toFixed(1)}`;
+  const short = ({ series }: Column) =>
+    series.flatMap(({ series: points }) =>
+      points.map((one, index) =>
+        one.running < one.desired ? span(one.at_ns, points[index + 1]?.at_ns ?? Infinity) : "",
+      ),
+    );
+  const failed = ({ pulse }: Column) =>
+    pulse.map((one) => (one.failed > 0 ? span(one.from_ns, one.from_ns + one.length_ns) : ""));
+
+  function cut(name: string): string {
+    const room = Math.floor((left - 10) / size / (/[가-힣]/.test(name) ? 0.85 : 0.52));
+    return name.length > room ? `${name.slice(0, room - 1)}…` : name;
+  }
+</script>
+
+{#each experiment.columns as column (column)}
+  <g transform="translate(0 {(column.index + 0.55) * pitch})">
+    <text x={left - 8} y={size / 3} font-size={size} text-anchor="end">{cut(column.name)}</text>
+    <path d={span(0, Infinity)} stroke="var(--line-strong)" />
+    {#if !column.isHidden}
+      <path class="lack" d={short(column).join("")} stroke="var(--drain-line)" stroke-width={pitch - 3} />
+      <path class="lack" d={failed(column).join("")} stroke="var(--trouble)" stroke-width={pitch / 3} />
+    {/if}
+  </g>
+{/each}
+
+<style>
+  text {
+    fill: var(--muted);
+  }
+</style>

@@ -1,0 +1,69 @@
+<script lang="ts">
+  /** The items of a menu that make a variant, each from the present moment or from the start. */
+  import { alert } from "../alerts.svelte";
+  import { t } from "../messages";
+  import type { Player } from "../player.svelte";
+  import { offers, wish, type Offer, type Subject, type Time } from "./offers";
+  import { reason, texts } from "./texts";
+
+  let { player, subject, onclose }: { player: Player; subject: Subject; onclose: () => void } = $props();
+
+  async function make(offer: Offer, time: Time) {
+    const [swarm, wished] = [player, wish(player, offer, time)];
+    swarm.typing += 1;
+    onclose();
+    try {
+      await (await import(".")).vary(swarm, wished);
+    } catch (why) {
+      alert("experiment", texts.refused(reason(why)));
+    } finally {
+      swarm.typing -= 1;
+    }
+  }
+</script>
+
+<div class="offers" role="group" aria-label={t.whatIf}>
+  <strong aria-hidden="true">{t.whatIf}</strong>
+  {#each offers(player, subject) as offer (offer.what)}
+    <div class="offer">
+      <span aria-hidden="true">{offer.what}</span>
+      {#each offer.times as time (time)}
+        <button
+          role="menuitem"
+          class="outlined"
+          aria-label="{offer.what}: {texts.times[time]}"
+          title={offer.change}
+          onclick={() => make(offer, time)}
+        >
+          {texts.times[time]}
+        </button>
+      {/each}
+    </div>
+  {/each}
+</div>
+
+<style>
+  .offers {
+    flex: auto;
+    padding: 0.5rem 0.7rem;
+    border-radius: 6px;
+    background: var(--wash);
+    font-size: 13.5px;
+  }
+  .offer {
+    display: flex;
+    align-items: center;
+    gap: 0.35rem;
+    margin-top: 0.3rem;
+  }
+  span {
+    flex: auto;
+    padding-right: 0.6rem;
+  }
+  button {
+    padding-block: 0.15rem;
+    background: var(--raised);
+    color: var(--accent);
+    white-space: nowrap;
+  }
+</style>

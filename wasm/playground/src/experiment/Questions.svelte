@@ -1,0 +1,123 @@
+<script lang="ts">
+  /** The experiments of the project, and variants of the swarm that is open. */
+  import { menu } from "../menu";
+  import { t } from "../messages";
+  import type { Player } from "../player.svelte";
+  import { menu as topics } from "../topics";
+  import { vary } from ".";
+  import Offers from "./Offers.svelte";
+  import Sheet from "./Sheet.svelte";
+  import { reason, texts } from "./texts";
+
+  interface Props {
+    player: Player;
+    /** Opens an experiment of the project. Without it, none is listed. */
+    onchoose?: (name: string) => void;
+    onclose: () => void;
+  }
+  let { player, onchoose, onclose }: Props = $props();
+
+  const classics = topics.find(({ topic }) => topic === "experiments")?.entries ?? [];
+  let typed = $state("");
+  let failure = $state("");
+
+  function onsubmit(event: Event) {
+    event.preventDefault();
+    const set = typed.trim().split(/\s+/);
+    vary(player.active, { what: set.join(", "), set }).then(onclose, (why: unknown) => (failure = reason(why)));
+  }
+</script>
+
+<Sheet title={onchoose ? t.whatIf : texts.addVariant} {onclose}>
+  <div class="halves">
+    {#if onchoose}
+      <section>
+        <h3>{texts.classics}</h3>
+        <ul>
+          {#each classics as { name, title } (name)}
+            <li>
+              <button
+                onclick={() => {
+                  onchoose(name);
+                  onclose();
+                }}
+              >
+                {title}
+              </button>
+            </li>
+          {/each}
+        </ul>
+      </section>
+    {/if}
+    {#if !player.isLesson}
+      <section>
+        <h3>{texts.own}</h3>
+        <div role="menu" tabindex="-1" aria-label={texts.own} use:menu={onclose}>
+          <Offers player={player.active} subject="swarm" {onclose} />
+        </div>
+        <p class="muted">{texts.ownAbout}</p>
+        <form {onsubmit}>
+          <label>
+            {texts.changes}<input
+              class="mono"
+              bind:value={typed}
+              placeholder="managers=7 workers=4"
+              autocapitalize="off"
+              spellcheck="false"
+            />
+          </label>
+          <button class="outlined" disabled={!typed.trim()}>{texts.add}</button>
+        </form>
+        {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
+      </section>
+    {/if}
+  </div>
+</Sheet>
+
+<style>
+  .halves {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 0 2.5rem;
+  }
+  section {
+    flex: 1 1 22rem;
+    min-width: 0;
+  }
+  h3 {
+    color: var(--muted);
+  }
+  ul {
+    list-style: none;
+    margin: 0;
+    padding: 0;
+  }
+  li {
+    border-top: 1px solid var(--line);
+  }
+  li button {
+    width: 100%;
+    padding-block: 0.5rem;
+    font-size: 16px;
+    text-align: left;
+  }
+  form {
+    display: flex;
+    align-items: end;
+    gap: 0.5rem;
+  }
+  label {
+    flex: 1;
+  }
+  input {
+    width: 100%;
+    padding: 0.4rem 0.5rem;
+    border: 1px solid var(--line-strong);
+    border-radius: 5px;
+    background: var(--paper);
+  }
+  .failure {
+    color: var(--trouble);
+    white-space: pre-wrap;
+  }
+</style>

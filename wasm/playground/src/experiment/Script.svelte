@@ -1,0 +1,131 @@
+<script lang="ts">
+  /** The steps of all columns. Each leads to its moment. */
+  import { clock } from "../format";
+  import { eventText } from "../messages";
+  import { brief } from "../terminal";
+  import type { Experiment } from "./experiment.svelte";
+  import { command } from "./steps";
+  import { texts } from "./texts";
+  import WhatIf from "./WhatIf.svelte";
+
+  let { experiment }: { experiment: Experiment } = $props();
+
+  /** Only the last so many are written out. */
+  const COUNT_MAX = 100;
+
+  let { columns, lead } = $derived(experiment);
+  let steps = $derived(experiment.steps.slice(-COUNT_MAX));
+  let current = $derived(steps.findLastIndex(({ line }) => line.at_ns <= lead.now));
+  let list: HTMLElement | undefined = $state();
+
+  $effect(() => {
+    const first = steps.findIndex(({ line }) => line.at_ns === steps[current]?.line.at_ns);
+    list?.scrollTo({ top: list.querySelectorAll("li")[first]?.offsetTop ?? 0 });
+  });
+</script>
+
+<div class="script">
+  <ol bind:this={list} aria-label={texts.script}>
+    {#each steps as { line, columns: having }, index (index)}
+      {@const text = line.kind === "command" ? brief(command(line)) : eventText(line)}
+      {@const when = clock(line.at_ns, line.at_ns % 1e9 === 0 ? 0 : 1)}
+      <li class:past={index <= current}>
+        {#if line.at_ns !== steps[index - 1]?.line.at_ns}
+          <div class="when">
+            <b>{when}</b>
+            <WhatIf player={columns[having[0] ?? 0] ?? lead} subject={{ step: line }} name={when} />
+          </div>
+        {/if}
+        <button class={line.kind} title={text} onclick={() => lead.seek(line.at_ns)}>
+          {text.replace(/^docker /, "")}
+        </button>
+        {#if having.length < columns.length}<i>{texts.only(having.map((one) => columns[one]?.name).join(", "))}</i>{/if}
+      </li>
+    {/each}
+  </ol>
+  <p class="muted" aria-hidden="true">
+    <span class="short">{texts.lanes.short}</span> <span>{texts.lanes.failed}</span>
+  </p>
+</div>
+
+<style>
+  /* It takes the height that the pictures have, and asks for none. */
+  .script {
+    grid-row: 1 / 3;
+    display: flex;
+    flex-direction: column;
+    height: 0;
+    min-height: 100%;
+    font-size: 0.87em;
+  }
+  ol {
+    flex: 1;
+    position: relative;
+    overflow: hidden auto;
+    list-style: none;
+    margin: 0;
+    padding: 0;
+  }
+  li {
+    padding: 0 0 0.25em 0.6em;
+    border-left: 2px solid var(--line);
+    color: var(--muted);
+  }
+  .past {
+    border-color: var(--accent);
+    color: var(--ink);
+  }
+  .when {
+    display: flex;
+    justify-content: space-between;
+  }
+  button {
+    display: -webkit-box;
+    -webkit-box-orient: vertical;
+    -webkit-line-clamp: 2;
+    line-clamp: 2;
+    overflow: hidden;
+    overflow-wrap: anywhere;
+    padding: 0;
+    border-radius: 0;
+    text-align: left;
+  }
+  .fault {
+    color: var(--trouble);
+  }
+  i {
+    color: var(--muted);
+  }
+  /* The key to the lanes of the timeline below it. */
+  p {
+    margin: 0.3em 0 0;
+    font-size: 0.85em;
+  }
+  span {
+    display: inline-block;
+    margin-right: 0.3em;
+  }
+  span::before {
+    content: "";
+    display: inline-block;
+    width: 0.8em;
+    height: 0.35em;
+    margin-right: 0.3em;
+    vertical-align: middle;
+    background: var(--trouble);
+  }
+  .short::before {
+    height: 0.8em;
+    background: var(--drain-line);
+  }
+  @media (max-width: 760px) {
+    .script {
+      grid-area: 3 / 1 / 4 / -1;
+      height: auto;
+      min-height: 0;
+      max-height: 16em;
+      padding-top: 0.6em;
+      font-size: 1em;
+    }
+  }
+</style>

@@ -1,0 +1,57 @@
+/** The swarm of one variant. It follows the clock of the page, and leaves it to the experiment where lines go. */
+import type { Named } from "../files";
+import { Sight } from "../mechanism/sight.svelte";
+import { Player } from "../player.svelte";
+
+export class Column extends Player {
+  /** The name of its variant, in the language of the page. */
+  name = $state("");
+  /** Whether its outcome is still to be guessed. */
+  isHidden = $state(false);
+  readonly sight = new Sight(this);
+
+  /** The moment for which a frame was last requested. */
+  #followed: number | null = null;
+  #isGone = false;
+
+  constructor(
+    readonly lead: Player,
+    readonly index: number,
+  ) {
+    super(lead.clock);
+  }
+
+  /** A console may still have questions after its column has gone. */
+  override get sim() {
+    return this.#isGone ? this.lead.sim : super.sim;
+  }
+
+  override type(line: string, wanted?: number, isPasted?: boolean) {
+    return this.lead.type(line, wanted, isPasted);
+  }
+
+  override write(file: Named) {
+    return this.lead.write(file);
+  }
+
+  override playFrom(at: number) {
+    if (this.isPlaying) super.playFrom(at);
+  }
+
+  override async enter(line: string, at: number) {
+    const entered = await super.enter(line, at);
+    this.refresh(false);
+    return entered;
+  }
+
+  /** Ends when the questions that are on their way are answered. */
+  override close() {
+    void this.sim.ask("check", "").finally(() => super.close());
+    this.#isGone = true;
+  }
+
+  protected override turn() {
+    if (this.#followed !== this.now) this.refresh(!this.isPlaying);
+    this.#followed = this.now;
+  }
+}

@@ -1,0 +1,294 @@
+/** An open experiment: its file, and a column for each variant. The core makes every change to the file. */
+import type { Component } from "svelte";
+import { alert, withdraw } from "../alerts.svelte";
+import type { ExperimentEdit, ExperimentView, StoryView } from "../core";
+import type { Named } from "../files";
+import { Player, type Entered } from "../player.svelte";
+import type { Ahead } from "../protocol";
+import { settled } from "../sim";
+import { Column } from "./column.svelte";
+import { shownName } from "./names";
+import { Outcomes } from "./outcomes.svelte";
+import { script } from "./steps";
+import { reason, texts } from "./texts";
+
+export const COLUMN_COUNT_MAX = 4;
+/** How long before something happens the page begins to play it. */
+export const LEAD_NS = 2e9;
+
+/** What draws an experiment. The page finds it here, so that the first picture need not load it. */
+export interface Parts {
+  Board: Component<{ experiment: Experiment; isTable: boolean; onsearch: () => void; leave: () => Promise<void> }>;
+  Lanes: Component<{ experiment: Experiment; x: (at: number) => number; left: number; height: number }>;
+  Target: Component<{ experiment: Experiment }>;
+}
+
+export class Experiment {
+  view = $state.raw<ExperimentView>({ question: null, hides_outcomes: false, variants: [] });
+  columns = $state.raw<Column[]>([]);
+  /** The only column that lines go to; null for all. */
+  chosen = $state.raw<Column | null>(null);
+  /** The column whose console and events are shown. */
+  active = $state.raw<Column | null>(null);
+  /** Set while it shows what "Break it" has found, and the user has changed nothing. */
+  watched = $state.raw<{ story: StoryView | undefined } | null>(null);
+  /** Whether the events and the output of the console have room. */
+  hasEvents = $state(false);
+  hasOutput = $state(false);
+  /** Whether it goes to its opening as soon as that is known. */
+  isCued = $state(false);
+  readonly outcomes = new Outcomes();
+
+  steps = $derived(script(this.columns.map((one) => one.lines)));
+  isHidden = $derived(this.columns.some((one) => one.isHidden));
+  /** What lies ahead of all columns together. */
+  ahead: Ahead | null = $derived.by(() => {
+    const all = this.columns.flatMap((one) => one.ahead ?? []);
+    if (all.length < this.columns.length) return null;
+    return {
+      end: Math.max(0, ...all.map((one) => one.end)),
+      quiet: all.every((one) => one.quiet),
+      complete: all.every((one) => one.complete),
+      tooLarge: all.some((one) => one.tooLarge),
+      lines: all.flatMap((one) => one.lines).sort((a, b) => a.at_ns - b.at_ns),
+      series: [],
+      pulse: [],
+    };
+  });
+
+  /** The files that undo and redo lead to. */
+  #files = $state({ undo: [] as string[], redo: [] as string[] });
+  /** The file from which the columns were opened. */
+  #opened = "";
+  /** The sessions of the variants that have no column. */
+  #unseen: string[] = [];
+  /** The text that the lead's own swarm was opened with. */
+  #leadYaml: string;
+
+  /** `origin` is the file of the lead's own swarm, if the experiment is made from that. It waits there unchanged. */
+  constructor(
+    readonly lead: Player,
+    readonly parts: Parts,
+    readonly origin = "",
+  ) {
+    this.#leadYaml = lead.yaml;
+  }
+
+  get title() {
+    return this.view.question;
+  }
+
+  get undoCount() {
+    return this.#files.undo.length;
+  }
+
+  get redoCount() {
+    return this.#files.redo.length;
+  }
+
+  /** Shortly before the first step that meets running tasks: the scene is set, and nothing is given away. */
+  get opening(): number {
+    const starts = this.columns.flatMap(({ series }) => series[0]?.series.find((one) => one.running > 0)?.at_ns ?? []);
+    const step = this.steps.find(({ line }) => line.at_ns > Math.max(0, ...starts));
+    return Math.max(0, (step?.line.at_ns ?? 0) - LEAD_NS);
+  }
+
+  cue() {
+    this.isCued = true;
+  }
+
+  /** Plays from the opening, unless the user has moved the clock. It waits there while the outcomes are hidden. */
+  start() {
+    this.isCued = false;
+    if (this.lead.now > 0) return;
+    this.lead.seek(this.opening);
+    this.lead.isPlaying = !this.isHidden;
+  }
+
+  /** Says in the file whether the outcomes are hidden. The pictures would show them too, and go back to the opening. */
+  hide(hide: boolean) {
+    if (hide) {
+      this.lead.pause();
+      this.lead.seek(this.opening);
+    }
+    return this.edit({ hide });
+  }
+
+  /** Shows the outcomes here, and plays how they come about. The file still hides them. */
+  reveal() {
+    for (const column of this.columns) column.isHidden = false;
+    this.lead.isPlaying = true;
+  }
+
+  toggleEvents() {
+    this.hasEvents = !this.hasEvents;
+  }
+
+  toggleOutput() {
+    this.hasOutput = !this.hasOutput;
+  }
+
+  /** Puts a file on the page. One without variants ends the experiment. Throws if it has errors. */
+  async show(yaml: string, at = this.lead.now) {
+    const { lead } = this;
+    if (this.origin && yaml === this.origin) return this.back();
+    const view = await lead.sim.ask("variants", yaml);
+    if (view.variants.length === 0) {
+      if (!(await lead.load(yaml, at))) throw new Error(lead.diagnostics[0]?.message);
+      return lead.experiment?.end();
+    }
+    await settled;
+    const columns = await this.#load(view, at);
+    const isAsked = view.hides_outcomes !== this.view.hides_outcomes || columns.length !== this.columns.length;
+    for (const column of columns) {
+      column.name = shownName(view.variants[column.index]?.name ?? "");
+      if (isAsked) column.isHidden = view.hides_outcomes;
+    }
+    for (const gone of this.columns.slice(columns.length)) gone.close();
+    if (columns.length !== this.columns.length) [this.chosen, this.active] = [null, columns[0] ?? null];
+    [this.view, this.columns] = [view, columns];
+    this.#unseen = view.variants.slice(COLUMN_COUNT_MAX).map((one) => one.yaml);
+    if (lead.experiment !== this) lead.experiment?.end();
+    lead.experiment = this;
+    lead.stopAt = Infinity;
+    this.#take((this.#opened = yaml));
+  }
+
+  /** A column for each variant. Those that are there keep their workers. */
+  async #load({ variants }: ExperimentView, at: number): Promise<Column[]> {
+    const loads = variants.slice(0, COLUMN_COUNT_MAX).map(async ({ yaml }, index) => {
+      const column = this.columns[index] ?? new Column(this.lead, index);
+      column.typed = this.lead.typed;
+      return { column, isLoaded: await column.load(yaml, at) };
+    });
+    const all = await Promise.all(loads);
+    const wrong = all.find(({ isLoaded }) => !isLoaded);
+    if (!wrong) return all.map(({ column }) => column);
+    for (const { column } of all.slice(this.columns.length)) column.close();
+    throw new Error(wrong.column.diagnostics[0]?.message);
+  }
+
+  #take(yaml: string) {
+    this.lead.yaml = yaml;
+    void this.outcomes.find(yaml, this.view.variants.length);
+  }
+
+  end() {
+    for (const column of this.columns) column.close();
+    this.outcomes.close();
+    this.lead.experiment = null;
+  }
+
+  /** Back to the swarm that it was made from. */
+  back() {
+    this.end();
+    this.lead.yaml = this.#leadYaml;
+    this.lead.seek(this.lead.now);
+  }
+
+  /** Does something after the lines that were typed before, and tells the user if it fails. */
+  attempt(work: () => Promise<void>): Promise<void> {
+    withdraw("experiment");
+    return this.lead.inTurn(work).catch((why: unknown) => alert("experiment", texts.refused(reason(why))));
+  }
+
+  edit(edit: ExperimentEdit) {
+    return this.attempt(() => this.apply([edit]));
+  }
+
+  /** Changes the file, as one step of undo. */
+  async apply(edits: ExperimentEdit[]) {
+    const before = this.lead.experiment ? this.lead.yaml : this.origin;
+    await this.show(await this.lead.sim.ask("edit", before, edits));
+    this.#changed(before);
+  }
+
+  #changed(before: string) {
+    this.#files = { undo: [...this.#files.undo, before], redo: [] };
+    this.watched = null;
+    this.lead.changes += 1;
+  }
+
+  choose(column: Column | null) {
+    this.chosen = column;
+    this.look(column);
+  }
+
+  /** Shows the console and the events of a column. Lines never go only to one whose console is not shown. */
+  look(column: Column | null) {
+    if (!column) return;
+    for (const other of this.columns) if (other !== column) other.selected = null;
+    this.active = column;
+    this.chosen &&= column;
+  }
+
+  chooseNext() {
+    this.choose(this.columns[(this.chosen?.index ?? -1) + 1] ?? null);
+  }
+
+  /** Gives a line to the chosen column, or to all at the same moment. It has returned when it has in all. */
+  async enter(line: string, at: number): Promise<Entered> {
+    for (const column of this.columns) column.remember(line);
+    const answer = { text: "", exitCode: 0, from: at, to: at, request: null, path: null, content: null, tips: [] };
+    if (line === "undo" || line === "redo") {
+      await this.#turn(line);
+      return { answer, isStep: false, now: this.lead.now };
+    }
+    const all = await this.#each((swarm) => swarm.enter(line, at));
+    if (all.some((one) => one.answer.text)) this.hasOutput = true;
+    const to = Math.max(...all.map((one) => one.answer.to));
+    return {
+      // `save` writes the whole experiment.
+      answer: { ...(all[0]?.answer ?? answer), to, content: this.lead.yaml },
+      isStep: all.some((one) => one.isStep),
+      now: Math.max(...all.map((one) => one.now)),
+    };
+  }
+
+  /** Writes a file where lines go. */
+  async put(file: Named, at: number): Promise<boolean> {
+    return (await this.#each((swarm) => swarm.put(file, at))).every(Boolean);
+  }
+
+  async #turn(word: "undo" | "redo") {
+    const file = this.#files[word].pop();
+    if (file === undefined) return this.active?.say(word, texts.nothingTo[word], true);
+    this.#files[word === "undo" ? "redo" : "undo"].push(this.lead.yaml);
+    await this.show(file);
+    this.lead.changes += 1;
+  }
+
+  /** Does the same in each swarm that lines go to, and puts what that has changed into the file. */
+  async #each<T>(act: (swarm: Player) => Promise<T>): Promise<T[]> {
+    const { lead, chosen } = this;
+    const sessions = () => Promise.all(this.columns.map((one) => one.file()));
+    const earlier = await sessions();
+    const results = await Promise.all((chosen ? [chosen] : this.columns).map(act));
+    const later = await sessions();
+    if (later.every((one, index) => one === earlier[index])) return results;
+    if (!chosen) await this.#eachUnseen(act);
+    try {
+      const before = lead.yaml;
+      this.#take(await lead.sim.ask("edit", this.#opened, [{ sessions: [...later, ...this.#unseen] }]));
+      this.#changed(before);
+    } catch (why) {
+      // The columns never show what the file does not hold.
+      alert("experiment", texts.refused(reason(why)));
+      await this.show(lead.yaml);
+    }
+    return results;
+  }
+
+  async #eachUnseen(act: (swarm: Player) => Promise<unknown>) {
+    if (this.#unseen.length === 0) return;
+    const spare = new Player();
+    const node = /(\S+)\$\s*$/.exec(this.active?.frame?.prompt ?? "")?.[1];
+    for (const [index, yaml] of this.#unseen.entries()) {
+      if (!(await spare.load(yaml, this.lead.now))) continue;
+      if (node) await spare.enter(`on ${node}`, this.lead.now);
+      await act(spare);
+      this.#unseen[index] = await spare.file();
+    }
+    spare.close();
+  }
+}

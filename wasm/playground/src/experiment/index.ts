@@ -1,0 +1,73 @@
+/** The ways into an experiment: a file, a "What if…", and a failure that "Break it" has found. */
+import { alert, withdraw } from "../alerts.svelte";
+import type { ExperimentEdit, StoryView } from "../core";
+import type { Player } from "../player.svelte";
+import Board from "./Board.svelte";
+import { Column } from "./column.svelte";
+import { COLUMN_COUNT_MAX, Experiment, LEAD_NS } from "./experiment.svelte";
+import Lanes from "./Lanes.svelte";
+import type { Wish } from "./offers";
+import Target from "./Target.svelte";
+import { reason, texts } from "./texts";
+import "./layout.css";
+
+export { default as Questions } from "./Questions.svelte";
+
+const parts = { Board, Lanes, Target };
+
+/** The nodes of a story are away for a minute each. */
+const STORY_SPEED = 5;
+
+/** Opens a file in place of what is open, with or without variants. False if it has errors. */
+export async function open(lead: Player, yaml: string, at: number): Promise<boolean> {
+  withdraw("experiment");
+  try {
+    await new Experiment(lead, parts).show(yaml, at);
+    return true;
+  } catch (why) {
+    lead.diagnostics = await lead.sim.ask("check", yaml);
+    if (!lead.diagnostics.some(({ severity }) => severity === "error"))
+      alert("experiment", texts.notOpened(reason(why)));
+    return false;
+  }
+}
+
+/** Adds a variant of a swarm: of the only one, or of a column. Throws what the core has against it. */
+export function vary(player: Player, wish: Wish): Promise<void> {
+  const lead = player instanceof Column ? player.lead : player;
+  withdraw("experiment");
+  return lead.inTurn(async () => {
+    const experiment = lead.experiment ?? new Experiment(lead, parts, await lead.file());
+    const { columns } = experiment;
+    if (columns.length >= COLUMN_COUNT_MAX) throw new Error(texts.full);
+    const like = player instanceof Column ? player.index : null;
+    // A variant of a variant says what it has kept.
+    const wanted = like ? `${columns[like]?.name} + ${wish.what}` : wish.what;
+    let name = wanted;
+    for (let count = 2; columns.some((one) => one.name === name); count += 1) name = `${wanted} (${count})`;
+    await experiment.apply([
+      { add: { name, set: wish.set, like, first_name: texts.asItIs } },
+      ...(wish.share ? [{ share: wish.share }] : []),
+      ...(like === null ? [{ question: texts.question(wish.what) }] : []),
+    ]);
+    // A copy is made to be typed into.
+    if (wish.set.length === 0) experiment.choose(experiment.columns.at(-1) ?? null);
+  });
+}
+
+/** Shows a run with a failure beside the swarm without it, from shortly before the failure. Nothing is saved. */
+export async function watch(lead: Player, base: string, run: string, at: number, cause: string | StoryView) {
+  const experiment = lead.experiment ?? new Experiment(lead, parts, base);
+  await experiment.attempt(async () => {
+    const [what, story] = typeof cause === "string" ? [cause] : [texts.oneAfterAnother, cause];
+    const edits: ExperimentEdit[] = [
+      { add: { name: what, set: [], like: null, first_name: texts.undisturbed } },
+      { sessions: [base, run] },
+      { question: story ? texts.question(what) : texts.failureQuestion(what) },
+    ];
+    await experiment.show(await lead.sim.ask("edit", base, edits), Math.max(0, at - LEAD_NS));
+    experiment.watched = { story };
+    if (story) lead.speed = Math.max(lead.speed, STORY_SPEED);
+    lead.isPlaying = true;
+  });
+}

@@ -1,0 +1,114 @@
+/** What "What if…" offers for a node, a service, a step or the whole swarm, as changes in the words of `--set`. */
+import type { Line, NodeView, ServiceView } from "../core";
+import { clock } from "../format";
+import type { Player } from "../player.svelte";
+import { texts } from "./texts";
+
+export type Subject = { node: NodeView } | { service: ServiceView } | { step: Line } | "swarm";
+
+/** A variant to be made. */
+export interface Wish {
+  /** The rest of the question that "What if" begins. */
+  what: string;
+  set: string[];
+  /** Changes that all variants get. */
+  share?: string[] | undefined;
+}
+
+export interface Offer {
+  what: string;
+  /** A change, or none for a copy. */
+  change: string | null;
+  /** From when it can be made; `then` for a change that names its moment. */
+  times: Time[];
+  /** The service whose update shows the difference. */
+  updated?: string;
+}
+
+export type Time = "now" | "start" | "then";
+
+const { ifs } = texts;
+const BOTH: Time[] = ["now", "start"];
+/** A step is offered with the failure of so many nodes. */
+const NODE_COUNT_MAX = 4;
+
+const duration = (ns: number) => `${(ns / 1e9).toFixed(9).replace(/\.?0+$/, "")}s`;
+const offer = (what: string, change: string | null, ...times: Time[]): Offer => ({ what, change, times });
+const updates = ({ lines }: Player) =>
+  lines.filter(({ kind, text }) => kind === "command" && /service update /.test(text));
+
+function forNode(player: Player, { name, role, is_up, availability, labels: { zone } }: NodeView) {
+  return [
+    is_up && offer(ifs.fails(name), `down=${name}`, "now"),
+    updates(player).length > 0 && offer(ifs.failsInUpdate(name), `down=${name}@update`, "then"),
+    zone !== undefined && offer(ifs.zoneFails(zone), `down=zone=${zone}`, "now"),
+    availability !== "drain" && offer(ifs.drained(name), `drain=${name}`, "now"),
+    role === "worker" && offer(ifs.oneMore(name), `add-worker=${name}`, ...BOTH),
+    ...(role === "manager" ? forManagers(player) : []),
+    (role === "worker" || managerCount(player) > 1) && offer(ifs.without(name), `remove-node=${name}`, "start"),
+  ];
+}
+
+const managerCount = ({ view }: Player) => view?.nodes.filter(({ role }) => role === "manager").length ?? 0;
+
+const forManagers = (player: Player) =>
+  [3, 4, 5].map((count) => count !== managerCount(player) && offer(ifs.managers(count), `managers=${count}`, "start"));
+
+function forService({ view }: Player, { name, replicas, constraints }: ServiceView) {
+  const set = (what: string, change: string) => offer(what, `${name}.${change}`, ...BOTH);
+  const inUpdate = (what: string, change: string) => ({ ...set(what, change), updated: name });
+  const counts = replicas === null ? [] : [replicas * 2 || 1, ...(replicas > 1 ? [1] : [])];
+  const hasZones = view?.nodes.some(({ labels }) => "zone" in labels);
+  return [
+    ...counts.map((count) => set(ifs.replicas(name, count), `replicas=${count}`)),
+    inUpdate(ifs.order(name, "start-first"), "update-order=start-first"),
+    inUpdate(ifs.order(name, "stop-first"), "update-order=stop-first"),
+    inUpdate(ifs.twoAtOnce(name), "update-parallelism=2"),
+    set(ifs.rollsBack(name), "update-failure-action=rollback"),
+    set(ifs.healthCheck(name), "health-check=on"),
+    !constraints.some((one) => one.includes("node.role")) && set(ifs.onWorkers(name), "constraint=node.role==worker"),
+    replicas !== null && set(ifs.onePerNode(name), "max-per-node=1"),
+    replicas !== null && hasZones && set(ifs.spread(name), "spread=node.labels.zone"),
+  ];
+}
+
+function forStep({ view }: Player, { at_ns: at }: Line) {
+  const nodes = view?.nodes.slice(-NODE_COUNT_MAX) ?? [];
+  return [
+    offer(ifs.skipped(clock(at, 1)), `skip=${duration(at)}`, "then"),
+    ...nodes.map(({ name }) =>
+      offer(ifs.failsAt(name, clock(at + 1e9, 1)), `down=${name}@${duration(at + 1e9)}`, "then"),
+    ),
+  ];
+}
+
+const forSwarm = (player: Player) => [
+  ...forManagers(player),
+  offer(ifs.moreWorkers, "workers=+1", "start"),
+  player.view?.nodes.some(({ role }) => role === "worker") && offer(ifs.fewerWorkers, "workers=-1", "start"),
+  player.requests.length > 0 && offer(ifs.traffic, "traffic=10x", "start"),
+  offer(ifs.slowImage, "slow-image=30s", "start"),
+  offer(ifs.typed, null, "now"),
+];
+
+export function offers(player: Player, subject: Subject): Offer[] {
+  const possible = (all: (Offer | false | undefined)[]) => all.flatMap((one) => one || []);
+  if (subject === "swarm") return possible(forSwarm(player));
+  if ("node" in subject) return possible(forNode(player, subject.node));
+  return possible("service" in subject ? forService(player, subject.service) : forStep(player, subject.step));
+}
+
+/** The variant that an offer makes at the present moment. */
+export function wish(player: Player, { what, change, updated }: Offer, time: Time): Wish {
+  // A tenth of a second reads better in the file.
+  const now = Math.ceil(player.now / 1e8) * 1e8;
+  const from = time === "now" ? now : 0;
+  // A way to update shows nothing without an update, so all columns get one.
+  const lacksUpdate =
+    updated && !updates(player).some((one) => one.at_ns >= from && one.text.split(/\s/).includes(updated));
+  return {
+    what,
+    set: change === null ? [] : [time === "now" ? `${change}@${duration(now)}` : change],
+    share: lacksUpdate ? [`update=${updated}@${duration(now + 1e9)}`] : undefined,
+  };
+}

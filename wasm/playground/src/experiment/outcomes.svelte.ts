@@ -1,0 +1,46 @@
+/** The outcomes of an experiment, from a worker of its own: first those of the columns' runs, then their odds. */
+import type { ExperimentResult } from "../core";
+import { t } from "../messages";
+import { Sim } from "../sim";
+import { reason } from "./texts";
+
+export class Outcomes {
+  result = $state.raw<ExperimentResult | null>(null);
+  /** Whether the result is that of an earlier file. */
+  isStale = $state(true);
+  /** Whether runs for the odds are still being played. */
+  isCounting = $state(false);
+  failure = $state("");
+
+  #sim: Sim | undefined;
+  /** Counts the files. Only the last one is played on. */
+  #turn = 0;
+
+  async find(yaml: string, variantCount: number) {
+    const turn = (this.#turn += 1);
+    const sim = (this.#sim ??= new Sim(
+      () => undefined,
+      (why) => (this.failure = why || t.crashed),
+    ));
+    if (this.result?.variants.length !== variantCount) this.result = null;
+    [this.isStale, this.failure] = [true, ""];
+    try {
+      const count = await sim.ask("experiment", yaml);
+      let played = 0;
+      // Twice only: numbers that keep changing cannot be read.
+      for (const goal of [variantCount, count]) {
+        while (played < goal && turn === this.#turn) played = await sim.ask("searchOn");
+        if (turn !== this.#turn) return;
+        const result = await sim.ask("outcomes");
+        if (turn !== this.#turn) return;
+        [this.result, this.isStale, this.isCounting] = [result, false, played < count];
+      }
+    } catch (why) {
+      if (turn === this.#turn) [this.result, this.failure, this.isCounting] = [null, reason(why), false];
+    }
+  }
+
+  close() {
+    this.#sim?.close();
+  }
+}

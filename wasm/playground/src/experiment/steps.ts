@@ -1,0 +1,26 @@
+/** The script of an experiment: the steps of all columns, each once. */
+import type { Line } from "../core";
+
+export interface Step {
+  line: Line;
+  /** The columns that have it. */
+  columns: number[];
+}
+
+export const isStep = ({ kind }: Line) => kind === "command" || kind === "fault";
+
+/** A command without the node at which it is typed. */
+export const command = ({ text }: Line) => text.replace(/^\S*\$ /, "");
+
+export function script(runs: Line[][]): Step[] {
+  const found = new Map<string, Step>();
+  runs.forEach((lines, column) => {
+    for (const line of lines.filter(isStep)) {
+      const key = `${line.at_ns} ${command(line)}`;
+      const step = found.get(key) ?? { line, columns: [] };
+      if (!step.columns.includes(column)) step.columns.push(column);
+      found.set(key, step);
+    }
+  });
+  return [...found.values()].sort((a, b) => a.line.at_ns - b.line.at_ns);
+}

@@ -1,0 +1,246 @@
+/** One question with its variants side by side. */
+import { expect, test, type Page } from "@playwright/test";
+import { readFileSync } from "node:fs";
+import { drop } from "./bring";
+import { open, pause, seek, state, type, violations, watch } from "./page";
+
+watch(test);
+test.use({ viewport: { width: 1280, height: 720 }, permissions: ["clipboard-read", "clipboard-write"] });
+
+const MANAGERS = "what-if-two-managers-fail";
+const UPDATE = "what-if-a-worker-dies-during-the-update";
+
+const button = (page: Page, name: string) => page.getByRole("button", { name, exact: true });
+const columns = (page: Page) => page.locator(".column");
+const outcomes = (page: Page) => page.getByRole("table", { name: "Outcomes" });
+const answers = (page: Page) => page.locator("strong.answer");
+const kept = (page: Page) => page.evaluate(() => localStorage.getItem("swarmlab.works") ?? "");
+
+async function answered(page: Page, count: number) {
+  await expect(state(page)).toHaveAttribute("data-busy", "false");
+  await expect(answers(page)).toHaveCount(count);
+  await expect(page.locator(".answers")).toHaveAttribute("aria-busy", "false");
+  await expect(state(page)).toHaveAttribute("data-known", "true");
+}
+
+/** Makes a variant in two clicks. */
+async function whatIf(page: Page, opener: string, name: string, count = 2) {
+  await button(page, opener).first().click();
+  await page.getByRole("menuitem", { name }).click();
+  await answered(page, count);
+}
+
+async function download(page: Page): Promise<string> {
+  await button(page, "Save").click();
+  const file = page.waitForEvent("download");
+  await page.getByRole("menuitem", { name: "Scenario" }).click();
+  return readFileSync(await (await file).path(), "utf8");
+}
+
+async function share(page: Page): Promise<string> {
+  await button(page, "Share").click();
+  await expect(page.getByText("The link is in your clipboard.")).toBeVisible();
+  return page.evaluate(() => navigator.clipboard.readText());
+}
+
+/** What has happened in each column up to a moment. */
+async function fingerprints(page: Page, seconds: number) {
+  await seek(page, seconds);
+  await expect(page.locator(`.column:not([data-at="${seconds * 1e9}"])`)).toHaveCount(0);
+  return columns(page).evaluateAll((all) => all.map((one) => one.dataset["fingerprint"]));
+}
+
+/** The texts that are cut off, or that one has to scroll to. */
+const unseen = (page: Page, parts = "h2, .answer, .value, .tile, .tile button") =>
+  page.locator(".board").evaluate((board, selector) => {
+    const room = board.getBoundingClientRect();
+    return [...board.querySelectorAll(selector)]
+      .filter((one) => {
+        const { right, bottom } = one.getBoundingClientRect();
+        return right > room.right || bottom > room.bottom || one.scrollWidth > one.clientWidth + 1;
+      })
+      .map((one) => one.textContent);
+  }, parts);
+
+test("a classic question is two clicks away, and its answer is about the quorum", async ({ page }) => {
+  await open(page);
+  await button(page, "What if…").click();
+  await expect(page.getByRole("dialog")).toBeVisible();
+  await expect.poll(() => violations(page)).toEqual([]);
+  await button(page, "What if two managers fail?").click();
+  await answered(page, 3);
+  await expect(outcomes(page).getByRole("row", { name: /^quorum lost.*lost.*kept/ })).toBeVisible();
+  await expect.poll(() => unseen(page)).toEqual([]);
+  await page.goBack();
+  await expect(button(page, "Break it")).toBeVisible();
+});
+
+test("work in every column is kept, shared, embedded and downloaded", async ({ page }) => {
+  await open(page, "#playground@10");
+  await whatIf(page, "What to do with swarm-worker2", "swarm-worker2 fails: now");
+  await type(page, "docker service scale -d web-alb=5");
+  await button(page, "swarm-worker2 fails").click();
+  await type(page, "docker service scale -d web-alb=7");
+  await answered(page, 2);
+  const prints = await fingerprints(page, 50);
+  await expect(columns(page)).toContainText(["5 of 5 running", "7 of 7 running"]);
+  const isSame = async () => {
+    await answered(page, 2);
+    expect(await fingerprints(page, 50)).toEqual(prints);
+  };
+
+  await expect.poll(() => kept(page)).toContain("web-alb=7");
+  await page.reload();
+  await isSame();
+  const file = await download(page);
+  expect(file).toMatch(/web-alb=5.*^variants:.*down=swarm-worker2@10s.*web-alb=7/ms);
+  const link = await share(page);
+  await page.evaluate(() => localStorage.clear());
+  await page.goto("about:blank");
+  await page.goto(link);
+  await isSame();
+
+  await open(page, "?lang=en#node-lost@1");
+  await drop(page, { "experiment.yaml": file });
+  await isSame();
+
+  await page.setViewportSize({ width: 720, height: 480 });
+  await page.goto(link.replace("#", "?embed#"));
+  await isSame();
+  await expect.poll(() => unseen(page, "h2, .answer, .value")).toEqual([]);
+});
+
+test("lines land at one moment, and a stuck update can be read in one layout", async ({ page }) => {
+  await open(page, "#playground@10");
+  await whatIf(page, "What if…", "I type something else");
+  await type(page, "docker service update -d --image nginx:1.27 --update-order start-first web-alb");
+  await page.getByLabel("Lines go to").selectOption("as it is");
+  await type(page, "docker service update -d --image nginx:1.27 web-alb");
+  await expect(state(page)).toHaveAttribute("data-playing", "false");
+  await expect(page.locator(".script .when b")).toHaveText(["1 s", "10 s"]);
+  await page.getByLabel("Lines go to").selectOption("all columns");
+  await seek(page, 12);
+  await type(page, "crash swarm-worker2");
+  await expect(page.getByRole("article", { name: /no power/ })).toHaveCount(2);
+  await answered(page, 2);
+  await fingerprints(page, 17);
+  await expect(page.locator(".board")).toContainText(/stuck/);
+  await expect.poll(() => unseen(page)).toEqual([]);
+
+  await page.setViewportSize({ width: 1920, height: 1080 });
+  await button(page, "Full screen").click();
+  await expect(button(page, "Share")).toBeHidden();
+  await expect.poll(() => unseen(page)).toEqual([]);
+  const [one, other] = await columns(page).evaluateAll((all) =>
+    all.map((column) => [...column.querySelectorAll("article")].map((tile) => [tile.offsetTop, tile.offsetHeight])),
+  );
+  expect(one).toEqual(other);
+  expect(
+    await answers(page)
+      .first()
+      .evaluate((it) => parseFloat(getComputedStyle(it).fontSize)),
+  ).toBeGreaterThan(40);
+});
+
+test("five managers against four differ in their quorum", async ({ page }) => {
+  await open(page, "#even-managers@45");
+  await whatIf(page, "What to do with manager1", "there are 5 managers: from the start");
+  await expect(outcomes(page).getByRole("row", { name: /^quorum lost.*kept/ })).toBeVisible();
+});
+
+test("services and steps make variants, up to four, and undo leads back", async ({ page }) => {
+  await open(page, "#playground@10");
+  await whatIf(page, "What if… (web-alb)", "has 8 replicas: from the start");
+  await whatIf(page, "What if… (web-alb)", "is updated start-first: now", 3);
+  await whatIf(page, "What if… (1 s)", "swarm-worker1 fails at", 4);
+  await whatIf(page, "What if… (web-alb)", "has 1 replica: now", 4);
+  await expect(page.getByRole("alert")).toContainText("Remove one first");
+  await button(page, "Close").click();
+  await button(page, "The variant “as it is”").click();
+  await page.getByRole("menuitem", { name: "Rename" }).click();
+  await page.getByRole("textbox", { name: "Rename" }).fill("<b>today</b>");
+  await page.keyboard.press("Enter");
+  await whatIf(page, "The variant “<b>today</b>”", "Remove", 3);
+  for (const [word, count] of [
+    ["Undo", 4],
+    ["Undo", 4],
+    ["Undo", 3],
+    ["Redo", 4],
+    ["Undo", 3],
+    ["Undo", 2],
+  ] as const) {
+    await button(page, word).click();
+    await answered(page, count);
+  }
+  await button(page, "Undo").click();
+  await expect(page.getByRole("article")).toHaveCount(3);
+  await whatIf(page, "What if… (1.00 s)", "is left out");
+  await button(page, "The variant “as it is”").click();
+  await page.getByRole("menuitem", { name: "Open it alone" }).click();
+  await expect(button(page, "Break it")).toBeVisible();
+  await expect.poll(() => kept(page)).toContain("skip=1s");
+});
+
+test("a change that the core refuses says why", async ({ page }) => {
+  await open(page, "#playground@10");
+  await button(page, "What if…").click();
+  await page.getByLabel("Changes").fill("managers=many");
+  await button(page, "Add").click();
+  await expect(page.getByRole("alert")).toContainText("managers");
+  await page.getByLabel("Changes").fill("managers=3 web-alb.replicas=2");
+  await button(page, "Add").click();
+  await expect(columns(page)).toContainText(["4 of 4 running", "2 of 2 running"]);
+});
+
+test("variants without a column get the lines for all", async ({ page }) => {
+  await open(page);
+  const variants = [1, 2, 3, 4, 5].map((count) => `  - {name: w${count}, set: [workers=${count}]}\n`).join("");
+  await drop(page, { "a.yaml": `version: 1\ncluster: {managers: 1, workers: 1}\nvariants:\n${variants}` });
+  await answered(page, 4);
+  await expect(page.getByRole("note")).toContainText("4 of 5 variants");
+  await pause(page);
+  await type(page, "docker service create -d --name web nginx");
+  expect((await download(page)).match(/--name web/g)).toHaveLength(1);
+});
+
+test("a class guesses before it sees the outcomes", async ({ page }) => {
+  await open(page, `#${MANAGERS}@60`);
+  await button(page, "Hide outcomes").click();
+  await expect(button(page, "Reveal")).toBeVisible();
+  const link = await share(page);
+  await page.goto("about:blank");
+  await page.goto(link);
+  await expect(outcomes(page)).toHaveAttribute("aria-busy", "false");
+  await expect(state(page)).toHaveAttribute("data-playing", "false");
+  await expect(page.locator(".board")).not.toContainText(/lost|kept|refused/);
+  await expect(page.locator(".lack, .plate.bad, .plate.good")).toHaveCount(0);
+  await expect.poll(() => violations(page)).toEqual([]);
+  await page.getByRole("button", { name: "Reveal “4 managers”" }).click();
+  await expect(answers(page)).toHaveCount(1);
+  await button(page, "Reveal").click();
+  await answered(page, 3);
+  expect(await download(page)).toContain("hide_outcomes: true");
+});
+
+for (const colorScheme of ["light", "dark"] as const) {
+  test(`axe-core finds nothing in an experiment (${colorScheme})`, async ({ page }) => {
+    await page.emulateMedia({ colorScheme });
+    await open(page, `#${UPDATE}@25`);
+    await answered(page, 2);
+    await expect.poll(() => unseen(page)).toEqual([]);
+    await expect.poll(() => violations(page)).toEqual([]);
+    await columns(page).last().locator(".task").first().click();
+    await expect(page.getByRole("region", { name: "Events" })).toContainText("Placed on");
+    await button(page, "Details").click();
+    await expect.poll(() => violations(page)).toEqual([]);
+  });
+}
+
+test("an experiment on a phone, in Korean", async ({ page }) => {
+  await page.setViewportSize({ width: 390, height: 844 });
+  await open(page, `?lang=ko#${MANAGERS}@60`);
+  await answered(page, 3);
+  await expect(page.locator(".answers")).not.toContainText(/managers|quorum|lost/);
+  await expect.poll(() => unseen(page)).toEqual([]);
+  expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBeLessThanOrEqual(390);
+});
