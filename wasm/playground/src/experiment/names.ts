@@ -1,6 +1,5 @@
-/** The names of the variants in the project's experiments. */
+/** The names of the variants in the project's experiments, in the language of the page. */
 import { language } from "../messages";
+import { variants } from "../messages/variants.ko";
 
-export const ko = new Map<string, string>([]);
-
-export const shownName = (name: string) => (language === "ko" && ko.get(name)) || name;
+export const shownName = (name: string) => (language === "ko" && variants.get(name)) || name;

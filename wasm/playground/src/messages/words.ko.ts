@@ -6,6 +6,7 @@
  */
 import type { Message, MessageArgs } from "../core";
 import { notes } from "./notes.ko";
+import { variants as variantNames } from "./variants.ko";
 
 export type Wording = { [Code in keyof MessageArgs]: (args: MessageArgs[Code]) => string };
 
@@ -52,6 +53,7 @@ const anyOf = (names: string[]) =>
     : `${names.slice(0, NAME_COUNT_MAX - 1).join(", ")} 등 ${names.length}개 중 하나`;
 const code = (line: string) => (line.includes("`") ? line : `\`${line}\``);
 const kind = (update: "update" | "rollback") => (update === "update" ? "업데이트" : "롤백");
+const variant = (name: string) => variantNames.get(name) ?? name;
 const FROZEN = "실행 중인 태스크는 계속 실행되지만, 아무것도 변경할 수 없고 끝난 태스크도 교체되지 않습니다";
 const TILL_REMOVED = "돌아오거나 스웜에서 제거되어야 합니다 (하루가 지나면 SwarmKit이 태스크를 포기합니다)";
 
@@ -681,4 +683,72 @@ export const ko: Wording = {
   "compare.never": () => "없음",
   "compare.not_ended": () => "끝나지 않음",
   "compare.not_judged": () => "판정 안 됨",
+
+  "experiment.quorum": () => "쿼럼",
+  "experiment.requests": () => "요청",
+  "experiment.requests_of": ({ client }) => `${client}의 요청`,
+  "experiment.latency_of": ({ client }) => `${client}의 응답 시간`,
+  "experiment.tasks_of": ({ service }) => `${service} 최종 상태`,
+  "experiment.fewest_of": ({ service }) => `${service} 최악의 순간`,
+  "experiment.update_of": ({ service }) => `${service} 업데이트`,
+  "experiment.data_of": ({ service }) => `${service} 데이터`,
+  "experiment.copies_of": ({ service }) => `${service} 중복 실행`,
+  "experiment.nodes_of": ({ service }) => `${service} 배치`,
+  "experiment.notice_of": ({ subject }) => `${subject} 관련 알림`,
+  "experiment.expected": ({ claim }) => `기대: ${say(claim)}`,
+  "experiment.kept": () => "유지",
+  "experiment.lost_for": ({ lasting_ns }) => `${duration(lasting_ns)} 동안 상실`,
+  "experiment.lost": () => "상실",
+  "experiment.works": () => "성공",
+  "experiment.refused": () => "거부됨",
+  "experiment.hangs": () => "끝나지 않음",
+  "experiment.stays_up": () => "중단 없음",
+  "experiment.down_for": ({ lasting_ns }) => `${duration(lasting_ns)} 동안 중단`,
+  "experiment.stays_down": () => "계속 중단",
+  "experiment.none_fail": () => "실패 없음",
+  "experiment.some_fail": ({ sent, failed }) => `${sent}건 중 ${failed}건 실패`,
+  "experiment.within": ({ latency_ns }) => `99%가 ${duration(latency_ns)} 이내`,
+  "experiment.running": ({ wanted, running }) => `${wanted}개 중 ${running}개 실행`,
+  "experiment.all_run": () => "모두 실행",
+  "experiment.on_nodes": ({ count }) => `노드 ${count}개`,
+  "experiment.takes": ({ lasting_ns }) => `${duration(lasting_ns)} 걸림`,
+  "experiment.stuck": () => "멈춰 있음",
+  "experiment.paused": () => "일시 중지됨",
+  "experiment.rolled_back": () => "롤백됨",
+  "experiment.left_behind": () => "이전 노드에 남음",
+  "experiment.two_for": ({ lasting_ns }) => `${duration(lasting_ns)} 동안 두 개`,
+  "experiment.yes": () => "있음",
+  "experiment.holds": () => "충족",
+  "experiment.fails": () => "충족 안 됨",
+  "experiment.answer": ({ what, value }) => `${say(what)}: ${say(value)}`,
+  "experiment.nothing_wrong": () => "문제 없음",
+  "experiment.by_chance": ({ answer, runs, count }) => `${say(answer)} (${runs}번 중 ${count}번)`,
+  "experiment.often": ({ runs, count, other }) => `${runs}번 중 ${count}번, 그 밖에는 ${say(other)}`,
+  "experiment.between": ({ runs, best, worst }) => `${runs}번 실행에서 ‘${say(best)}’부터 ‘${say(worst)}’까지`,
+  "experiment.in_variants": ({ variants, cause }) => `${list(variants.map(variant))}: ${say(cause)}`,
+  "experiment.causes": ({ first, rest }) => `${say(first)}. ${say(rest)}`,
+  "experiment.no_majority": ({ total, left, needed }) =>
+    `${total}대 중 ${left}대가 남았는데 과반수는 ${needed}대입니다`,
+  "experiment.needs_quorum": () => "쿼럼이 없으면 어느 매니저도 명령을 받지 않습니다",
+  "experiment.never_converges": () => "기다리는 일이 끝까지 일어나지 않습니다",
+  "experiment.after_step": ({ step, wanted, lost }) => `${code(step)} 뒤에 ${wanted}개 중 ${lost}개가 모자랍니다`,
+  "experiment.stops_first": ({ wanted, lost }) =>
+    `새 태스크가 응답하기 전에 이전 태스크를 중지하므로 ${wanted}개 중 ${lost}개가 모자랍니다`,
+  "experiment.struck_during_update": ({ step, wanted, lost }) =>
+    `업데이트가 이전 태스크를 먼저 중지한 사이에 ${code(step)} 장애가 겹쳐 ${wanted}개 중 ${lost}개가 모자랍니다`,
+  "experiment.until_runs_on": ({ cause, node }) => `${say(cause)} (${node}에서 새 태스크가 실행될 때까지)`,
+  "experiment.not_replaced": () => "쿼럼이 없으면 태스크가 교체되지 않습니다",
+  "experiment.update_stop_first": ({ tasks, at_once }) =>
+    `태스크 ${tasks}개를 ${at_once}개씩 교체하며 이전 태스크를 먼저 중지합니다`,
+  "experiment.update_start_first": ({ tasks, at_once }) =>
+    `태스크 ${tasks}개를 ${at_once}개씩 교체하며 새 태스크를 먼저 시작합니다`,
+  "experiment.with_health_check": ({ cause }) => `${say(cause)}. 매번 헬스 체크를 기다립니다`,
+  "experiment.with_slow_image": ({ cause, delay_ns }) =>
+    `${say(cause)}. 시작할 때마다 ${duration(delay_ns)} 더 걸립니다`,
+  "experiment.wanted": ({ count }) => `스웜에 ${count}개를 요청했습니다`,
+  "experiment.eligible": ({ tasks, nodes }) => `태스크는 ${tasks}개이고 쓸 수 있는 노드는 ${nodes}개입니다`,
+  "experiment.not_rebalanced": ({ nodes }) =>
+    `노드 ${nodes}개가 태스크를 받을 수 있지만 실행 중인 태스크는 옮기지 않습니다`,
+  "experiment.only_chance": ({ runs }) => `변경이 아니라 우연 때문입니다. ${runs}번씩 실행하면 결과가 비슷합니다`,
+  "experiment.follows_from": ({ changes }) => `${list(changes)} 때문입니다`,
 };

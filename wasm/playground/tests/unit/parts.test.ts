@@ -16,6 +16,7 @@ import { ko as cluster } from "../../src/cluster/texts";
 import { ko as search } from "../../src/search/texts";
 import { ko as selection } from "../../src/messages/selection";
 import { notes } from "../../src/messages/notes.ko";
+import { variants } from "../../src/messages/variants.ko";
 import { josa, ko as words } from "../../src/messages/words.ko";
 import { deployLine, isScenario, isStack } from "../../src/files";
 import { merge, read as readProgress } from "../../src/lessons/progress";
@@ -221,7 +222,7 @@ test("what the core tells has Korean words", () => {
   );
 });
 
-test("notes and reasons of the scenarios have Korean texts", () => {
+test("notes, reasons and variants of the scenarios have Korean texts", () => {
   const folder = new URL("../../../../scenarios/", import.meta.url);
   const files = readdirSync(folder).filter((file) => file.endsWith(".yaml"));
   const sources = files.map((file) => readFileSync(new URL(file, folder), "utf8"));
@@ -235,6 +236,8 @@ test("notes and reasons of the scenarios have Korean texts", () => {
   expect(texts.filter((text) => !(text in notes))).toEqual([]);
   const all = flat(sources.join("\n"));
   expect(Object.keys(notes).filter((text) => !all.includes(text))).toEqual([]);
+  const names = sources.flatMap((source) => source.split("\nvariants:")[1]?.match(/(?<=^ {2}- name: ).*/gm) ?? []);
+  expect(new Set(variants.keys())).toEqual(new Set(names));
 });
 
 test("files are told apart", () => {
