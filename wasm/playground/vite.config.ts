@@ -82,7 +82,7 @@ export default defineConfig({
             { name: "start", test: /src\/start\.ts$/, priority: 1 },
             {
               name: "shared",
-              test: /node_modules\/(svelte|esm-env|clsx)\/|src\/(?:messages|messages\/en|format|tasks|palette|actions|terminal|scenarios|sim|places|works)\.ts$|parts\/(?:Glyph|Prose)\.svelte|playground\.yaml/,
+              test: /node_modules\/(svelte|esm-env|clsx)\/|src\/(?:messages|messages\/en|format|tasks|palette|actions|terminal|scenarios|sim|places|works|news|(?:player|clock)\.svelte)\.ts$|parts\/(?:Glyph|Prose|Waiting)\.svelte|playground\.yaml/,
             },
           ],
         },

@@ -3,6 +3,7 @@
   import type { Message } from "../core";
   import { words } from "../messages";
   import Prose from "../parts/Prose.svelte";
+  import { place } from "./causes";
   import type { Experiment } from "./experiment.svelte";
   import Head from "./Head.svelte";
   import { texts } from "./texts";
@@ -10,15 +11,23 @@
   let { experiment, leave, ondetails }: { experiment: Experiment; leave: () => Promise<void>; ondetails: () => void } =
     $props();
 
-  /** So many rows that are the same are named. The details have all. */
+  /** So many rows that are the same are named, the bad ones first. The details have all. */
   const SAME_COUNT_MAX = 3;
 
   let { columns, outcomes, isHidden } = $derived(experiment);
   let { result } = $derived(outcomes);
   /** Even which rows differ would give the answer away. */
   let rows = $derived(isHidden ? [] : (result?.rows ?? []));
-  let differing = $derived(rows.filter((row) => row.differs));
-  let same = $derived(rows.filter((row) => !row.differs).slice(0, SAME_COUNT_MAX));
+  /** Expectations that fail are counted under the answers. */
+  let facts = $derived(rows.filter(({ title }) => title.code !== "experiment.expected"));
+  let names = $derived(result?.variants.slice(0, columns.length).map(({ name }) => name) ?? []);
+  let differing = $derived(facts.filter((row) => row.differs));
+  let same = $derived(
+    facts
+      .filter((row) => !row.differs)
+      .sort((a, b) => Number(b.cells[0]?.is_bad) - Number(a.cells[0]?.is_bad))
+      .slice(0, SAME_COUNT_MAX),
+  );
 
   const say = (message: Message) => words(message.text, message);
 
@@ -49,10 +58,21 @@
             {texts.guess}
           </button>
         {:else if variant}
+          {@const odds = variant.answer.code === "experiment.by_chance" ? variant.answer.args : null}
+          {@const answer = odds?.answer ?? variant.answer}
           <strong class="answer">
             <span aria-hidden="true">{variant.is_bad ? "✗" : "✓"}</span>
-            <span><Prose text={say(variant.answer)} /></span>
+            <span>
+              {#if answer.code === "experiment.answer"}<Prose text={say(answer.args.what)} />:
+                <span class="unbroken"><Prose text={say(answer.args.value)} /></span>{:else}<Prose
+                  text={say(answer)}
+                />{/if}
+              {#if odds}<small>{texts.odds(odds.count, odds.runs)}</small>{/if}
+            </span>
           </strong>
+          {#if variant.cut_short.length > 0 && !isHidden}<button class="checks muted" onclick={ondetails}>
+              {texts.cutShort}
+            </button>{/if}
           {#if variant.failed.length > 0 && !isHidden}<button class="checks muted" onclick={ondetails}>
               {texts.failed(variant.failed.length)}
             </button>{/if}
@@ -60,20 +80,32 @@
       </div>
     {/each}
   </div>
-  {#each differing as row, place (place)}
+  {#each differing as row, rank (rank)}
     <div class="differs" role="rowgroup">
       <div class="across" role="row">
         <div role="rowheader"><Prose text={say(row.title)} /></div>
         {#each row.cells.slice(0, columns.length) as cell, index (index)}
           <div class="value" class:wrong={cell.is_bad} role="cell">
             <Prose text={say(cell.value)} />
-            {#if cell.chance}<small class="muted">{say(cell.chance)}</small>{/if}
+            {#if cell.chance}<small class="muted" class:range={cell.chance.code === "experiment.between"}>
+                {say(cell.chance)}
+              </small>{/if}
           </div>
         {/each}
       </div>
       {#if row.cause}
-        <div class="across" class:later-cause={place > 0} role="row">
-          <div class="cause muted" role="cell" aria-colspan={columns.length + 1}><Prose text={say(row.cause)} /></div>
+        <div class="across" class:later-cause={rank > 0} role="row">
+          {#each place(row.cause, names) as { cause, from, count }, index (index)}
+            <div
+              class="cause muted"
+              role="cell"
+              aria-colindex={from + 2}
+              aria-colspan={count}
+              style:grid-column="{from - names.length - 1} / span {count}"
+            >
+              <Prose text={say(cause)} />
+            </div>
+          {/each}
         </div>
       {/if}
     </div>
@@ -132,6 +164,12 @@
   strong.answer {
     color: var(--tone);
   }
+  .answer small {
+    font-size: max(11px, 0.55em);
+  }
+  .unbroken {
+    display: inline-block;
+  }
   .checks {
     padding: 0;
     font-size: 0.85em;
@@ -158,7 +196,7 @@
     color: var(--trouble);
   }
   .cause {
-    grid-column: 2 / -1;
+    font-size: 0.93em;
   }
   p {
     display: flex;
@@ -178,7 +216,10 @@
     color: var(--accent);
   }
   @media (max-width: 760px) {
-    .across > :first-child {
+    .cause {
+      font-size: 0.87em;
+    }
+    .across > :first-child:not(.cause) {
       grid-column: 1 / -1;
       padding-left: var(--inset);
     }

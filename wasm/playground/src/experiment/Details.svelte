@@ -51,7 +51,10 @@
       </tbody>
     {/each}
   </table>
-  {#each result.variants as { name, failed }, index (index)}
+  {#each result.variants as { name, failed, cut_short }, index (index)}
+    {#each cut_short as text, place (place)}<p>
+        {t.notKnown} ({shownName(name)}): <span lang="en"><Prose {text} /></span>
+      </p>{/each}
     {#each failed as text, place (place)}<p class="wrong">
         {shownName(name)}: <span lang="en"><Prose {text} /></span>
       </p>{/each}

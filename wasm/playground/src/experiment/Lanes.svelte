@@ -28,7 +28,8 @@
     pulse.map((one) => (one.failed > 0 ? span(one.from_ns, one.from_ns + one.length_ns) : ""));
 
   function cut(name: string): string {
-    const room = Math.floor((left - 10) / size / (/[가-힣]/.test(name) ? 0.85 : 0.52));
+    const wide = name.match(/[가-힣]/g)?.length ?? 0;
+    const room = Math.floor((left - 10) / size / (0.52 + (0.45 * wide) / name.length));
     return name.length > room ? `${name.slice(0, room - 1)}…` : name;
   }
 </script>

@@ -44,7 +44,6 @@
 
 <style>
   .offers {
-    flex: auto;
     padding: 0.5rem 0.7rem;
     border-radius: 6px;
     background: var(--wash);

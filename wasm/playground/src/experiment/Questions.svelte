@@ -2,9 +2,11 @@
   /** The experiments of the project, and variants of the swarm that is open. */
   import { menu } from "../menu";
   import { t } from "../messages";
+  import Prose from "../parts/Prose.svelte";
   import type { Player } from "../player.svelte";
   import { menu as topics } from "../topics";
   import { vary } from ".";
+  import { classroom } from "./classroom.svelte";
   import Offers from "./Offers.svelte";
   import Sheet from "./Sheet.svelte";
   import { reason, texts } from "./texts";
@@ -68,10 +70,18 @@
           </label>
           <button class="outlined" disabled={!typed.trim()}>{texts.add}</button>
         </form>
-        {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
+        {#if failure}<p class="failure" role="alert"><Prose text={failure} /></p>{/if}
       </section>
     {/if}
   </div>
+  <label class="guess">
+    <input
+      type="checkbox"
+      checked={classroom.guessesFirst}
+      onchange={(event) => (classroom.guessesFirst = event.currentTarget.checked)}
+    />
+    {texts.guessFirst}
+  </label>
 </Sheet>
 
 <style>
@@ -97,7 +107,7 @@
   }
   li button {
     width: 100%;
-    padding-block: 0.5rem;
+    padding-block: 0.4rem;
     font-size: 16px;
     text-align: left;
   }
@@ -109,7 +119,11 @@
   label {
     flex: 1;
   }
-  input {
+  .guess {
+    display: inline-block;
+    margin-top: 0.7rem;
+  }
+  form input {
     width: 100%;
     padding: 0.4rem 0.5rem;
     border: 1px solid var(--line-strong);

@@ -18,8 +18,10 @@
   let current = $derived(steps.findLastIndex(({ line }) => line.at_ns <= lead.now));
   let list: HTMLElement | undefined = $state();
 
+  const moment = (index: number) => clock(steps[index]?.line.at_ns ?? 0).replace(".0", "");
+
   $effect(() => {
-    const first = steps.findIndex(({ line }) => line.at_ns === steps[current]?.line.at_ns);
+    const first = steps.findIndex((_, index) => moment(index) === moment(current));
     list?.scrollTo({ top: list.querySelectorAll("li")[first]?.offsetTop ?? 0 });
   });
 </script>
@@ -28,18 +30,18 @@
   <ol bind:this={list} aria-label={texts.script}>
     {#each steps as { line, columns: having }, index (index)}
       {@const text = line.kind === "command" ? brief(command(line)) : eventText(line)}
-      {@const when = clock(line.at_ns, line.at_ns % 1e9 === 0 ? 0 : 1)}
+      {@const when = moment(index)}
       <li class:past={index <= current}>
-        {#if line.at_ns !== steps[index - 1]?.line.at_ns}
+        {#if index === 0 || when !== moment(index - 1)}
           <div class="when">
             <b>{when}</b>
             <WhatIf player={columns[having[0] ?? 0] ?? lead} subject={{ step: line }} name={when} />
           </div>
         {/if}
         <button class={line.kind} title={text} onclick={() => lead.seek(line.at_ns)}>
-          {text.replace(/^docker /, "")}
+          {text.replace(/^docker | --detach(?= )/g, "")}
         </button>
-        {#if having.length < columns.length}<i>{texts.only(having.map((one) => columns[one]?.name).join(", "))}</i>{/if}
+        {#if having.length < columns.length}<i>{texts.only(having.map((one) => one + 1).join(", "))}</i>{/if}
       </li>
     {/each}
   </ol>
@@ -51,7 +53,7 @@
 <style>
   /* It takes the height that the pictures have, and asks for none. */
   .script {
-    grid-row: 1 / 3;
+    grid-row: 1 / 4;
     display: flex;
     flex-direction: column;
     height: 0;
@@ -120,7 +122,7 @@
   }
   @media (max-width: 760px) {
     .script {
-      grid-area: 3 / 1 / 4 / -1;
+      grid-area: 4 / 1 / 5 / -1;
       height: auto;
       min-height: 0;
       max-height: 16em;

@@ -25,7 +25,7 @@
 
 <div class="status">
   {#if column.crash}<div class="wrong" role="alert">{t.crashed}</div>{/if}
-  {#if quorum && (quorum.voters.length > 1 || quorum.state !== "held")}
+  {#if quorum && !column.isHidden && (quorum.voters.length > 1 || quorum.state !== "held")}
     <div class:wrong={quorum.state !== "held"}>
       <b>{mechanism[quorum.state]}</b>
       <span>{texts.majority(quorum.in_touch, quorum.voters.length, quorum.needed)}</span>
@@ -46,15 +46,17 @@
         <span class="muted">■ {mechanism.old} → ● {mechanism.done(update.done, update.slots)}</span>
         {#if update.is_rollback}<span>{mechanism.rollingBack(service.name)}</span>{/if}
         {#if update.is_paused}<span class="wrong">{mechanism.paused}</span>
-        {:else if wait}<span>{mechanism.waits[wait.kind](wait.task)}</span>{/if}
+        {:else if wait?.task}<span>{mechanism.waits[wait.kind](wait.task)}</span>{/if}
       </div>
     {/if}
   {/each}
   {#if services.length > COUNT_MAX}<div class="muted">{t.moreNotices(services.length - COUNT_MAX)}</div>{/if}
-  {#each some(column.requests, (one) => failures(one.counts).length > 0) as { client, counts }, index (index)}
+  {#each some(column.requests, (one) => failures(one.counts).length > 0) as { client, counts, ways }, index (index)}
+    {@const open = ways.reduce((sum, way) => sum + (way.fate === "open" ? way.count : 0), 0)}
     <div>
       <b>{client}</b>
       <span>{t.answered(counts.ok)}</span>
+      {#if open > 0}<span class="muted">{t.unanswered(open)}</span>{/if}
       {#each failures(counts) as [, words] (words)}<span class="wrong">{words}</span>{/each}
     </div>
   {/each}
@@ -63,7 +65,7 @@
 
 <style>
   .status {
-    padding-left: var(--inset);
+    padding-left: 0.4em;
     font-size: 0.93em;
     font-variant-numeric: tabular-nums;
     overflow-wrap: anywhere;

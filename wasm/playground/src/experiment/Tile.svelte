@@ -25,15 +25,15 @@
     if (cut) return cut === "whole" ? t.isCut : t.isMute;
     return node.is_frozen ? t.frozen : node.is_data_blocked ? t.isDataBlocked : node.state === "down" ? node.state : "";
   });
-  let word = $derived(
-    trouble || (node.availability !== "active" ? node.availability : node.state !== "ready" ? node.state : ""),
-  );
+  /** Managers are often drained for good, which is no news. */
+  let isAway = $derived(node.availability !== "active" && node.role !== "manager");
+  let word = $derived(trouble || (isAway ? node.availability : node.state !== "ready" ? node.state : ""));
   let isLeader = $derived(column.sight.voter(node.id)?.role === "leader");
   let rank = $derived(isLeader ? t.ranks["leader"] : node.role === "manager" ? t.manager : "");
 </script>
 
 <article
-  class="tile {trouble ? 'down' : node.availability}"
+  class="tile {trouble ? 'down' : isAway ? node.availability : ''}"
   bind:this={card}
   aria-label="{node.name}, {rank || node.role}, {word || node.state}"
 >
@@ -47,8 +47,8 @@
   >
     {node.name}
   </button>
-  {#if word}<b>{word}</b>{:else if isLeader || (rank && !node.name.includes("manager"))}<small class="muted">
-      {rank}
+  {#if word}<b>{word}</b>{:else if rank}<small class="muted">
+      {isLeader ? `★ ${rank}` : node.availability === "active" ? rank : node.availability}
     </small>{/if}
   {#if node.labels["zone"]}<small class="muted">zone={node.labels["zone"]}</small>{/if}
   <div class="tasks">
@@ -91,8 +91,8 @@
     align-items: center;
     align-content: start;
     gap: 0 0.4em;
-    min-height: 3.2em;
-    padding: 0.2em 0.45em;
+    min-height: 3em;
+    padding: 0.2em 0.35em;
     border: 1px solid var(--line-strong);
     border-radius: 0.5em;
     background: var(--raised);

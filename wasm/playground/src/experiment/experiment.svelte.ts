@@ -6,6 +6,7 @@ import type { Named } from "../files";
 import { Player, type Entered } from "../player.svelte";
 import type { Ahead } from "../protocol";
 import { settled } from "../sim";
+import { classroom } from "./classroom.svelte";
 import { Column } from "./column.svelte";
 import { shownName } from "./names";
 import { Outcomes } from "./outcomes.svelte";
@@ -15,6 +16,9 @@ import { reason, texts } from "./texts";
 export const COLUMN_COUNT_MAX = 4;
 /** How long before something happens the page begins to play it. */
 export const LEAD_NS = 2e9;
+const INSTANT_NS = 50e6;
+/** A line begins at most this long after it is typed. */
+const DELAY_NS = 1e6;
 
 /** What draws an experiment. The page finds it here, so that the first picture need not load it. */
 export interface Parts {
@@ -139,10 +143,11 @@ export class Experiment {
     }
     await settled;
     const columns = await this.#load(view, at);
+    const isNew = columns.length > this.columns.length;
     const isAsked = view.hides_outcomes !== this.view.hides_outcomes || columns.length !== this.columns.length;
     for (const column of columns) {
       column.name = shownName(view.variants[column.index]?.name ?? "");
-      if (isAsked) column.isHidden = view.hides_outcomes;
+      if (isAsked) column.isHidden = view.hides_outcomes || (isNew && classroom.guessesFirst);
     }
     for (const gone of this.columns.slice(columns.length)) gone.close();
     if (columns.length !== this.columns.length) [this.chosen, this.active] = [null, columns[0] ?? null];
@@ -234,12 +239,24 @@ export class Experiment {
       await this.#turn(line);
       return { answer, isStep: false, now: this.lead.now };
     }
-    const all = await this.#each((swarm) => swarm.enter(line, at));
-    if (all.some((one) => one.answer.text)) this.hasOutput = true;
+    const all = await this.#each(
+      (swarm) => swarm.enter(line, at),
+      ({ isStep }) => isStep || /^seed\s/.test(line),
+    );
+    // An answer of one line to a step only confirms it.
+    if (
+      all.some(
+        ({ answer: { text, exitCode }, isStep }) => exitCode !== 0 || (isStep ? text.trim().includes("\n") : text),
+      )
+    )
+      this.hasOutput = true;
     const to = Math.max(...all.map((one) => one.answer.to));
+    const first = all[0]?.answer ?? answer;
+    // A clock that stands still shows the outcome of a line that takes next to no time.
+    const from = to - at < INSTANT_NS ? to : Math.max(first.from, at + DELAY_NS);
     return {
       // `save` writes the whole experiment.
-      answer: { ...(all[0]?.answer ?? answer), to, content: this.lead.yaml },
+      answer: { ...first, from, to, content: this.lead.yaml },
       isStep: all.some((one) => one.isStep),
       now: Math.max(...all.map((one) => one.now)),
     };
@@ -247,7 +264,7 @@ export class Experiment {
 
   /** Writes a file where lines go. */
   async put(file: Named, at: number): Promise<boolean> {
-    return (await this.#each((swarm) => swarm.put(file, at))).every(Boolean);
+    return (await this.#each((swarm) => swarm.put(file, at), Boolean)).every(Boolean);
   }
 
   async #turn(word: "undo" | "redo") {
@@ -259,17 +276,15 @@ export class Experiment {
   }
 
   /** Does the same in each swarm that lines go to, and puts what that has changed into the file. */
-  async #each<T>(act: (swarm: Player) => Promise<T>): Promise<T[]> {
+  async #each<T>(act: (swarm: Player) => Promise<T>, isChange: (result: T) => boolean): Promise<T[]> {
     const { lead, chosen } = this;
-    const sessions = () => Promise.all(this.columns.map((one) => one.file()));
-    const earlier = await sessions();
     const results = await Promise.all((chosen ? [chosen] : this.columns).map(act));
-    const later = await sessions();
-    if (later.every((one, index) => one === earlier[index])) return results;
+    if (!results.some(isChange)) return results;
+    const sessions = await Promise.all(this.columns.map((one) => one.file()));
     if (!chosen) await this.#eachUnseen(act);
     try {
       const before = lead.yaml;
-      this.#take(await lead.sim.ask("edit", this.#opened, [{ sessions: [...later, ...this.#unseen] }]));
+      this.#take(await lead.sim.ask("edit", this.#opened, [{ sessions: [...sessions, ...this.#unseen] }]));
       this.#changed(before);
     } catch (why) {
       // The columns never show what the file does not hold.

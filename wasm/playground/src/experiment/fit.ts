@@ -2,19 +2,20 @@
 
 /** From the largest on: the scale of the tiles and of everything, and what is left out. */
 const SIZES = [
-  [1.4, 1, ""],
-  [1.2, 1, ""],
+  [1.3, 1, ""],
+  [1.15, 1, ""],
   [1, 1, ""],
   [0.9, 1, ""],
   [1, 1, "names"],
   [0.87, 1, "names"],
+  [0.8, 1, "names"],
   [0.87, 0.93, "names"],
   [0.87, 1, "names causes"],
   [0.87, 0.93, "names causes"],
   [0.87, 0.85, "names causes"],
 ] as const;
 /** The size on narrow pages, which grow downwards. */
-const NARROW = 4;
+const NARROW = 5;
 
 /** Keeps a board fitted until the result is called. While its room stays, it only shrinks, so that it stays calm. */
 export function fit(board: HTMLElement): () => void {

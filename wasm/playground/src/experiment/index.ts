@@ -42,9 +42,7 @@ export function vary(player: Player, wish: Wish): Promise<void> {
     if (columns.length >= COLUMN_COUNT_MAX) throw new Error(texts.full);
     const like = player instanceof Column ? player.index : null;
     // A variant of a variant says what it has kept.
-    const wanted = like ? `${columns[like]?.name} + ${wish.what}` : wish.what;
-    let name = wanted;
-    for (let count = 2; columns.some((one) => one.name === name); count += 1) name = `${wanted} (${count})`;
+    const name = like ? `${columns[like]?.name} + ${wish.what}` : wish.what;
     await experiment.apply([
       { add: { name, set: wish.set, like, first_name: texts.asItIs } },
       ...(wish.share ? [{ share: wish.share }] : []),

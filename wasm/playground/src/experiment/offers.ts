@@ -35,7 +35,7 @@ const NODE_COUNT_MAX = 4;
 const duration = (ns: number) => `${(ns / 1e9).toFixed(9).replace(/\.?0+$/, "")}s`;
 const offer = (what: string, change: string | null, ...times: Time[]): Offer => ({ what, change, times });
 const updates = ({ lines }: Player) =>
-  lines.filter(({ kind, text }) => kind === "command" && /service update /.test(text));
+  lines.filter(({ kind, text }) => kind === "command" && /service update .*--(image|force|env-)/s.test(text));
 
 function forNode(player: Player, { name, role, is_up, availability, labels: { zone } }: NodeView) {
   return [

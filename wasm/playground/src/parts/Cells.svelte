@@ -7,7 +7,8 @@
   import { texts } from "../overview/texts";
   import { freeOn } from "../overview/words";
   import { isShown, stateName } from "../tasks";
-  let { player, overview }: { player: Player; overview: Overview | undefined } = $props();
+  /** `room` is for how many nodes it is laid out at least, to match the swarms beside it. */
+  let { player, overview, room = 0 }: { player: Player; overview: Overview | undefined; room?: number } = $props();
 
   let canvas: HTMLCanvasElement | undefined = $state();
   let width = $state(0);
@@ -19,7 +20,7 @@
   let tasks = $derived(player.tasks.filter((task) => isShown(task, player.fadeMs)));
   let scene = $derived({ nodes, tasks, marked: overview?.marked ?? null });
   let sizes = $derived(groups?.map((group) => group.nodes.length));
-  let plan = $derived(layout(nodes.length, width, height, sizes));
+  let plan = $derived(layout(Math.max(room, nodes.length), width, height, sizes));
   let spot = $derived(pointer && find(plan, scene, ...pointer));
   let caption = $derived.by(() => {
     if (!spot) return plan.pitch === 0 ? texts.heat : texts.squares;

@@ -38,6 +38,11 @@
   .acts {
     display: grid;
   }
+  @media (min-width: 640.1px) {
+    .acts {
+      grid: repeat(6, auto) / auto-flow auto;
+    }
+  }
   button {
     display: grid;
     text-align: left;

@@ -37,9 +37,7 @@
     max-width: calc(100vw - 16px);
     max-height: calc(100vh - 16px);
     overflow: auto;
-    display: flex;
-    flex-wrap: wrap;
-    align-items: start;
+    display: grid;
     gap: 0.25rem;
     padding: 0.25rem;
     border: 1px solid var(--line-strong);

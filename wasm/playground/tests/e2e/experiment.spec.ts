@@ -186,7 +186,7 @@ test("a change that the core refuses says why", async ({ page }) => {
   await button(page, "What if…").click();
   await page.getByLabel("Changes").fill("managers=many");
   await button(page, "Add").click();
-  await expect(page.getByRole("alert")).toContainText("managers");
+  await expect(page.getByRole("alert")).toContainText("is not a number");
   await page.getByLabel("Changes").fill("managers=3 web-alb.replicas=2");
   await button(page, "Add").click();
   await expect(columns(page)).toContainText(["4 of 4 running", "2 of 2 running"]);
@@ -220,6 +220,16 @@ test("a class guesses before it sees the outcomes", async ({ page }) => {
   await button(page, "Reveal").click();
   await answered(page, 3);
   expect(await download(page)).toContain("hide_outcomes: true");
+});
+
+test("a classic question opens hidden in front of a class, just before its failure", async ({ page }) => {
+  await open(page);
+  await button(page, "What if…").click();
+  await page.getByLabel("Let the class guess first").check();
+  await button(page, "What if two managers fail?").click();
+  await expect(page.getByText("Your guess?")).toHaveCount(3);
+  await expect(state(page)).toHaveAttribute("data-at", String(8e9));
+  await expect(state(page)).toHaveAttribute("data-playing", "false");
 });
 
 for (const colorScheme of ["light", "dark"] as const) {
