@@ -3,7 +3,7 @@ import { settled, Sim } from "./sim";
 import { Clock } from "./clock.svelte";
 import type { Experiment } from "./experiment/experiment.svelte";
 import type { Line, Pulse, Requests, View } from "./core";
-import type { Ahead, Answer, Diagnostic, Frame, Series } from "./protocol";
+import type { Ahead, Answer, Diagnostic, Frame, Questions, Series } from "./protocol";
 import type { Named } from "./files";
 import { t } from "./messages";
 import { renew } from "./news";
@@ -350,7 +350,10 @@ export class Player {
     // Ctrl-C does not wait for what it is to end.
     if (firstWord(line) === "interrupt") this.clock.queuedUntil = 0;
     const at = Math.max(wanted ?? Math.max(this.now, wasPlaying ? this.returnsAt : 0), this.clock.queuedUntil);
-    const { answer, isStep, now } = await (this.experiment ?? this).enter(line, at);
+    // Nothing is awaited between noting the line and moving the clock: a lesson must see both at once.
+    const { answer, isStep, now } = this.experiment
+      ? await this.experiment.enter(line, at)
+      : this.#note(line, at, await this.#sim.ask("type", line, at));
     // A lesson has its own patience with a line that does not return.
     this.clock.queuedUntil = isMove(line) ? 0 : this.isLesson || (!isPasted && ONLY_WAITS.test(line)) ? at : answer.to;
     // A step has run to its end; the page plays it from its beginning.
@@ -363,8 +366,11 @@ export class Player {
 
   /** Gives a line to this swarm, and leaves the clock alone. */
   async enter(line: string, at: number): Promise<Entered> {
+    return this.#note(line, at, await this.#sim.ask("type", line, at));
+  }
+
+  #note(line: string, at: number, { answer, isTraced, prompt, frame }: ReturnType<Questions["type"]>): Entered {
     this.dropped = [];
-    const { answer, isTraced, prompt, frame } = await this.#sim.ask("type", line, at);
     const isStep = isTraced && !isMove(line);
     // Outside of a lesson the clock runs on after a line.
     this.tips = answer.tips.filter((tip) => this.isLesson || tip.code !== "tip.clock_stands");
