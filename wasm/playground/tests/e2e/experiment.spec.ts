@@ -199,8 +199,15 @@ test("variants without a column get the lines for all", async ({ page }) => {
   await answered(page, 4);
   await expect(page.getByRole("note")).toContainText("4 of 5 variants");
   await pause(page);
+  await seek(page, 0);
   await type(page, "docker service create -d --name web nginx");
   expect((await download(page)).match(/--name web/g)).toHaveLength(1);
+  // The editor has the whole file, too.
+  await page.getByRole("tab", { name: "Scenario" }).click();
+  await page.getByRole("button", { name: /^Run:/ }).click();
+  await answered(page, 4);
+  await seek(page, 20);
+  await expect(page.getByText("1 of 1 running")).toHaveCount(4);
 });
 
 test("a class guesses before it sees the outcomes", async ({ page }) => {

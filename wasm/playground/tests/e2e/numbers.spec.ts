@@ -95,7 +95,7 @@ for (const seed of SEEDS) {
     await open(page);
     for (let step = 0; step < 14; step += 1) {
       if (roll(4) === 0) {
-        const buttons = page.locator(".head .primary, .acts button:not([disabled])");
+        const buttons = page.locator(".head .primary, .acts button:not([disabled], .what-if)");
         const button = buttons.nth(roll(Math.max(1, await buttons.count())));
         if ((await buttons.count()) > 0) await button.click();
         await expect(state(page)).toHaveAttribute("data-busy", "false");
