@@ -206,7 +206,6 @@ test("variants without a column get the lines for all", async ({ page }) => {
   await page.getByRole("tab", { name: "Scenario" }).click();
   await page.getByRole("button", { name: /^Run:/ }).click();
   await answered(page, 4);
-  await seek(page, 20);
   await expect(page.getByText("1 of 1 running")).toHaveCount(4);
 });
 
