@@ -9,13 +9,14 @@ import { en } from "../../src/messages/en";
 import { descriptions } from "../../src/messages/descriptions.ko";
 import { ko } from "../../src/messages/ko";
 import { ko as mechanism } from "../../src/mechanism/texts";
-import { ko as comparison } from "../../src/messages/comparison";
+import { ko as experiment } from "../../src/experiment/texts";
 import * as help from "../../src/messages/help";
 import { ko as overview } from "../../src/overview/texts";
 import { ko as cluster } from "../../src/cluster/texts";
 import { ko as search } from "../../src/search/texts";
 import { ko as selection } from "../../src/messages/selection";
 import { notes } from "../../src/messages/notes.ko";
+import { variants } from "../../src/messages/variants.ko";
 import { josa, ko as words } from "../../src/messages/words.ko";
 import { deployLine, isScenario, isStack } from "../../src/files";
 import { merge, read as readProgress } from "../../src/lessons/progress";
@@ -173,7 +174,7 @@ describe("completion of scenarios", () => {
 
 describe("the Korean texts", () => {
   /** Words that are the same in both, or belong to the other language. */
-  const SAME = ["compare", "name", "language", "languageLabel", "consoleHint"];
+  const SAME = ["name", "language", "languageLabel", "consoleHint"];
 
   test("are Korean, every one", () => {
     const check = (name: string, value: unknown) => {
@@ -183,7 +184,7 @@ describe("the Korean texts", () => {
       else if (Array.isArray(value)) value.forEach(([key, about]) => check(`${name} ${key}`, about));
       else for (const [key, inner] of Object.entries(value as object)) check(`${name}.${key}`, inner);
     };
-    const later = { lessons, texts, mechanism, selection, overview, cluster, search, comparison, help: help.ko };
+    const later = { lessons, texts, mechanism, selection, overview, cluster, search, experiment, help: help.ko };
     for (const [key, inner] of Object.entries(ko)) check(key, inner);
     for (const [key, inner] of Object.entries(later)) check(key, inner);
     expect(Object.keys(ko)).toEqual(Object.keys(en));
@@ -221,7 +222,7 @@ test("what the core tells has Korean words", () => {
   );
 });
 
-test("notes and reasons of the scenarios have Korean texts", () => {
+test("notes, reasons and variants of the scenarios have Korean texts", () => {
   const folder = new URL("../../../../scenarios/", import.meta.url);
   const files = readdirSync(folder).filter((file) => file.endsWith(".yaml"));
   const sources = files.map((file) => readFileSync(new URL(file, folder), "utf8"));
@@ -235,6 +236,8 @@ test("notes and reasons of the scenarios have Korean texts", () => {
   expect(texts.filter((text) => !(text in notes))).toEqual([]);
   const all = flat(sources.join("\n"));
   expect(Object.keys(notes).filter((text) => !all.includes(text))).toEqual([]);
+  const names = sources.flatMap((source) => source.split("\nvariants:")[1]?.match(/(?<=^ {2}- name: ).*/gm) ?? []);
+  expect(new Set(variants.keys())).toEqual(new Set(names));
 });
 
 test("files are told apart", () => {
