@@ -47,7 +47,7 @@ fn a_count_is_a_total_and_the_report_names_the_machines() {
               each of these gets 10 requests per second, without retries, through the nodes that answer: web:80
                   → clients under `traffic`
 
-            ✓ 2 rows differ. In 3 more runs, no cell changes.
+            ✓ 2 outcomes differ. In 3 more runs, no cell changes.
         "#]],
     );
     assert_eq!(

@@ -1031,7 +1031,7 @@ export interface MessageArgs {
    * @example {first}; {rest} */
   "experiment.causes": { first: Message; rest: Message };
   /** Why the quorum is lost.
-   * @example {left} of {total} {total?manager|managers} {left?is|are} left, and a majority takes {needed} */
+   * @example {left} of {total} {left?is|are} left, and a majority takes {needed} */
   "experiment.no_majority": { left: number; total: number; needed: number };
   /** Why a command is refused.
    * @example without a quorum, no manager takes a command */
