@@ -5,7 +5,7 @@ from docker_swarmlab import Lab, ScenarioError, experiment, sweep
 LOSS = "cluster: {managers: 3}\nsteps: [{at: 9s, crash: manager2}, {crash: manager3}]\nuntil: 1m\n"
 
 
-def test_variants_stand_side_by_side():
+def test_variants_stand_side_by_side() -> None:
     result = experiment(Lab(LOSS), {"managers": [3, 5]}, seeds=2)
     assert result
     assert result.table == {"managers=3": {"quorum": "lost"}, "managers=5": {"quorum": "kept"}}
@@ -13,13 +13,13 @@ def test_variants_stand_side_by_side():
     assert sweep(Lab(LOSS), {"managers": [3]}).to_dict()["answer"] == ["quorum: lost"]
 
 
-def test_a_variant_fails_on_its_expectation():
+def test_a_variant_fails_on_its_expectation() -> None:
     lab = Lab(LOSS + "variants: [{name: a}, {name: b, expect: [{at: end, quorum: true}]}]")
     result = experiment(lab, seeds=0)
     assert not result
     assert [line[:2] for line in result.verdict.failed] == ["b:"]
 
 
-def test_a_change_that_cannot_be_made():
+def test_a_change_that_cannot_be_made() -> None:
     with pytest.raises(ScenarioError, match="there is no node `w9`"):
         experiment(Lab(LOSS), {"down": "w9"})
