@@ -55,8 +55,7 @@ class Sweep(Table):
                 name, kind, cells if kind is str else [kind(values[cell]) for cell in cells]
             )
         for name, *cells in columns:
-            is_text = name in ("fingerprint", "answer")
-            kind = str if is_text else float if name.endswith("_s") else int
+            kind = str if name == "fingerprint" else float if name.endswith("_s") else int
             yield Column(name, kind, [kind(cell) if cell else None for cell in cells])
 
     def __len__(self) -> int:

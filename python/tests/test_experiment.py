@@ -10,7 +10,7 @@ def test_variants_stand_side_by_side() -> None:
     assert result
     assert result.table == {"managers=3": {"quorum": "lost"}, "managers=5": {"quorum": "kept"}}
     assert "a majority takes 2" in result.render("markdown")
-    assert sweep(Lab(LOSS), {"managers": [3]}).to_dict()["answer"] == ["quorum: lost"]
+    assert "quorum: lost" in str(sweep(Lab(LOSS), {"managers": [3]}))
 
 
 def test_a_variant_fails_on_its_expectation() -> None:

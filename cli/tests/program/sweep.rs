@@ -134,9 +134,9 @@ fn programs_get_every_run() {
         SCENARIO,
         0,
         &expect![[r#"
-            REPLICAS,seed,web.unplaced,web.lowest,web.short_s,web.update_s,lines_failed,stuck,rest_s,expectations,expectations_failed,ended_at_s,fingerprint,answer
-            2,1,0,1,0.6,,0,0,32.25,3,0,32.25,e2196a52b89eb608,web at worst: 1 of 2 runs
-            12,1,4,8,0.25,,0,0,31.65,3,1,31.65,1b5e696b431282b4,web at the end: 8 of 12 run
+            REPLICAS,seed,web.unplaced,web.lowest,web.short_s,web.update_s,lines_failed,stuck,rest_s,expectations,expectations_failed,ended_at_s,fingerprint
+            2,1,0,1,0.6,,0,0,32.25,3,0,32.25,e2196a52b89eb608
+            12,1,4,8,0.25,,0,0,31.65,3,1,31.65,1b5e696b431282b4
         "#]],
     );
     let (stdout, ..) = run(&[&vary[..], &["json"]].concat(), SCENARIO);

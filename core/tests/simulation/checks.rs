@@ -210,7 +210,7 @@ expect:
     );
 }
 
-/// A saved run breaks its promise when replayed, and only because of the injected faults.
+/// A saved run breaks its promise when replayed, and only because of what the check has added.
 #[test]
 fn what_is_kept_shows_what_was_found() {
     let mut count = 0;
@@ -247,6 +247,10 @@ fn what_is_kept_shows_what_was_found() {
                     .rposition(|step| step.at == fault.at && same(&step.action))
                     .expect("the fault is a step");
                 kept.steps.remove(place);
+            }
+            if way.worst.faults.is_empty() {
+                // Chance alone has broken it.
+                kept.choices = scenario.choices.clone();
             }
             assert_eq!(breaks(&kept), 0, "{}: {text}", path.display());
             count += 1;

@@ -2,27 +2,27 @@
 
 /// The words that JSON uses as values, and the commonest words of reports.
 pub(super) const WORDS: &str = "accepted activate active add-cpu add-memory after again alone also always answered \
-    assigned assumed available before best bind bind-mount both bridge bring-back busy-managers by-name cannot \
-    change check client cluster command complete config configs confirmed constraint container containers continue \
+    assigned assumed available before best bind bind-mount both bridge bring-back busy-managers by-name cannot change \
+    check client cluster command complete config configs confirmed constraint container containers continue copies \
     create created critical cycle data-left-behind data-pruned data_path debug default delay depends-on deploy \
     disabled disconnected dnsrr docker down drain drop-constraint each empty enabled ended environment error every \
-    every-choice expectation expected failed fails false fault fewest-tasks file files first follower free-cpu \
-    free-generic free-memory freeze from given-up global gone gossip have health healthy high holds host-port http \
-    https idle image images in-turn info ingress job json keep keeps-data known label labels leader level line linux \
-    listed local-volume localhost locked loop lost low lower-cpu lower-memory maintain manager managers max-replicas \
-    medium mistake mode more most-tasks mount name-taken names network-kept networks never never-restarts new \
-    next-is-better no-address no-health-check no_engine no_network no_node no_port no_route no_task node-loss nodes \
-    none not-back not-decided not-simulated not_ready note nothing null on-failure one-node one-task only open order \
-    orphaned other others-are-full outage output overlay overtime password path pause pending pitfall placed plan \
-    platform plugin port-change port_change ports power preparing process quiet quorum-at-risk random reachable \
-    reached recovers refused rejected remove-engine-label remove-node-label removed replica replicas replicated \
-    requests reset resource restart-window restarts-used-up role rollback_completed rollback_paused rollback_started \
-    rolled-back running runs-twice same-node sample sctp secret secrets seeded sequences served service services \
-    set-engine-label set-node-label short shutdown single-manager size stack start-first starting state status stay \
-    stop-first stopped stopping swarm tasks test text than that their there this time timed_out tmpfs \
-    too-many-events too-small trouble true two-in-slot two-writers type unhealthy unknown unplaced unreachable \
-    unresolved until update-paused update-stuck updated updating upstream user value version volume-kept volumes \
-    warning when while with without worker workers zone";
+    every-choice expectation expected experiment failed fails false fault fewest-tasks file files first follower \
+    free-cpu free-generic free-memory freeze from given-up global gone gossip have health healthy high holds \
+    host-port http https idle image images in-turn info ingress job json keep keeps-data known label labels leader \
+    level line linux latency listed local-volume localhost locked loop lost low lower-cpu lower-memory maintain \
+    manager managers max-replicas medium mistake mode more most-tasks mount name-taken names network-kept networks \
+    never never-restarts new next-is-better no-address no-health-check no_engine no_network no_node no_port no_route \
+    no_task node-loss nodes none not-back not-decided not-simulated not_ready note nothing notice null on-failure \
+    one-node one-task only open order orphaned other others-are-full outage output overlay overtime password path \
+    pause pending pitfall placed plan platform plugin port-change port_change ports power preparing process quiet \
+    quorum-at-risk random reachable reached recovers refused rejected remove-engine-label remove-node-label removed \
+    replica replicas replicated requests reset resource restart-window restarts-used-up role rollback_completed \
+    rollback_paused rollback_started rolled-back running runs-twice same-node sample sctp secret secrets seeded \
+    sequences served service services set-engine-label set-node-label short shutdown single-manager size stack \
+    start-first starting state status stay stop-first stopped stopping swarm tasks test text than that their there \
+    this time timed_out tmpfs too-many-events too-small trouble true two-in-slot two-writers type unhealthy unknown \
+    unplaced unreachable unresolved until update-paused update-stuck updated updating upstream user value version \
+    volume-kept volumes warning when while with without worker workers zone";
 
 /// A longer number may be a key or a PIN.
 const DIGITS_MAX: usize = 7;

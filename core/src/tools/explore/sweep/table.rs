@@ -248,7 +248,6 @@ impl Sweep {
             "expectations_failed",
             "ended_at_s",
             "fingerprint",
-            "answer",
         ];
         let head = names
             .chain(["seed".to_owned()])
@@ -264,10 +263,6 @@ impl Sweep {
                 run.failed.len().to_string(),
                 seconds(run.ended_at_ns),
                 run.fingerprint.clone(),
-                run.answer
-                    .as_ref()
-                    .map(|it| it.0.clone())
-                    .unwrap_or_default(),
             ];
             let record = values
                 .chain([run.seed.to_string()])
