@@ -408,7 +408,7 @@ operations: {only: [outage zone=b]}
 steps: [{run: docker service create -d --name web --replicas 2 --restart-max-attempts 1 nginx}]",
     );
     let findings = search(&lab, 1, |it| {
-        (it.only_expected, it.lasting_ns) = (false, 14 * SECOND)
+        (it.only_expected, it.lasting_ns) = (false, 14 * SECOND);
     });
     assert_eq!(
         breaking_length(&findings, "web runs again in the end"),
@@ -473,7 +473,7 @@ expect: [{at: end, service: web, exists: true}]
 steps: [{run: docker service create -d --name web nginx}]",
     );
     let findings = search(&lab, 1, |it| {
-        (it.fault_count_max, it.run_count_max) = (1, 1_000)
+        (it.fault_count_max, it.run_count_max) = (1, 1_000);
     });
     assert!(findings.hold(), "{findings}");
 }
