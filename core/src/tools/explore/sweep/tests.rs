@@ -143,6 +143,10 @@ fn what_depends_on_the_values_is_a_table() {
               update-stuck of web (high) for REPLICAS 8, in 1 of 4 runs
               requests of people (medium), in 4 of 4 runs
 
+            For example:
+              REPLICAS=2, requests: 11 of 250 fail — 11 went to a task that ran but did not listen yet
+              REPLICAS=4, requests: 12 of 250 fail — 12 went to a task that ran but did not listen yet
+
             No variant meets both expectations.
         "#]],
     );
@@ -168,6 +172,14 @@ fn what_depends_on_the_values_is_a_table() {
               short of web (high) for cluster.workers 1 with REPLICAS 6, in 1 of 6 runs
               update-stuck of web (high) for cluster.workers 1 with REPLICAS 6, in 1 of 6 runs
               requests of people (medium), in 6 of 6 runs
+
+            For example:
+              cluster.workers=1, REPLICAS=4, requests: 9 of 250 fail — 9 went to a task that ran but did not
+                  listen yet
+              cluster.workers=1, REPLICAS=6, requests: 12 of 250 fail — 12 went to a task that ran but did not
+                  listen yet
+              cluster.workers=3, REPLICAS=4, requests: 10 of 250 fail — 10 went to a task that ran but did not
+                  listen yet
 
             Both expectations hold for
               cluster.workers 1 with REPLICAS 4
@@ -197,6 +209,10 @@ fn what_depends_on_the_values_is_a_table() {
             Findings:
               requests of people (medium) for images.shop/web:2.warm_up 2s, in 5 of 10 runs
 
+            For example:
+              images.shop/web:2.warm_up=2s, requests: 24 of 250 fail — 24 went to a task that ran but did not
+                  listen yet
+
             No variant meets both expectations with every seed.
         "#]],
     );
@@ -222,6 +238,9 @@ fn what_does_not_depend_on_them_is_told_once() {
             Findings:
               requests of people (medium), in 2 of 2 runs
 
+            For example:
+              TAG=1, requests: 11 of 250 fail — 11 went to a task that ran but did not listen yet
+
             No variant meets both expectations.
         "#]],
     );
@@ -242,6 +261,10 @@ fn what_does_not_depend_on_them_is_told_once() {
 
             Findings:
               requests of people (medium), in 2 of 2 runs
+
+            For example:
+              traffic.people.timeout=5s, requests: 11 of 250 fail — 11 went to a task that ran but did not
+                  listen yet
 
             No variant meets both expectations.
         "#]],
@@ -271,7 +294,18 @@ fn names_that_are_not_there() {
         REPLCAS=1
           0: no line and no file of the scenario uses a variable `REPLCAS`; did you mean `REPLICAS`?
         workers=1
-          0: no line and no file of the scenario uses a variable `workers`; did you mean `cluster.workers`?
+                   expect            web                        people                 run
+        workers  line 12  line 13  lowest  short for  update  failed     99% within  at rest
+        1        fails    fails    1 of 2  1.2s       13.2s   11 of 250  11ms        30s
+
+        line 12: web: running at least 4
+        line 13: requests of people: failed at most 10
+
+        Findings:
+          requests of people (medium), in 1 of 1 runs
+
+        For example:
+          workers=1, requests: 11 of 250 fail — 11 went to a task that ran but did not listen yet
         other=1
           0: no line and no file of the scenario uses a variable `other`; expected `REPLICAS` or `TAG`, or the path of a key such as `cluster.workers`
         cluster.wokrers=1
@@ -287,7 +321,7 @@ fn names_that_are_not_there() {
         images.shop/web:1.27.warm_pu=1s
           0: unknown key `warm_pu`; did you mean `warm_up`?
         cluster.workers=many
-          0: `cluster.workers`: expected a number of nodes or a list of them, found the text `many`; 
+          0: `many` is not a number of nodes; expected a total such as `5`, or `+1` or `-1`
         images.shop/web:2.warm_up=5
           0: `images.shop/web:2.warm_up`: `5` is not a duration: the unit is missing; write `5s` for seconds
         traffic.0.nodes=worker1
