@@ -276,7 +276,7 @@ fn names_that_are_not_there() {
     let mut all = String::new();
     for variation in [
         "REPLCAS=1",
-        "workers=1",
+        "task_history_limit=1",
         "other=1",
         "cluster.wokrers=1",
         "cluster.workers.count=1",
@@ -293,19 +293,8 @@ fn names_that_are_not_there() {
     expect![[r#"
         REPLCAS=1
           0: no line and no file of the scenario uses a variable `REPLCAS`; did you mean `REPLICAS`?
-        workers=1
-                   expect            web                        people                 run
-        workers  line 12  line 13  lowest  short for  update  failed     99% within  at rest
-        1        fails    fails    1 of 2  1.2s       13.2s   11 of 250  11ms        30s
-
-        line 12: web: running at least 4
-        line 13: requests of people: failed at most 10
-
-        Findings:
-          requests of people (medium), in 1 of 1 runs
-
-        For example:
-          workers=1, requests: 11 of 250 fail — 11 went to a task that ran but did not listen yet
+        task_history_limit=1
+          0: no line and no file of the scenario uses a variable `task_history_limit`; did you mean `cluster.task_history_limit`?
         other=1
           0: no line and no file of the scenario uses a variable `other`; expected `REPLICAS` or `TAG`, or the path of a key such as `cluster.workers`
         cluster.wokrers=1
