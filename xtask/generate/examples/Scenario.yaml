@@ -26,6 +26,7 @@ lesson: {task: Bring the lost replica back., solution: recover worker1}
 expect:
 - {at: end, service: shop_web, serving: 2}
 overrides: [shop_web.update-order=start-first]
+variants: [{name: as it is}, {name: three workers, set: [workers=3]}]
 hide_outcomes: true
 operations: {except: [join]}
 until: 2m
