@@ -1,7 +1,7 @@
 version: 1
 title: What if a zone is lost?
 description: |
-  With the only manager in that zone, nobody replaces the tasks that were lost. With a manager in each of
+  With the only manager in that zone, the lost tasks are not replaced. With a manager in each of
   three zones, the other two are a majority.
 
 cluster:
