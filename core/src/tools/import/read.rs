@@ -57,6 +57,28 @@ pub(super) struct InspectReader<'a> {
 const EXPECTED: &str = "give the JSON of docker node, service, network, config or secret inspect, \
                         or of docker info --format '{{json .}}'";
 
+/// A text from its first character that a terminal shows. A recorded session has control sequences around its prompts.
+fn visible(mut text: &str) -> &str {
+    while let Some(rest) = text.trim_start().strip_prefix("\x1b[") {
+        let rest = rest.trim_start_matches(|it| matches!(it, ' '..='?'));
+        text = rest
+            .strip_prefix(|it: char| it.is_ascii_alphabetic())
+            .unwrap_or(rest);
+    }
+    text.trim_start()
+}
+
+/// Whether a text begins as docker's JSON does, or its first line is JSON. A prompt can begin with a bracket too:
+/// `[root@manager1 ~]#`, `[12:01:33] $`, `[0] $`.
+fn is_output(text: &str, line: &str) -> bool {
+    let Some(inner) = text.strip_prefix(['[', '{']) else {
+        return false;
+    };
+    line.trim_end().len() == 1
+        || inner.trim_start().starts_with(['{', '"', ']', '}'])
+        || serde_json::from_str::<IgnoredAny>(line).is_ok()
+}
+
 impl<'a> InspectReader<'a> {
     pub(super) fn new(inputs: &[InspectOutput<'a>]) -> Self {
         Self {
@@ -112,40 +134,29 @@ impl<'a> InspectReader<'a> {
         let mut skipped: Option<Range<usize>> = None;
         loop {
             let rest = &text[at..];
-            let start = at + rest.len() - rest.trim_start().len();
+            let start = at + rest.len() - visible(rest).len();
             if start == text.len() {
                 break;
             }
             let line_end = text[start..]
                 .find('\n')
                 .map_or(text.len(), |end| start + end);
-            let mut why = None;
-            if text[start..].starts_with(['[', '{']) {
-                let mut stream = serde_json::Deserializer::from_str(&text[start..]).into_iter();
-                match stream.next() {
-                    Some(Err(error)) => why = Some(error),
-                    Some(Ok(IgnoredAny)) | None => {
-                        at = start + stream.byte_offset();
-                        values.push(start..at);
-                        continue;
-                    }
-                }
+            if !is_output(&text[start..], &text[start..line_end]) {
+                skipped.get_or_insert(start..line_end);
+                at = line_end;
+                continue;
             }
-            match why {
-                // A prompt can start with a bracket: `[root@manager1 ~]# docker node inspect`.
-                Some(error) if (error.line(), error.column()) > (1, 2) => {
-                    let place = byte_of(&text[start..], error.line(), error.column());
-                    let why = error.to_string();
-                    let why = why.split(" at line ").next().unwrap_or(&why);
-                    let place = start + place;
-                    self.refuse(&part(place..place), &format!("this is not JSON: {why}"));
-                    return values;
-                }
-                _ => {
-                    skipped.get_or_insert(start..line_end);
-                    at = line_end;
-                }
+            let mut stream =
+                serde_json::Deserializer::from_str(&text[start..]).into_iter::<IgnoredAny>();
+            if let Some(Err(error)) = stream.next() {
+                let place = start + byte_of(&text[start..], error.line(), error.column());
+                let why = error.to_string();
+                let why = why.split(" at line ").next().unwrap_or(&why);
+                self.refuse(&part(place..place), &format!("this is not JSON: {why}"));
+                return values;
             }
+            at = start + stream.byte_offset();
+            values.push(start..at);
         }
         match skipped {
             Some(range) if values.is_empty() => self.refuse(&part(range), "this is not JSON"),
