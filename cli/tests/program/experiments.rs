@@ -174,3 +174,36 @@ fn every_format_keeps_names_as_text_and_hides_passwords() {
         );
     }
 }
+
+#[test]
+fn what_fails_only_under_other_seeds_is_told() {
+    let scenario = "
+cluster: {managers: 1, workers: 1}
+steps: [{run: docker service create -d --name web app}]
+expect: [{at: end, node: manager1, tasks: 1}]
+variants: [{name: a}, {name: b, set: [slow-image=30s]}]";
+    let (out, _, code) = run(&["run", "-", "--seeds", "20"], scenario);
+    expect_test::expect![[r#"
+        What if?
+
+                                      a            b
+          quorum                      kept         kept
+          web                         stays up     stays up
+          web at the end              1 of 1 runs  1 of 1 runs
+          expected manager1: tasks 1  holds *      holds *
+
+        * By chance:
+          expected manager1: tasks 1 — a: holds in 10 of 20 runs; otherwise fails
+          expected manager1: tasks 1 — b: holds in 10 of 20 runs; otherwise fails
+
+        Not known:
+          ! b: what a slow image does: no task starts after the first ones; add an update or a failure
+
+        Assumed:
+          these images start within a second and keep running: app:latest
+              → `images.NAME` with `size`, `warm_up` or `exits`
+
+        ! Nothing differs. In 20 more runs, only cells with * change.
+    "#]].assert_eq(&out);
+    assert_eq!(code, Some(0));
+}

@@ -84,6 +84,8 @@ messages! {
 
     /// A row with one of its cells, as the answer of a variant.
     answer(what: Message, value: Message) = "{what}: {value}";
+    /// An answer that is good news, with bad news that lasts.
+    but(answer: Message, other: Message) = "{answer}, but {other}";
     /// The answer of a variant without any finding.
     nothing_wrong() = "nothing goes wrong";
     /// An answer that depends on chance.

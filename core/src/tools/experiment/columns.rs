@@ -5,10 +5,12 @@ use crate::base::diagnostic::{Code, Diagnostic, Diagnostics, Span};
 use crate::base::time::format_duration;
 use crate::run::report::what_if::AMENDMENTS;
 use crate::run::scenario::{
-    ParsedScenario, ScenarioEdit, ScenarioVariant, Setting, VARIANT_COUNT_MAX, is_zone_name,
+    ExistingTask, ParsedScenario, ScenarioEdit, ScenarioVariant, Setting, VARIANT_COUNT_MAX,
+    is_zone_name,
 };
 use crate::run::simulation::{Budget, RunOptions};
-use crate::state::context::Amendment;
+use crate::state::context::{Amendment, Context};
+use crate::swarm::local_data::has_local_data;
 use crate::tools::explore::batch::{BatchInput, Invalid};
 use crate::tools::explore::sweep::Variation;
 
@@ -53,6 +55,27 @@ impl ExperimentColumn {
             traffic_edits: waiting.map(|it| (it.clone(), variant.span)).collect(),
             ..Self::default()
         })
+    }
+
+    /// Notes what its changes hide, or have not reached. `imported` are the tasks of the first variant, and `end` is the
+    /// end of its own run.
+    pub(super) fn note_gaps(&mut self, imported: &[ExistingTask], end: &Context) {
+        let nodes: FlatSet<&String> = self.scenario.nodes.iter().map(|it| &it.name).collect();
+        let has_data = |name: &str| {
+            end.store
+                .service_by_name(name)
+                .is_some_and(|it| !it.spec.mode.is_of_nodes() && has_local_data(&it.spec.task))
+        };
+        let lost = imported
+            .iter()
+            .filter(|it| !nodes.contains(&it.node) && has_data(&it.service));
+        let lost: FlatSet<String> = lost.map(|it| format!("what becomes of the data of {} on {}: that node is gone; `down={1}` lets it fail instead", it.service, it.node)).collect();
+        self.unknown.extend(lost);
+        if end.overrides.start_delay_ns > 0
+            && end.store.tasks().all(|it| end.start_delay_ns(it.id) == 0)
+        {
+            self.unknown.push("what a slow image does: no task starts after the first ones; add an update or a failure".to_owned());
+        }
     }
 
     pub(super) fn options(&self, budget: Budget) -> RunOptions {

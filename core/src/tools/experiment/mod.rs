@@ -100,11 +100,16 @@ impl Experiment {
     ) -> Result<Self, Invalid> {
         clients::add(&mut columns, budget)?;
         let (mut own, mut ready, mut work) = (Vec::new(), Vec::new(), 1);
-        for column in columns {
+        let first = columns
+            .first()
+            .and_then(|it| it.scenario.existing.tasks.clone())
+            .unwrap_or_default();
+        for mut column in columns {
             let prepared = Prepared::new(&column.scenario);
             let played =
                 Outcome::with_simulation(&column.scenario, &prepared, &column.options(budget));
             let (outcome, simulation) = played.map_err(|it| column.invalid(it))?;
+            column.note_gaps(&first, &simulation.swarm().kernel);
             let requests: u64 = outcome.traffic.iter().map(|it| it.counts.sent).sum();
             let tasks = simulation.swarm().kernel.store.task_count() as u64;
             work += outcome.events + requests / REQUESTS_PER_EVENT + tasks * TASK_WORK;

@@ -116,7 +116,7 @@ impl ExperimentResult {
         }
         Self {
             question,
-            verdict: verdict(&variants),
+            verdict: verdict(&variants, &drawn[..runs * count], &rows),
             variants,
             rows,
             runs,
@@ -129,9 +129,10 @@ impl ExperimentResult {
     }
 }
 
-fn verdict(variants: &[VariantOutcome]) -> Verdict {
+/// `drawn` has rounds of runs with other seeds. They do not decide it, but it says where they would have.
+fn verdict(variants: &[VariantOutcome], drawn: &[VariantOutcome], rows: &[OutcomeRow]) -> Verdict {
     let mut verdict = Verdict::empty();
-    for variant in variants {
+    for (index, variant) in variants.iter().enumerate() {
         let named = |line: &String| format!("{}: {line}", variant.name);
         verdict.fail(variant.failed.iter().map(named));
         let unknown = variant
@@ -139,7 +140,37 @@ fn verdict(variants: &[VariantOutcome]) -> Verdict {
             .iter()
             .filter(|it| !variant.failed.contains(it));
         verdict.cut_short.extend(unknown.map(named));
-        for one in &variant.assumed {
+        let others = || drawn.iter().skip(index).step_by(variants.len());
+        // An expectation that goes with the odds of a cell is no further news.
+        let has_odds = rows
+            .iter()
+            .any(|it| it.cells[index].same_runs < others().count());
+        let is_told = |run: &VariantOutcome| {
+            has_odds
+                && run.cut_short.len() <= variant.cut_short.len()
+                && run
+                    .facts
+                    .iter()
+                    .any(|it| it.topic == FactTopic::Expectation && it.is_bad)
+        };
+        let mut note = |what: &str, lines: fn(&VariantOutcome) -> &[String]| {
+            let more = others().filter(|it| lines(it).len() > lines(variant).len() && !is_told(it));
+            let first = more
+                .clone()
+                .flat_map(lines)
+                .find(|it| !lines(variant).contains(it));
+            let (count, runs) = (more.count(), others().count());
+            verdict.cut_short.extend(
+                first.map(|it| named(&format!("{count} of {runs} more runs {what}: {it}"))),
+            );
+        };
+        note("fail", |it| &it.failed);
+        note("leave open", |it| &it.cut_short);
+        for one in [variant]
+            .into_iter()
+            .chain(others())
+            .flat_map(|it| &it.assumed)
+        {
             one.clone().merge_into(&mut verdict.assumed);
         }
     }

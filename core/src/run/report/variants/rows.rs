@@ -104,6 +104,7 @@ pub(super) fn of(own: &[VariantOutcome], drawn: &[VariantOutcome]) -> Vec<Outcom
         let is_shown = match model.topic {
             // A step or an expectation that only one variant has is a change, and no outcome.
             FactTopic::Command | FactTopic::Fewest => has_bad_news,
+            FactTopic::Expectation if samples.iter().all(|it| it.own.is_some()) => has_bad_news,
             FactTopic::Expectation => samples.iter().any(|it| is_bad(it.own)),
             FactTopic::Latency | FactTopic::Nodes => row.differs && !row.is_by_chance,
             FactTopic::Pitfall => row.differs,
@@ -244,7 +245,16 @@ pub(super) fn answer(rows: &[OutcomeRow], column: usize, runs: usize) -> Option<
     if cell.same_runs < runs {
         answer = message::by_chance(answer, cell.same_runs as u64, runs as u64);
     }
-    Some((answer, cell.is_bad))
+    let lasting = own.find(|(row, it)| {
+        it.is_bad && !cell.is_bad && matches!(row.topic, FactTopic::Data | FactTopic::Tasks)
+    });
+    Some(match lasting {
+        Some((row, it)) => (
+            message::but(answer, message::answer(row.title.clone(), it.value.clone())),
+            true,
+        ),
+        None => (answer, cell.is_bad),
+    })
 }
 
 impl<'f> FactSample<'f> {
