@@ -9,9 +9,11 @@ use std::sync::mpsc::{self, Receiver, SyncSender};
 use std::time::{Duration, Instant};
 
 use swarmlab_core::explore::batch::{Batch, BatchInput, Cursor, Invalid, Shard};
+use swarmlab_core::project::is_stack_file;
 use swarmlab_core::scenario::ParsedScenario;
+use swarmlab_core::shell::quoted;
 
-use crate::args::{Color, Overrides, Parts};
+use crate::args::{Color, Engine, Overrides, Parts};
 use crate::output::{self, complain};
 use crate::progress::Counter;
 use crate::records::Journal;
@@ -41,6 +43,13 @@ pub(crate) fn parse(
     color: Color,
 ) -> io::Result<Option<(BatchInput, ParsedScenario)>> {
     let parsed = input::parse_beside(&text, &overrides.set, path)?;
+    if parsed.is_err() && is_stack_file(&text) == Some(true) {
+        let name = quoted(&path.to_string_lossy());
+        complain!(
+            "swarmlab: {name} is a stack file, not a scenario: `swarmlab check {name}` looks for its weaknesses, and `swarmlab plan {name} --save FILE` writes a scenario"
+        );
+        return Ok(None);
+    }
     let (Ok((_, diagnostics)) | Err(diagnostics)) = &parsed;
     input::report_with(
         &overrides.set,
@@ -58,6 +67,16 @@ pub(crate) fn parse(
         };
         (input, scenario)
     }))
+}
+
+/// Refuses to split up a batch about a real engine.
+pub(crate) fn check_snapshot(parts: &Parts, engine: &Engine) -> io::Result<()> {
+    if engine.from_docker && (parts.shard.is_some() || parts.resume.is_some()) {
+        return Err(io::Error::other(
+            "--shard and --resume need the same snapshot each time: save one with `swarmlab import --from-docker -o FILE`",
+        ));
+    }
+    Ok(())
 }
 
 /// Takes whole lines of records.

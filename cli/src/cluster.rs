@@ -1,55 +1,31 @@
 //! The cluster that a question is about: a scenario file, or a snapshot that is taken from a real engine.
 
 use std::io;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use swarmlab_core::import::{InspectOutput, import};
 use swarmlab_core::report::document::{Document, FileLocation};
 use swarmlab_core::scenario::ParsedScenario;
 
-use crate::args::{Color, Engine, Overrides};
+use crate::args::{Color, Engine};
 use crate::docker::{self, Endpoint};
+use crate::input;
 use crate::output::complain;
-use crate::{batch, files, input};
 
 /// What stands for the path of a snapshot in messages.
 const SNAPSHOT: &str = "the snapshot";
 
 /// The text of a scenario, and where it is from.
-pub(crate) struct ClusterText<'a> {
+pub(crate) struct ClusterText {
     pub(crate) text: String,
-    pub(crate) path: &'a Path,
+    /// None for a snapshot.
+    pub(crate) path: Option<PathBuf>,
 }
 
-/// Reads the file, or asks the engine if there is none. `None` if the errors have been printed.
-pub(crate) fn read<'a>(
-    file: Option<&'a Path>,
-    engine: &Engine,
-    color: Color,
-) -> io::Result<Option<ClusterText<'a>>> {
-    Ok(match file {
-        Some(path) => Some(ClusterText {
-            text: files::read(path)?,
-            path,
-        }),
-        None => snapshot(engine, false, color)?.map(|it| ClusterText {
-            text: it.to_yaml(),
-            path: Path::new(SNAPSHOT),
-        }),
-    })
-}
-
-/// The same, parsed and with its files.
-pub(crate) fn load(
-    file: Option<&Path>,
-    engine: &Engine,
-    overrides: &Overrides,
-    color: Color,
-) -> io::Result<Option<ParsedScenario>> {
-    let Some(ClusterText { text, path }) = read(file, engine, color)? else {
-        return Ok(None);
-    };
-    Ok(batch::parse(text, path, overrides, color)?.map(|(_, scenario)| scenario))
+impl ClusterText {
+    pub(crate) fn name(&self) -> &Path {
+        self.path.as_deref().unwrap_or(Path::new(SNAPSHOT))
+    }
 }
 
 /// Imports the cluster of an engine. `None` if the errors have been printed.

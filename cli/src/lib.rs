@@ -30,6 +30,7 @@ pub mod records;
 mod report;
 mod revise;
 mod stacks;
+mod subject;
 mod test_names;
 mod writable;
 

@@ -107,7 +107,8 @@ impl Loader {
         }
     }
 
-    fn add_own(&mut self, folder: &Path) {
+    /// Also reads below a folder that the user has named.
+    pub(crate) fn add_own(&mut self, folder: &Path) {
         if let Ok(folder) = Path::new(".").join(folder).canonicalize() {
             let work_tree = folder.ancestors().find(|it| it.join(".git").exists());
             self.add_shared(work_tree.map(Path::to_owned));

@@ -5,9 +5,10 @@ use std::io::{self, Write};
 use anstyle::{AnsiColor, Style};
 use quick_junit::{NonSuccessKind, TestCase, TestCaseStatus, TestSuite, XmlString};
 use serde::Serialize;
+use swarmlab_core::project::{ReportSubject, StackReview};
 use swarmlab_core::report::document::{self, Document, Rating};
 
-use crate::args::{Color, ReportFile, ReportFormat, Reports};
+use crate::args::{Color, Detail, ReportFile, ReportFormat, Reports};
 use crate::files::Readers;
 use crate::output::SafeStdout;
 use crate::{files, mask, output};
@@ -17,18 +18,59 @@ const WIDTH: usize = 100;
 /// Longer lines are hard to read.
 const WIDTH_MAX: usize = 120;
 
+/// The document of a result, and what text on standard output shows of it.
+pub(crate) struct Report {
+    pub(crate) whole: Document,
+    folded: Option<Document>,
+}
+
+impl Report {
+    /// With stack files, the worst findings come first, and the rest is folded unless the caller asks for all.
+    pub(crate) fn new(
+        whole: Document,
+        review: Option<&StackReview<'_>>,
+        subject: ReportSubject<'_>,
+        detail: Detail,
+    ) -> Self {
+        let Some(review) = review else {
+            return Self {
+                whole,
+                folded: None,
+            };
+        };
+        let (whole, folded) = review.reports(whole, subject);
+        Self {
+            whole,
+            folded: (!detail.all).then_some(folded),
+        }
+    }
+
+    pub(crate) fn printed(&self, format: ReportFormat) -> &Document {
+        self.folded
+            .as_ref()
+            .filter(|_| format == ReportFormat::Text)
+            .unwrap_or(&self.whole)
+    }
+}
+
 /// Writes a result to standard output and to the files that the caller names. `data` is the result as data.
 /// `suite` names its test report: unlike the title, it must not change from run to run.
 pub(crate) fn write(
     suite: &str,
-    document: &Document,
+    report: &Report,
     data: &impl Serialize,
     reports: &Reports,
     color: Color,
 ) -> io::Result<()> {
-    write_suite(suite, document, data, &reports.report)?;
+    write_suite(suite, &report.whole, data, &reports.report)?;
     let mut out = output::stdout(color);
-    print_suite(&mut out, suite, document, data, reports.format)?;
+    print_suite(
+        &mut out,
+        suite,
+        report.printed(reports.format),
+        data,
+        reports.format,
+    )?;
     out.flush()
 }
 

@@ -1,79 +1,230 @@
-//! Stack files that are deployed to a simulated cluster.
+//! Reads the files and folders on a command line, and tells the scenario among them from the stack files.
 
 use std::io;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
-use swarmlab_core::plan::{self, Deployment};
-use swarmlab_core::scenario::Scenario;
-use swarmlab_core::shell::{HostShells, absolute, file_text};
-use swarmlab_core::stack;
+use swarmlab_core::project::{ProjectFile, StackProject, is_stack_file};
+use swarmlab_core::scenario::Setting;
+use swarmlab_core::shell::file_text;
 
-use crate::{files, input, mask};
+use crate::args::Inputs;
+use crate::cluster::ClusterText;
+use crate::loader::Loader;
+use crate::output::complain;
+use crate::{claims, files, input};
 
-/// Each file as a stack of its own.
-pub(crate) fn one_each(files: &[PathBuf], here: &str) -> Vec<Deployment> {
-    Deployment::of_files(&for_client(files, here))
+/// How far below a folder stack files are looked for, and among how many YAML files of what size.
+const DEPTH_MAX: usize = 3;
+const FILE_COUNT_MAX: usize = 1_000;
+const FILE_BYTES_MAX: u64 = 1 << 20;
+/// These folders have other people's files.
+const FOREIGN: [&str; 3] = ["node_modules", "target", "vendor"];
+
+/// What a command takes its plain files for. Each keeps the meaning that it was released with.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum PlainFiles {
+    /// One stack, as `docker stack deploy` does.
+    OneStack,
+    /// A stack each, or its override.
+    Stacks,
+    /// The same, but a file that shows nothing of a stack is a scenario.
+    Scenario,
 }
 
-/// The deployment of stack files as one stack, which by default has the name of the first file.
-pub(crate) fn question(files: &[PathBuf], name: Option<&str>, here: &str) -> Deployment {
-    let first = one_each(&files[..files.len().min(1)], here).pop();
-    let name = name.map(str::to_owned).or(first.map(|it| it.stack));
-    Deployment {
-        stack: name.unwrap_or_default(),
-        files: for_client(files, here),
-        prune: false,
-        assumed: Vec::new(),
-    }
+struct StackReader {
+    project: StackProject,
+    loader: Loader,
+    yaml_count: usize,
 }
 
-/// The paths as the simulated client uses them.
-fn for_client(files: &[PathBuf], here: &str) -> Vec<String> {
-    let paths = files.iter().map(|it| absolute(here, &it.to_string_lossy()));
-    paths.collect()
-}
-
-/// Gives the simulated client the environment, the stack files and the files that they name: it
-/// cannot read the disk. Returns a client with only these.
-pub(crate) fn bring_files(
-    scenario: &mut Scenario,
-    files: &[PathBuf],
-    stacks: &[Deployment],
-    here: &str,
-) -> io::Result<HostShells> {
-    let mut client = HostShells::default();
-    for (name, value) in std::env::vars_os() {
-        let [name, value] = [name, value].map(|text| file_text(text.as_encoded_bytes()));
-        client.set_variable(&name, value);
-    }
-    plan::share_variables(scenario, &client);
-    let mut loader = input::loader();
-    for (path, name) in files.iter().zip(for_client(files, here)) {
-        loader.trust(path);
-        let text = files::read(path)?;
-        client.give(&name, text.as_str());
-        scenario.files.insert(name, text);
-    }
-    let further = stacks
-        .iter()
-        .flat_map(|it| stack::further_files(&client, &it.files));
-    for name in further.collect::<Vec<_>>() {
-        // Skip missing files: the simulated docker reports them.
-        let text = loader.read(&name);
-        if let Some(text) = text.map_err(|why| io::Error::other(why.for_program()))? {
-            client.give(&name, text.as_str());
-            scenario.files.insert(name, text);
-        }
-    }
-    Ok(client)
-}
-
-/// Keeps the values of deployments out of the output. The scenario has most of the caller's variables by now.
-pub(crate) fn hide_values(scenario: &Scenario, client: &HostShells, stacks: &[Deployment]) {
-    mask::learn(|values| {
-        for it in stacks {
-            values.add_stack(client, &it.files, &it.stack);
-        }
-        values.add_used_by(scenario);
+/// The scenarios among the arguments, and the stacks if there are any. `settings` count as variables.
+pub(crate) fn read(
+    inputs: &Inputs,
+    plain: PlainFiles,
+    settings: &[Setting],
+) -> io::Result<(Vec<ClusterText>, Option<StackProject>)> {
+    let own = std::env::vars_os().map(|(name, value)| {
+        [name, value]
+            .map(|it| file_text(it.as_encoded_bytes()))
+            .into()
     });
+    let set = settings
+        .iter()
+        .map(|it| (variable_of(it).to_owned(), it.value.clone()));
+    let variables: Vec<(String, String)> = own.chain(set).collect();
+    let mut reader = StackReader {
+        project: StackProject::new(&std::env::current_dir()?.to_string_lossy(), &variables),
+        loader: input::loader(),
+        yaml_count: 0,
+    };
+    let scenarios = match (&inputs.compose_file[..], &inputs.files[..]) {
+        ([], _) => reader.arguments(inputs, plain)?,
+        (paths, [name]) => reader.stack(name.to_str(), paths).map(|()| Vec::new())?,
+        _ => {
+            return Err(io::Error::other(
+                "with -c, the only other argument is the name of the stack",
+            ));
+        }
+    };
+    let StackReader {
+        mut project,
+        loader,
+        ..
+    } = reader;
+    let read = |name: &str| loader.read(name).map_err(|why| why.for_program());
+    project
+        .read_further(&read, &|name| Path::new(name).is_file())
+        .map_err(io::Error::other)?;
+    Ok((
+        scenarios,
+        Some(project).filter(|it| it.all_stacks().next().is_some()),
+    ))
+}
+
+/// The variable that a setting names, if it names one.
+pub(crate) fn variable_of(setting: &Setting) -> &str {
+    setting.name.trim_start_matches("environment.")
+}
+
+impl StackReader {
+    fn arguments(&mut self, inputs: &Inputs, plain: PlainFiles) -> io::Result<Vec<ClusterText>> {
+        let (mut scenarios, mut loose) = (Vec::new(), Vec::new());
+        for path in &inputs.files {
+            if path.is_dir() {
+                self.folder(path)?;
+            } else if let Some((name, paths)) = group(path) {
+                self.stack(name, &paths)?;
+            } else {
+                let text = files::read(path)?;
+                if is_stack_file(&text)
+                    .unwrap_or(plain != PlainFiles::Scenario || !loose.is_empty())
+                {
+                    loose.push(self.trusted(path, text));
+                } else {
+                    scenarios.push(ClusterText {
+                        text,
+                        path: Some(path.clone()),
+                    });
+                }
+            }
+        }
+        match inputs.name.as_deref() {
+            Some(name) if loose.is_empty() => {
+                self.project.call_only_stack(name).map_err(|count| {
+                    io::Error::other(format!(
+                        "--name is for one stack, and there are {count}: write NAME=FILE for each"
+                    ))
+                })?
+            }
+            None if plain != PlainFiles::OneStack => self.project.add_files(loose),
+            name => {
+                let mut apart = StackProject::new("/", &[]);
+                apart.add_files(loose.clone());
+                if name.is_none() && apart.all_stacks().count() > 1 {
+                    complain!(
+                        "note: the files are merged into one stack, as docker does; name their folders, or write NAME=FILE, for a stack each"
+                    );
+                }
+                self.project.add_stack(name, loose);
+            }
+        }
+        Ok(scenarios)
+    }
+
+    fn trusted(&mut self, path: &Path, text: String) -> ProjectFile {
+        self.loader.trust(path);
+        (path.to_string_lossy().into_owned(), text)
+    }
+
+    fn stack(&mut self, name: Option<&str>, paths: &[PathBuf]) -> io::Result<()> {
+        let all = paths
+            .iter()
+            .map(|it| Ok(self.trusted(it, files::read(it)?)));
+        let all = all.collect::<io::Result<_>>()?;
+        self.project.add_stack(name, all);
+        Ok(())
+    }
+
+    fn folder(&mut self, path: &Path) -> io::Result<()> {
+        let count = self.project.all_stacks().count();
+        self.loader.add_own(path);
+        self.search(path, 0)?;
+        if self.project.all_stacks().count() == count {
+            return Err(io::Error::other(format!(
+                "{}: this directory has no stack file: expected a .yml or .yaml file with `services`, at most {DEPTH_MAX} folders down",
+                path.display()
+            )));
+        }
+        Ok(())
+    }
+
+    /// Hidden files and links are skipped: a link may lead out of the project.
+    fn search(&mut self, folder: &Path, depth: usize) -> io::Result<()> {
+        let entries = std::fs::read_dir(folder).and_then(Iterator::collect::<io::Result<Vec<_>>>);
+        let mut entries = match entries {
+            Ok(entries) => entries,
+            Err(error) if depth == 0 => return Err(files::explained(folder, &error)),
+            // The data of a container often belongs to another user.
+            Err(error) => {
+                skip(folder, &error);
+                Vec::new()
+            }
+        };
+        entries.sort_by_key(std::fs::DirEntry::file_name);
+        let mut found = Vec::new();
+        for entry in entries
+            .iter()
+            .filter(|it| !it.file_name().as_encoded_bytes().starts_with(b"."))
+        {
+            let (path, kind) = (entry.path(), entry.file_type()?);
+            if kind.is_dir()
+                && depth < DEPTH_MAX
+                && !FOREIGN.iter().any(|it| entry.file_name() == *it)
+            {
+                self.search(&path, depth + 1)?;
+            } else if !kind.is_dir()
+                && path
+                    .extension()
+                    .is_some_and(|it| it == "yml" || it == "yaml")
+            {
+                self.yaml_count += 1;
+                if self.yaml_count > FILE_COUNT_MAX {
+                    return Err(io::Error::other(format!(
+                        "{}: the folders have more than {FILE_COUNT_MAX} YAML files: name the stack files",
+                        folder.display()
+                    )));
+                } else if !kind.is_file() {
+                    skip(&path, &"it is not a regular file");
+                    continue;
+                }
+                match files::peek(&path, FILE_BYTES_MAX) {
+                    Ok(Some(text)) if is_stack_file(&text) == Some(true) => {
+                        claims::input(&path)?;
+                        found.push(self.trusted(&path, text));
+                    }
+                    Ok(Some(_)) => {}
+                    Ok(None) => skip(&path, &"it is over 1 MiB"),
+                    Err(error) => skip(&path, &error.kind()),
+                }
+            }
+        }
+        self.project.add_folder(found);
+        Ok(())
+    }
+}
+
+fn skip(path: &Path, why: &dyn std::fmt::Display) {
+    complain!("warning: {} is skipped: {why}", path.display());
+}
+
+/// The name and the files of `NAME=base.yml,override.yml`, unless a file is called that.
+fn group(argument: &Path) -> Option<(Option<&str>, Vec<PathBuf>)> {
+    let text = argument
+        .to_str()
+        .filter(|it| it.contains(['=', ',']) && !argument.exists())?;
+    let (name, paths) = match text.split_once('=') {
+        Some((name, paths)) if !name.contains(['/', ',']) => (Some(name), paths),
+        _ => (None, text),
+    };
+    Some((name, paths.split(',').map(PathBuf::from).collect()))
 }

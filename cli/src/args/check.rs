@@ -20,6 +20,8 @@ Both try each placement, timing and race that a real swarm leaves to chance, or 
 --runs. The last line says which. --ties, the key `ties` and --seeds fix the draws instead. Both test their remedies.
 
 Examples:
+  swarmlab check docker-compose.yml
+      the three worst findings of a stack, on a made-up cluster; a folder gives all its stacks
   swarmlab check scenario.yaml
   swarmlab check --kind power --lasting 10m scenario.yaml
       nodes that stay down for 10 minutes
@@ -48,13 +50,12 @@ Exit codes:
 #[derive(Debug, Args)]
 #[expect(clippy::struct_excessive_bools, reason = "they are flags")]
 pub(crate) struct Check {
-    /// Scenario file, or - for standard input
-    #[arg(
-        value_name = "FILE",
-        required_unless_present = "from_docker",
-        conflicts_with = "from_docker"
-    )]
-    pub(crate) file: Option<PathBuf>,
+    #[command(flatten)]
+    pub(crate) inputs: super::Inputs,
+    #[command(flatten)]
+    pub(crate) made_up: super::MadeUp,
+    #[command(flatten)]
+    pub(crate) detail: super::Detail,
     /// Search sequences of up to N operations: maintenance, outage, update, rollback, scaling, a new node
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u8).range(1..=8))]
     #[arg(conflicts_with = "moments")]
@@ -78,10 +79,9 @@ pub(crate) struct Check {
     /// Repeat everything with N random seeds, instead of searching the choices
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u32).range(1..=100_000_000))]
     pub(crate) seeds: u32,
-    /// Maximum number of runs; beyond it, choices and then cases are sampled. With --depth, the default is 100000
-    #[arg(long, value_name = "N", default_value_t = 1000, value_parser = clap::value_parser!(u32).range(1..))]
-    #[arg(default_value_if("depth", ArgPredicate::IsPresent, "100000"))]
-    pub(crate) runs: u32,
+    /// Maximum number of runs; beyond it, choices and then cases are sampled. Default: 1000; with --depth 100000, or 10000 on a made-up cluster
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]
+    pub(crate) runs: Option<u32>,
     /// Check only the scenario's own expectations
     #[arg(long)]
     pub(crate) only_expected: bool,
@@ -104,8 +104,6 @@ pub(crate) struct Check {
     pub(crate) quiet: bool,
     #[command(flatten)]
     pub(crate) parts: Parts,
-    #[command(flatten)]
-    pub(crate) engine: super::Engine,
     #[command(flatten)]
     pub(crate) gate: super::Gate,
     #[command(flatten)]

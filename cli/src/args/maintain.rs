@@ -13,6 +13,8 @@ import` creates one from your own cluster.
 
 Examples:
   swarmlab maintain cluster.yaml
+  swarmlab maintain docker-compose.yml
+      a stack on a made-up cluster
   swarmlab maintain --reboot 5m cluster.yaml
   swarmlab maintain --order zone=a,zone=b cluster.yaml
       only these nodes, in this order
@@ -27,13 +29,15 @@ Exit codes:
 
 #[derive(Debug, Args)]
 pub(crate) struct Maintain {
-    /// Scenario with the cluster, or - for standard input
-    #[arg(
-        value_name = "CLUSTER",
-        required_unless_present = "from_docker",
-        conflicts_with = "from_docker"
-    )]
-    pub(crate) file: Option<PathBuf>,
+    #[command(flatten)]
+    pub(crate) inputs: super::Inputs,
+    #[command(flatten)]
+    pub(crate) made_up: super::MadeUp,
+    #[command(flatten)]
+    pub(crate) detail: super::Detail,
+    /// Do not test changes against the worst findings of stack files
+    #[arg(long)]
+    pub(crate) no_remedies: bool,
     /// How long each node is away
     #[arg(long, value_name = "TIME", default_value = "90s", value_parser = duration)]
     pub(crate) reboot: u64,
@@ -49,8 +53,6 @@ pub(crate) struct Maintain {
     pub(crate) script: Option<PathBuf>,
     #[command(flatten)]
     pub(crate) images: super::Images,
-    #[command(flatten)]
-    pub(crate) engine: super::Engine,
     #[command(flatten)]
     pub(crate) gate: super::Gate,
     #[command(flatten)]

@@ -10,6 +10,7 @@ mod example;
 mod explain;
 mod gate;
 mod import;
+mod inputs;
 mod lesson;
 mod listen;
 mod maintain;
@@ -44,6 +45,7 @@ pub(crate) use example::Example;
 pub(crate) use explain::Explain;
 pub(crate) use gate::Gate;
 pub(crate) use import::Import;
+pub(crate) use inputs::{Detail, Inputs, MadeUp};
 pub(crate) use lesson::{Learn, Lesson, LessonCommand, LessonTest, Mark, MarkFormat};
 pub(crate) use listen::Listen;
 pub(crate) use maintain::Maintain;
@@ -178,11 +180,12 @@ impl Command {
     /// The engine that it can ask.
     pub(crate) const fn engine_mut(&mut self) -> Option<&mut Engine> {
         match self {
-            Self::Check(it) => Some(&mut it.engine),
+            Self::Check(it) => Some(&mut it.inputs.engine),
             Self::Import(it) => Some(&mut it.engine),
-            Self::Maintain(it) => Some(&mut it.engine),
-            Self::Plan(it) => Some(&mut it.engine),
-            Self::Size(it) => Some(&mut it.engine),
+            Self::Maintain(it) => Some(&mut it.inputs.engine),
+            Self::Plan(it) => Some(&mut it.inputs.engine),
+            Self::Sweep(it) => Some(&mut it.inputs.engine),
+            Self::Size(it) => Some(&mut it.inputs.engine),
             _ => None,
         }
     }

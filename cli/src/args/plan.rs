@@ -5,9 +5,12 @@ use std::path::PathBuf;
 use clap::Args;
 use swarmlab_core::time::SimTime;
 
-use super::{Images, Reports, moment, nodes};
+use super::{Images, Reports, moment};
 
 pub(super) const HELP: &str = "\
+Stack files are one stack, and later files override earlier ones. Each folder with a stack file, and each NAME=FILE, \
+is a stack of its own.
+
 Examples:
   swarmlab plan stack.yml --name shop --against cluster.yaml
       `swarmlab import` writes cluster.yaml
@@ -22,8 +25,7 @@ Examples:
   swarmlab plan stack.yml --against cluster.yaml --format json | jq '.risks[] | select(.is_new)'
       the format is described by `swarmlab schema plan`
   swarmlab plan stack.yml --against cluster.yaml --save rehearsal.yaml
-  swarmlab check rehearsal.yaml
-      which failures would break the stack?
+      the cluster with the stack as a scenario, for run and compare
 
 Exit codes:
   0  the deployment would succeed
@@ -36,27 +38,15 @@ With --detailed-exitcode:
 
 #[derive(Debug, Args)]
 pub(crate) struct Plan {
-    /// Stack files; later files override earlier ones. With -c: the name of the stack
-    #[arg(required = true, value_name = "FILE")]
-    pub(crate) files: Vec<PathBuf>,
-    /// Stack file, as for docker stack deploy; repeat it to override
-    #[arg(
-        long,
-        short = 'c',
-        value_name = "FILE",
-        conflicts_with = "name",
-        value_delimiter = ','
-    )]
-    pub(crate) compose_file: Vec<PathBuf>,
-    /// Stack name; default: the name of the first file
-    #[arg(long, value_name = "STACK")]
-    pub(crate) name: Option<String>,
-    /// Scenario with the cluster to deploy to, after its steps have run
-    #[arg(long, value_name = "FILE", conflicts_with = "from_docker")]
-    pub(crate) against: Option<PathBuf>,
-    /// Number of managers and workers, such as 1+3
-    #[arg(long, value_name = "M+W", conflicts_with_all = ["against", "from_docker"], value_parser = nodes)]
-    pub(crate) nodes: Option<(u32, u32)>,
+    #[command(flatten)]
+    pub(crate) inputs: super::Inputs,
+    #[command(flatten)]
+    pub(crate) made_up: super::MadeUp,
+    #[command(flatten)]
+    pub(crate) detail: super::Detail,
+    /// Do not test changes against the worst findings of stack files
+    #[arg(long)]
+    pub(crate) no_remedies: bool,
     /// Time in the scenario to deploy at; default: its end
     #[arg(long, value_name = "TIME", value_parser = moment, requires = "against")]
     pub(crate) at: Option<SimTime>,
@@ -91,14 +81,5 @@ pub(crate) struct Plan {
     #[command(flatten)]
     pub(crate) limits: super::Limits,
     #[command(flatten)]
-    pub(crate) engine: super::Engine,
-    #[command(flatten)]
     pub(crate) gate: super::Gate,
-}
-
-impl Plan {
-    /// Whether the user names a cluster. Otherwise a new one is assumed.
-    pub(crate) const fn has_cluster(&self) -> bool {
-        self.against.is_some() || self.engine.from_docker
-    }
 }

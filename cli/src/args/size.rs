@@ -1,7 +1,5 @@
 //! Arguments of `swarmlab size`.
 
-use std::path::PathBuf;
-
 use clap::Args;
 use swarmlab_core::sizing::Lose;
 use swarmlab_core::units::{Bytes, Cpus};
@@ -30,48 +28,35 @@ Exit codes:
 
 #[derive(Debug, Args)]
 pub(crate) struct Size {
-    /// Stack files; each is a stack with the name of the file
-    #[arg(required_unless_present_any = ["against", "from_docker"], value_name = "STACK")]
-    pub(crate) stacks: Vec<PathBuf>,
-    /// Scenario with the cluster to deploy to; default: a new cluster
-    #[arg(long, value_name = "CLUSTER", conflicts_with = "from_docker")]
-    pub(crate) against: Option<PathBuf>,
+    #[command(flatten)]
+    pub(crate) inputs: super::Inputs,
+    #[command(flatten)]
+    pub(crate) detail: super::Detail,
     /// What may fail: node, zone=LABEL or nothing
     #[arg(long, value_name = "WHAT", default_value = "node")]
     pub(crate) lose: Lose,
-    /// Number of managers of a new cluster
-    #[arg(long, value_name = "N", default_value_t = 3, conflicts_with_all = ["against", "from_docker"],
+    /// Number of managers of a new cluster; default: 3
+    #[arg(long, value_name = "N", conflicts_with_all = ["against", "from_docker"],
           value_parser = clap::value_parser!(u32).range(1..=7))]
-    pub(crate) managers: u32,
-    /// CPUs of each node of a new cluster
+    pub(crate) managers: Option<u32>,
+    /// CPUs of each node of a new cluster; default: 4
     #[arg(
         long,
         value_name = "N",
-        default_value = "4",
         conflicts_with_all = ["against", "from_docker"]
     )]
-    pub(crate) cpus: Cpus,
-    /// Memory of each node of a new cluster
+    pub(crate) cpus: Option<Cpus>,
+    /// Memory of each node of a new cluster; default: 16GB
     #[arg(
         long,
         value_name = "SIZE",
-        default_value = "16GB",
         conflicts_with_all = ["against", "from_docker"]
     )]
-    pub(crate) memory: Bytes,
+    pub(crate) memory: Option<Bytes>,
     #[command(flatten)]
     pub(crate) reports: Reports,
-    #[command(flatten)]
-    pub(crate) engine: super::Engine,
     #[command(flatten)]
     pub(crate) gate: super::Gate,
     #[command(flatten)]
     pub(crate) limits: super::Limits,
-}
-
-impl Size {
-    /// Whether the user names a cluster. Otherwise a new one is assumed.
-    pub(crate) const fn has_cluster(&self) -> bool {
-        self.against.is_some() || self.engine.from_docker
-    }
 }

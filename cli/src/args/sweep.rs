@@ -1,7 +1,5 @@
 //! Arguments of `swarmlab sweep`.
 
-use std::path::PathBuf;
-
 use clap::{Args, ValueEnum};
 use swarmlab_core::explore::sweep::Variation;
 
@@ -25,9 +23,10 @@ combination of these.";
 
 #[derive(Debug, Args)]
 pub(crate) struct Sweep {
-    /// Scenario file, or - for standard input
-    #[arg(value_name = "FILE")]
-    pub(crate) file: PathBuf,
+    #[command(flatten)]
+    pub(crate) inputs: super::Inputs,
+    #[command(flatten)]
+    pub(crate) made_up: super::MadeUp,
     /// Parameter and its values; repeat it for all combinations
     #[arg(long, value_name = "NAME=VALUES", required_unless_present = "seeds")]
     pub(crate) vary: Vec<Variation>,

@@ -1,30 +1,49 @@
 //! `swarmlab maintain`
 
 use std::io;
+use std::path::Path;
 
-use swarmlab_core::maintenance::{self, Error, MaintenanceOptions, Order, Rehearsal};
-use swarmlab_core::report::document::DocumentPart;
+use swarmlab_core::maintenance::{self, Error, Maintenance, MaintenanceOptions, Order, Rehearsal};
+use swarmlab_core::project::ReportSubject;
+use swarmlab_core::report::document::{Document, DocumentPart};
 
 use crate::args::{self, Color};
-use crate::cluster::{self, ClusterText};
 use crate::exit_code::ExitCode;
 use crate::files::{self, Readers};
 use crate::gate::Gate;
 use crate::output::complain;
-use crate::{batch, input, many, mask, report};
+use crate::report::{self, Report};
+use crate::subject::Subject;
+use crate::{cluster, input, many, mask};
 
 pub(crate) fn run(arguments: &args::Maintain, color: Color) -> io::Result<ExitCode> {
-    let (file, gate) = (
-        arguments.file.as_deref(),
+    let (gate, budget) = (
         Gate::read(&arguments.gate, color)?,
+        arguments.limits.budget(),
     );
-    let Some(ClusterText { text, path }) = cluster::read(file, &arguments.engine, color)? else {
+    let Some(mut subject) = Subject::read(
+        (&arguments.inputs, arguments.made_up),
+        &arguments.overrides,
+        &[],
+        budget,
+        color,
+    )?
+    else {
         return Ok(ExitCode::Input);
     };
-    let Some((input, mut scenario)) = batch::parse(text, path, &arguments.overrides, color)? else {
-        return Ok(ExitCode::Input);
-    };
-    arguments.images.put_into(&mut scenario);
+    if arguments.script.is_some() && subject.is_made_up() {
+        return Err(io::Error::other(
+            "--script needs your own cluster: add --against or --from-docker",
+        ));
+    }
+    arguments.images.put_into(&mut subject.scenario);
+    let Subject {
+        input,
+        scenario,
+        name,
+        ..
+    } = &subject;
+    let (review, options) = (subject.review(budget)?, input.run_options(budget));
     let question = MaintenanceOptions {
         reboot_ns: arguments.reboot,
         order: if arguments.order.is_empty() {
@@ -33,36 +52,60 @@ pub(crate) fn run(arguments: &args::Maintain, color: Color) -> io::Result<ExitCo
             Order::Given(arguments.order.clone())
         },
     };
-    let rehearsal = match Rehearsal::prepare(
-        &scenario,
-        &input.run_options(arguments.limits.budget()),
-        &question,
-    ) {
+    let rehearsal = match Rehearsal::prepare(scenario, &options, &question) {
         Ok(rehearsal) => rehearsal,
         Err(Error::Scenario(mistakes)) => {
-            input::report_with(
-                &input.settings,
-                &mistakes,
-                &input.text,
-                &path.to_string_lossy(),
-                color,
-            );
+            input::report_with(&input.settings, &mistakes, &input.text, name, color);
             return Ok(ExitCode::Input);
         }
         Err(error) => {
-            complain!("swarmlab: {}: {error}", path.display());
+            complain!("swarmlab: {name}: {error}");
             return Ok(ExitCode::Input);
         }
     };
     let played = many::map(rehearsal.orders(), |(by, nodes)| rehearsal.play(*by, nodes));
     let (mut best, others) = maintenance::best(played);
+    if let Some(review) = &review {
+        review.judge(&mut best.verdict, scenario);
+    }
     gate.apply(&mut best.verdict)?;
+    if let Some(review) = review.as_ref().filter(|_| !arguments.no_remedies) {
+        review.test_maintenance(&mut best, scenario, &options);
+    }
+    let mut document = if subject.is_made_up() {
+        maintenance::document_without_script(&best, &others)
+    } else {
+        with_script(&best, &others, arguments.script.as_deref())?
+    };
+    if review.is_none() {
+        cluster::place_cases(&mut document, subject.file.as_deref(), scenario);
+    }
+    let report = Report::new(
+        document,
+        review.as_ref(),
+        ReportSubject::Other(&best.verdict, ""),
+        arguments.detail,
+    );
+    report::write("Maintenance", &report, &best, &arguments.reports, color)?;
+    Ok(if best.succeeds() {
+        ExitCode::Ok
+    } else {
+        ExitCode::Failed
+    })
+}
+
+/// Writes the script to its file, or else into the document.
+fn with_script(
+    best: &Maintenance,
+    others: &[Maintenance],
+    script: Option<&Path>,
+) -> io::Result<Document> {
     // The script compares the cluster with what was rehearsed, so nothing can be hidden in it.
     let has_values = mask::current().text(best.script()) != best.script();
-    let mut document = match &arguments.script {
+    Ok(match script {
         Some(script) => {
             files::write_script(Readers::only_owner_if(has_values), script, best.script())?;
-            let mut document = maintenance::document_without_script(&best, &others);
+            let mut document = maintenance::document_without_script(best, others);
             document.parts.push(DocumentPart::Paragraph(format!(
                 "The script is in {}. Its first lines say how to run it.",
                 script.display()
@@ -70,18 +113,11 @@ pub(crate) fn run(arguments: &args::Maintain, color: Color) -> io::Result<ExitCo
             document
         }
         None if has_values => {
-            let mut document = maintenance::document_without_script(&best, &others);
+            let mut document = maintenance::document_without_script(best, others);
             let why = "The script is left out, because it has the value of a variable: --script FILE writes it.";
             document.parts.push(DocumentPart::Paragraph(why.to_owned()));
             document
         }
-        None => maintenance::document(&best, &others),
-    };
-    cluster::place_cases(&mut document, file, &scenario);
-    report::write("Maintenance", &document, &best, &arguments.reports, color)?;
-    Ok(if best.succeeds() {
-        ExitCode::Ok
-    } else {
-        ExitCode::Failed
+        None => maintenance::document(best, others),
     })
 }

@@ -1,17 +1,18 @@
 //! `swarmlab plan`
 
 use std::io;
-use std::path::PathBuf;
 
-use swarmlab_core::plan::{self, DeploymentPlan, PlanOptions, SettledCluster};
-use swarmlab_core::scenario::ParsedScenario;
+use swarmlab_core::plan::{self, DeploymentPlan, PlanOptions};
+use swarmlab_core::project::ReportSubject;
 use swarmlab_core::simulation::RunOptions;
 
-use crate::args::{self, Color, Overrides};
+use crate::args::{self, Color};
 use crate::exit_code::ExitCode;
 use crate::gate::Gate;
-use crate::output::complain;
-use crate::{cluster, files, input, mask, report, stacks};
+use crate::report::{self, Report};
+use crate::stacks::PlainFiles;
+use crate::subject::Sources;
+use crate::{files, mask};
 
 pub(crate) fn run(arguments: &args::Plan, color: Color) -> io::Result<ExitCode> {
     let wrong_input = if arguments.detailed_exitcode {
@@ -20,75 +21,55 @@ pub(crate) fn run(arguments: &args::Plan, color: Color) -> io::Result<ExitCode> 
         ExitCode::Input
     };
     let gate = Gate::read(&arguments.gate, color)?;
-    let Some(mut scenario) = scenario(arguments, color)? else {
+    let no_stack = || {
+        io::Error::other(
+            "a plan needs a stack file beside the cluster: `swarmlab plan stack.yml --against cluster.yaml`",
+        )
+    };
+    if arguments.inputs.files.is_empty() {
+        return Err(no_stack());
+    }
+    let Some(mut sources) = Sources::read(&arguments.inputs, PlainFiles::OneStack, &[], color)?
+    else {
         return Ok(wrong_input);
     };
-    let here = std::env::current_dir()?;
-    let here = here.to_string_lossy();
-    let (files, name) = stack(arguments)?;
-    let mut question = stacks::question(files, name, &here);
-    question.prune = arguments.prune == Some(true);
-    let own_variables = scenario.environment.clone();
-    let stack = std::slice::from_ref(&question);
-    let client = stacks::bring_files(&mut scenario, files, stack, &here)?;
-    stacks::hide_values(&scenario, &client, stack);
-    // Without a given cluster, assume that the external resources of the stack files exist.
-    if arguments.has_cluster() {
-        question.assumed = plan::assume_unread(&mut scenario, &client, &question.files);
-    } else {
-        question.assumed = plan::assume_external(&mut scenario, &client, &question.files, &[]);
-        let nodes = plan::assume_nodes(&mut scenario, &client, &question.files);
-        question.assumed.extend(nodes);
+    sources.refuse_beside_cluster(arguments.made_up.nodes.is_some(), "--nodes")?;
+    let Some(mut scenario) = sources.ground(color, |it| arguments.made_up.cluster(it))? else {
+        return Ok(wrong_input);
+    };
+    let mut project = sources.project.ok_or_else(no_stack)?;
+    if arguments.prune == Some(true) {
+        project.prune();
     }
     arguments.images.put_into(&mut scenario);
     let mut run_options = RunOptions::from(arguments.limits.budget());
     run_options.until = arguments.at;
-    let mut simulation = match SettledCluster::of(&scenario, &run_options) {
-        Ok(cluster) => cluster.simulation,
-        Err(mistakes) => {
-            complain!("swarmlab: {mistakes}");
-            return Ok(wrong_input);
-        }
-    };
-    plan::override_variables(&mut simulation, &mut scenario, &question, &client);
     let mut options = PlanOptions::default();
     options.resolve_image.clone_from(&arguments.resolve_image);
     options.with_registry_auth = arguments.with_registry_auth == Some(true);
     options.shows_values = mask::is_off();
-    let mut plan = question.plan(&simulation, &scenario, &options);
-    plan.relative_to(&here);
-    gate.apply(&mut plan.verdict)?;
+    let mut plans = project
+        .plan(scenario, &run_options, options)
+        .map_err(|it| io::Error::other(it.to_string()))?;
+    plans.verdicts().try_for_each(|it| gate.apply(it))?;
     if let Some(path) = &arguments.save {
-        let rested_at = simulation.moment().time;
-        if let Some(at) = arguments.at {
-            scenario.steps.retain(|step| step.at <= at);
-        }
-        let mut rehearsal = question.rehearsal(&scenario, &options, rested_at, &here);
-        // Of the caller's variables only those stay that are used, but of the file's all.
-        rehearsal.environment.extend(own_variables);
-        files::write_scenario(path, &rehearsal, arguments.force)?;
+        files::write_scenario(path, &plans.rehearsal(), arguments.force)?;
     }
+    let (plan, review) = plans.joined(!arguments.no_remedies).ok_or_else(no_stack)?;
+    let report = Report::new(
+        plan::document(&plan),
+        Some(&review),
+        ReportSubject::Plan(&plan),
+        arguments.detail,
+    );
     report::write(
         &format!("Stack {}", plan.stack),
-        &plan::document(&plan),
+        &report,
         &plan,
         &arguments.reports,
         color,
     )?;
     Ok(exit_code(&plan, arguments.detailed_exitcode))
-}
-
-/// The stack files and the name of the stack. With `-c`, the only other argument is the name.
-fn stack(arguments: &args::Plan) -> io::Result<(&[PathBuf], Option<&str>)> {
-    if arguments.compose_file.is_empty() {
-        return Ok((&arguments.files, arguments.name.as_deref()));
-    }
-    match arguments.files.as_slice() {
-        [name] => Ok((&arguments.compose_file, name.to_str())),
-        _ => Err(io::Error::other(
-            "with -c, the only other argument is the name of the stack",
-        )),
-    }
 }
 
 /// With `--detailed-exitcode`, as in similar tools, 2 means that there are changes.
@@ -100,19 +81,4 @@ fn exit_code(plan: &DeploymentPlan, detailed: bool) -> ExitCode {
     } else {
         ExitCode::Ok
     }
-}
-
-/// The scenario of the cluster to deploy to.
-fn scenario(arguments: &args::Plan, color: Color) -> io::Result<Option<ParsedScenario>> {
-    if arguments.has_cluster() {
-        return cluster::load(
-            arguments.against.as_deref(),
-            &arguments.engine,
-            &Overrides::default(),
-            color,
-        );
-    }
-    let (managers, workers) = arguments.nodes.unwrap_or((1, 2));
-    let text = format!("cluster: {{managers: {managers}, workers: {workers}}}\n");
-    Ok(input::parse(&text, "--nodes", color))
 }

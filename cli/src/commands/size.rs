@@ -1,47 +1,65 @@
 //! `swarmlab size`
 
 use std::io;
-use std::path::PathBuf;
 
-use swarmlab_core::plan;
+use swarmlab_core::project::{ReportSubject, StackProject};
 use swarmlab_core::scenario::ParsedScenario;
-use swarmlab_core::shell::HostShells;
 use swarmlab_core::sizing::{self, Lose, ResizableCluster};
 
-use crate::args::{self, Color, Overrides};
+use crate::args::{self, Color};
+use crate::cluster;
 use crate::exit_code::ExitCode;
 use crate::gate::Gate;
-use crate::output::complain;
-use crate::{cluster, input, report, stacks};
+use crate::report::{self, Report};
+use crate::stacks::PlainFiles;
+use crate::subject::{self, Sources};
 
 pub(crate) fn run(arguments: &args::Size, color: Color) -> io::Result<ExitCode> {
     let gate = Gate::read(&arguments.gate, color)?;
-    let Some(mut scenario) = scenario(arguments, color)? else {
+    let Some(mut sources) = Sources::read(&arguments.inputs, PlainFiles::Stacks, &[], color)?
+    else {
         return Ok(ExitCode::Input);
     };
-    let here = std::env::current_dir()?;
-    let here = here.to_string_lossy();
-    let stacks = stacks::one_each(&arguments.stacks, &here);
-    let client = stacks::bring_files(&mut scenario, &arguments.stacks, &stacks, &here)?;
-    stacks::hide_values(&scenario, &client, &stacks);
-    for stack in &stacks {
-        plan::assume_unread(&mut scenario, &client, &stack.files);
-    }
-    let cluster = resizable(arguments, scenario.clone(), client);
-    let mut sizing = match sizing::size(&cluster, &stacks, &arguments.lose) {
-        Ok(sizing) => sizing,
-        Err(error) => {
-            complain!("swarmlab: {error}");
-            return Ok(ExitCode::Input);
+    let is_described =
+        arguments.managers.is_some() || arguments.cpus.is_some() || arguments.memory.is_some();
+    sources.refuse_beside_cluster(is_described, "--managers, --cpus and --memory")?;
+    let Some(scenario) = sources.ground(color, |it| new_cluster(arguments, it))? else {
+        return Ok(ExitCode::Input);
+    };
+    let cluster = ResizableCluster::of(scenario.clone(), &arguments.limits.budget().into());
+    let (mut sizing, review) = match &sources.project {
+        Some(project) => {
+            let client = project.client().clone();
+            let cluster = match &arguments.lose {
+                _ if sources.cluster.is_some() => cluster.deployed_by(client),
+                Lose::Zone(label) => cluster.assuming(client, Some(label.clone())),
+                _ => cluster.assuming(client, None),
+            };
+            let (sizing, review) = project
+                .size(&cluster, &arguments.lose)
+                .map_err(|it| subject::refusal(project, &it.to_string()))?;
+            (sizing, Some(review))
         }
+        None => (
+            sizing::size(&cluster, &[], &arguments.lose)
+                .map_err(|it| io::Error::other(it.to_string()))?,
+            None,
+        ),
     };
     gate.apply(&mut sizing.verdict)?;
     let mut document = sizing::document(&sizing);
-    let file = arguments.stacks.first().or(arguments.against.as_ref());
-    cluster::place_cases(&mut document, file.map(PathBuf::as_path), &scenario);
+    if let (Some(given), None) = (&sources.cluster, &review) {
+        cluster::place_cases(&mut document, given.path.as_deref(), &scenario);
+    }
+    let report = Report::new(
+        document,
+        review.as_ref(),
+        ReportSubject::Size(&sizing),
+        arguments.detail,
+    );
     report::write(
-        &document.title,
-        &document,
+        &report.whole.title,
+        &report,
         &sizing,
         &arguments.reports,
         color,
@@ -53,35 +71,19 @@ pub(crate) fn run(arguments: &args::Size, color: Color) -> io::Result<ExitCode> 
     })
 }
 
-fn resizable(
-    arguments: &args::Size,
-    scenario: ParsedScenario,
-    client: HostShells,
-) -> ResizableCluster {
-    let cluster = ResizableCluster::of(scenario, &arguments.limits.budget().into());
-    if arguments.has_cluster() {
-        return cluster.deployed_by(client);
-    }
-    let zone = match &arguments.lose {
-        Lose::Zone(label) => Some(label.clone()),
-        _ => None,
-    };
-    cluster.assuming(client, zone)
-}
-
-fn scenario(arguments: &args::Size, color: Color) -> io::Result<Option<ParsedScenario>> {
-    if arguments.has_cluster() {
-        return cluster::load(
-            arguments.against.as_deref(),
-            &arguments.engine,
-            &Overrides::default(),
-            color,
-        );
-    }
-    let (managers, cpus, memory) = (arguments.managers, arguments.cpus, arguments.memory);
+/// The managers and one worker.
+fn new_cluster(arguments: &args::Size, project: &mut StackProject) -> io::Result<ParsedScenario> {
+    let managers = arguments.managers.unwrap_or(3);
+    let cpus = arguments.cpus.map_or("4".to_owned(), |it| it.to_string());
+    let memory = arguments
+        .memory
+        .map_or("16GB".to_owned(), |it| it.to_string());
     let text = format!(
         "cluster:\n  managers: [{{count: {managers}, cpus: {cpus}, memory: {memory}}}]\n  \
          workers: [{{cpus: {cpus}, memory: {memory}}}]\n"
     );
-    Ok(input::parse(&text, "--cpus and --memory", color))
+    let (mut scenario, _) = ParsedScenario::parse(&text)
+        .map_err(|it| io::Error::other(format!("--cpus and --memory: {it}")))?;
+    project.place_on_new(&mut scenario);
+    Ok(scenario)
 }

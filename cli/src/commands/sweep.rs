@@ -1,6 +1,7 @@
 //! `swarmlab sweep`
 
 use std::io::{self, Write};
+use std::path::Path;
 
 use anstyle::{AnsiColor, Style};
 use serde::Serialize;
@@ -13,6 +14,7 @@ use swarmlab_core::report::json::SCHEMA_VERSION;
 use crate::args::{self, Color, SweepFormat};
 use crate::batch::{self, End, Sink};
 use crate::exit_code::ExitCode;
+use crate::subject::Subject;
 use crate::{input, mask, output, report};
 
 const BAD: Style = AnsiColor::Red.on_default();
@@ -21,22 +23,28 @@ const DIM: Style = Style::new().dimmed();
 
 pub(crate) fn run(arguments: &args::Sweep, color: Color) -> io::Result<ExitCode> {
     let sweep = Sweep::new(arguments.vary.clone(), arguments.seeds).map_err(io::Error::other)?;
-    let args::Sweep {
-        file,
-        parts,
-        format,
-        ..
-    } = arguments;
+    let args::Sweep { parts, format, .. } = arguments;
     let is_document = matches!(format, SweepFormat::Csv | SweepFormat::Json);
     batch::check_shard(parts, *format == SweepFormat::Jsonl, is_document)?;
     mask::show_varied(&arguments.vary);
-    let Some((input, scenario)) = batch::load(file, &arguments.overrides, color)? else {
+    batch::check_snapshot(parts, &arguments.inputs.engine)?;
+    let budget = arguments.limits.budget();
+    let Some(subject) = Subject::read(
+        (&arguments.inputs, arguments.made_up),
+        &arguments.overrides,
+        &sweep.settings(0),
+        budget,
+        color,
+    )?
+    else {
         return Ok(ExitCode::Input);
     };
-    let (text, name) = (input.text.clone(), file.to_string_lossy());
-    let batch = SweepBatch::prepare(input, sweep, arguments.limits.budget());
+    subject.review(budget)?;
+    let (scenario, text, name) = (&subject.scenario, &subject.input.text, &subject.name);
+    let batch = SweepBatch::prepare(subject.input.clone(), sweep, budget);
     let sweep = batch.sweep();
-    let (mut runs, mut records, mut fails) = (Vec::new(), String::new(), false);
+    let (mut runs, mut records, mut fails) =
+        (Vec::new(), String::new(), !subject.complain_of_stacks());
     let sink: Option<Sink<'_>> = match format {
         SweepFormat::Text | SweepFormat::Csv => None,
         SweepFormat::Jsonl => Some(&mut output::write_document),
@@ -55,7 +63,7 @@ pub(crate) fn run(arguments: &args::Sweep, color: Color) -> io::Result<ExitCode>
         runs.extend(tabulates.then_some(run));
     })?;
     if let End::Invalid(invalid) = end {
-        input::report_with(&invalid.settings, &invalid.diagnostics, &text, &name, color);
+        input::report_with(&invalid.settings, &invalid.diagnostics, text, name, color);
         return Ok(ExitCode::Input);
     }
     let mut out = output::stdout(color);
@@ -66,29 +74,18 @@ pub(crate) fn run(arguments: &args::Sweep, color: Color) -> io::Result<ExitCode>
             write!(out, "{}", sweep.table(&runs, report::width()))?;
             write_mistakes(&mut out, &runs)?;
             output::write_assumptions(&mut out, &assumed)?;
-            let again = again(arguments, sweep, &runs);
+            let again = again(arguments, &subject, sweep, &runs);
             writeln!(out, "\n{DIM}One of them in full: {again}{DIM:#}")?;
         }
         SweepFormat::Csv => {
-            let (mut table, mask) = (csv::Writer::from_writer(Vec::new()), mask::current());
-            for record in sweep.csv_rows(&runs) {
-                table.write_record(
-                    record
-                        .iter()
-                        .map(|text| escape::cell(&mask.text(text)).into_owned()),
-                )?;
-            }
-            let bytes = table
-                .into_inner()
-                .map_err(csv::IntoInnerError::into_error)?;
-            out.write_formatted(&String::from_utf8_lossy(&bytes))?;
+            out.write_formatted(&csv_table(sweep, &runs)?)?;
             output::complain_of_assumptions(&assumed);
         }
         SweepFormat::Json => {
             let variations = sweep.variations().iter();
             let record = Record {
                 schema_version: SCHEMA_VERSION,
-                file: &name,
+                file: name,
                 title: scenario.title.as_deref(),
                 variations: variations
                     .map(|one| Varied {
@@ -111,6 +108,21 @@ pub(crate) fn run(arguments: &args::Sweep, color: Color) -> io::Result<ExitCode>
     } else {
         ExitCode::Ok
     })
+}
+
+fn csv_table(sweep: &Sweep, runs: &[Summary]) -> io::Result<String> {
+    let (mut table, mask) = (csv::Writer::from_writer(Vec::new()), mask::current());
+    for record in sweep.csv_rows(runs) {
+        table.write_record(
+            record
+                .iter()
+                .map(|text| escape::cell(&mask.text(text)).into_owned()),
+        )?;
+    }
+    let bytes = table
+        .into_inner()
+        .map_err(csv::IntoInnerError::into_error)?;
+    Ok(String::from_utf8_lossy(&bytes).into_owned())
 }
 
 /// Writes each wrong command once, with the number of runs that have it.
@@ -154,7 +166,7 @@ struct Varied<'s> {
 }
 
 /// The command that repeats one of the runs: one that fails, if there is one.
-fn again(arguments: &args::Sweep, sweep: &Sweep, runs: &[Summary]) -> String {
+fn again(arguments: &args::Sweep, subject: &Subject, sweep: &Sweep, runs: &[Summary]) -> String {
     let number = runs
         .iter()
         .position(|run| !run.failed.is_empty())
@@ -164,5 +176,14 @@ fn again(arguments: &args::Sweep, sweep: &Sweep, runs: &[Summary]) -> String {
     if arguments.seeds.is_some() {
         overrides.ties = overrides.ties.or(Some(args::Ties::Seeded));
     }
-    input::again(&arguments.file, runs[number].seed, &overrides)
+    let line = input::again(
+        subject.file.as_deref().unwrap_or(Path::new("FILE")),
+        runs[number].seed,
+        &overrides,
+    );
+    match (&subject.file, &subject.project) {
+        (Some(_), _) => line,
+        (None, Some(_)) => format!("{line}, after `swarmlab plan --save FILE` with the same files"),
+        (None, None) => format!("{line}, after `swarmlab import --from-docker -o FILE`"),
+    }
 }

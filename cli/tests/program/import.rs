@@ -87,10 +87,17 @@ fn a_change_to_a_real_cluster_is_rehearsed() {
         Imported: 1 manager, 0 workers, 1 service.
         Next: swarmlab plan shop.yml --name shop --against FOLDER/cluster.yaml
     "#]].assert_eq(&stderr.replace(&*directory.to_string_lossy(), "FOLDER"));
-    let (stdout, _, _) = run(&["plan", &path("shop.yml"), "--against", &output], "");
+    let (stdout, _, _) = run(
+        &["plan", &path("shop.yml"), "--against", &output, "--all"],
+        "",
+    );
     let (changes, _) = stdout.split_once("\nWhat happens").unwrap_or((&stdout, ""));
     expect![[r#"
         Stack shop: 0 to create, 1 to change, 0 to remove; 1 stays as it is
+
+          ! nothing is reserved, so the scheduler puts any number of tasks on a node
+              → not tested: say what each task needs under `deploy.resources.reservations`
+          On one node, so down while that is away: shop_web
 
           ~ service shop_web (2 of 2 tasks are replaced)
               Image: shop/web:1 → shop/web:2
@@ -103,6 +110,10 @@ fn a_change_to_a_real_cluster_is_rehearsed() {
               shop_web: alpha
           The only manager, so nothing can be changed and no task is replaced while it is away: alpha
           Managers that run tasks: alpha
+
+        Also found:
+          ! nothing is reserved, so the scheduler puts any number of tasks on a node
+              → say what each task needs under `deploy.resources.reservations`
     "#]]
     .assert_eq(changes);
     std::fs::remove_dir_all(&directory).expect("it is there");

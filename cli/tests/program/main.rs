@@ -21,6 +21,7 @@ mod playground;
 #[cfg(unix)]
 mod plugin;
 mod problems;
+mod projects;
 mod reliability;
 mod run;
 #[cfg(unix)]

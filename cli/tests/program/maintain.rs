@@ -153,7 +153,7 @@ fn a_single_manager_takes_the_quorum_with_it() {
 const SHOP: &str = "\
 services:
   web: {image: app, deploy: {replicas: 6, resources: {reservations: {cpus: '1', memory: 2G}}}}
-  db: {image: postgres, deploy: {placement: {constraints: [node.hostname == db1]}}}
+  db: {image: redis, deploy: {placement: {constraints: [node.hostname == db1]}}}
 ";
 
 #[test]
@@ -168,11 +168,13 @@ fn a_size_names_its_limit() {
     let path = |name: &str| directory.join(name).to_string_lossy().into_owned();
     let (shop, two) = (path("shop.yml"), path("two.yaml"));
     check(
-        &["size", &shop, "--cpus", "2"],
+        &["size", &shop, "--cpus", "2", "--all"],
         "",
         0,
         &expect![[r#"
             The smallest cluster that survives the loss of a node
+
+              On one node, so down while that is away: shop_db
 
               node                 tasks  CPUs reserved  free  memory reserved   free
               manager1 and 1 more      2              2     0             4GiB  12GiB
@@ -192,9 +194,6 @@ fn a_size_names_its_limit() {
             Assumed:
               these images start within a second and keep running: app:latest
                   → `images.NAME` with `size`, `warm_up` or `exits`
-              these likely mistakes have no effect: shop_db runs postgres, which exits at its first start unless
-                POSTGRES_PASSWORD is set
-                  → correct them, or see their effect with `well_known_images: true`
               what the files refer to exists: node db1
                   → `--against` with your cluster
 
@@ -208,23 +207,15 @@ fn a_size_names_its_limit() {
         &expect![[r#"
             The smallest cluster that survives the loss of a zone (label zone)
 
+              On one node, so down while that is away: shop_db
+
               node                 tasks  CPUs reserved  free  memory reserved   free
               db1                      3              2     2             4GiB  12GiB
               manager2 and 1 more      2              2     2             4GiB  12GiB
 
-            No number of workers helps:
-              ✗ if zone=a fails, shop_db.1 finds no place: no suitable node (scheduling constraints not
-                satisfied on 2 nodes; 1 node not available for new tasks)
-                  → drop the constraint node.hostname==db1
-
-            Assumed:
-              these images start within a second and keep running: app:latest
-                  → `images.NAME` with `size`, `warm_up` or `exits`
-              these likely mistakes have no effect: shop_db runs postgres, which exits at its first start unless
-                POSTGRES_PASSWORD is set
-                  → correct them, or see their effect with `well_known_images: true`
-              what the files refer to exists: node db1, zones a, b, c with the label zone
-                  → `--against` with your cluster
+              Assumed: these images start within a second and keep running: app:latest
+              Assumed: what the files refer to exists: node db1, zones a, b, c with the label zone
+              `--all` shows the whole report.
 
             ! 3 managers without workers are enough. One failure cannot be survived at any size.
         "#]],

@@ -56,6 +56,7 @@ volumes: {data: {}}
         "--at",
         "30s",
         "--prune",
+        "--all",
     ];
     let (stdout, stderr, code) = run(&against, "");
     assert_eq!(stderr, "");
@@ -79,7 +80,7 @@ volumes: {data: {}}
     assert_eq!(plan["schema_version"], 1);
     assert_eq!(plan["changes"][1]["action"], "create");
     // Two nodes are too few for two tasks of 5 GiB and whatever else there is.
-    let (stdout, _, code) = run(&["plan", &shop, "--nodes", "1+0"], "");
+    let (stdout, _, code) = run(&["plan", &shop, "--nodes", "1+0", "--all"], "");
     assert_eq!(code, Some(1), "{stdout}");
     assert!(
         stdout.contains("shop_web.2: no suitable node (insufficient resources on 1 node)"),
@@ -117,7 +118,7 @@ services:
     expect![[r#"
         version: 1
         cluster:
-          managers: 1
+          managers: 3
           workers: 2
         files:
           shop.yml: |

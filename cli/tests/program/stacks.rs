@@ -79,7 +79,7 @@ volumes: {store: {driver_opts: {type: none, o: bind, device: /srv/store}}}",
         let folder = directory("stack-plans", &[("s.yml", stack)]);
         let (stdout, stderr, code) = run_in(
             &folder,
-            &["plan", "s.yml", "--nodes", "1+2"],
+            &["plan", "s.yml", "--nodes", "1+2", "--all"],
             &[("TAG", "")],
         );
         let parts = stdout.split_inclusive("\n\n");

@@ -3,7 +3,7 @@
 //!
 //! May use: `base`, `shell`, `state`, `manager`, `node`, `swarm`, `docker`, `run`.
 //! Modules, each using only those before it: `rehearse`, `explore`, `experiment`, `plan`, `import`,
-//! `maintenance`, `sizing`, `lab`, `course`, `playground_schema`, `strategies`.
+//! `maintenance`, `sizing`, `project`, `lab`, `course`, `playground_schema`, `strategies`.
 
 pub mod course;
 pub mod experiment;
@@ -14,6 +14,7 @@ pub mod maintenance;
 pub mod plan;
 #[cfg(feature = "schema")]
 pub mod playground_schema;
+pub mod project;
 mod rehearse;
 pub mod sizing;
 #[cfg(feature = "proptest")]

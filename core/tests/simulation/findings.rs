@@ -214,7 +214,9 @@ fn five_commands_have_five_ids_for_one_weakness() {
         sequences/served/app_db (high) fails: after outage worker1, app_db is down for 1m2.5s
         maintain/outage/app_db (high) fails: app_db is down for 1m2.7s, while worker1 is away
         size/loss/app_db (high): app_db is down: no task serves, while worker1 is away
+        size/nothing-reserved/swarm (low): nothing is reserved, so the scheduler puts any number of tasks on a node
         plan/app/one-node/app_db (high): app_db: can run on worker1 only: it is unavailable while that node is away
+        plan/app/nothing-reserved/swarm (low): nothing is reserved, so the scheduler puts any number of tasks on a node
     "#]].assert_eq(&verdicts.iter().map(listed).collect::<String>());
     let ids = verdicts.iter().map(|it| &*it.findings[0].id);
     for id in ids.chain(["outage/app_db"]) {

@@ -251,6 +251,10 @@ steps:
         Existing risks:
           The only manager, so nothing can be changed and no task is replaced while it is away: manager1
 
+        Also found:
+          ! nothing is reserved, so the scheduler puts any number of tasks on a node
+              → say what each task needs under `deploy.resources.reservations`
+
         What happens:
           after  event
              0s  service shop_web scaled to 3 replicas

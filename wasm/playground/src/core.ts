@@ -12,6 +12,20 @@ export interface Acceptance {
   ticket: string | null;
 }
 
+/** A change as a report tells it. */
+export interface Advice {
+  /** What has to be true of the program for it to be safe. */
+  assumes: string | null;
+  /** The command that makes it; none for new nodes. */
+  command: string | null;
+  /** What it takes, and what is worse with it. */
+  costs: string[];
+  /** The same in the service's entry of a stack file. */
+  stack_line: string | null;
+  /** The change in words. */
+  what: string;
+}
+
 /** Something that the simulation has taken for granted. */
 export interface Assumption {
   /** A stable name for what is assumed, such as `health-check`. */
@@ -270,7 +284,29 @@ export type FactTopic = "data" | "quorum" | "outage" | "requests" | "command" | 
 export type Fate = "ok" | "refused" | "reset" | "open";
 
 /** A kind of thing that is wrong with a swarm. */
-export type FindingKind = "data-left-behind" | "short" | "restarts-used-up" | "loop" | "outage" | "quorum" | "two-writers" | "runs-twice" | "update-stuck" | "update-paused" | "rolled-back" | "requests" | "locked" | "pitfall" | "expected" | "not-back" | "route" | "too-small" | "loss" | "data-pruned" | "name-taken" | "port-change" | "network-kept" | "volume-kept" | "node-loss" | "never-restarts" | "same-node" | "local-volume" | "update" | "two-in-slot" | "host-port" | "quorum-at-risk" | "restart-window" | "bind-mount" | "depends-on" | "single-manager" | "one-task" | "no-health-check" | "busy-managers";
+export type FindingKind = "data-left-behind" | "short" | "restarts-used-up" | "loop" | "outage" | "quorum" | "two-writers" | "runs-twice" | "update-stuck" | "update-paused" | "rolled-back" | "requests" | "locked" | "pitfall" | "expected" | "not-back" | "route" | "too-small" | "loss" | "data-pruned" | "name-taken" | "port-change" | "network-kept" | "volume-kept" | "node-loss" | "never-restarts" | "same-node" | "local-volume" | "update" | "two-in-slot" | "host-port" | "quorum-at-risk" | "restart-window" | "bind-mount" | "depends-on" | "single-manager" | "one-task" | "no-health-check" | "busy-managers" | "exits" | "shared-data" | "late-health-check" | "no-restart-window" | "overcommitted" | "nothing-reserved";
+
+/** What a finding means to the owner of the stack files. */
+export interface FindingReview {
+  /** A change that was tested and removes it. Only the three worst findings get one. */
+  change: Advice | null;
+  /** The stack file of that service. */
+  file: string | null;
+  /** Whether the file most likely asks for it, as a migration does for no restart. */
+  is_intended: boolean;
+  /** Whether it follows from having one replica or one node. */
+  is_obvious: boolean;
+  /** Whether the cluster has it without these files. */
+  is_old: boolean;
+  /** The line of the key that it is about, or else of the service. */
+  line: number | null;
+  /** How often it happens, if that depends on chance. */
+  odds: Odds | null;
+  /** The changes that were tested and do not. */
+  rejected: string[];
+  /** The service that it is about, or that its route leads to. */
+  service: string | null;
+}
 
 /** How bad a finding is. */
 export type FindingSeverity = "low" | "medium" | "high" | "critical";
@@ -1012,6 +1048,9 @@ export interface MessageArgs {
   /** A row with one of its cells, as the answer of a variant.
    * @example {what}: {value} */
   "experiment.answer": { what: Message; value: Message };
+  /** An answer that is good news, with bad news that lasts.
+   * @example {answer}, but {other} */
+  "experiment.but": { answer: Message; other: Message };
   /** The answer of a variant without any finding.
    * @example nothing goes wrong */
   "experiment.nothing_wrong": Record<never, never>;
@@ -1264,6 +1303,45 @@ export interface MessageArgs {
   /** No cluster is large enough.
    * @example no number of workers is enough, with up to {added} added */
   "finding.no_size": { added: number };
+  /** Tasks have started, and have not been probed yet.
+   * @example a new task waits {interval_ns} for its first health check, and gets no requests until then */
+  "finding.awaits_health": { interval_ns: number };
+  /** The replicas of a database mount the same data.
+   * @example {service} is a database, and two of its tasks can write to {storage} at once */
+  "finding.replicas_share_data": { service: string; storage: string };
+  /** Two databases do.
+   * @example the databases {service} and {other} can both write to {storage} */
+  "finding.services_share_data": { service: string; other: string; storage: string };
+  /** Restarts are counted for ever.
+   * @example {service}: `max_attempts` has no `window`, so a task gets {attempts} {attempts?restart|restarts} in all */
+  "finding.no_window": { service: string; attempts: number };
+  /** The tasks of a node may use more than it has.
+   * @example the memory limits on {node} add up to {limits}, and it has {memory} */
+  "finding.overcommitted": { node: string; limits: string; memory: string };
+  /** The scheduler knows nothing of what tasks need.
+   * @example nothing is reserved, so the scheduler puts any number of tasks on a node */
+  "finding.nothing_reserved": Record<never, never>;
+  /** What helps against a late first health check.
+   * @example add a `start_period`, in which docker checks every 5s, or shorten the `interval` */
+  "finding.add_start_period": Record<never, never>;
+  /** What helps where `depends_on` does not.
+   * @example let the program wait or retry, and do not limit its restarts */
+  "finding.retry_at_start": Record<never, never>;
+  /** What helps an image that exits.
+   * @example set {variable} or {variable}_FILE under `environment` */
+  "finding.set_variable": { variable: string };
+  /** What helps against databases that share their data.
+   * @example give each database one replica and a volume of its own */
+  "finding.own_volume": Record<never, never>;
+  /** What helps against a volume that is replaced.
+   * @example mount a named volume and keep its name, or copy the data before you deploy */
+  "finding.keep_volume": Record<never, never>;
+  /** What helps against restarts that add up.
+   * @example add a `window`, or leave `max_attempts` out */
+  "finding.add_window": Record<never, never>;
+  /** What helps against too many tasks on a node.
+   * @example say what each task needs under `deploy.resources.reservations` */
+  "finding.reserve": Record<never, never>;
   /** What helps against a lost quorum.
    * @example three managers survive the loss of one, and five that of two; put them into three zones */
   "finding.more_managers": Record<never, never>;
@@ -2269,6 +2347,8 @@ export interface RatedFinding {
   message: Message;
   /** What helps, if that is known. */
   remedy: Message | null;
+  /** What it means for the stack files, if the command was given any. */
+  review: FindingReview | null;
   /** How bad it is. */
   severity: FindingSeverity;
   /** What it is about. */

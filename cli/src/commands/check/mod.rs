@@ -11,6 +11,7 @@ use swarmlab_core::explore::check_batch::CaseBatch;
 use swarmlab_core::explore::document::{Extent, document};
 use swarmlab_core::explore::fault::Kind;
 use swarmlab_core::explore::sequences::{SequenceBatch, SequenceSearch};
+use swarmlab_core::project::{ReportSubject, StackReview};
 use swarmlab_core::report::document::Document;
 use swarmlab_core::report::metrics::prometheus;
 use swarmlab_core::report::verdict::Verdict;
@@ -19,11 +20,12 @@ use swarmlab_core::scenario::ParsedScenario;
 use self::live::Live;
 use crate::args::{self, CheckFormat, Color, ReportFormat};
 use crate::batch::{self, End, Reaction, Sink};
-use crate::cluster::{self, ClusterText};
 use crate::exit_code::ExitCode;
 use crate::gate::Gate;
 use crate::output::{self, complain};
-use crate::{claims, files, input, mask, report};
+use crate::report::{self, Report};
+use crate::subject::Subject;
+use crate::{claims, cluster, files, input, mask};
 
 const TEXT: CheckFormat = CheckFormat::Report(ReportFormat::Text);
 
@@ -43,33 +45,33 @@ pub(crate) fn run(arguments: &args::Check, color: Color) -> io::Result<ExitCode>
             "with --depth, --kind chooses among the failures of --faults: add --faults 1",
         ));
     }
-    if arguments.engine.from_docker && (parts.shard.is_some() || parts.resume.is_some()) {
-        return Err(io::Error::other(
-            "--shard and --resume need the same snapshot each time: save one with `swarmlab import --from-docker -o FILE`",
-        ));
-    }
-    let Some(ClusterText { text, path: file }) =
-        cluster::read(arguments.file.as_deref(), &arguments.engine, color)?
+    batch::check_snapshot(parts, &arguments.inputs.engine)?;
+    let budget = arguments.limits.budget();
+    let Some(subject) = Subject::read(
+        (&arguments.inputs, arguments.made_up),
+        &arguments.overrides,
+        &[],
+        budget,
+        color,
+    )?
     else {
         return Ok(ExitCode::Input);
     };
-    let Some((input, scenario)) = batch::parse(text, file, &arguments.overrides, color)? else {
-        return Ok(ExitCode::Input);
-    };
+    let Subject {
+        input,
+        scenario,
+        name,
+        ..
+    } = &subject;
     let report = CheckReport {
         arguments,
-        scenario: &scenario,
+        subject: &subject,
+        review: subject.review(budget)?,
         gate,
         color,
     };
     let refuse = |mistakes| {
-        input::report_with(
-            &input.settings,
-            &mistakes,
-            &input.text,
-            &file.to_string_lossy(),
-            color,
-        );
+        input::report_with(&input.settings, &mistakes, &input.text, name, color);
         Ok(ExitCode::Input)
     };
     let reports = parts.shard.is_none() && (writes_files || !streams || report.gate.is_given());
@@ -79,18 +81,16 @@ pub(crate) fn run(arguments: &args::Check, color: Color) -> io::Result<ExitCode>
         .map(crate::records::first_record)
         .unwrap_or_default();
     if let Some(depth) = arguments.depth {
-        let search = sequence_search(arguments, depth);
-        let begun = SequenceBatch::begin(&input, &scenario, &search, &first_record);
+        let search = sequence_search(arguments, depth, subject.is_made_up());
+        let begun = SequenceBatch::begin(input, scenario, &search, &first_record);
         return begun.map_or_else(refuse, |batch| run_sequences(batch, &report, reports));
     }
-    let search = search(arguments);
-    let batch = match CaseBatch::prepare(
-        &input,
-        &scenario,
-        &search,
-        &first_record,
-        arguments.limits.budget(),
-    ) {
+    let mut search = search(arguments);
+    if arguments.kind.is_empty() && subject.is_made_up() {
+        // Nodes that share a made-up label do not fail together.
+        search.kinds.retain(|it| *it != Kind::Zone);
+    }
+    let batch = match CaseBatch::prepare(input, scenario, &search, &first_record, budget) {
         Ok(batch) => batch,
         Err(mistakes) => return refuse(mistakes),
     };
@@ -102,7 +102,7 @@ pub(crate) fn run(arguments: &args::Check, color: Color) -> io::Result<ExitCode>
 
 fn run_faults(batch: &CaseBatch, report: &CheckReport<'_>, reports: bool) -> io::Result<ExitCode> {
     let arguments = report.arguments;
-    let mut holds = true;
+    let mut holds = reports || report.subject.complain_of_stacks();
     for requirement in batch.check().untested().filter(|_| !reports) {
         holds = false;
         complain!("swarmlab: not tested: {requirement}");
@@ -145,10 +145,11 @@ fn run_faults(batch: &CaseBatch, report: &CheckReport<'_>, reports: bool) -> io:
     }
     if reports {
         let mut findings = batch.findings(verdicts);
+        report.judge(&mut findings.verdict)?;
+        findings.note_odds();
         if !arguments.no_remedies && !arguments.quiet {
             findings.try_remedies(&|_, _| !batch::is_interrupted());
         }
-        report.gate.apply(&mut findings.verdict)?;
         holds = findings.verdict.passes;
         let kept = findings
             .promises
@@ -194,17 +195,14 @@ fn run_sequences(
         batch.verdict().clone()
     } else {
         let mut findings = batch.findings(&results);
-        report.gate.apply(&mut findings.verdict)?;
+        report.judge(&mut findings.verdict)?;
+        findings.note_odds();
         if reports {
             let indexes: Vec<usize> = (0..findings.requirements.len()).collect();
             let remedies = crate::many::map(&indexes, |&index| {
                 batch.remedy(&findings, index, &|_, _| !batch::is_interrupted())
             });
-            for (finding, remedy) in findings.requirements.iter_mut().zip(remedies) {
-                finding.remedy = remedy;
-            }
-        }
-        if reports {
+            findings.set_remedies(remedies);
             let kept = findings.requirements.iter().filter_map(|it| {
                 Some((
                     it.requirement.to_string(),
@@ -244,10 +242,13 @@ fn run_sequences(
     )
 }
 
-fn sequence_search(arguments: &args::Check, depth: u8) -> SequenceSearch {
+fn sequence_search(arguments: &args::Check, depth: u8, is_made_up: bool) -> SequenceSearch {
     let mut search = SequenceSearch::new(depth.into());
     search.lasting_ns = arguments.lasting;
-    search.run_count_max = arguments.runs as usize;
+    // Every placement on a cluster that nobody has is not worth minutes.
+    search.run_count_max = arguments
+        .runs
+        .unwrap_or(if is_made_up { 10_000 } else { 100_000 }) as usize;
     search.seed_count = arguments.seeds.into();
     search.only_expected = arguments.only_expected;
     search.fault_count_max = arguments.faults.into();
@@ -260,12 +261,20 @@ fn sequence_search(arguments: &args::Check, depth: u8) -> SequenceSearch {
 /// How the result of a check is judged and written.
 struct CheckReport<'a> {
     arguments: &'a args::Check,
-    scenario: &'a ParsedScenario,
+    subject: &'a Subject,
+    review: Option<StackReview<'a>>,
     gate: Gate<'a>,
     color: Color,
 }
 
 impl CheckReport<'_> {
+    fn judge(&self, verdict: &mut Verdict) -> io::Result<()> {
+        if let Some(review) = &self.review {
+            review.judge(verdict, &self.subject.scenario);
+        }
+        self.gate.apply(verdict)
+    }
+
     /// `kept` has a scenario for each broken requirement.
     fn write(
         &self,
@@ -274,18 +283,33 @@ impl CheckReport<'_> {
         verdict: &Verdict,
         kept: impl Iterator<Item = (String, ParsedScenario)>,
     ) -> io::Result<()> {
-        let (arguments, file) = (self.arguments, self.arguments.file.as_deref());
+        let (arguments, file) = (self.arguments, self.subject.file.as_deref());
         let extent = match arguments.format {
             _ if arguments.quiet => Extent::BRIEF,
-            TEXT if arguments.report.is_empty() => Extent::SHORT,
+            TEXT if arguments.report.is_empty() && !arguments.detail.all => Extent::SHORT,
             _ => Extent::FULL,
         };
         let mut document = document(&file.map(Path::to_string_lossy).unwrap_or_default(), extent);
-        cluster::place_cases(&mut document, file, self.scenario);
-        report::write_files(&document, findings, &arguments.report)?;
+        if self.review.is_none() {
+            cluster::place_cases(&mut document, file, &self.subject.scenario);
+        }
+        let note = if arguments.depth.is_none() {
+            "`--depth 2` also tries updates, drains and one failure after another."
+        } else {
+            ""
+        };
+        let report = Report::new(
+            document,
+            self.review.as_ref(),
+            ReportSubject::Other(verdict, note),
+            arguments.detail,
+        );
+        report::write_files(&report.whole, findings, &arguments.report)?;
         let mut out = output::stdout(self.color);
         match arguments.format {
-            CheckFormat::Report(format) => report::print(&mut out, &document, findings, format)?,
+            CheckFormat::Report(format) => {
+                report::print(&mut out, report.printed(format), findings, format)?
+            }
             CheckFormat::Prometheus => {
                 let mut verdict = verdict.clone();
                 mask::current().verdict(&mut verdict);
@@ -311,7 +335,7 @@ fn search(arguments: &args::Check) -> Search {
         fault_count_max: arguments.faults.into(),
         lasting_ns: arguments.lasting,
         moment_count_max: arguments.moments.into(),
-        run_count_max: arguments.runs as usize,
+        run_count_max: arguments.runs.unwrap_or(1_000) as usize,
         seed_count: arguments.seeds.into(),
         only_expected: arguments.only_expected,
     }

@@ -143,12 +143,27 @@ pub fn further_files(client: &HostShells, names: &[String]) -> Vec<String> {
 
 /// The same, each with its name in the stack file, which is relative to the first of them.
 pub(crate) fn referred_files(client: &HostShells, names: &[String]) -> BTreeMap<String, String> {
-    let mut found = BTreeMap::new();
-    let Some(first) = names.first() else {
-        return found;
-    };
-    let first = client.path(first);
-    let mut add = |name: &str| found.insert(absolute(directory(&first), name), name.to_owned());
+    let all = referred(client, names).into_iter();
+    all.map(|(path, name, _)| (path, name)).collect_tree()
+}
+
+/// The same, each with what it is for.
+pub(crate) fn file_uses(client: &HostShells, names: &[String]) -> BTreeMap<String, FileUse> {
+    let all = referred(client, names).into_iter();
+    all.map(|(path, _, usage)| (path, usage)).collect_tree()
+}
+
+/// What a stack file names another file for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum FileUse {
+    Variables,
+    Secret,
+    Config,
+}
+
+fn referred(client: &HostShells, names: &[String]) -> Vec<(String, String, FileUse)> {
+    let first = client.path(names.first().map_or("", String::as_str));
+    let mut found = Vec::new();
     for name in names {
         let root = client.read(name).ok().and_then(|text| parse(text).ok());
         let Some(ParsedFile { mut root, .. }) = root else {
@@ -156,23 +171,25 @@ pub(crate) fn referred_files(client: &HostShells, names: &[String]) -> BTreeMap<
         };
         // Loading the files reports invalid variables.
         let _ = interpolate(&mut root, &|variable: &str| client.variable(variable));
-        for file in named_files(&root) {
-            add(&file);
+        for (file, usage) in named_files(&root) {
+            found.push((absolute(directory(&first), &file), file, usage));
         }
     }
     found
 }
 
 /// The files that a stack file names, each as often as it does.
-fn named_files(root: &ComposeNode) -> impl Iterator<Item = String> {
+fn named_files(root: &ComposeNode) -> Vec<(String, FileUse)> {
     let services = section(root, "services").iter();
-    let objects = section(root, "secrets")
-        .iter()
-        .chain(section(root, "configs"));
-    let data = objects.filter_map(|it| it.value.get("file")?.text().map(str::to_owned));
-    services
-        .flat_map(|it| texts(it.value.at("env_file")))
-        .chain(data)
+    let env_files = services.flat_map(|it| texts(it.value.at("env_file")));
+    let mut all: Vec<_> = env_files.map(|it| (it, FileUse::Variables)).collect();
+    for (key, usage) in [("secrets", FileUse::Secret), ("configs", FileUse::Config)] {
+        let objects = section(root, key).iter();
+        all.extend(
+            objects.filter_map(|it| Some((it.value.get("file")?.text()?.to_owned(), usage))),
+        );
+    }
+    all
 }
 
 /// The variables in a string that are unset or empty, and its location.
@@ -215,8 +232,9 @@ fn one(
         return Err(error);
     }
     validate(root, minor, FILE)?;
-    let files =
-        named_files(root).filter_map(|it| client.read(&absolute(working_directory, &it)).ok());
+    let files = named_files(root)
+        .into_iter()
+        .filter_map(|it| client.read(&absolute(working_directory, &it.0)).ok());
     if files.map(|text| text.len() as u64).sum::<u64>() > TEXT_BYTES_MAX as u64 {
         return Err(StackError::too_large("files"));
     }

@@ -9,7 +9,7 @@
 //! (`interpolate`, `template`), the tree is validated (`schema`) and brought into its normal form (`normal`,
 //! `volume`), and files are merged (`merge`). The table of keys (`tables`) drives these steps. `advice` has
 //! hints where docker only refuses, and `texts` tells which variables are used, and where.
-//! `single_engine` is `docker compose`.
+//! `outline` looks at a file before it is loaded, and `single_engine` is `docker compose`.
 
 mod advice;
 mod convert;
@@ -19,6 +19,7 @@ mod interpolate;
 mod load;
 mod merge;
 mod normal;
+mod outline;
 mod parse;
 mod schema;
 mod single_engine;
@@ -38,9 +39,10 @@ pub use convert::{
     secrets, service,
 };
 pub use error::StackError;
+pub(crate) use load::{FileUse, env_file, file_uses, referred_files};
 pub use load::{Purpose, check_images, further_files, load};
-pub(crate) use load::{env_file, referred_files};
+pub(crate) use outline::StackOutline;
 pub(crate) use single_engine::{commands_for, files_for};
-pub(crate) use texts::{StackText, env_file_values, stack_texts, variable_uses};
+pub(crate) use texts::{StackText, env_file_values, stack_texts, unset_variables, variable_uses};
 pub use types::{ServiceConfig, StackConfig};
 pub use yaml::to_yaml;

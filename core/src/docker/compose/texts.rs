@@ -93,6 +93,26 @@ pub(crate) fn variable_uses(client: &HostShells, names: &[String]) -> Option<Vec
     has_services.then(|| variables.map(|(name, _)| name).collect())
 }
 
+/// Those of them that are not set and have no default, so that docker takes them as empty.
+pub(crate) fn unset_variables(client: &HostShells, names: &[String]) -> Vec<String> {
+    let mut unset = Vec::new();
+    for text in stack_texts(client, names).0 {
+        // `${NAME:-}` asks for nothing, and a variable that is only passed on is not written.
+        let is_needed = |name: &str| {
+            let mut uses = text
+                .written
+                .match_indices(name)
+                .map(|(at, _)| &text.written[at + name.len()..]);
+            uses.any(|rest| !rest.trim_start_matches(':').starts_with('-'))
+        };
+        let empty = text.variables.iter().filter(|(name, place)| {
+            place.is_empty() && client.variable(name).is_none() && is_needed(name)
+        });
+        unset.extend(empty.map(|it| it.0.clone()));
+    }
+    unset
+}
+
 /// The variables of an env file. A line that docker refuses is a value without a name.
 pub(crate) fn env_file_values(client: &HostShells, path: &str) -> Vec<(String, String)> {
     let text = client.read(path);

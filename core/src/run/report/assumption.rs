@@ -103,6 +103,15 @@ assumptions! {
     Straggler "straggler",
         "when a manager fails, at most one worker that used it is slow enough to be marked down",
         "`--seeds` draws all delays at random";
+    Cluster "cluster", "the cluster is like this made-up one", "`--against` or `--from-docker` with your cluster";
+    Variable "variable", "these variables are not set, so they are empty", "export them";
+    MadeUpVariable "made-up-variable",
+        "these unset variables have made-up values, since docker refuses the stack without them",
+        "export them";
+    StandIn "stand-in", "these missing files exist when you deploy; each has a stand-in", "create them";
+    OtherFiles "other-files",
+        "these stack files are not deployed",
+        "name the files of a stack: `base.yml,override.yml`";
     Variants "variants",
         "only the shared story of the experiment counts, without its variants",
         "`--set variant=NAME`";

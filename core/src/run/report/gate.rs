@@ -43,6 +43,17 @@ impl Verdict {
             .order_by_key(|it| std::cmp::Reverse(it.severity));
     }
 
+    /// Adds findings that fail only with `--fail-on` to those of its question.
+    pub(crate) fn add_findings(&mut self, findings: Vec<RatedFinding>) {
+        for mut finding in findings {
+            finding.id.insert_str(0, &self.question);
+            let place = self
+                .findings
+                .partition_point(|it| it.severity >= finding.severity);
+            self.findings.insert(place, finding);
+        }
+    }
+
     /// Lets accepted findings pass. With `fail_on`, the others fail if they have at least that severity; without it,
     /// as before. What keeps the question from being answered always fails.
     pub fn gate(&mut self, accepted: &AcceptedFindings, fail_on: Option<FindingSeverity>) {
@@ -51,6 +62,7 @@ impl Verdict {
             finding.accepted = reason.map(str::to_owned);
             finding.acceptance = acceptance.map(Arc::new);
             finding.fails = finding.accepted.is_none()
+                && !finding.kind.is_remark()
                 && fail_on.map_or(finding.fails, |least| finding.severity >= least);
         }
         self.stale = accepted.stale(&self.question, &self.findings);
@@ -217,7 +229,7 @@ impl Acceptance {
 }
 
 impl RatedFinding {
-    const fn rating(&self) -> Rating {
+    pub(super) const fn rating(&self) -> Rating {
         match (self.fails, &self.accepted) {
             (true, _) => Rating::Bad,
             (false, None) => Rating::Warning,

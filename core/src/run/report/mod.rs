@@ -5,7 +5,7 @@
 //! and decides the exit code of every command; `gate` lets findings
 //! pass if they are `accepted`, and `metrics` writes it for Prometheus.
 //!
-//! `variants` puts the outcomes of several runs side by side.
+//! `variants` puts the outcomes of several runs side by side, and `brief` puts the news about stack files first.
 //!
 //! `timeline` is for people, `json` for programs; `stalls` has what waits for ever, and `life` and `why` explain one task.
 //! `document` has a result as headings, tables and charts, and
@@ -14,6 +14,7 @@
 pub mod accepted;
 mod assumption;
 pub mod availability;
+pub(crate) mod brief;
 pub(crate) mod certainty;
 pub mod document;
 mod engine_bugs;

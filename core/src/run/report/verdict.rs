@@ -10,7 +10,7 @@ use super::finding::RatedFinding;
 use super::problems::{self, Problem};
 pub use super::races::DecidingRace;
 use super::{engine_bugs, races};
-use crate::base::collections::FlatSet;
+use crate::base::collections::{FlatSet, StableSort as _};
 use crate::base::credentials::{TextKind, masked};
 use crate::base::time::format_unix;
 use crate::docker::cli::Failure;
@@ -113,9 +113,13 @@ pub struct Assumption {
 
 impl std::fmt::Display for Assumption {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let (shown, more) = self
-            .subjects
-            .split_at(self.subjects.len().min(SUBJECTS_SHOWN));
+        // The user has to set each variable.
+        let count = if self.is_of_variables() {
+            usize::MAX
+        } else {
+            SUBJECTS_SHOWN
+        };
+        let (shown, more) = self.subjects.split_at(self.subjects.len().min(count));
         write!(
             f,
             "{}{}{}",
@@ -133,7 +137,7 @@ impl std::fmt::Display for Assumption {
 
 impl Verdict {
     /// One that passes, and rests on nothing.
-    pub(super) fn empty() -> Self {
+    pub(crate) fn empty() -> Self {
         Self {
             passes: true,
             failed: Vec::new(),
@@ -321,6 +325,34 @@ impl Verdict {
     /// Whether a limit has kept the question from being answered.
     pub(crate) const fn is_aborted(&self) -> bool {
         self.is_aborted
+    }
+
+    /// How many reasons to fail it has that are no findings.
+    pub(crate) fn error_count(&self) -> usize {
+        self.errors.len() + self.not_simulated.len() + usize::from(self.is_aborted)
+    }
+
+    /// Adds the verdict on a later deployment to the same cluster.
+    pub(crate) fn join(&mut self, later: Self) {
+        for (own, mut more) in [
+            (&mut self.failed, later.failed),
+            (&mut self.not_simulated, later.not_simulated),
+            (&mut self.cut_short, later.cut_short),
+            (&mut self.stale, later.stale),
+            (&mut self.errors, later.errors),
+        ] {
+            more.retain(|it| !own.contains(it));
+            own.append(&mut more);
+        }
+        for one in later.assumed {
+            one.merge_into(&mut self.assumed);
+        }
+        self.findings.extend(later.findings);
+        self.findings
+            .order_by_key(|it| std::cmp::Reverse(it.severity));
+        self.races = later.races;
+        self.passes &= later.passes;
+        self.is_aborted |= later.is_aborted;
     }
 
     /// Changes all texts that may quote the user's files.
@@ -525,6 +557,11 @@ fn case(name: &str, verdict: Rating, lines: &[String]) -> TestCase {
 }
 
 impl Assumption {
+    /// Whether it names variables that are not set.
+    pub fn is_of_variables(&self) -> bool {
+        self.is(AssumptionKind::Variable) || self.is(AssumptionKind::MadeUpVariable)
+    }
+
     pub(crate) fn is(&self, kind: AssumptionKind) -> bool {
         self.kind == kind.as_str()
     }

@@ -43,6 +43,7 @@ use crate::shell::Line;
 use crate::state::chance::{ChoiceList, ChoiceMade, Explorer};
 use crate::state::context::Record;
 use crate::state::facts::{HasFuture, StateFacts};
+use crate::state::model::SpecEdit;
 use crate::swarm::Swarm;
 use std::borrow::Cow;
 
@@ -275,6 +276,13 @@ impl Simulation {
             history: self.history.fork(),
             until: self.until,
         }
+    }
+
+    /// A fork in which each spec of a service that is sent from now on has a change. It must not seek.
+    pub(crate) fn with_edit(&self, service: &str, edit: &SpecEdit) -> Self {
+        let mut fork = self.fork();
+        fork.history.world_mut().swarm.kernel.edits = [(service.to_owned(), edit.clone())].into();
+        fork
     }
 
     /// From now on, follows this list instead of the scenario's; `nth` counts from here. With a seed, all other choices

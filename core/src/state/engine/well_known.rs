@@ -140,19 +140,23 @@ impl WellKnownImage {
         official.find(|it| strsim::osa_distance(name, it.name) == 1)
     }
 
-    /// The variable for lack of which a container with an empty data directory exits.
-    pub(crate) fn lacking(&self, container: &ContainerSpec) -> Option<&'static str> {
+    /// Whether a container runs the server of the image.
+    pub(crate) fn starts_server(&self, container: &ContainerSpec) -> bool {
         // The entrypoint only prepares the server, and passes options on to it.
         let first = container.args.first().map(String::as_str);
-        let starts_server = container.command.is_empty()
-            && first.is_none_or(|it| it.starts_with('-') || self.command.first() == Some(&it));
+        container.command.is_empty()
+            && first.is_none_or(|it| it.starts_with('-') || self.command.first() == Some(&it))
+    }
+
+    /// The variable for lack of which a container with an empty data directory exits.
+    pub(crate) fn lacking(&self, container: &ContainerSpec) -> Option<&'static str> {
         let is_needed = |entry: &String| {
             let (name, value) = entry.split_once('=').unwrap_or((entry, ""));
             let name = name.strip_suffix("_FILE").unwrap_or(name);
             !value.is_empty() && self.needs.iter().any(|it| it == name)
         };
         let needed = self.needs.first().map(String::as_str);
-        needed.filter(|_| starts_server && !container.env.iter().any(is_needed))
+        needed.filter(|_| self.starts_server(container) && !container.env.iter().any(is_needed))
     }
 
     /// How a container typically behaves. Nothing is known of one with a command, a port or files of its own.

@@ -58,7 +58,34 @@ messages! {
         "the cluster is too small: it needs {needed} {needed?worker|workers}, and has {present}";
     /// No cluster is large enough.
     no_size(added: u64) = "no number of workers is enough, with up to {added} added";
+    /// Tasks have started, and have not been probed yet.
+    awaits_health(interval_ns: Duration) = "a new task waits {interval_ns} for its first health check, and gets no requests until then";
+    /// The replicas of a database mount the same data.
+    replicas_share_data(service: &str, storage: &str) = "{service} is a database, and two of its tasks can write to {storage} at once";
+    /// Two databases do.
+    services_share_data(service: &str, other: &str, storage: &str) = "the databases {service} and {other} can both write to {storage}";
+    /// Restarts are counted for ever.
+    no_window(service: &str, attempts: u64) =
+        "{service}: `max_attempts` has no `window`, so a task gets {attempts} {attempts?restart|restarts} in all";
+    /// The tasks of a node may use more than it has.
+    overcommitted(node: &str, limits: &str, memory: &str) = "the memory limits on {node} add up to {limits}, and it has {memory}";
+    /// The scheduler knows nothing of what tasks need.
+    nothing_reserved() = "nothing is reserved, so the scheduler puts any number of tasks on a node";
 
+    /// What helps against a late first health check.
+    add_start_period() = "add a `start_period`, in which docker checks every 5s, or shorten the `interval`";
+    /// What helps where `depends_on` does not.
+    retry_at_start() = "let the program wait or retry, and do not limit its restarts";
+    /// What helps an image that exits.
+    set_variable(variable: &str) = "set {variable} or {variable}_FILE under `environment`";
+    /// What helps against databases that share their data.
+    own_volume() = "give each database one replica and a volume of its own";
+    /// What helps against a volume that is replaced.
+    keep_volume() = "mount a named volume and keep its name, or copy the data before you deploy";
+    /// What helps against restarts that add up.
+    add_window() = "add a `window`, or leave `max_attempts` out";
+    /// What helps against too many tasks on a node.
+    reserve() = "say what each task needs under `deploy.resources.reservations`";
     /// What helps against a lost quorum.
     more_managers() = "three managers survive the loss of one, and five that of two; put them into three zones";
     /// What helps against data that is left behind.

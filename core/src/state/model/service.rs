@@ -258,6 +258,14 @@ pub struct HealthConfig {
     pub start_interval_ns: u64,
 }
 
+impl HealthConfig {
+    /// The time until the first probe, if the spec says it: without a start period, that is one interval.
+    pub(crate) fn first_wait_ns(&self) -> Option<u64> {
+        let is_on = self.test.first().is_some_and(|it| it != "NONE");
+        (is_on && self.start_period_ns == 0 && self.interval_ns > 0).then_some(self.interval_ns)
+    }
+}
+
 /// A mount.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "PascalCase", default)]

@@ -35,6 +35,8 @@ pub(crate) enum SpecEdit {
     Replicas(u64, Option<u64>),
     HealthCheck,
     NoHealthCheck,
+    /// Of the health check, in nanoseconds.
+    StartPeriod(u64),
     /// In nanoseconds.
     StopGrace(u64),
 }
@@ -136,6 +138,10 @@ impl SpecEdit {
                     test: vec!["NONE".to_owned()],
                     ..HealthConfig::default()
                 });
+            }
+            Self::StartPeriod(period_ns) => {
+                let check = &mut Arc::make_mut(task).container.healthcheck;
+                check.get_or_insert_default().start_period_ns = period_ns;
             }
             Self::StopGrace(grace_ns) => {
                 Arc::make_mut(task).container.stop_grace_period_ns = Some(grace_ns);
@@ -267,6 +273,16 @@ impl SpecEdit {
                     ),
                 ),
             ),
+            Self::StartPeriod(period_ns) => {
+                let period = format_duration(*period_ns);
+                (
+                    format!("a start period of {period} for {name}"),
+                    (
+                        format!("--health-start-period {period}"),
+                        format!("healthcheck: {{start_period: {period}}}"),
+                    ),
+                )
+            }
             Self::StopGrace(grace_ns) => {
                 let grace = format_duration(*grace_ns);
                 (
@@ -357,6 +373,7 @@ mod tests {
             SpecEdit::Replicas(3, None),
             SpecEdit::Replicas(3, Some(1)),
             SpecEdit::HealthCheck,
+            SpecEdit::StartPeriod(60 * SECOND),
             SpecEdit::StopGrace(60 * SECOND),
         ] {
             let (mut applied, forms) = (spec("", None), edit.forms("web"));

@@ -318,6 +318,40 @@ impl Check {
 }
 
 impl Findings {
+    /// Gives their odds to the findings about stack files that are rare, whichever node fails.
+    pub fn note_odds(&mut self) {
+        let groups = groups(self);
+        let rare = self
+            .promises
+            .iter()
+            .enumerate()
+            .filter_map(|(index, finding)| {
+                let effects = groups
+                    .iter()
+                    .flat_map(|it| &it.effects)
+                    .filter(|it| it.worst.0 == index);
+                let odds = effects.map(|effect| {
+                    self.odds
+                        .iter()
+                        .find(|it| (it.promise, it.way) == effect.worst)
+                        .map(|it| it.odds)
+                });
+                let odds: Vec<Odds> = odds.collect::<Option<_>>()?;
+                // Chance may only decide which node it takes: then these add up to all runs.
+                let sum: usize = odds.iter().map(|it| it.broken).sum();
+                let most = odds
+                    .into_iter()
+                    .max_by_key(|it| it.broken)
+                    .filter(|it| 2 * sum < it.runs)?;
+                Some((finding.promise.clone(), most))
+            });
+        for (promise, odds) in rare.collect::<Vec<_>>() {
+            self.verdict
+                .reviews(&|it| promise.is_violated_by(it))
+                .for_each(|it| it.odds = Some(odds));
+        }
+    }
+
     /// The odds of the effects that a short report shows, if they are among these.
     pub(super) fn odds_of(&self, unsure: &BTreeSet<(Case, usize)>) -> Vec<WayOdds> {
         let Some(draws) = &self.check.draws else {

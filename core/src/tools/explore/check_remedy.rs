@@ -51,6 +51,14 @@ impl Findings {
     /// check may have.
     pub fn try_remedies(&mut self, go_on: GoOn<'_>) {
         let mut worst: Vec<usize> = Vec::new();
+        let news = self
+            .verdict
+            .is_reviewed()
+            .then(|| self.verdict.worst_news());
+        let is_shown = |promise: &Requirement| {
+            news.as_ref()
+                .is_none_or(|all| all.iter().any(|it| promise.is_violated_by(it)))
+        };
         for effect in groups(self)
             .iter()
             .flat_map(|it| &it.effects)
@@ -63,7 +71,11 @@ impl Findings {
                     .odds
                     .iter()
                     .any(|it| (it.promise, it.way) == effect.worst);
-            if !is_calm && !worst.contains(&promise) && worst.len() < FINDING_COUNT_MAX {
+            if !is_calm
+                && is_shown(effect.promise)
+                && !worst.contains(&promise)
+                && worst.len() < FINDING_COUNT_MAX
+            {
                 worst.push(promise);
             }
         }
@@ -90,6 +102,14 @@ impl Findings {
         self.remedies = remedies
             .filter(|it| it.found.is_some() || !it.rejected.is_empty() || !it.untried.is_empty())
             .collect();
+        for one in &self.remedies {
+            let promise = &self.promises[one.promise].promise;
+            self.verdict.note_trial(
+                &|it| promise.is_violated_by(it),
+                one.found.as_ref(),
+                &one.rejected,
+            );
+        }
     }
 
     fn remedy(

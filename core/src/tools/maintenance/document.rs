@@ -48,7 +48,7 @@ pub fn document_without_script(maintenance: &Maintenance, others: &[Maintenance]
             FindingKind::Quorum => turns.any(NodeMaintenance::loses_quorum),
             FindingKind::Short => maintenance.short.iter().any(|it| it.service == *name),
             FindingKind::RunsTwice | FindingKind::TwoWriters => false,
-            _ => true,
+            kind => !kind.is_of_specs(),
         }
     };
     parts.extend(maintenance.verdict.other_findings(is_told, true));

@@ -2,6 +2,7 @@
 
 use super::headline::{headline, rating, unseen};
 use super::{ChangeKind, DeploymentPlan, ObjectChange, Risk, RiskKind, Unplaced, values};
+use crate::base::collections::FlatSet;
 use crate::base::time::{MILLISECOND, format_duration};
 use crate::base::units::Cpus;
 use crate::docker::cli::print::binary_size;
@@ -19,6 +20,8 @@ const EVENTS_TOLD: usize = 60;
 const REMEDIES_TOLD: usize = 3;
 /// The maximum number of names in a list.
 const NAMES_TOLD: usize = 6;
+/// So many changed objects keep their fields in the shortest report.
+const CHANGES_TOLD: usize = 3;
 /// The width of [`render`].
 const WIDTH: usize = 100;
 
@@ -67,6 +70,10 @@ pub fn document(plan: &DeploymentPlan) -> Document {
         section("Risks", risks(&new));
         section("Existing risks", risks(&known));
         parts.extend(RouteResult::section(&plan.routes));
+        parts.extend(
+            plan.verdict
+                .other_findings(|it| !it.kind.is_of_specs(), true),
+        );
         parts.push(DocumentPart::Picture {
             svg: plan.picture.clone(),
             caption: "The cluster after the deployment".to_owned(),
@@ -85,6 +92,50 @@ pub fn document(plan: &DeploymentPlan) -> Document {
         parts,
         cases: cases(plan),
     })
+}
+
+/// What a folded report keeps: docker's warnings and the changes. New objects share a line. With `is_tight`, so do the
+/// others, unless they are few.
+pub(crate) fn folded_parts(plan: &DeploymentPlan, is_tight: bool) -> Vec<DocumentPart> {
+    let mut items = Vec::new();
+    for (action, sign) in [
+        (ChangeKind::Create, '+'),
+        (ChangeKind::Change, '~'),
+        (ChangeKind::Remove, '-'),
+    ] {
+        let own: Vec<&ObjectChange> = plan
+            .changes
+            .iter()
+            .filter(|it| it.action == action)
+            .collect();
+        if action != ChangeKind::Create && (!is_tight || own.len() <= CHANGES_TOLD) {
+            items.extend(own.into_iter().filter_map(change));
+            continue;
+        }
+        let kinds: FlatSet<&str> = own.iter().map(|it| it.kind).collect();
+        let kinds = kinds.into_iter().rev().map(|kind| {
+            let names: Vec<&str> = own
+                .iter()
+                .filter(|it| it.kind == kind)
+                .map(|it| it.name.as_str())
+                .collect();
+            match names[..] {
+                [name] => format!("{kind} {name}"),
+                _ if is_tight && action == ChangeKind::Create => format!("{} {kind}s", names.len()),
+                _ => format!("{kind}s {}", listed(&names)),
+            }
+        });
+        let kinds: Vec<String> = kinds.collect();
+        items.extend(
+            (!kinds.is_empty()).then(|| ListItem::new(format!("{sign} {}", kinds.join("; ")))),
+        );
+    }
+    let warnings = plan
+        .warnings
+        .iter()
+        .take(if is_tight { 1 } else { NAMES_TOLD });
+    items.extend(warnings.map(|it| ListItem::new(format!("Docker warns: {it}"))));
+    Vec::from_iter((!items.is_empty()).then_some(DocumentPart::List(items)))
 }
 
 /// A list of names. If there are many, the last ones are only counted.

@@ -4,7 +4,7 @@ use super::document::{duration, listed};
 use super::judge::UNSEEN;
 use super::{DeploymentPlan, RiskKind, Unplaced, WATCH_NS};
 use crate::run::report::document::Rating;
-use crate::run::report::finding::OUTAGE_MIN_NS;
+use crate::run::report::finding::{FindingKind, OUTAGE_MIN_NS};
 use crate::state::model::TaskName;
 
 /// The maximum number of outages that are named with their length.
@@ -37,6 +37,13 @@ pub(super) fn headline(plan: &DeploymentPlan) -> String {
     if plan.short.is_empty() && plan.unplaced.iter().all(|one| one.may_fit) {
         let subject = if clauses.is_empty() {
             "Everything"
+        } else if plan
+            .verdict
+            .findings
+            .iter()
+            .any(|it| it.kind == FindingKind::Exits)
+        {
+            "everything else"
         } else {
             "everything"
         };
@@ -109,10 +116,9 @@ fn troubles(plan: &DeploymentPlan) -> Vec<String> {
         new.map(|it| TaskName::parse(&it.subject).service)
     };
     let short = |is_meant: fn(u64, u64) -> bool| {
-        let meant = plan
-            .short
-            .iter()
-            .filter(move |it| is_meant(it.running, it.wanted));
+        let meant = plan.short.iter().filter(move |it| {
+            is_meant(it.running, it.wanted) && !plan.starting.contains(&it.service)
+        });
         meant.map(|it| it.service.as_str())
     };
     let waiting = plan
@@ -186,7 +192,35 @@ fn troubles(plan: &DeploymentPlan) -> Vec<String> {
             "keep their old volumes",
         ),
     ]);
-    clauses.into_iter().flatten().collect()
+    clauses
+        .into_iter()
+        .chain(other_troubles(plan))
+        .flatten()
+        .collect()
+}
+
+/// Those that leave every service with its tasks in the end.
+fn other_troubles(plan: &DeploymentPlan) -> Vec<Option<String>> {
+    let first = |kind| {
+        let mut all = plan.verdict.findings.iter();
+        all.find(|it| it.kind == kind).map(|it| it.text.clone())
+    };
+    let routes = || plan.routes.iter().filter(|it| !it.stays_broken);
+    let (failed, sent): (u64, u64) = (
+        routes().map(|it| it.failed_requests).sum(),
+        routes().map(|it| it.requests).sum(),
+    );
+    vec![
+        clause(
+            plan.starting.iter().map(String::as_str),
+            "waits for its first health check",
+            "wait for their first health checks",
+        ),
+        first(FindingKind::Exits),
+        first(FindingKind::SharedData),
+        first(FindingKind::TwoWriters),
+        (failed > 0).then(|| format!("{failed} of {sent} requests fail")),
+    ]
 }
 
 fn clause<'n>(names: impl Iterator<Item = &'n str>, one: &str, many: &str) -> Option<String> {

@@ -7,10 +7,12 @@ use crate::run::report::finding::{
 };
 use crate::run::report::verdict::AssumptionKind;
 use crate::run::scenario::Scenario;
+use crate::run::simulation::Simulation;
 use crate::state::context::Context;
 use crate::state::message::finding;
 use crate::state::model::{SpecPart, TaskName};
 use crate::swarm::local_data::is_local_volume;
+use crate::tools::rehearse::spec_findings;
 
 /// The kinds of assumptions under which a service counts as unchanged.
 pub(super) const UNSEEN: [(AssumptionKind, &str); 3] = [
@@ -92,6 +94,8 @@ pub(super) fn judge(
     troubles: &[ServiceTrouble],
     observed: Vec<SwarmFinding>,
 ) {
+    let starting = troubles.iter().filter(|it| it.awaits_health);
+    plan.starting = starting.map(|it| it.service.clone()).collect();
     let mut findings = of_troubles(plan, troubles);
     let observed = observed.into_iter().filter(|it| {
         let mut told = findings.iter();
@@ -127,6 +131,22 @@ pub(super) fn judge(
         plan.guessed_placement
             .then(|| "all services of the cluster".to_owned()),
     );
+}
+
+/// Adds what the specs of the stack's services show.
+pub(super) fn add_spec_findings(
+    plan: &mut DeploymentPlan,
+    after: &Simulation,
+    scenario: &Scenario,
+) {
+    let found = spec_findings(after.swarm(), scenario, &|it| {
+        plan.places.contains_key(it.name())
+    });
+    let placed = found.into_iter().map(|it| {
+        let place = plan.places.get(&it.subject.name).cloned();
+        it.at(place)
+    });
+    plan.verdict.add_findings(placed.collect());
 }
 
 /// What is wrong with the services of the stack at the end. All of it fails.
@@ -195,6 +215,10 @@ fn of_risks(plan: &DeploymentPlan) -> impl Iterator<Item = RatedFinding> {
         let mut one = SwarmFinding::new(kind, name, message);
         // It has no other node for replicas.
         one.remedy.take_if(|_| risk.kind == RiskKind::OneNode);
+        if kind == FindingKind::DataLeftBehind && risk.message.arg("target").is_some() {
+            // The task has not moved: another volume is mounted there.
+            one.remedy = Some(finding::keep_volume());
+        }
         let one = RatedFinding::from(one);
         match risk.kind {
             RiskKind::OneNode => one

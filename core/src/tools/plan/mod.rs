@@ -24,6 +24,7 @@ mod rehearsal;
 mod requests;
 mod risks;
 mod session;
+mod several;
 mod values;
 mod variables;
 
@@ -31,10 +32,14 @@ use serde::Serialize;
 
 pub use super::rehearse::{SettledCluster, Unplaced};
 pub use assume_nodes::assume_nodes;
+pub(crate) use assume_nodes::{NodeWishes, specs_of};
 pub use changes::{ChangeKind, Field, ObjectChange};
+pub(crate) use document::folded_parts;
 pub use document::{document, render};
 pub use external::{assume_external, assume_unread};
 pub use losses::Loss;
+pub(crate) use names::valid_name;
+pub(crate) use rehearsal::rehearsal_of;
 
 pub use risks::{Risk, RiskKind};
 pub(crate) use risks::{is_possible_for, possible_nodes};
@@ -184,6 +189,9 @@ pub struct DeploymentPlan {
     pub unplaced: Vec<Unplaced>,
     /// Services that are short of tasks at the end, though their tasks have nodes.
     pub short: Vec<Shortfall>,
+    /// Those of them whose tasks only wait for their first health check.
+    #[serde(skip)]
+    starting: Vec<String>,
     /// Whether the scheduler had to guess where the tasks of the cluster run, because the scenario does
     /// not say it.
     pub guessed_placement: bool,
@@ -340,11 +348,21 @@ impl Deployment {
         scenario: &Scenario,
         options: &PlanOptions,
     ) -> DeploymentPlan {
-        let mut plan = play::play(simulation, scenario, self, options);
+        self.plan_and_deploy(simulation, scenario, options).0
+    }
+
+    /// The same, with the cluster after the deployment.
+    pub(crate) fn plan_and_deploy(
+        &self,
+        simulation: &Simulation,
+        scenario: &Scenario,
+        options: &PlanOptions,
+    ) -> (DeploymentPlan, Simulation) {
+        let (mut plan, after) = play::play(simulation, scenario, self, options);
         if !options.shows_values {
             mask::hide_values(&mut plan, &simulation.swarm().kernel, scenario, self);
         }
-        plan
+        (plan, after)
     }
 }
 

@@ -17,7 +17,7 @@ impl Deployment {
             let own = name_of_file(path);
             let is_shared = (paths.iter()).any(|it| it != path && name_of_file(it) == own);
             let folder = path.rsplit(['/', '\\']).nth(1).filter(|_| is_shared);
-            let name = folder.and_then(valid).unwrap_or(own);
+            let name = folder.and_then(valid_name).unwrap_or(own);
             let numbered = (2..paths.len() + 2).map(|number| format!("{name}-{number}"));
             let mut free = [name.clone()].into_iter().chain(numbered);
             let stack = free.find(|name| all.iter().all(|it| it.stack != *name));
@@ -35,11 +35,11 @@ impl Deployment {
 fn name_of_file(path: &str) -> String {
     let name = path.rsplit(['/', '\\']).next().unwrap_or(path);
     let stem = name.rsplit_once('.').map_or(name, |it| it.0);
-    valid(stem).unwrap_or_else(|| NAMELESS.to_owned())
+    valid_name(stem).unwrap_or_else(|| NAMELESS.to_owned())
 }
 
 /// A text as the beginning of a service's name: `docker-compose-prod` for `docker-compose.prod`.
-fn valid(text: &str) -> Option<String> {
+pub(crate) fn valid_name(text: &str) -> Option<String> {
     let is_inner = |it: char| it.is_ascii_alphanumeric() || matches!(it, '-' | '_');
     let name = text.replace(|it| !is_inner(it), "-");
     let name = name.trim_start_matches(['-', '_']);

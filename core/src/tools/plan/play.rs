@@ -26,13 +26,13 @@ use crate::tools::rehearse::{self, belongs, unplaced};
 /// Beside services that never rest, the others have settled if they have not changed for this long.
 const CALM_NS: u64 = 5 * MINUTE;
 
-/// The plan with all values.
+/// The plan with all values, and the cluster after the deployment.
 pub(super) fn play(
     simulation: &Simulation,
     scenario: &Scenario,
     question: &Deployment,
     options: &PlanOptions,
-) -> DeploymentPlan {
+) -> (DeploymentPlan, Simulation) {
     let (stack, before) = (&question.stack, &simulation.swarm().kernel);
     let config = compose::load(&before.client, &question.files, Purpose::Deploy);
     let (on, line) = (scenario.first_manager(), question.line(scenario, options));
@@ -73,12 +73,7 @@ pub(super) fn play(
         .unwrap_or_default();
     if let Ok(config) = &config {
         risks.extend(networks::kept(&before.store, stack, config));
-        // The swarm does not store it, so it is new only with its service.
-        let waiting = risks::depends_on(stack, config).into_iter();
-        risks.extend(waiting.map(|it| Risk {
-            is_new: before.store.service_by_name(&it.subject).is_none(),
-            ..it
-        }));
+        risks.extend(risks::depends_on(before, stack, config));
     }
     risks::sort(&mut risks);
     let names = |is_meant: &dyn Fn(&Service) -> bool| -> Vec<String> {
@@ -124,6 +119,7 @@ pub(super) fn play(
         unplaced: with_remedies(fork, waiting(simulation, fork, stack), guessed_placement),
         guessed_placement,
         short,
+        starting: Vec::new(),
         risks,
         picture: picture::svg_of_change(&before.store, fork, scenario),
         reserves: reserves(&context.store),
@@ -135,7 +131,8 @@ pub(super) fn play(
         judge::assume_unseen(&mut plan, before, scenario, config, options);
     }
     judge::judge(&mut plan, &troubles, run.findings(simulation, warm_at));
-    plan
+    judge::add_spec_findings(&mut plan, fork, scenario);
+    (plan, run.fork)
 }
 
 /// Whether a job has begun another iteration since `before`.

@@ -18,48 +18,69 @@ impl Deployment {
         rested_at: SimTime,
         directory: &str,
     ) -> ParsedScenario {
-        let (mut scenario, used) = (cluster.clone(), super::variables::used(cluster, self));
-        let inside = |name: &str| {
-            let name = name.strip_prefix(directory)?.strip_prefix('/')?;
-            Some(name.to_owned())
-        };
-        // A new version of a stack file often has the same name as the deployed one.
-        let is_taken =
-            |name: &String| inside(name).is_some_and(|name| cluster.files.contains_key(&name));
-        let folder = if cluster.files.keys().any(is_taken) {
-            ASIDE
-        } else {
-            ""
-        };
-        let called = |name: &String| match inside(name) {
-            Some(name) => format!("{folder}{name}"),
-            None => name.clone(),
-        };
-        let files = cluster.files.iter();
-        scenario.files = files
-            .map(|(name, text)| (called(name), text.clone()))
-            .collect_tree();
-        let question = Self {
-            files: self.files.iter().map(called).collect(),
-            ..self.clone()
-        };
-        let at = SimTime(rested_at.as_nanos().next_multiple_of(SECOND));
-        let action = Action::Run {
-            on: scenario.first_manager().to_owned(),
-            line: question.line(cluster, options),
-        };
-        scenario.steps.push(Step::new(at, action));
-        // Steps that only read may come later.
-        scenario.steps.order_by_key(|step| step.at);
-        // `at: end` was written about the cluster without the deployment, which may well change it.
-        let before = SimTime(at.as_nanos().saturating_sub(MILLISECOND));
-        for expectation in &mut scenario.expectations {
-            if expectation.when == When::End {
-                expectation.when = When::At(before);
-            }
-        }
-        scenario.until = scenario.until.map(|until| until.max(at + WATCH_NS));
-        scenario.environment.retain(|name, _| used.contains(name));
-        scenario
+        rehearsal_of(
+            std::slice::from_ref(self),
+            cluster,
+            options,
+            rested_at,
+            directory,
+        )
     }
+}
+
+/// [`Deployment::rehearsal`] for several stacks, which one line deploys in their order.
+pub(crate) fn rehearsal_of(
+    stacks: &[Deployment],
+    cluster: &ParsedScenario,
+    options: &PlanOptions,
+    rested_at: SimTime,
+    directory: &str,
+) -> ParsedScenario {
+    let (mut scenario, used) = (cluster.clone(), super::variables::used(cluster, stacks));
+    let inside = |name: &str| {
+        let name = name.strip_prefix(directory)?.strip_prefix('/')?;
+        Some(name.to_owned())
+    };
+    // A new version of a stack file often has the same name as the deployed one.
+    let is_taken =
+        |name: &String| inside(name).is_some_and(|name| cluster.files.contains_key(&name));
+    let folder = if cluster.files.keys().any(is_taken) {
+        ASIDE
+    } else {
+        ""
+    };
+    let called = |name: &String| match inside(name) {
+        Some(name) => format!("{folder}{name}"),
+        None => name.clone(),
+    };
+    let files = cluster.files.iter();
+    scenario.files = files
+        .map(|(name, text)| (called(name), text.clone()))
+        .collect_tree();
+    let lines = stacks.iter().map(|it| {
+        let files = it.files.iter().map(called).collect();
+        Deployment {
+            files,
+            ..it.clone()
+        }
+        .line(cluster, options)
+    });
+    let at = SimTime(rested_at.as_nanos().next_multiple_of(SECOND));
+    let action = Action::Run {
+        on: scenario.first_manager().to_owned(),
+        line: lines.collect::<Vec<_>>().join(" && "),
+    };
+    scenario.steps.push(Step::new(at, action));
+    // Steps that only read may come later.
+    scenario.steps.order_by_key(|step| step.at);
+    // `at: end` was written about the cluster without the deployment, which may well change it.
+    let before = SimTime(at.as_nanos().saturating_sub(MILLISECOND));
+    for expectation in &mut scenario.expectations {
+        if expectation.when == When::End {
+            expectation.when = When::At(before);
+        }
+    }
+    scenario.until = scenario.until.map(|until| until.max(at + WATCH_NS));
+    scenario.environment.retain(|name, _| used.contains(name));
+    scenario
 }

@@ -78,7 +78,7 @@ pub enum RiskKind {
 
 impl RiskKind {
     /// The kind of finding that it is, or is the risk of.
-    pub(super) const fn finding(self) -> FindingKind {
+    pub(crate) const fn finding(self) -> FindingKind {
         match self {
             Self::DataLeftBehind => FindingKind::DataLeftBehind,
             Self::DataPruned => FindingKind::DataPruned,
@@ -184,13 +184,17 @@ pub(super) fn sort(risks: &mut [Risk]) {
 }
 
 /// Services that are meant to wait for others.
-pub(super) fn depends_on(stack: &str, config: &StackConfig) -> Vec<Risk> {
+pub(super) fn depends_on(before: &Context, stack: &str, config: &StackConfig) -> Vec<Risk> {
     let services = config.services.iter();
     let risk = |service: &ServiceConfig| {
         let names = service.depends_on();
         let name = compose::scoped(stack, &service.name);
         let message = message::depends_on(&names);
-        (!names.is_empty()).then(|| Risk::new(RiskKind::DependsOn, &name, "", message))
+        (!names.is_empty()).then(|| Risk {
+            // The swarm does not store it, so it is new only with its service.
+            is_new: before.store.service_by_name(&name).is_none(),
+            ..Risk::new(RiskKind::DependsOn, &name, "", message)
+        })
     };
     services.filter_map(risk).collect()
 }
@@ -359,7 +363,10 @@ fn start_first(risks: &mut Vec<Risk>, context: &Context, service: &Service, poss
     let (name, task) = (service.name(), &service.spec.task);
     let mounts = task.container.mounts.iter();
     let mut written = mounts.filter(|mount| {
-        !mount.read_only && matches!(mount.kind, MountType::Volume | MountType::Bind)
+        // The socket of docker holds no data, and each task has a nameless volume to itself.
+        !mount.read_only
+            && (mount.kind == MountType::Volume && !mount.source.is_empty()
+                || host_path(mount).is_some())
     });
     if let (1, Some(mount)) = (wanted, written.next()) {
         let message = message::two_writers(&mount.source);
@@ -398,7 +405,10 @@ fn start_first(risks: &mut Vec<Risk>, context: &Context, service: &Service, poss
 fn restarts(risks: &mut Vec<Risk>, service: &Service) {
     let (name, task) = (service.name(), &service.spec.task);
     let condition = task.restart.unwrap_or_default().condition;
-    if condition == RestartCondition::None && !service.spec.mode.is_job() {
+    if condition == RestartCondition::None
+        && !service.spec.mode.is_job()
+        && replicas(service) != Some(0)
+    {
         let message = message::never_restarts();
         risks.push(Risk::new(RiskKind::NeverRestarts, name, "", message));
     }

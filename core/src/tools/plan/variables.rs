@@ -60,10 +60,16 @@ pub fn override_variables(
     }
 }
 
-/// The variables that a deployment uses, and the steps of its cluster.
-pub(super) fn used(cluster: &Scenario, question: &Deployment) -> BTreeSet<String> {
+/// The variables that deployments use, and the steps of their cluster.
+pub(super) fn used(cluster: &Scenario, stacks: &[Deployment]) -> BTreeSet<String> {
     let mut names = used_by_steps(cluster);
-    names.extend(variable_uses(&cluster.client(), &question.files).unwrap_or_default());
+    let client = cluster.client();
+    names.extend(
+        stacks
+            .iter()
+            .filter_map(|it| variable_uses(&client, &it.files))
+            .flatten(),
+    );
     names
 }
 

@@ -1,13 +1,14 @@
 //! What `check`, `check --depth`, `plan`, `maintain` and `size` have in common: one way to `settle` a cluster, to list
 //! its failure `domains`, to maintain a node as an `operator` does, to send `clients`, and to look at the `loss` of nodes.
 //!
-//! What they find wrong comes from one observer, [`finding`](crate::run::report::finding).
+//! What they find wrong comes from one observer, [`finding`](crate::run::report::finding), and from the `specs`.
 
 mod clients;
 mod domains;
 mod loss;
 mod operator;
 mod settle;
+mod specs;
 mod unplaced;
 
 pub(crate) use clients::{ClientHabit, complete_entrances, open_entrances, proxy_wait_ns};
@@ -18,6 +19,7 @@ pub(crate) use loss::{Aftermath, Majority, lose};
 pub(crate) use operator::{NodeTurn, PATIENCE_NS, Patience, SwarmOperator, next_second};
 pub use settle::SettledCluster;
 pub(crate) use settle::without_reads;
+pub(crate) use specs::{late_check_ns, spec_findings};
 pub use unplaced::Unplaced;
 pub(crate) use unplaced::{newly_unplaced, remedies, unplaced};
 

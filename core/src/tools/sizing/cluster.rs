@@ -5,7 +5,7 @@ use crate::run::scenario::{NodeSetup, ParsedScenario, default_address};
 use crate::run::simulation::RunOptions;
 use crate::shell::HostShells;
 use crate::state::model::{Labels, NodeRole};
-use crate::tools::plan::{Deployment, assume_external, assume_nodes};
+use crate::tools::plan::{Deployment, NodeWishes, assume_external, specs_of};
 
 /// A cluster whose number of workers can change.
 #[derive(Clone, Debug)]
@@ -135,9 +135,15 @@ impl ResizableCluster {
                     &stack.files,
                     &created,
                 ));
-                assumed.extend(assume_nodes(&mut scenario, client, &stack.files));
                 created.extend(stack.networks(client).0);
             }
+            let specs: Vec<_> = stacks
+                .iter()
+                .flat_map(|it| specs_of(client, &it.stack, &it.files))
+                .collect();
+            let granted = NodeWishes::of(&specs).grant(&mut scenario.nodes);
+            assumed.extend(granted.assumed);
+            added.retain(|it| !granted.pinned.contains(it));
             if let Some(label) = &self.zone {
                 assumed.push(format!("zones {} with the label {label}", ZONES.join(", ")));
                 for (node, zone) in scenario.nodes.iter_mut().zip(ZONES.iter().cycle()) {

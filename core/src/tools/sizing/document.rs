@@ -11,32 +11,47 @@ use crate::state::message::listed;
 /// At most this many obstacles are listed.
 const OBSTACLES_SHOWN: usize = 10;
 
-/// The document of a size.
-pub fn document(sizing: &Sizing) -> Document {
-    let mut parts = vec![DocumentPart::Table(rooms(&sizing.nodes))];
-    let mut section = |heading: &str, verdict: Rating, obstacles: &[Obstacle]| {
-        if !obstacles.is_empty() {
-            parts.push(DocumentPart::Heading(heading.to_owned()));
-            let items = obstacles.iter().take(OBSTACLES_SHOWN);
-            let mut items: Vec<ListItem> = items.map(|one| item(verdict, one)).collect();
-            let more = obstacles.len() - items.len();
-            if more > 0 {
-                items.push(ListItem::new(format!(
-                    "and {more} more; --format json has all"
-                )));
-            }
-            parts.push(DocumentPart::List(items));
-        }
-    };
+/// What a folded report keeps: the nodes, and what fails with fewer.
+pub(crate) fn folded_parts(sizing: &Sizing) -> Vec<DocumentPart> {
     let limit = match sizing.workers {
         Some(_) => "What fails with one worker less",
         None => "What fails, however many workers there are",
     };
-    section(limit, Rating::Warning, &sizing.limit);
-    section(
+    let mut parts = vec![DocumentPart::Table(rooms(&sizing.nodes))];
+    parts.extend(section(limit, Rating::Warning, &sizing.limit));
+    parts
+}
+
+fn section(heading: &str, verdict: Rating, obstacles: &[Obstacle]) -> Vec<DocumentPart> {
+    if obstacles.is_empty() {
+        return Vec::new();
+    }
+    let items = obstacles.iter().take(OBSTACLES_SHOWN);
+    let mut items: Vec<ListItem> = items.map(|one| item(verdict, one)).collect();
+    let more = obstacles.len() - items.len();
+    if more > 0 {
+        items.push(ListItem::new(format!(
+            "and {more} more; --format json has all"
+        )));
+    }
+    vec![
+        DocumentPart::Heading(heading.to_owned()),
+        DocumentPart::List(items),
+    ]
+}
+
+/// The document of a size.
+pub fn document(sizing: &Sizing) -> Document {
+    let mut parts = folded_parts(sizing);
+    parts.extend(section(
         "No number of workers helps",
         Rating::Bad,
         &sizing.unavoidable,
+    ));
+    parts.extend(
+        sizing
+            .verdict
+            .other_findings(|it| !it.kind.is_of_specs(), true),
     );
 
     sizing.verdict.sign_rehearsal(Document {

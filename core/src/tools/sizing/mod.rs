@@ -12,12 +12,14 @@ mod search;
 mod spare_room;
 mod trial;
 
+use std::sync::Arc;
+
 use serde::Serialize;
 
 pub use cluster::ResizableCluster;
 pub use document::document;
+pub(crate) use document::folded_parts;
 
-use crate::base::collections::StableSort as _;
 use crate::base::diagnostic::Diagnostics;
 use crate::run::report::finding::{FindingKind, RatedFinding, SwarmFinding};
 use crate::run::report::rooms::NodeCapacity;
@@ -26,6 +28,7 @@ use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::{RunOptions, Simulation};
 use crate::state::message::finding;
 use crate::tools::plan::{self, SettledCluster};
+use crate::tools::rehearse::spec_findings;
 use search::SizeSearch;
 use trial::Bound;
 
@@ -175,7 +178,19 @@ pub fn size(
     stacks: &[plan::Deployment],
     lose: &Lose,
 ) -> Result<Sizing, Error> {
-    let (present, stacks) = (cluster.present_workers(), &in_order(cluster, stacks));
+    size_and_deploy(cluster, stacks, lose).map(|it| it.0)
+}
+
+/// The same, with the cluster of that size.
+pub(crate) fn size_and_deploy(
+    cluster: &ResizableCluster,
+    stacks: &[plan::Deployment],
+    lose: &Lose,
+) -> Result<(Sizing, Arc<Simulation>), Error> {
+    let (present, stacks) = (
+        cluster.present_workers(),
+        &plan::Deployment::in_order(stacks, &cluster.client()),
+    );
     let bound = Bound::find(cluster, stacks, lose)?;
     let given = cluster.with_workers(present.unwrap_or(1), stacks).scenario;
     let mut cluster = cluster.clone();
@@ -195,8 +210,9 @@ pub fn size(
         Some((_, trial)) => trial.obstacles()?,
         None => Vec::new(),
     };
-    let (unavoidable, findings) = enough.unavoidable()?.into_iter().unzip();
-    Ok(Sizing {
+    let (unavoidable, mut findings): (_, Vec<_>) = enough.unavoidable()?.into_iter().unzip();
+    findings.extend(spec_findings(enough.simulation.swarm(), &given, &|_| true));
+    let sizing = Sizing {
         schema_version: SCHEMA_VERSION,
         lose: match lose {
             Lose::Nothing => None,
@@ -211,25 +227,8 @@ pub fn size(
         nodes: enough.nodes(),
         assumed: enough.assumed,
         verdict: size_verdict(&given, &enough.simulation, &cluster.options)?,
-    }
-    .judged(findings))
-}
-
-/// The stacks by name, each after those whose networks it uses. What fits depends on the order of deployment, and the
-/// answer must not depend on the order of arguments.
-fn in_order(cluster: &ResizableCluster, stacks: &[plan::Deployment]) -> Vec<plan::Deployment> {
-    let client = cluster.client();
-    let mut left: Vec<_> = stacks.iter().map(|it| (it, it.networks(&client))).collect();
-    left.order_by(|(a, _), (b, _)| (&a.stack, &a.files).cmp(&(&b.stack, &b.files)));
-    let mut ordered = Vec::new();
-    while !left.is_empty() {
-        let is_to_come = |name: &String| left.iter().any(|(_, (own, _))| own.contains(name));
-        let next = left
-            .iter()
-            .position(|(_, (_, external))| !external.iter().any(is_to_come));
-        ordered.push(left.remove(next.unwrap_or(0)).0.clone());
-    }
-    ordered
+    };
+    Ok((sizing.judged(findings), enough.simulation))
 }
 
 /// The set-up counts as it was given: a smaller cluster may lack the nodes that its steps name.

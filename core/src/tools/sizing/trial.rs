@@ -66,9 +66,7 @@ impl<'t> SizeTrial<'t> {
     ) -> Result<Self, Error> {
         let (simulation, grown) = deployed(cluster, workers, stacks)?;
         // Without its node, such a service is a reason to keep the node.
-        let is_whole = cluster
-            .present_workers()
-            .is_none_or(|present| workers >= present);
+        let is_whole = workers >= cluster.present_workers().unwrap_or(bound.worker_count);
         let (never_placed, unplaced) = rehearse::unplaced(simulation.swarm(), None)
             .into_iter()
             .partition(|one| is_whole && bound.has(one.service()));
@@ -318,6 +316,8 @@ pub(super) struct Bound {
     services: FlatSet<String>,
     /// The nodes that they need.
     pub(super) nodes: FlatSet<String>,
+    /// How many of these are workers.
+    worker_count: usize,
 }
 
 impl Bound {
@@ -347,6 +347,11 @@ impl Bound {
                 bound.nodes.extend(plan::possible_nodes(context, service));
             }
         }
+        let needed = context
+            .store
+            .nodes()
+            .filter(|it| bound.nodes.contains(it.hostname()));
+        bound.worker_count = needed.filter(|it| it.role == NodeRole::Worker).count();
         Ok(bound)
     }
 

@@ -601,6 +601,26 @@ export const ko: Wording = {
   "finding.keep_with_data": () =>
     "제약 조건으로 서비스를 데이터가 있는 노드에 고정하거나, 모든 노드가 접근할 수 있는 스토리지를 쓰세요",
   "finding.one_writer": () => `${code("order: stop-first")}로 업데이트하고, 스토리지가 두 번째 쓰기를 막게 하세요`,
+  "finding.awaits_health": ({ interval_ns }) =>
+    `새 태스크가 첫 헬스 체크까지 ${duration(interval_ns)} 동안 기다리며, 그때까지 요청을 받지 않습니다`,
+  "finding.replicas_share_data": ({ service, storage }) =>
+    `데이터베이스 ${service}의 두 태스크가 ${storage}에 동시에 쓸 수 있습니다`,
+  "finding.services_share_data": ({ service, other, storage }) =>
+    `데이터베이스 ${service}, ${other} 둘 다 ${storage}에 쓸 수 있습니다`,
+  "finding.no_window": ({ service, attempts }) =>
+    `${service}: ${code("max_attempts")}에 ${code("window")}가 없어서 태스크는 통틀어 ${attempts}번만 재시작됩니다`,
+  "finding.overcommitted": ({ node, limits, memory }) =>
+    `${node}의 메모리 제한 합계는 ${limits}인데 메모리는 ${memory}입니다`,
+  "finding.nothing_reserved": () => "예약이 없어서 스케줄러가 한 노드에 태스크를 얼마든지 놓습니다",
+  "finding.add_start_period": () =>
+    `5초마다 검사하는 ${code("start_period")}를 추가하거나 ${code("interval")}을 줄이세요`,
+  "finding.set_variable": ({ variable }) =>
+    `${code("environment")}에 ${variable} 또는 ${variable}_FILE을 설정하세요`,
+  "finding.retry_at_start": () => "프로그램이 기다리거나 재시도하게 하고, 재시작 횟수를 제한하지 마세요",
+  "finding.own_volume": () => "데이터베이스마다 레플리카 하나와 전용 볼륨을 주세요",
+  "finding.keep_volume": () => "이름 있는 볼륨의 이름을 유지하거나, 배포 전에 데이터를 복사하세요",
+  "finding.add_window": () => `${code("window")}를 추가하거나 ${code("max_attempts")}를 빼세요`,
+  "finding.reserve": () => `태스크에 필요한 양을 ${code("deploy.resources.reservations")}에 적으세요`,
   "finding.have_key": () => "매니저를 재부팅할 때마다 잠금 해제 키를 준비해 두세요",
   "finding.see_failed_tasks": () =>
     `${code("docker service ps --no-trunc")}로 새 태스크가 실패한 이유를 볼 수 있습니다`,
@@ -721,6 +741,7 @@ export const ko: Wording = {
   "experiment.holds": () => "충족",
   "experiment.fails": () => "충족 안 됨",
   "experiment.answer": ({ what, value }) => `${say(what)}: ${say(value)}`,
+  "experiment.but": ({ answer, other }) => `${say(answer)}, 하지만 ${say(other)}`,
   "experiment.nothing_wrong": () => "문제 없음",
   "experiment.by_chance": ({ answer, runs, count }) => `${say(answer)} (${runs}번 중 ${count}번)`,
   "experiment.often": ({ runs, count, other }) => `${runs}번 중 ${count}번, 그 밖에는 ${say(other)}`,

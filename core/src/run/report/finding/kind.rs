@@ -129,7 +129,7 @@ findings! {
     /// All tasks of a service run on one node, though others could take them.
     SameNode "same-node" or DOWN, Service, Medium..=Medium;
     /// A task with a local volume may move to another node.
-    LocalVolume "local-volume" or &["data-left-behind"], Service, Medium..=Medium;
+    LocalVolume "local-volume" or &["data-left-behind"], Service, Medium..=Medium, finding::keep_with_data;
     /// An update stops all tasks at once.
     UpdateStopsAll "update" or DOWN, Service, Medium..=Medium;
     /// The next task of a slot may start before the previous one has stopped.
@@ -143,7 +143,7 @@ findings! {
     /// A mounted path may not exist on every node.
     BindMount "bind-mount", Service, Low..=Low;
     /// `depends_on` has no effect in a swarm.
-    DependsOn "depends-on", Service, Low..=Low;
+    DependsOn "depends-on", Service, Low..=Low, finding::retry_at_start;
     /// The swarm has one manager.
     SingleManager "single-manager" or &["quorum"], Swarm, Low..=Low;
     /// A service has one task.
@@ -152,6 +152,18 @@ findings! {
     NoHealthCheck "no-health-check", Service, Low..=Low;
     /// A manager runs tasks.
     BusyManagers "busy-managers", Node, Low..=Low;
+    /// A well-known image lacks a variable without which it exits.
+    Exits "exits", Service, High..=High;
+    /// Two containers of a well-known database can have the same data directory.
+    SharedData "shared-data" or &["two-writers"], Service, High..=High, finding::own_volume;
+    /// A task gets no requests for more than a minute, until its first health check.
+    LateHealthCheck "late-health-check", Service, Medium..=Medium, finding::add_start_period;
+    /// `max_attempts` has no `window`, so restarts add up for as long as the spec stays. It fails no gate.
+    NoRestartWindow "no-restart-window" or &["restarts-used-up"], Service, Low..=Low, finding::add_window;
+    /// The memory limits of the tasks on a node are more than its memory. It fails no gate.
+    Overcommitted "overcommitted", Node, Low..=Low, finding::reserve;
+    /// No service reserves CPU or memory. It fails no gate.
+    NothingReserved "nothing-reserved", Swarm, Low..=Low, finding::reserve;
 }
 
 impl FindingKind {
@@ -194,6 +206,27 @@ impl FindingKind {
     /// Whether it is about tasks that are missing for good.
     pub(crate) const fn is_shortage(self) -> bool {
         matches!(self, Self::Short | Self::RestartsUsedUp | Self::Loop)
+    }
+
+    /// Whether it is a remark, which every report makes and no gate fails for.
+    pub(crate) const fn is_remark(self) -> bool {
+        matches!(
+            self,
+            Self::NoRestartWindow | Self::Overcommitted | Self::NothingReserved
+        )
+    }
+
+    /// Whether the specs show it, without any run.
+    pub(crate) const fn is_of_specs(self) -> bool {
+        matches!(
+            self,
+            Self::Exits
+                | Self::SharedData
+                | Self::LateHealthCheck
+                | Self::NoRestartWindow
+                | Self::Overcommitted
+                | Self::NothingReserved
+        )
     }
 
     /// Whether it is about a time or an event in the past of a run. The others show in its present state.

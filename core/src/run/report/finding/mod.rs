@@ -6,6 +6,7 @@
 
 mod kind;
 mod observer;
+mod review;
 mod severity;
 mod trouble;
 
@@ -17,6 +18,8 @@ use serde::{Deserialize, Serialize};
 pub use kind::{FindingKind, SubjectKind};
 pub(crate) use observer::{SwarmObserver, left_data, outage_remedy, worst_first};
 pub use observer::{of, since};
+pub use review::Advice;
+pub(crate) use review::FindingReview;
 pub use severity::FindingSeverity;
 pub(crate) use severity::OUTAGE_MIN_NS;
 pub(crate) use trouble::ServiceTrouble;
@@ -149,6 +152,9 @@ pub struct RatedFinding {
     /// The owner, ticket and expiry date of the entry that accepts it, or that did until it expired.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub acceptance: Option<Arc<Acceptance>>,
+    /// What it means for the stack files, if the command was given any.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) review: Option<Box<FindingReview>>,
     /// Whether it has ended by the end of its run.
     #[serde(skip)]
     pub(crate) is_over: bool,
@@ -183,6 +189,7 @@ impl From<SwarmFinding> for RatedFinding {
             acceptance: None,
             is_over: finding.is_over,
             lasting_ns: finding.lasting_ns,
+            review: None,
             repeats: None,
             place: None,
             former: None,
@@ -216,6 +223,23 @@ impl RatedFinding {
 
     pub(crate) fn at(self, place: Option<FileLocation>) -> Self {
         Self { place, ..self }
+    }
+
+    /// See [`FindingReview::is_obvious`].
+    pub(crate) fn is_obvious(&self) -> bool {
+        self.review.as_ref().is_some_and(|it| it.is_obvious)
+    }
+
+    /// Whether it is intended, or so rare that no random run has had it.
+    pub(crate) fn is_minor(&self) -> bool {
+        self.review
+            .as_ref()
+            .is_some_and(|it| it.is_intended || it.odds.is_some_and(|it| it.broken == 0))
+    }
+
+    /// See [`FindingReview::is_old`].
+    pub(crate) fn is_old(&self) -> bool {
+        self.review.as_ref().is_some_and(|it| it.is_old)
     }
 
     /// The kind and the subject under which it is shown.

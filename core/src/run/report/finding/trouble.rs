@@ -1,6 +1,7 @@
 //! What is wrong with a service now, and will not end by itself.
 
 use super::{FindingKind, FindingSeverity, SwarmFinding, SwarmObserver};
+use crate::base::units::Duration;
 use crate::run::report::problems;
 use crate::run::report::stalls::{self, Stall, StallKind};
 use crate::state::message::{Message, finding, joined, placement, problem, service as message};
@@ -19,6 +20,8 @@ pub(crate) struct ServiceTrouble {
     pub(crate) remedy: Option<Message>,
     /// Whether all that is wrong is that tasks fit on no node.
     pub(crate) is_unplaced: bool,
+    /// Whether the missing tasks have started, and only wait for their first health check.
+    pub(crate) awaits_health: bool,
 }
 
 impl ServiceTrouble {
@@ -34,6 +37,9 @@ impl ServiceTrouble {
         finding.remedy = self.remedy.clone().or(finding.remedy);
         if self.kind.is_shortage() {
             finding.severity = FindingSeverity::of_shortfall(self.running);
+        }
+        if self.awaits_health {
+            finding.severity = FindingSeverity::High;
         }
         finding
     }
@@ -62,6 +68,7 @@ impl SwarmObserver<'_> {
                 why: joined(reasons, placement::reasons),
                 remedy: own().next_back().map(|it: &Stall| it.remedy.clone()),
                 is_unplaced: false,
+                awaits_health: false,
             }
         };
         let error = || self.last_error(service).into_iter();
@@ -92,10 +99,12 @@ impl SwarmObserver<'_> {
                 FindingKind::Short
             };
             let reasons = error().filter(|_| !is_unplaced);
-            found.push(ServiceTrouble {
-                is_unplaced,
-                ..trouble(kind, SHORTAGE, reasons.collect())
-            });
+            let mut one = trouble(kind, SHORTAGE, reasons.collect());
+            if let Some(wait_ns) = self.health_wait_ns(service).filter(|_| one.why.is_none()) {
+                one.why = Some(finding::awaits_health(Duration(wait_ns)));
+                (one.remedy, one.awaits_health) = (Some(finding::add_start_period()), true);
+            }
+            found.push(ServiceTrouble { is_unplaced, ..one });
         }
 
         let state = service.update_status.as_ref().map(|it| it.state);
@@ -119,6 +128,18 @@ impl SwarmObserver<'_> {
             found.push(trouble(FindingKind::Pitfall, pitfalls, Vec::new()));
         }
         found
+    }
+
+    /// The time until the first health check, if a task of a service still waits for it.
+    fn health_wait_ns(&self, service: &Service) -> Option<u64> {
+        let context = &self.simulation.swarm().kernel;
+        context.store.tasks_of_service(service.id).find_map(|task| {
+            let wait_ns = task.spec.container.healthcheck.as_ref()?.first_wait_ns()?;
+            (task.is_wanted()
+                && task.status.state == TaskState::Starting
+                && context.now.since(task.status.timestamp) <= wait_ns)
+                .then_some(wait_ns)
+        })
     }
 
     /// The error of the task of a service that failed last.

@@ -8,10 +8,11 @@ use crate::state::context::{ServiceOverrides, SpecOverride};
 use crate::state::model::{SpecEdit, UpdateOrder};
 
 /// What can be changed of a service.
-pub(super) const KEYS: [&str; 12] = [
+pub(super) const KEYS: [&str; 13] = [
     "replicas",
     "update-order",
     "health-check",
+    "health-start-period",
     "constraint",
     "max-per-node",
     "spread",
@@ -55,6 +56,7 @@ pub(super) fn parse(key: &str, value: &str) -> Result<SpecEdit, EditError> {
         ("update-failure-action", "continue") => SpecEdit::ContinueOnFailure,
         ("update-failure-action", "pause") => SpecEdit::PauseOnFailure,
         ("update-failure-action", _) => return Err(wrong("`pause`, `continue` or `rollback`")),
+        ("health-start-period", _) => SpecEdit::StartPeriod(duration_ns(value)?),
         ("stop-grace-period", _) => SpecEdit::StopGrace(duration_ns(value)?),
         ("restart-window", _) => SpecEdit::RestartWindow(duration_ns(value)?),
         ("restart-condition", "any") => SpecEdit::RestartAlways,
@@ -85,6 +87,7 @@ pub(crate) fn written(it: &SpecOverride) -> String {
         SpecEdit::RollBackOnFailure => ("update-failure-action", "rollback".to_owned()),
         SpecEdit::ContinueOnFailure => ("update-failure-action", "continue".to_owned()),
         SpecEdit::PauseOnFailure => ("update-failure-action", "pause".to_owned()),
+        SpecEdit::StartPeriod(ns) => ("health-start-period", format_duration(*ns)),
         SpecEdit::StopGrace(ns) => ("stop-grace-period", format_duration(*ns)),
         SpecEdit::RestartWindow(ns) => ("restart-window", format_duration(*ns)),
         SpecEdit::RestartAlways => ("restart-condition", "any".to_owned()),

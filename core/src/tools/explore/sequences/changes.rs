@@ -6,11 +6,13 @@ use crate::base::diagnostic::Span;
 use crate::base::time::{SECOND, SimTime};
 use crate::base::units::Bytes;
 use crate::node::traffic::TrafficTarget;
+use crate::run::report::finding::Advice;
 use crate::run::scenario::{Action, Claim, NodeSetup, ParsedScenario, Scenario, Step, twin};
 use crate::shell::quoted;
 use crate::state::engine::Behaviour;
 use crate::state::model::{
-    Availability, FailureAction, NodeRole, RestartCondition, Service, SpecEdit, UpdateOrder,
+    Availability, FailureAction, NodeRole, RestartCondition, RestartPolicy, Service, SpecEdit,
+    UpdateOrder,
 };
 use crate::state::registry::image_of;
 use crate::swarm::Swarm;
@@ -49,6 +51,16 @@ pub(in crate::tools::explore) enum RemedyChange {
 }
 
 impl RemedyChange {
+    pub(super) fn advice(&self, swarm: &Swarm) -> Advice {
+        Advice {
+            what: self.what(),
+            command: self.command(),
+            stack_line: self.stack_line(),
+            costs: self.price(swarm),
+            assumes: self.assumes(swarm),
+        }
+    }
+
     /// The change in words.
     pub(super) fn what(&self) -> String {
         match self {
@@ -359,6 +371,20 @@ fn new_nodes(swarm: &Swarm, scenario: &Scenario, service: &Service) -> Vec<Remed
     all
 }
 
+/// A window for a limit of restarts that has none.
+pub(crate) fn restart_window(restart: &RestartPolicy) -> Option<SpecEdit> {
+    let attempts_ns = restart
+        .delay_ns
+        .saturating_mul(restart.max_attempts.saturating_mul(2));
+    (restart.max_attempts > 0 && restart.window_ns == 0)
+        .then(|| SpecEdit::RestartWindow(attempts_ns.max(RESTART_WINDOW_NS)))
+}
+
+/// A change of a service as a report tells it.
+pub(crate) fn advice_for(swarm: &Swarm, service: &str, edit: SpecEdit) -> Advice {
+    RemedyChange::Spec(service.to_owned(), edit).advice(swarm)
+}
+
 fn spec_edits(
     swarm: &Swarm,
     scenario: &Scenario,
@@ -367,13 +393,7 @@ fn spec_edits(
 ) -> Vec<SpecEdit> {
     let (task, update) = (&service.spec.task, service.spec.update);
     let restart = task.restart.unwrap_or_default();
-    let mut all = Vec::new();
-    if restart.max_attempts > 0 && restart.window_ns == 0 {
-        let attempts_ns = restart
-            .delay_ns
-            .saturating_mul(restart.max_attempts.saturating_mul(2));
-        all.push(SpecEdit::RestartWindow(attempts_ns.max(RESTART_WINDOW_NS)));
-    }
+    let mut all = Vec::from_iter(restart_window(&restart));
     all.extend((restart.max_attempts > 0).then_some(SpecEdit::UnlimitedRestarts));
     all.extend((restart.condition != RestartCondition::Any).then_some(SpecEdit::RestartAlways));
     let image = image_of(&swarm.kernel.settings, task);

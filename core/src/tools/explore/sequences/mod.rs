@@ -32,12 +32,13 @@ use crate::base::time::MINUTE;
 use crate::run::scenario::FaultKind;
 use crate::run::simulation::Budget;
 
+pub use crate::run::report::finding::Advice;
 pub use batch::SequenceBatch;
+pub(crate) use changes::{advice_for, restart_window};
 pub use findings::{Coverage, SequenceFinding, SequenceFindings};
 pub use play::{LevelRun, SequencePlayer, SequenceResult};
 pub use remedy::{RemedyTrial, TestedRemedy};
 pub use story::{Counterexample, StoryFault, StoryStep};
-pub use trial::Advice;
 pub use view::{RemedyView, StoriesView, StorySearch, StoryStepView, StoryView};
 
 /// The limits of a search for sequences.

@@ -12,10 +12,11 @@ use super::play::{SequencePlayer, SequenceResult};
 use super::space::SearchSpace;
 use super::story::Counterexample;
 use super::tree::{SequenceTree, TreeRun};
-use super::trial::{Advice, TrialCluster, TrialResult};
-use super::{GoOn, SequenceSearch};
+use super::trial::{TrialCluster, TrialResult};
+use super::{Advice, GoOn, SequenceSearch};
 use crate::base::rng::Stream;
 use crate::base::time::{MINUTE, SimTime};
+use crate::run::report::finding::RatedFinding;
 use crate::run::report::verdict::Certainty;
 use crate::run::scenario::{Operation, OperationKind, ParsedScenario};
 use crate::run::simulation::RunOptions;
@@ -137,6 +138,31 @@ impl TestedRemedy {
     }
 }
 
+impl SequenceFindings {
+    /// Gives the odds of their stories to the findings about stack files.
+    pub fn note_odds(&mut self) {
+        for finding in &self.requirements {
+            let odds = finding.counterexample.as_ref().and_then(|it| it.odds);
+            self.verdict
+                .reviews(&|it| finding.requirement.is_violated_by(it))
+                .for_each(|it| it.odds = odds);
+        }
+    }
+
+    /// Takes the result of [`SequenceBatch::remedy`] for each requirement.
+    pub fn set_remedies(&mut self, remedies: Vec<Option<RemedyTrial>>) {
+        for (finding, remedy) in self.requirements.iter_mut().zip(remedies) {
+            let is_meant = |it: &RatedFinding| finding.requirement.is_violated_by(it);
+            if let Some(trial) = &remedy {
+                let change = trial.found.as_ref().map(TestedRemedy::advice);
+                self.verdict
+                    .note_trial(&is_meant, change.as_ref(), &trial.rejected);
+            }
+            finding.remedy = remedy;
+        }
+    }
+}
+
 impl SequenceBatch {
     /// Tries remedies for the requirement with this index. None unless it breaks and the search asks for them.
     pub fn remedy(
@@ -145,7 +171,12 @@ impl SequenceBatch {
         index: usize,
         go_on: GoOn<'_>,
     ) -> Option<RemedyTrial> {
-        let ranked = findings.ranked();
+        let mut ranked = findings.ranked();
+        if findings.verdict.is_reviewed() {
+            let worst = findings.verdict.worst_news();
+            ranked.retain(|it| worst.iter().any(|one| it.1.requirement.is_violated_by(one)));
+            ranked.iter().find(|it| it.0 == index)?;
+        }
         let is_favoured = ranked.iter().take(FAVOURED_COUNT).any(|it| it.0 == index);
         let count = if is_favoured {
             ranked.len().min(FAVOURED_COUNT)

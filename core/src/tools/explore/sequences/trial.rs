@@ -3,15 +3,13 @@
 
 use std::cell::RefCell;
 
-use serde::Serialize;
-
 use super::SequenceSearch;
 use super::branch::{FaultSource, SequenceBranch};
 use super::changes::{RemedyChange, RemedyNeed, candidates};
 use super::space::SearchSpace;
 use crate::base::collections::FlatSet;
 use crate::base::time::SimTime;
-use crate::run::report::finding::{FindingKind, SwarmFinding};
+use crate::run::report::finding::{Advice, FindingKind, SwarmFinding};
 use crate::run::scenario::{Operation, OperationFilter, OperationKind, ParsedScenario};
 use crate::run::simulation::{Budget, RunOptions, Simulation};
 use crate::tools::explore::cases::CaseList;
@@ -20,23 +18,6 @@ use crate::tools::rehearse::{is_meant, next_second};
 
 /// Costs are looked for in this many operations of each kind.
 const PROBE_COUNT_MAX: usize = 6;
-
-/// A change as a report tells it.
-#[derive(Clone, Debug, Serialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-#[non_exhaustive]
-pub struct Advice {
-    /// The change in words.
-    pub what: String,
-    /// The command that makes it; none for new nodes.
-    pub command: Option<String>,
-    /// The same in the service's entry of a stack file.
-    pub stack_line: Option<String>,
-    /// What it takes, and what is worse with it.
-    pub costs: Vec<String>,
-    /// What has to be true of the program for it to be safe.
-    pub assumes: Option<String>,
-}
 
 /// What a search says of a change.
 pub(in crate::tools::explore) enum TrialResult<T> {
@@ -53,7 +34,7 @@ pub(in crate::tools::explore) struct Trials<T> {
     pub(in crate::tools::explore) untried: Vec<String>,
 }
 
-/// The requirements that more managers put at risk: a worker that has lost its manager may be slow to find another, and is
+/// The requirements that the loss of a manager puts at risk: a worker that has lost its manager may be slow to find another, and is
 /// marked down. That is the price of any quorum, so it is told as a cost and rejects no change.
 #[derive(Debug, Default)]
 pub(in crate::tools::explore) struct ManagerRisks(RefCell<Vec<Requirement>>);
@@ -67,17 +48,29 @@ impl ManagerRisks {
         has_bystander: bool,
     ) -> bool {
         let mut all = self.0.borrow_mut();
-        if has_bystander && matches!(change, RemedyChange::Managers(..)) && !all.contains(promise) {
+        let is_of_managers = match (change, promise) {
+            (RemedyChange::Managers(..), _) => true,
+            // It is so rare that one sample has it and the next has not.
+            (
+                RemedyChange::Spec(own, _),
+                Requirement::Served { service } | Requirement::Alone { service },
+            ) => own != service,
+            _ => false,
+        };
+        if has_bystander && is_of_managers && !all.contains(promise) {
             all.push(promise.clone());
         }
         all.contains(promise)
     }
 
-    pub(in crate::tools::explore) fn cost(self) -> Option<String> {
+    pub(in crate::tools::explore) fn cost(self, change: &RemedyChange) -> Option<String> {
         let all = self.0.into_inner();
         let names: Vec<String> = all.iter().map(|it| it.title().to_string()).collect();
-        (!names.is_empty())
-            .then(|| format!("the loss of a manager can now break: {}", names.join(", ")))
+        let how = match change {
+            RemedyChange::Managers(..) => "can now break",
+            _ => "has broken, perhaps by chance",
+        };
+        (!names.is_empty()).then(|| format!("the loss of a manager {how}: {}", names.join(", ")))
     }
 }
 
@@ -149,13 +142,10 @@ impl TrialCluster {
                 TrialResult::Holds(proof)
                     if let Some(mut costs) = self.costs(&change, &changed) =>
                 {
-                    costs.extend(risks.cost());
+                    costs.extend(risks.cost(&change));
                     let advice = Advice {
-                        what: change.what(),
-                        command: change.command(),
-                        stack_line: change.stack_line(),
                         costs,
-                        assumes: change.assumes(swarm),
+                        ..change.advice(swarm)
                     };
                     trials.found = Some((change, advice, proof));
                     break;

@@ -1,0 +1,48 @@
+//! What `plan`, `check`, `maintain`, `size` and `sweep` are asked about.
+
+use std::path::PathBuf;
+
+use clap::Args;
+
+use super::{Engine, nodes};
+
+/// A cluster, stack files, or both.
+#[derive(Debug, Args)]
+pub(crate) struct Inputs {
+    /// Scenario, stack files or folders of them; - is standard input. NAME=base.yml,override.yml is one stack
+    #[arg(required_unless_present_any = ["against", "from_docker"], value_name = "FILE")]
+    pub(crate) files: Vec<PathBuf>,
+    /// Stack file, as for docker stack deploy; repeat it to override. FILE is then the name of the stack
+    #[arg(
+        long,
+        short = 'c',
+        value_name = "FILE",
+        conflicts_with = "name",
+        value_delimiter = ','
+    )]
+    pub(crate) compose_file: Vec<PathBuf>,
+    /// Take the files as one stack with this name; default: the name of its first file
+    #[arg(long, value_name = "STACK")]
+    pub(crate) name: Option<String>,
+    /// Scenario with the cluster to deploy to, after its steps have run; default: a made-up cluster
+    #[arg(long, value_name = "FILE", conflicts_with = "from_docker")]
+    pub(crate) against: Option<PathBuf>,
+    #[command(flatten)]
+    pub(crate) engine: Engine,
+}
+
+/// The size of a made-up cluster.
+#[derive(Clone, Copy, Debug, Args)]
+pub(crate) struct MadeUp {
+    /// Number of managers and workers, such as 1+3; default: 3 managers and enough workers
+    #[arg(long, value_name = "M+W", conflicts_with_all = ["against", "from_docker"], value_parser = nodes)]
+    pub(crate) nodes: Option<(u32, u32)>,
+}
+
+/// How much of a report on stack files is printed.
+#[derive(Clone, Copy, Debug, Args)]
+pub(crate) struct Detail {
+    /// Print the whole report, not only the worst findings
+    #[arg(long)]
+    pub(crate) all: bool,
+}

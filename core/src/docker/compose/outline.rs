@@ -1,0 +1,74 @@
+//! What one file tells before it is loaded: whether it is a stack file, its services, and the lines of their keys.
+
+use super::parse::parse;
+use super::value::ComposeNode;
+
+/// The top-level keys that stack files have and scenarios do not.
+const SECTIONS: [&str; 5] = ["services", "networks", "volumes", "secrets", "configs"];
+/// Those of which nearly every scenario has one.
+const SCENARIO_KEYS: [&str; 2] = ["cluster", "steps"];
+
+/// A file that may be a stack file. It need not be valid.
+#[derive(Clone, Debug)]
+pub(crate) struct StackOutline {
+    root: Option<ComposeNode>,
+    keys: Vec<String>,
+}
+
+impl StackOutline {
+    pub(crate) fn of(text: &str) -> Self {
+        let root = parse(text).ok().map(|it| it.root);
+        let keys = match &root {
+            Some(root) => root.entries().iter().map(|it| it.key.clone()).collect(),
+            None => top_keys(text).map(str::to_owned).collect(),
+        };
+        Self { root, keys }
+    }
+
+    /// Whether a text is a stack file or a scenario. None if it does not show.
+    pub(crate) fn is_stack_file(text: &str) -> Option<bool> {
+        // An import can be large, and this saves parsing it twice.
+        if top_keys(text).any(|it| SCENARIO_KEYS.contains(&it)) {
+            return Some(false);
+        }
+        let keys = Self::of(text).keys;
+        let has = |wanted: &[&str]| keys.iter().any(|it| wanted.contains(&it.as_str()));
+        if has(&SCENARIO_KEYS) {
+            Some(false)
+        } else {
+            has(&SECTIONS).then_some(true)
+        }
+    }
+
+    /// The names of its services, each with whether it has an image.
+    pub(crate) fn services(&self) -> impl Iterator<Item = (&str, bool)> {
+        let all = self.root.iter().flat_map(|it| it.at("services").entries());
+        all.map(|it| (it.key.as_str(), it.value.get("image").is_some()))
+    }
+
+    /// Whether it needs another file, because it lacks services or their images.
+    pub(crate) fn is_partial(&self) -> bool {
+        self.root.is_some() && (self.services().next().is_none() || self.services().any(|it| !it.1))
+    }
+
+    /// Whether it is YAML in which no service has an image.
+    pub(crate) fn lacks_all_images(&self) -> bool {
+        self.root.is_some() && self.services().all(|it| !it.1)
+    }
+
+    /// How many keys of a path below `services` it has, and the line of the last of them.
+    pub(crate) fn line_of<'k>(&self, path: impl Iterator<Item = &'k str>) -> Option<(usize, u32)> {
+        let mut node = self.root.as_ref()?.get("services")?;
+        let lines = path.map_while(|key| {
+            let entry = node.entry(key)?;
+            node = &entry.value;
+            Some(entry.key_span.line)
+        });
+        lines.enumerate().last()
+    }
+}
+
+/// The keys at the start of lines.
+fn top_keys(text: &str) -> impl Iterator<Item = &str> {
+    text.lines().filter_map(|it| Some(it.split_once(':')?.0))
+}

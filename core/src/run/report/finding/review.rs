@@ -1,0 +1,46 @@
+//! What a finding means to the owner of a stack file: where it is, whether it is news, and what removes it.
+
+use serde::Serialize;
+
+use crate::run::report::certainty::Odds;
+
+/// A change as a report tells it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct Advice {
+    /// The change in words.
+    pub what: String,
+    /// The command that makes it; none for new nodes.
+    pub command: Option<String>,
+    /// The same in the service's entry of a stack file.
+    pub stack_line: Option<String>,
+    /// What it takes, and what is worse with it.
+    pub costs: Vec<String>,
+    /// What has to be true of the program for it to be safe.
+    pub assumes: Option<String>,
+}
+
+/// What a finding means to the owner of the stack files.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub(crate) struct FindingReview {
+    /// The service that it is about, or that its route leads to.
+    pub(crate) service: Option<String>,
+    /// The stack file of that service.
+    pub(crate) file: Option<String>,
+    /// The line of the key that it is about, or else of the service.
+    pub(crate) line: Option<u32>,
+    /// Whether it follows from having one replica or one node.
+    pub(crate) is_obvious: bool,
+    /// Whether the file most likely asks for it, as a migration does for no restart.
+    pub(crate) is_intended: bool,
+    /// Whether the cluster has it without these files.
+    pub(crate) is_old: bool,
+    /// How often it happens, if that depends on chance.
+    pub(crate) odds: Option<Odds>,
+    /// A change that was tested and removes it. Only the three worst findings get one.
+    pub(crate) change: Option<Advice>,
+    /// The changes that were tested and do not.
+    pub(crate) rejected: Vec<String>,
+}

@@ -1,0 +1,192 @@
+//! Makes up a cluster for stack files. A sound one has no weakness of its own: three managers, a worker to spare, and
+//! all that the files ask of nodes.
+
+use super::StackProject;
+use crate::base::collections::{FlatMap, FlatSet};
+use crate::base::diagnostic::Diagnostics;
+use crate::base::units::Cpus;
+use crate::docker::cli::print::binary_size;
+use crate::run::scenario::{NodeSetup, ParsedScenario};
+use crate::run::simulation::BUILT_IN;
+use crate::state::message::listed;
+use crate::state::model::{
+    GenericResource, MountType, NodeRole, Plugin, PublishMode, ServiceMode, ServiceSpec,
+};
+use crate::tools::plan::{self, NodeWishes};
+
+const MANAGER_COUNT: u32 = 3;
+const WORKER_COUNT_MAX: u64 = 100;
+/// Nodes grow up to 256 CPUs and 1 TiB: a larger reservation is a mistake.
+const CPU_MAX_NANO: i64 = 256_000_000_000;
+const MEMORY_MAX_BYTES: i64 = 1 << 40;
+
+impl StackProject {
+    /// Makes up a cluster that has its files: with so many managers and workers of the default size, or else a sound one.
+    pub fn make_up(&mut self, nodes: Option<(u32, u32)>) -> Result<ParsedScenario, Diagnostics> {
+        let plain = |(managers, workers)| {
+            ParsedScenario::parse(&format!(
+                "cluster: {{managers: {managers}, workers: {workers}}}\n"
+            ))
+            .map(|it| it.0)
+        };
+        let mut cluster = plain(nodes.unwrap_or((MANAGER_COUNT, 0)))?;
+        self.place_on_new(&mut cluster);
+        let specs: Vec<ServiceSpec> = self
+            .stacks
+            .iter()
+            .flat_map(|it| plan::specs_of(&self.client, &it.stack, &it.files))
+            .collect();
+        let wishes = NodeWishes::of(&specs);
+        let mut assumed = Vec::new();
+        if nodes.is_none() {
+            cluster.nodes = plain((MANAGER_COUNT, worker_count(&specs, &wishes)))?
+                .scenario
+                .nodes;
+            assumed = equip(&mut cluster.nodes, &specs);
+        }
+        assumed.extend(wishes.grant(&mut cluster.nodes).assumed);
+        let mut created = Vec::new();
+        for stack in &mut self.stacks {
+            stack.assumed =
+                plan::assume_external(&mut cluster, &self.client, &stack.files, &created);
+            stack.assumed.append(&mut assumed);
+            created.extend(stack.networks(&self.client).0);
+        }
+        (self.made_up, self.is_sound) = (Some(described(&cluster.nodes)), nodes.is_none());
+        Ok(cluster)
+    }
+}
+
+/// The number of tasks of a service that may come to run on one node, and the number of nodes that it needs.
+fn spread(spec: &ServiceSpec) -> (u64, u64) {
+    let mut ports = spec.endpoint.iter().flat_map(|it| &it.ports);
+    let has_host_port =
+        ports.any(|it| it.publish_mode == PublishMode::Host && it.published_port != 0);
+    let count = match spec.mode {
+        ServiceMode::Replicated { replicas } => replicas,
+        ServiceMode::ReplicatedJob { max_concurrent, .. } => max_concurrent,
+        ServiceMode::Global | ServiceMode::GlobalJob => 1,
+    };
+    match if has_host_port {
+        1
+    } else {
+        spec.task.placement.max_replicas
+    } {
+        0 => (count, 1),
+        most => (count.min(most), count.div_ceil(most)),
+    }
+}
+
+/// Each group of nodes has one more than any service needs.
+fn worker_count(specs: &[ServiceSpec], wishes: &NodeWishes) -> u32 {
+    let needed = specs.iter().map(|it| spread(it).1).fold(1, u64::max);
+    let grouped = needed
+        .saturating_add(1)
+        .saturating_mul(wishes.group_count() as u64);
+    let count = grouped.saturating_add(wishes.pinned_count().saturating_sub(1) as u64);
+    u32::try_from(count.min(WORKER_COUNT_MAX)).unwrap_or_default()
+}
+
+/// Lets each node have the plugins of all services, and room for all their tasks and one more. Returns what it assumes.
+fn equip(nodes: &mut [NodeSetup], specs: &[ServiceSpec]) -> Vec<String> {
+    let total = |amount: &dyn Fn(&ServiceSpec) -> i64| {
+        let all = specs
+            .iter()
+            .map(|it| amount(it).saturating_mul(i64::try_from(spread(it).0).unwrap_or(i64::MAX)));
+        all.chain(specs.iter().map(amount).max())
+            .fold(0, i64::saturating_add)
+    };
+    let grown = |mut size: i64, needed: i64, most: i64| {
+        while size < needed.min(most) {
+            size = size.max(1) * 2;
+        }
+        size
+    };
+    let cpu_nano = total(&|it| it.task.resources.reservations.cpu_nano);
+    let memory_bytes = total(&|it| it.task.resources.reservations.memory_bytes);
+    let mut plugins = FlatSet::new();
+    let mut kinds = FlatSet::new();
+    for task in specs.iter().map(|it| &it.task) {
+        let volumes = task
+            .container
+            .mounts
+            .iter()
+            .filter(|it| it.kind == MountType::Volume);
+        plugins.extend(volumes.map(|it| ("Volume", it.volume_driver.as_str())));
+        plugins.extend(task.log_driver.iter().map(|it| ("Log", it.name.as_str())));
+        kinds.extend(
+            task.resources
+                .reservations
+                .generic
+                .iter()
+                .map(|it| &it.kind),
+        );
+    }
+    plugins.retain(|(kind, name)| {
+        !["", "none"].contains(name)
+            && !BUILT_IN
+                .iter()
+                .any(|it| it.0 == *kind && it.1.contains(name))
+    });
+    let generic = kinds.iter().map(|&kind| GenericResource::Discrete {
+        kind: kind.clone(),
+        value: total(&|it| {
+            it.task
+                .resources
+                .reservations
+                .generic
+                .iter()
+                .find(|it| it.kind == *kind)
+                .map_or(0, |it| it.value)
+        }),
+    });
+    let generic: Vec<GenericResource> = generic.collect();
+    for node in nodes {
+        node.cpu_nano = grown(node.cpu_nano, cpu_nano, CPU_MAX_NANO);
+        node.memory_bytes = grown(node.memory_bytes, memory_bytes, MEMORY_MAX_BYTES);
+        node.generic.clone_from(&generic);
+        node.plugins
+            .extend(plugins.iter().map(|&(kind, name)| Plugin {
+                kind: kind.to_owned(),
+                name: name.to_owned(),
+            }));
+    }
+    let plugins = plugins.iter().map(|it| format!("plugin {}", it.1));
+    plugins
+        .chain(kinds.iter().map(|it| format!("resource {it}")))
+        .collect()
+}
+
+/// `3 managers and 2 workers, each with 4 CPUs and 8GiB; db=true on worker1`
+fn described(nodes: &[NodeSetup]) -> String {
+    let counted = |role: NodeRole| match nodes.iter().filter(|it| it.role == role).count() {
+        1 => format!("1 {role}"),
+        count => format!("{count} {role}s"),
+    };
+    let mut labels: FlatMap<String, Vec<&str>> = FlatMap::new();
+    for node in nodes {
+        for (key, value) in node.labels.iter().chain(&node.engine_labels) {
+            labels
+                .entry(format!("{key}={value}"))
+                .or_default()
+                .push(&node.name);
+        }
+    }
+    let labels = labels.iter().map(|(label, names)| match names[..] {
+        [name] => format!("{label} on {name}"),
+        _ => format!("{label} on {} nodes", names.len()),
+    });
+    let labels: Vec<String> = labels.collect();
+    let (cpu_nano, memory_bytes) = nodes
+        .first()
+        .map_or((0, 0), |it| (it.cpu_nano, it.memory_bytes));
+    format!(
+        "{} and {}, each with {} CPUs and {}{}{}",
+        counted(NodeRole::Manager),
+        counted(NodeRole::Worker),
+        Cpus(cpu_nano),
+        binary_size(memory_bytes.unsigned_abs()),
+        if labels.is_empty() { "" } else { "; " },
+        listed(&labels)
+    )
+}

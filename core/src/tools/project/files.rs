@@ -1,0 +1,216 @@
+//! Sorts stack files into stacks: which overrides which, which of a folder count, and what each stack is called.
+
+use super::StackProject;
+use crate::base::collections::{FlatSet, StableSort as _};
+use crate::docker::compose::StackOutline;
+use crate::shell::{absolute, directory};
+use crate::tools::plan::{Deployment, valid_name};
+
+/// The names that say nothing about a stack. Of several in a folder, the first is for a swarm.
+const PLAIN_NAMES: [&str; 4] = ["docker-stack", "stack", "docker-compose", "compose"];
+/// The words by which a version of a file says that it is for a swarm.
+const SWARM_WORDS: [&str; 4] = ["swarm", "stack", "prod", "production"];
+/// The longest name of a service or a network.
+const NAME_BYTES_MAX: usize = 63;
+
+/// A path, absolute or relative to the current directory, and the text of that file.
+pub type ProjectFile = (String, String);
+
+/// Whether a text is a stack file or a scenario. None if it has the keys of neither.
+pub fn is_stack_file(text: &str) -> Option<bool> {
+    StackOutline::is_stack_file(text)
+}
+
+impl StackProject {
+    /// Adds a stack, whose later files override earlier ones. Without a name, it gets that of its first file.
+    pub fn add_stack(&mut self, name: Option<&str>, files: Vec<ProjectFile>) {
+        let files: Vec<String> = files.into_iter().map(|it| self.keep(it)).collect();
+        let stack = Deployment {
+            stack: name.unwrap_or_default().to_owned(),
+            files,
+            prune: false,
+            assumed: Vec::new(),
+        };
+        if !stack.files.is_empty() && !self.stacks.contains(&stack) {
+            self.stacks.push(stack);
+        }
+    }
+
+    /// Names its only stack. The error is the number of stacks.
+    pub fn call_only_stack(&mut self, name: &str) -> Result<(), usize> {
+        let [stack] = &mut self.stacks[..] else {
+            return Err(self.stacks.len());
+        };
+        name.clone_into(&mut stack.stack);
+        Ok(())
+    }
+
+    fn keep(&mut self, (path, text): ProjectFile) -> String {
+        let path = absolute(&self.folder, &path);
+        self.give(&path, text);
+        path
+    }
+
+    /// Adds files that are each a stack, or an override of another: `shop.prod.yml` overrides `shop.yml` beside it, and a
+    /// file that lacks images overrides the stack that has its services.
+    pub fn add_files(&mut self, files: Vec<ProjectFile>) {
+        let files = files.into_iter().map(|(path, text)| {
+            (
+                StackOutline::of(&text),
+                (absolute(&self.folder, &path), text),
+            )
+        });
+        let mut files: Vec<(StackOutline, ProjectFile)> = files.collect();
+        let paths: Vec<String> = files.iter().map(|it| it.1.0.clone()).collect();
+        // `*.yml` lists `shop.prod.yml` first.
+        files.order_by_key(|(_, (path, _))| {
+            paths
+                .iter()
+                .skip_while(|it| *it != path)
+                .any(|it| is_version_of(path, it))
+        });
+        let mut stacks: Vec<(StackOutline, Vec<ProjectFile>)> = Vec::new();
+        for (outline, file) in files {
+            let completes = |base: &StackOutline| {
+                outline.services().next().is_none()
+                    || (outline.is_partial() || base.is_partial())
+                        && outline
+                            .services()
+                            .any(|a| base.services().any(|b| a.0 == b.0 && !(a.1 && b.1)))
+            };
+            let named = stacks
+                .iter()
+                .rposition(|it| is_version_of(&file.0, &it.1[0].0));
+            match named.or_else(|| stacks.iter().rposition(|it| completes(&it.0))) {
+                Some(index) => stacks[index].1.push(file),
+                None => stacks.push((outline, vec![file])),
+            }
+        }
+        for (_, files) in stacks {
+            self.add_stack(None, files);
+        }
+    }
+
+    /// Adds the stack files among the YAML files of one folder. Of several versions of a stack, the one for a swarm
+    /// counts.
+    pub fn add_folder(&mut self, mut files: Vec<ProjectFile>) {
+        files.retain(|it| is_stack_file(&it.1) == Some(true));
+        for file in &mut files {
+            file.0 = absolute(&self.folder, &file.0);
+        }
+        files.order_by_key(|(path, _)| {
+            (
+                family(path).to_owned(),
+                plain_rank(path),
+                stem(path).len(),
+                path.clone(),
+            )
+        });
+        for versions in files.chunk_by(|a, b| family(&a.0) == family(&b.0)) {
+            let (base, others) = (&versions[0], &versions[1..]);
+            let says = |word: &&str| {
+                others.iter().find(|it| {
+                    plain_rank(&it.0) == plain_rank(&base.0)
+                        && stem(&it.0).rsplit(['.', '-', '_']).next() == Some(word)
+                })
+            };
+            let chosen = match SWARM_WORDS.iter().find_map(says) {
+                Some(file) if StackOutline::of(&file.1).is_partial() => {
+                    vec![base.clone(), file.clone()]
+                }
+                Some(file) => vec![file.clone()],
+                // The settings of other programs have `services`, too.
+                None if plain_rank(&base.0).is_none()
+                    && StackOutline::of(&base.1).lacks_all_images() =>
+                {
+                    Vec::new()
+                }
+                None => vec![base.clone()],
+            };
+            self.left_out.extend(
+                versions
+                    .iter()
+                    .filter(|it| !chosen.contains(it))
+                    .map(|it| it.0.clone()),
+            );
+            self.found.extend(chosen.first().map(|it| it.0.clone()));
+            self.add_stack(None, chosen);
+        }
+    }
+
+    /// Gives each stack without a name one that docker takes and no other has.
+    pub(super) fn name_stacks(&mut self) {
+        let mut taken: FlatSet<String> = self.stacks.iter().map(|it| it.stack.clone()).collect();
+        let nameless = self.stacks.iter().filter(|it| it.stack.is_empty());
+        let named =
+            Deployment::of_files(&nameless.map(|it| it.files[0].clone()).collect::<Vec<_>>());
+        for stack in self.stacks.iter_mut().filter(|it| it.stack.is_empty()) {
+            let path = &stack.files[0];
+            let own = match family(path) {
+                _ if !self.found.contains(path) => None,
+                "" => valid_name(file_name(directory(path))),
+                family => valid_name(family),
+            };
+            let mut name = own
+                .or_else(|| Some(named.iter().find(|it| it.files[0] == *path)?.stack.clone()))
+                .unwrap_or_default();
+            let outlines = stack
+                .files
+                .iter()
+                .filter_map(|it| self.files.get(it))
+                .map(|it| StackOutline::of(it));
+            let longest = outlines
+                .filter_map(|it| it.services().map(|it| it.0.len()).max())
+                .fold("default".len(), usize::max);
+            let room = NAME_BYTES_MAX.saturating_sub(longest + 1).max(1);
+            name.truncate(room);
+            let numbered = (2..taken.len() + 3)
+                .map(|it| format!("{name:.0$}-{it}", room.saturating_sub(4).max(1)));
+            stack.stack = [name.clone()]
+                .into_iter()
+                .chain(numbered)
+                .find(|it| !taken.contains(it))
+                .unwrap_or_default();
+            taken.insert(stack.stack.clone());
+        }
+    }
+}
+
+fn file_name(path: &str) -> &str {
+    path.rsplit(['/', '\\']).next().unwrap_or(path)
+}
+
+fn stem(path: &str) -> &str {
+    let name = file_name(path);
+    name.rsplit_once('.').map_or(name, |it| it.0)
+}
+
+/// Whether a file is named like `shop.prod.yml` beside `shop.yml`.
+fn is_version_of(path: &str, base: &str) -> bool {
+    directory(path) == directory(base)
+        && stem(path)
+            .strip_prefix(stem(base))
+            .is_some_and(|it| it.starts_with('.'))
+}
+
+/// Which of the plain names a file has, perhaps with a suffix: `docker-compose.dev.yml`, `docker-compose-prod.yml`.
+fn plain_rank(path: &str) -> Option<usize> {
+    let is_suffix = |rest: &str| {
+        rest.is_empty()
+            || rest.starts_with('.')
+            || rest.strip_prefix(['-', '_']).is_some_and(|it| {
+                SWARM_WORDS.contains(&it) || ["dev", "local", "test"].contains(&it)
+            })
+    };
+    PLAIN_NAMES
+        .iter()
+        .position(|it| stem(path).strip_prefix(it).is_some_and(is_suffix))
+}
+
+/// What the versions of a stack in a folder have in common; empty for the plain names.
+fn family(path: &str) -> &str {
+    match plain_rank(path) {
+        Some(_) => "",
+        None => stem(path).split('.').next().unwrap_or_default(),
+    }
+}

@@ -1,0 +1,277 @@
+//! A user's stack files as the input of `plan`, `check`, `maintain`, `size` and `sweep`.
+//!
+//! `files` sorts them into stacks, `refusals` deals with those that docker refuses, and `cluster` makes up a swarm.
+//! `review` says what each finding means for the files,
+//! `changes` tests what removes it, and `plans` plans several stacks.
+
+mod changes;
+mod cluster;
+mod files;
+mod plans;
+mod refusals;
+mod review;
+
+pub use files::{ProjectFile, is_stack_file};
+pub use plans::ProjectPlans;
+pub use review::{ReportSubject, StackReview};
+
+use crate::base::collections::{BTreeMap, FlatSet};
+use crate::base::diagnostic::Diagnostics;
+use crate::base::time::SimTime;
+use crate::docker::compose::{self, FileUse};
+use crate::run::report::verdict::{Assumption, AssumptionKind, Verdict};
+use crate::run::scenario::ParsedScenario;
+use crate::run::simulation::RunOptions;
+use crate::shell::{HostShells, absolute, directory, quoted};
+use crate::state::message::listed;
+use crate::tools::plan::{self, Deployment, PlanOptions, SettledCluster};
+
+/// What a secret has whose file is missing.
+const STAND_IN: &str = "stand-in-for-a-missing-file\n";
+
+/// Stacks with their files and the caller's variables. Add the files, call [`Self::read_further`], and then choose the
+/// cluster.
+#[derive(Clone, Debug, Default)]
+pub struct StackProject {
+    /// The current directory, to which reports are relative.
+    folder: String,
+    /// It has the variables and the files.
+    client: HostShells,
+    files: BTreeMap<String, String>,
+    stacks: Vec<Deployment>,
+    /// The first files of the stacks that were found in folders.
+    found: FlatSet<String>,
+    /// The stack files in folders that are not deployed.
+    left_out: Vec<String>,
+    /// The stacks of folders that docker refuses, and why.
+    refused: Vec<(Deployment, String)>,
+    makes_up_variables: bool,
+    made_up_variables: Vec<String>,
+    /// The named files that do not exist, and those of them that have a stand-in.
+    missing: Vec<(String, FileUse)>,
+    stand_ins: Vec<(String, FileUse)>,
+    /// A `.env` beside a stack file.
+    dot_env: Option<String>,
+    /// The variables that the cluster, or the command line, sets.
+    set_elsewhere: FlatSet<String>,
+    /// The cluster in a line, if it is made up.
+    made_up: Option<String>,
+    /// Whether not even the number of its nodes is the user's.
+    is_sound: bool,
+}
+
+impl StackProject {
+    /// A project without files. `folder` is the absolute path of the current directory.
+    pub fn new(folder: &str, variables: &[(String, String)]) -> Self {
+        let mut project = Self {
+            folder: folder.to_owned(),
+            ..Self::default()
+        };
+        for (name, value) in variables {
+            project.client.set_variable(name, value.as_str());
+        }
+        project
+    }
+
+    /// Its stacks, with those that are left out because docker refuses them.
+    pub fn all_stacks(&self) -> impl Iterator<Item = &Deployment> {
+        self.stacks
+            .iter()
+            .chain(self.refused.iter().map(|it| &it.0))
+    }
+
+    /// A docker client with its files and variables.
+    pub const fn client(&self) -> &HostShells {
+        &self.client
+    }
+
+    /// Whether its cluster is made up.
+    pub const fn is_made_up(&self) -> bool {
+        self.made_up.is_some()
+    }
+
+    /// Why docker refuses the stacks of folders that are left out.
+    pub fn refusals(&self) -> impl Iterator<Item = &str> {
+        self.refused.iter().map(|it| it.1.as_str())
+    }
+
+    fn give(&mut self, path: &str, text: String) {
+        self.client.give(path, text.as_str());
+        self.files.insert(path.to_owned(), text);
+    }
+
+    /// Adds the files that the stack files name, and gives the stacks their names and their order. `read` returns the text
+    /// of a file, if it exists.
+    pub fn read_further(
+        &mut self,
+        read: &dyn Fn(&str) -> Result<Option<String>, String>,
+        exists: &dyn Fn(&str) -> bool,
+    ) -> Result<(), String> {
+        for stack in self.stacks.clone() {
+            for (path, usage) in compose::file_uses(&self.client, &stack.files) {
+                match read(&path)? {
+                    Some(text) => self.give(&path, text),
+                    None => self.missing.push((path, usage)),
+                }
+            }
+            let dot_env = absolute(directory(&stack.files[0]), ".env");
+            if self.dot_env.is_none()
+                && exists(&dot_env)
+                && !compose::unset_variables(&self.client, &stack.files).is_empty()
+            {
+                self.dot_env = Some(dot_env);
+            }
+        }
+        self.name_stacks();
+        Ok(())
+    }
+
+    /// Gives its files and variables to the user's own cluster.
+    pub fn place_on(&mut self, cluster: &mut ParsedScenario) {
+        self.set_elsewhere
+            .extend(cluster.environment.keys().cloned());
+        // An empty env file would show as a change of the services.
+        self.add_stand_ins(cluster, &[FileUse::Secret]);
+        self.share_with(cluster);
+        for stack in &mut self.stacks {
+            stack.assumed = plan::assume_unread(cluster, &self.client, &stack.files);
+        }
+    }
+
+    /// The same for the cluster of a search for its size, which makes up the rest itself.
+    pub fn place_on_new(&mut self, cluster: &mut ParsedScenario) {
+        self.add_stand_ins(cluster, &[FileUse::Secret, FileUse::Variables]);
+        if self.makes_up_variables {
+            self.make_up_variables();
+        }
+        self.share_with(cluster);
+    }
+
+    /// Missing files with these uses get stand-ins.
+    fn add_stand_ins(&mut self, cluster: &ParsedScenario, uses: &[FileUse]) {
+        for (path, usage) in std::mem::take(&mut self.missing)
+            .into_iter()
+            .filter(|it| uses.contains(&it.1))
+        {
+            // Docker refuses other content for a secret that the cluster has.
+            let known = cluster
+                .files
+                .get(&path)
+                .or(cluster.files.get(&self.relative(&path)));
+            let text = if usage == FileUse::Secret {
+                STAND_IN
+            } else {
+                ""
+            };
+            self.give(&path, known.map_or(text, String::as_str).to_owned());
+            self.stand_ins.push((path, usage));
+        }
+    }
+
+    fn share_with(&mut self, cluster: &mut ParsedScenario) {
+        self.leave_out_refused();
+        self.stacks = Deployment::in_order(&self.stacks, &self.client);
+        plan::share_variables(cluster, &self.client);
+        cluster.files.extend(self.files.clone());
+    }
+
+    /// The cluster with the deployment of all stacks as its last step. `varied` are variables that the caller is going to
+    /// set in the scenario.
+    pub fn deployed_on(
+        &self,
+        cluster: &ParsedScenario,
+        options: &RunOptions,
+        varied: &[&str],
+    ) -> Result<ParsedScenario, Diagnostics> {
+        let (mut simulation, mut scenario) = (
+            SettledCluster::of(cluster, options)?.simulation,
+            cluster.clone(),
+        );
+        let mut caller = HostShells::default();
+        for (name, value) in self
+            .client
+            .shell()
+            .variables()
+            .filter(|it| !varied.contains(&it.0))
+        {
+            caller.set_variable(name, value);
+        }
+        for (path, text) in &self.files {
+            caller.give(path, text.as_str());
+        }
+        for stack in &self.stacks {
+            plan::override_variables(&mut simulation, &mut scenario, stack, &caller);
+        }
+        let names: Vec<&str> = self.stacks.iter().map(|it| it.stack.as_str()).collect();
+        scenario.title = Some(format!("Stack {}", listed(&names)));
+        Ok(self.rehearsal(&scenario, &PlanOptions::default(), simulation.moment().time))
+    }
+
+    fn rehearsal(
+        &self,
+        cluster: &ParsedScenario,
+        options: &PlanOptions,
+        at: SimTime,
+    ) -> ParsedScenario {
+        let mut scenario = plan::rehearsal_of(&self.stacks, cluster, options, at, &self.folder);
+        // Of the caller's variables only those stay that are used, but of the file's all.
+        let own = cluster
+            .environment
+            .iter()
+            .filter(|it| self.set_elsewhere.contains(it.0));
+        scenario
+            .environment
+            .extend(own.map(|(name, value)| (name.clone(), value.clone())));
+        scenario
+    }
+
+    /// What any answer about these files takes for granted.
+    pub fn assumed(&self) -> Vec<Assumption> {
+        let mut verdict = Verdict::empty();
+        verdict.assume(AssumptionKind::Cluster, self.made_up.clone());
+        let unset = self
+            .all_stacks()
+            .flat_map(|it| compose::unset_variables(&self.client, &it.files));
+        verdict.assume(
+            AssumptionKind::Variable,
+            unset.filter(|it| !self.set_elsewhere.contains(it)),
+        );
+        verdict.assume(
+            AssumptionKind::MadeUpVariable,
+            self.made_up_variables.clone(),
+        );
+        if let Some((path, unset)) = self
+            .dot_env
+            .as_ref()
+            .zip(verdict.assumed.iter_mut().find(|it| it.is_of_variables()))
+        {
+            let inside = path
+                .strip_prefix(&self.folder)
+                .filter(|it| it.starts_with('/'));
+            let path = quoted(&inside.map_or(path.clone(), |it| format!(".{it}")));
+            unset.remedy =
+                format!("`docker stack deploy` does not read .env: run `set -a; . {path}` first");
+        }
+        verdict.assume(
+            AssumptionKind::StandIn,
+            self.stand_ins.iter().map(|it| self.relative(&it.0)),
+        );
+        verdict.assume(
+            AssumptionKind::OtherFiles,
+            self.left_out.iter().map(|it| self.relative(it)),
+        );
+        verdict.assume(
+            AssumptionKind::Existing,
+            self.stacks.iter().flat_map(|it| it.assumed.clone()),
+        );
+        verdict.assumed
+    }
+
+    /// A text with its paths relative to the current directory.
+    fn relative(&self, text: &str) -> String {
+        match self.folder.as_str() {
+            "/" => text.to_owned(),
+            folder => text.replace(&format!("{folder}/"), ""),
+        }
+    }
+}

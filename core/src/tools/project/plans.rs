@@ -1,0 +1,129 @@
+//! Plans the stacks of a project, each on the cluster that those before it leave.
+
+use super::review::OF_CLUSTER;
+use super::{StackProject, StackReview};
+use crate::base::diagnostic::Diagnostics;
+use crate::run::report::verdict::Verdict;
+use crate::run::scenario::ParsedScenario;
+use crate::run::simulation::{RunOptions, Simulation};
+use crate::state::model::TaskName;
+use crate::tools::plan::{self, DeploymentPlan, PlanOptions, SettledCluster};
+
+/// The plans of the stacks of a project, up to the first that docker refuses.
+#[derive(Debug)]
+pub struct ProjectPlans<'p> {
+    project: &'p StackProject,
+    cluster: ParsedScenario,
+    /// The cluster before the first stack.
+    start: Simulation,
+    options: PlanOptions,
+    plans: Vec<DeploymentPlan>,
+    review: StackReview<'p>,
+}
+
+impl StackProject {
+    /// Lets each stack remove the services that its files no longer have.
+    pub fn prune(&mut self) {
+        for stack in &mut self.stacks {
+            stack.prune = true;
+        }
+    }
+
+    /// Plans its stacks on a cluster that has its files. With [`RunOptions::until`], they are deployed at that moment.
+    pub fn plan(
+        &self,
+        mut cluster: ParsedScenario,
+        run: &RunOptions,
+        options: PlanOptions,
+    ) -> Result<ProjectPlans<'_>, Diagnostics> {
+        let mut start = SettledCluster::of(&cluster, run)?.simulation;
+        cluster
+            .steps
+            .retain(|step| run.until.is_none_or(|at| step.at <= at));
+        for stack in &self.stacks {
+            plan::override_variables(&mut start, &mut cluster, stack, &self.client);
+        }
+        let (plans, review) = self.plan_from(start.fork(), &cluster, &options);
+        Ok(ProjectPlans {
+            project: self,
+            cluster,
+            start,
+            options,
+            plans,
+            review,
+        })
+    }
+
+    fn plan_from(
+        &self,
+        mut simulation: Simulation,
+        cluster: &ParsedScenario,
+        options: &PlanOptions,
+    ) -> (Vec<DeploymentPlan>, StackReview<'_>) {
+        let mut plans: Vec<DeploymentPlan> = Vec::new();
+        for stack in &self.stacks {
+            if plans.last().is_none_or(|it| it.refusal.is_none()) {
+                let (plan, after) = stack.plan_and_deploy(&simulation, cluster, options);
+                plans.push(plan);
+                simulation = after;
+            }
+        }
+        let mut review = StackReview::new(self, simulation);
+        review.is_of_deployment = true;
+        for plan in &mut plans {
+            plan.relative_to(&self.folder);
+            plan.risks
+                .retain(|it| !self.is_sound || !OF_CLUSTER.contains(&it.kind.finding()));
+            review.mark(&mut plan.verdict);
+            for finding in plan
+                .verdict
+                .findings
+                .iter_mut()
+                .filter(|it| it.lasting_ns == 0 && !it.fails)
+            {
+                let is_about = |subject: &str| {
+                    finding.place.is_none()
+                        || TaskName::parse(subject).service == finding.subject.name
+                };
+                let mut risks = plan
+                    .risks
+                    .iter()
+                    .filter(|it| it.kind.finding() == finding.kind && is_about(&it.subject))
+                    .peekable();
+                let is_old = risks.peek().is_some() && risks.all(|it| !it.is_new);
+                finding.review.get_or_insert_default().is_old = is_old;
+            }
+        }
+        (plans, review)
+    }
+}
+
+impl<'p> ProjectPlans<'p> {
+    /// The verdict on each stack, for [`Verdict::gate`].
+    pub fn verdicts(&mut self) -> impl Iterator<Item = &mut Verdict> {
+        self.plans.iter_mut().map(|it| &mut it.verdict)
+    }
+
+    /// The cluster and the deployment as a scenario.
+    pub fn rehearsal(&self) -> ParsedScenario {
+        self.project
+            .rehearsal(&self.cluster, &self.options, self.start.moment().time)
+    }
+
+    /// One plan for all stacks; none if there is no stack. With `tests_changes`, its worst findings get tested changes.
+    pub fn joined(self, tests_changes: bool) -> Option<(DeploymentPlan, StackReview<'p>)> {
+        let mut plan = self.plans.into_iter().reduce(DeploymentPlan::followed_by)?;
+        if tests_changes && plan.refusal.is_none() {
+            self.review
+                .test_changes(&mut plan.verdict, self.start.swarm(), &|service, edit| {
+                    let start = self.start.with_edit(service, edit);
+                    let (plans, _) = self.project.plan_from(start, &self.cluster, &self.options);
+                    plans
+                        .into_iter()
+                        .reduce(DeploymentPlan::followed_by)
+                        .map(|it| it.verdict)
+                });
+        }
+        Some((plan, self.review))
+    }
+}

@@ -1,0 +1,104 @@
+//! Stacks that docker refuses: an unset variable can get a stand-in, and one stack of a folder does not keep the others
+//! from their answer.
+
+use super::StackProject;
+use crate::base::time::MINUTE;
+use crate::docker::compose::{self, StackText};
+use crate::run::scenario::ParsedScenario;
+use crate::run::simulation::{RunLimit, RunOptions, Simulation};
+use crate::shell::HostShells;
+use crate::tools::plan::{self, Deployment, PlanOptions};
+
+/// Variables in ports get the numbers from here on.
+const FIRST_PORT: usize = 18_000;
+
+impl StackProject {
+    /// On a made-up cluster, gives values to the unset variables of a stack that docker refuses without them. That is for
+    /// questions about the running stack: a plan has to show the refusal.
+    pub const fn allow_made_up_variables(&mut self) {
+        self.makes_up_variables = true;
+    }
+
+    pub(super) fn make_up_variables(&mut self) {
+        for stack in self.stacks.clone() {
+            let unset = compose::unset_variables(&self.client, &stack.files);
+            if unset.is_empty() || self.refusal(&stack, &self.client).is_none() {
+                continue;
+            }
+            let (mut client, (texts, _)) = (
+                self.client.clone(),
+                compose::stack_texts(&self.client, &stack.files),
+            );
+            for (index, name) in unset.iter().enumerate() {
+                client.set_variable(
+                    name,
+                    stand_in(name, &texts, self.made_up_variables.len() + index),
+                );
+            }
+            if self.refusal(&stack, &client).is_none() {
+                self.client = client;
+                self.made_up_variables.extend(unset);
+            }
+        }
+    }
+
+    /// Leaves out the stacks of folders that docker refuses, unless none would be left.
+    pub(super) fn leave_out_refused(&mut self) {
+        let refusal = |stack: &Deployment| {
+            let is_optional = self.stacks.len() > 1 && self.found.contains(&stack.files[0]);
+            let why = is_optional.then(|| self.refusal(stack, &self.client))??;
+            Some(self.relative(&format!(
+                "{} is left out, because docker refuses it: {why}",
+                stack.files[0]
+            )))
+        };
+        let all: Vec<Option<String>> = self.stacks.iter().map(refusal).collect();
+        if all.iter().any(Option::is_none) {
+            for (stack, why) in std::mem::take(&mut self.stacks).into_iter().zip(all) {
+                match why {
+                    Some(why) => self.refused.push((stack, why)),
+                    None => self.stacks.push(stack),
+                }
+            }
+        }
+    }
+
+    /// Why docker refuses a stack even on a swarm that has nothing else.
+    fn refusal(&self, stack: &Deployment, client: &HostShells) -> Option<String> {
+        let (mut alone, _) = ParsedScenario::parse("cluster: {managers: 1}").ok()?;
+        plan::share_variables(&mut alone, client);
+        alone.files.clone_from(&self.files);
+        plan::assume_external(&mut alone, client, &stack.files, &[]);
+        let mut run = Simulation::start(&alone, &RunOptions::default()).ok()?;
+        let process = run.type_line(
+            alone.first_manager(),
+            &stack.line(&alone, &PlanOptions::default()),
+        );
+        run.run_while(RunLimit::until(run.moment().time + MINUTE), |it| {
+            it.is_waiting(process)
+        });
+        let error = &run.failed_lines().first()?.error;
+        Some(error.split_whitespace().collect::<Vec<_>>().join(" "))
+    }
+}
+
+/// A value that is valid where a variable is used.
+fn stand_in(name: &str, texts: &[StackText], number: usize) -> String {
+    let word = name
+        .trim_matches('_')
+        .to_ascii_lowercase()
+        .replace('_', "-");
+    let special = texts.iter().find_map(|text| {
+        let (_, place) = text.variables.iter().find(|it| it.0 == name)?;
+        Some(match text.path.last()?.as_str() {
+            "ports" | "published" => (FIRST_PORT + number).to_string(),
+            "replicas" | "cpus" | "parallelism" | "max_attempts" | "max_replicas_per_node" => {
+                "1".to_owned()
+            }
+            "memory" => "256M".to_owned(),
+            "volumes" | "device" if place.start == 0 => format!("/srv/{word}"),
+            _ => return None,
+        })
+    });
+    special.unwrap_or(word)
+}

@@ -1,0 +1,331 @@
+//! Relates the findings of any command to the stack files: their lines, and which of them the owner knows anyway.
+
+use super::StackProject;
+use crate::base::collections::FlatMap;
+use crate::docker::compose::{self, FileUse, StackOutline};
+use crate::run::report::brief::Folding;
+use crate::run::report::document::{Document, DocumentPart, FileLocation};
+use crate::run::report::finding::{
+    FindingKind, FindingReview, FindingSeverity, RatedFinding, SubjectKind,
+};
+use crate::run::report::verdict::Verdict;
+use crate::run::scenario::ParsedScenario;
+use crate::run::simulation::{RunOptions, Simulation};
+use crate::shell::quoted;
+use crate::state::model::{Service, ServiceMode, UpdateOrder};
+use crate::swarm::Entrance;
+use crate::swarm::local_data::has_local_data;
+use crate::tools::plan::{self, DeploymentPlan};
+use crate::tools::rehearse::{SettledCluster, spec_findings};
+use crate::tools::sizing::{self, Lose, ResizableCluster, Sizing};
+
+/// What a sound cluster has only because it is made up.
+pub(super) const OF_CLUSTER: [FindingKind; 5] = [
+    FindingKind::BusyManagers,
+    FindingKind::NodeLoss,
+    FindingKind::Quorum,
+    FindingKind::QuorumAtRisk,
+    FindingKind::SingleManager,
+];
+
+/// What a report is about. That decides what stays of it when it is folded.
+#[derive(Clone, Copy, Debug)]
+#[non_exhaustive]
+pub enum ReportSubject<'r> {
+    /// The changes stay.
+    Plan(&'r DeploymentPlan),
+    /// The nodes stay, and what fails with fewer.
+    Size(&'r Sizing),
+    /// A search or a maintenance, of which a sentence stays.
+    Other(&'r Verdict, &'r str),
+}
+
+/// Stack files, and a swarm that runs them.
+#[derive(Clone, Debug)]
+pub struct StackReview<'p> {
+    pub(super) project: &'p StackProject,
+    pub(super) simulation: Simulation,
+    entrances: Vec<Entrance>,
+    outlines: FlatMap<&'p str, StackOutline>,
+    /// The name of each service in its files, and these.
+    services: FlatMap<String, (String, &'p [String])>,
+    /// Whether the question is what the deployment itself does.
+    pub(super) is_of_deployment: bool,
+}
+
+impl StackProject {
+    /// [`sizing::size`] for its stacks, with marked findings.
+    pub fn size(
+        &self,
+        cluster: &ResizableCluster,
+        lose: &Lose,
+    ) -> Result<(Sizing, StackReview<'_>), sizing::Error> {
+        let (mut sizing, simulation) = sizing::size_and_deploy(cluster, &self.stacks, lose)?;
+        let review = StackReview::new(self, simulation.fork());
+        review.mark(&mut sizing.verdict);
+        Ok((sizing, review))
+    }
+
+    /// Plays a scenario of [`Self::deployed_on`]. The error says why docker refuses a stack.
+    pub fn review(
+        &self,
+        scenario: &ParsedScenario,
+        options: &RunOptions,
+    ) -> Result<StackReview<'_>, String> {
+        let options = RunOptions {
+            until: None,
+            untraced: true,
+            forget_past: true,
+            ..options.clone()
+        };
+        let simulation = SettledCluster::of(scenario, &options)
+            .map_err(|it| it.to_string())?
+            .simulation;
+        let last = self
+            .stacks
+            .last()
+            .map(|it| quoted(&it.stack))
+            .unwrap_or_default();
+        match simulation
+            .failed_lines()
+            .iter()
+            .rfind(|it| it.command.contains("stack deploy") && it.command.ends_with(&last))
+        {
+            Some(line) => {
+                let hint = line
+                    .hint
+                    .as_ref()
+                    .map(|it| format!("\n  {it}"))
+                    .unwrap_or_default();
+                Err(format!(
+                    "docker refuses the stack: {}{hint}",
+                    line.error.trim_end()
+                ))
+            }
+            None => Ok(StackReview::new(self, simulation)),
+        }
+    }
+}
+
+impl<'p> StackReview<'p> {
+    pub(super) fn new(project: &'p StackProject, simulation: Simulation) -> Self {
+        let (mut outlines, mut services) = (FlatMap::new(), FlatMap::new());
+        for stack in &project.stacks {
+            for path in &stack.files {
+                let outline = StackOutline::of(project.files.get(path).map_or("", String::as_str));
+                for (name, _) in outline.services() {
+                    services.insert(
+                        compose::scoped(&stack.stack, name),
+                        (name.to_owned(), &stack.files[..]),
+                    );
+                }
+                outlines.insert(path.as_str(), outline);
+            }
+        }
+        Self {
+            project,
+            entrances: simulation.swarm().entrances(true),
+            simulation,
+            outlines,
+            services,
+            is_of_deployment: false,
+        }
+    }
+
+    /// Adds what the specs show to the verdict of a search or a maintenance, and relates all findings to the files.
+    pub fn judge(&self, verdict: &mut Verdict, scenario: &ParsedScenario) {
+        let is_own = |it: &Service| self.services.contains_key(it.name());
+        verdict.add_findings(spec_findings(self.simulation.swarm(), scenario, &is_own));
+        self.mark(verdict);
+    }
+
+    /// Gives each finding its line, drops those about a made-up cluster, and adds the assumptions of the project.
+    pub(super) fn mark(&self, verdict: &mut Verdict) {
+        let project = self.project;
+        // The variable may be in the file that is missing.
+        let lacks_variables = project
+            .stand_ins
+            .iter()
+            .any(|it| it.1 == FileUse::Variables);
+        verdict.findings.retain(|it| {
+            it.fails
+                || !(project.is_sound && OF_CLUSTER.contains(&it.kind)
+                    || lacks_variables && it.kind == FindingKind::Exits)
+        });
+        for finding in &mut verdict.findings {
+            let services = self.services_of(finding);
+            let single = services.iter().find(|it| self.is_single(it));
+            let service = single.or(services.first()).map(|it| it.name());
+            finding.place = service.and_then(|it| self.place(it, keys_of(finding.kind)));
+            finding.review = Some(Box::new(FindingReview {
+                service: service.map(str::to_owned),
+                file: finding.place.as_ref().map(|it| it.file.clone()),
+                line: finding.place.as_ref().and_then(|it| it.line),
+                is_obvious: single.is_some_and(|it| self.follows_from_one_node(finding, it)),
+                is_intended: finding.kind == FindingKind::NeverRestarts
+                    && single.is_some_and(|it| is_one_off(it)),
+                ..FindingReview::default()
+            }));
+        }
+        let later = std::mem::replace(&mut verdict.assumed, project.assumed());
+        for one in later {
+            one.merge_into(&mut verdict.assumed);
+        }
+        verdict.fail(project.refusals().map(str::to_owned));
+    }
+
+    /// The service of a finding; for a route, the one behind the proxy and then the proxy.
+    fn services_of(&self, finding: &RatedFinding) -> Vec<&Service> {
+        let name = finding.subject.name.as_str();
+        let names = match finding.subject.kind {
+            SubjectKind::Service => vec![name],
+            SubjectKind::Client => {
+                let own = self.entrances.iter().filter(|it| it.name == name);
+                own.flat_map(|it| {
+                    it.upstream
+                        .as_deref()
+                        .into_iter()
+                        .chain([it.service.as_str()])
+                })
+                .collect()
+            }
+            _ => Vec::new(),
+        };
+        let store = &self.simulation.swarm().kernel.store;
+        names
+            .into_iter()
+            .filter_map(|it| store.service_by_name(it))
+            .map(|it| &**it)
+            .collect()
+    }
+
+    fn is_single(&self, service: &Service) -> bool {
+        service.spec.mode == ServiceMode::Replicated { replicas: 1 }
+            || self.simulation.swarm().eligible_nodes(service).count() == 1
+    }
+
+    /// Whether any service on one node has a finding. What a deployment does to it while all nodes are up is news.
+    fn follows_from_one_node(&self, finding: &RatedFinding, service: &Service) -> bool {
+        match finding.kind {
+            FindingKind::OneTask | FindingKind::Loss => true,
+            FindingKind::Outage => {
+                !self.is_of_deployment
+                    || finding.lasting_ns == 0
+                    || finding.severity == FindingSeverity::Low
+            }
+            FindingKind::Requests | FindingKind::RunsTwice => !self.is_of_deployment,
+            // A node that comes back starts the new task while it stops the old one.
+            FindingKind::TwoWriters => {
+                !self.is_of_deployment
+                    && has_local_data(&service.spec.task)
+                    && service
+                        .spec
+                        .update
+                        .is_none_or(|it| it.order == UpdateOrder::StopFirst)
+            }
+            _ => false,
+        }
+    }
+
+    /// The last file that has most of some keys of a service.
+    fn place(&self, service: &str, keys: &[&str]) -> Option<FileLocation> {
+        let (name, files) = self.services.get(service)?;
+        let lines = files.iter().filter_map(|file| {
+            let path = [name.as_str()].into_iter().chain(keys.iter().copied());
+            Some((self.outlines.get(file.as_str())?.line_of(path)?, file))
+        });
+        let ((_, line), file) = lines.max_by_key(|it| it.0.0)?;
+        Some(FileLocation {
+            file: self.project.relative(file),
+            line: Some(line),
+        })
+    }
+
+    /// A command's document with the worst findings first, and then the same with the rest folded.
+    pub fn reports(
+        &self,
+        mut document: Document,
+        subject: ReportSubject<'_>,
+    ) -> (Document, Document) {
+        let verdict = match subject {
+            ReportSubject::Plan(plan) if plan.refusal.is_some() => {
+                return (document.clone(), document);
+            }
+            ReportSubject::Plan(plan) => &plan.verdict,
+            ReportSubject::Size(sizing) => &sizing.verdict,
+            ReportSubject::Other(verdict, _) => verdict,
+        };
+        let first = self.project.stacks.first().map(|it| FileLocation {
+            file: self.project.relative(&it.files[0]),
+            line: Some(1),
+        });
+        if let count @ 1.. = self.project.refused.len() {
+            let all = self.project.all_stacks().count();
+            document.headline = format!(
+                "Docker refuses {count} of {all} stacks. Without them: {}",
+                document.headline
+            );
+        }
+        // The lines of the scenario that deploys the files mean nothing to the user.
+        for case in document
+            .cases
+            .iter_mut()
+            .filter(|it| it.place.as_ref().is_none_or(|it| it.file.is_empty()))
+        {
+            let own = case
+                .name
+                .split([' ', ':'])
+                .find_map(|it| self.place(it, &[]));
+            case.place = own.or_else(|| first.clone());
+        }
+        let own = |folding: Folding| match subject {
+            ReportSubject::Plan(plan) => plan::folded_parts(plan, folding >= Folding::Parts),
+            ReportSubject::Size(sizing) => sizing::folded_parts(sizing),
+            ReportSubject::Other(_, note) => Vec::from_iter(
+                (!note.is_empty() && folding < Folding::Most)
+                    .then(|| DocumentPart::Paragraph(note.to_owned())),
+            ),
+        };
+        (
+            verdict.with_news_first(document.clone()),
+            verdict.folded(document, &own),
+        )
+    }
+}
+
+/// Whether a service looks like a migration: it has a command of its own and no port.
+fn is_one_off(service: &Service) -> bool {
+    let container = &service.spec.task.container;
+    let has_ports = service
+        .spec
+        .endpoint
+        .as_ref()
+        .is_some_and(|it| !it.ports.is_empty());
+    !has_ports && container.command.len() + container.args.len() > 0
+}
+
+/// The keys of a service that a kind of finding is about.
+const fn keys_of(kind: FindingKind) -> &'static [&'static str] {
+    use FindingKind as Kind;
+    match kind {
+        Kind::DataLeftBehind
+        | Kind::LocalVolume
+        | Kind::BindMount
+        | Kind::VolumeKept
+        | Kind::SharedData
+        | Kind::TwoWriters => &["volumes"],
+        Kind::RestartsUsedUp
+        | Kind::NeverRestarts
+        | Kind::RestartWindow
+        | Kind::NoRestartWindow => &["deploy", "restart_policy"],
+        Kind::UpdateStuck | Kind::UpdatePaused | Kind::UpdateStopsAll => {
+            &["deploy", "update_config"]
+        }
+        Kind::HostPort | Kind::PortChange | Kind::NoHealthCheck => &["ports"],
+        Kind::LateHealthCheck => &["healthcheck", "interval"],
+        Kind::TwoInSlot => &["stop_grace_period"],
+        Kind::DependsOn => &["depends_on"],
+        Kind::Exits => &["environment"],
+        _ => &[],
+    }
+}

@@ -1,0 +1,187 @@
+//! The findings that need no failure: the specs of the services show them.
+
+use crate::base::collections::FlatMap;
+use crate::base::time::MINUTE;
+use crate::base::units::Duration;
+use crate::docker::cli::print::binary_size;
+use crate::run::report::finding::{FindingKind, RatedFinding, SwarmFinding};
+use crate::run::report::rooms::NodeCapacity;
+use crate::run::scenario::Scenario;
+use crate::state::context::Context;
+use crate::state::engine::{Image, WellKnownImage};
+use crate::state::message::{finding as message, tip};
+use crate::state::model::{Mount, MountType, RestartCondition, Service, ServiceMode, ServiceSpec};
+use crate::state::registry::declared_image;
+use crate::swarm::Swarm;
+use crate::swarm::local_data::{host_path, is_local_volume};
+
+/// A longer wait for the first health check is a finding.
+const FIRST_CHECK_MAX_NS: u64 = MINUTE;
+/// The well-known images of which several containers may share their data.
+const SHARING_IMAGES: [&str; 2] = ["registry", "wordpress"];
+
+/// Those of some services. `scenario` is that of their swarm.
+pub(crate) fn spec_findings(
+    swarm: &Swarm,
+    scenario: &Scenario,
+    is_meant: &dyn Fn(&Service) -> bool,
+) -> Vec<RatedFinding> {
+    let context = &swarm.kernel;
+    let services = context.store.services().map(|it| &**it);
+    let services: Vec<&Service> = services
+        .filter(|it| it.spec.mode != ServiceMode::Replicated { replicas: 0 })
+        .collect();
+    let databases: Vec<(&Service, &Mount)> = services
+        .iter()
+        .filter_map(|&it| Some((it, database_mount(it)?)))
+        .collect();
+    let own = || services.iter().copied().filter(|it| is_meant(it));
+    let mut found = Vec::new();
+    for service in own() {
+        let (name, restart) = (
+            service.name(),
+            service.spec.task.restart.unwrap_or_default(),
+        );
+        found.extend(exits(context, scenario, service));
+        found.extend(shared_data(swarm, service, &databases));
+        found.extend(late_check_ns(&service.spec).map(|it| {
+            let message = message::about(name, message::awaits_health(Duration(it)));
+            SwarmFinding::new(FindingKind::LateHealthCheck, name, message)
+        }));
+        if restart.max_attempts > 0
+            && restart.window_ns == 0
+            && restart.condition != RestartCondition::None
+            && !service.spec.mode.is_job()
+        {
+            found.push(SwarmFinding::new(
+                FindingKind::NoRestartWindow,
+                name,
+                message::no_window(name, restart.max_attempts),
+            ));
+        }
+    }
+    let reserves = |it: &Service| {
+        let reserved = &it.spec.task.resources.reservations;
+        reserved.cpu_nano > 0 || reserved.memory_bytes > 0
+    };
+    if own().next().is_some() && !own().any(reserves) {
+        found.push(SwarmFinding::new(
+            FindingKind::NothingReserved,
+            "",
+            message::nothing_reserved(),
+        ));
+    }
+    found.extend(overcommitted(context, is_meant));
+    found.into_iter().map(RatedFinding::from).collect()
+}
+
+/// The time until the first health check of a service, if that is long.
+pub(crate) fn late_check_ns(spec: &ServiceSpec) -> Option<u64> {
+    let check = spec.task.container.healthcheck.as_ref()?;
+    check.first_wait_ns().filter(|&it| it > FIRST_CHECK_MAX_NS)
+}
+
+fn exits(context: &Context, scenario: &Scenario, service: &Service) -> Option<SwarmFinding> {
+    let (name, container) = (service.name(), &service.spec.task.container);
+    let image = WellKnownImage::of(container.origin())?;
+    let variable = image.lacking(container)?;
+    // Only an empty data directory needs the variable.
+    let has_data = !container.mounts.is_empty()
+        && scenario
+            .existing
+            .services
+            .iter()
+            .any(|it| it.what.name == name);
+    let is_described =
+        declared_image(&context.settings, container.origin()).is_some_and(Image::describes_process);
+    (!has_data && !is_described).then(|| SwarmFinding {
+        remedy: Some(message::set_variable(variable)),
+        ..SwarmFinding::new(
+            FindingKind::Exits,
+            name,
+            tip::needs_variable(name, image.name, variable),
+        )
+    })
+}
+
+/// Where a service that runs a well-known database keeps its data.
+fn database_mount(service: &Service) -> Option<&Mount> {
+    let container = &service.spec.task.container;
+    let image = WellKnownImage::of(container.origin())?;
+    if SHARING_IMAGES.contains(&image.name) || !image.starts_server(container) {
+        return None;
+    }
+    container.mounts.iter().find(|it| {
+        matches!(
+            it.kind,
+            MountType::Volume | MountType::Bind | MountType::Cluster
+        ) && !it.read_only
+            && !it.source.is_empty()
+            && !it.source.contains("{{")
+            && image
+                .volumes
+                .iter()
+                .any(|path| path == it.target.trim_end_matches('/'))
+    })
+}
+
+/// Another replica or another database that can have the same files open.
+fn shared_data(
+    swarm: &Swarm,
+    service: &Service,
+    databases: &[(&Service, &Mount)],
+) -> Option<SwarmFinding> {
+    let (name, mount) = (service.name(), database_mount(service)?);
+    let is_on_node = is_local_volume(mount) || host_path(mount).is_some();
+    let can_meet = |other: &Service| match service.spec.mode {
+        _ if other.id != service.id => {
+            !is_on_node
+                || swarm
+                    .eligible_nodes(service)
+                    .any(|a| swarm.eligible_nodes(other).any(|b| a.id == b.id))
+        }
+        ServiceMode::Replicated { replicas } => {
+            replicas > 1 && (!is_on_node || service.spec.task.placement.max_replicas != 1)
+        }
+        mode => {
+            mode == ServiceMode::Global && !is_on_node && swarm.eligible_nodes(service).count() > 1
+        }
+    };
+    let (other, _) = databases
+        .iter()
+        .find(|(other, its)| its.source == mount.source && can_meet(other))?;
+    let message = if other.id == service.id {
+        message::replicas_share_data(name, &mount.source)
+    } else {
+        message::services_share_data(name, other.name(), &mount.source)
+    };
+    Some(SwarmFinding::new(FindingKind::SharedData, name, message))
+}
+
+/// The nodes whose tasks may together use more memory than there is, if a service that is meant adds to that.
+fn overcommitted(context: &Context, is_meant: &dyn Fn(&Service) -> bool) -> Vec<SwarmFinding> {
+    let mut sums: FlatMap<_, (i64, bool)> = FlatMap::new();
+    for service in context.store.services().filter(|it| !it.spec.mode.is_job()) {
+        for task in context
+            .store
+            .tasks_of_service(service.id)
+            .filter(|it| it.is_wanted())
+        {
+            if let (Some(node), limit @ 1..) =
+                (task.node_id, task.spec.resources.limits.memory_bytes)
+            {
+                let sum = sums.entry(node).or_default();
+                *sum = (sum.0.saturating_add(limit), sum.1 || is_meant(service));
+            }
+        }
+    }
+    let over = sums.into_iter().filter_map(|(node, (limits, is_meant))| {
+        let node = context.store.node(node).filter(|_| is_meant)?;
+        let memory = NodeCapacity::of(&context.store, node).memory_bytes;
+        let [over, of] = [limits, memory].map(|it| binary_size(it.unsigned_abs()));
+        let message = message::overcommitted(node.hostname(), &over, &of);
+        (limits > memory)
+            .then(|| SwarmFinding::new(FindingKind::Overcommitted, node.hostname(), message))
+    });
+    over.collect()
+}
