@@ -8,8 +8,9 @@ use crate::base::ids::ServiceId;
 use crate::base::time::{SECOND, SimTime};
 use crate::base::units::{Duration, Rate};
 use crate::node::mesh::{find_service, networks_of};
-use crate::node::proxy::{HOP_COUNT_MAX, Handling, HttpTarget, Upstream};
+use crate::node::proxy::{HOP_COUNT_MAX, Handling, HttpTarget, RouteTable, Upstream};
 use crate::node::traffic::{ClientSetup, TrafficTarget};
+use crate::state::message::Message;
 use crate::state::model::{PortConfig, PortProtocol, PublishMode, Service, Task, TaskState};
 
 /// A published port, or a route behind one.
@@ -24,7 +25,9 @@ pub(crate) struct Entrance {
     /// Whether the proxy cannot pass requests on, however well its upstream runs.
     pub(crate) is_broken: bool,
     pub(crate) port: PortConfig,
-    request: HttpTarget,
+    pub(crate) request: HttpTarget,
+    /// The mistake for which nginx answers with an error.
+    pub(crate) refusal: Option<Message>,
 }
 
 impl Entrance {
@@ -103,19 +106,26 @@ impl Swarm {
         found
     }
 
+    /// The routes that the proxy behind an entrance would have if it read them now.
+    pub(crate) fn table_behind(&self, entrance: &Entrance) -> Option<Arc<RouteTable>> {
+        let service = self.kernel.store.service_by_name(&entrance.service)?;
+        self.proxies
+            .table(self.cluster(), self.last_running(service)?, true)
+    }
+
+    fn last_running(&self, service: &Service) -> Option<&Arc<Task>> {
+        let tasks = self.kernel.store.tasks_of_service(service.id);
+        tasks
+            .filter(|it| it.status.state == TaskState::Running && it.is_wanted())
+            .last()
+    }
+
     fn entrances_of(&self, service: &Service, is_fresh: bool) -> Vec<Entrance> {
         let ports = service.endpoint.iter().flat_map(|it| &it.ports).copied();
         let ports = ports.filter(|it| it.published_port != 0 && it.protocol != PortProtocol::Sctp);
         let mut ports: Vec<PortConfig> = ports.collect();
         ports.order_by_key(|it| it.published_port);
-        let is_running =
-            |task: &&Arc<Task>| task.status.state == TaskState::Running && task.is_wanted();
-        let tasks = self
-            .kernel
-            .store
-            .tasks_of_service(service.id)
-            .filter(is_running);
-        let proxy = tasks.last().filter(|_| !ports.is_empty());
+        let proxy = self.last_running(service).filter(|_| !ports.is_empty());
         let table = proxy.and_then(|task| self.proxies.table(self.cluster(), task, is_fresh));
         let entrance = |port: PortConfig, request: HttpTarget| {
             let suffix = if port.protocol == PortProtocol::Udp {
@@ -128,7 +138,8 @@ impl Swarm {
                 host => host.to_owned(),
             };
             Entrance {
-                name: place + request.path.trim_end_matches('/'),
+                name: request.name_at(&place),
+                refusal: None,
                 service: service.name().to_owned(),
                 upstream: None,
                 is_broken: false,
@@ -138,7 +149,8 @@ impl Swarm {
         };
         let mut found: Vec<Entrance> = Vec::new();
         let mut seen: Vec<&Arc<Handling>> = Vec::new();
-        for (request, handling) in table.iter().flat_map(|it| it.examples()) {
+        for (request, route) in table.iter().flat_map(|it| it.examples()) {
+            let handling = &route.handling;
             let leads_there = |port: &&PortConfig| {
                 let taken = table
                     .as_ref()
@@ -163,6 +175,7 @@ impl Swarm {
                 _ => continue,
             };
             found.push(Entrance {
+                refusal: route.refusal.clone(),
                 upstream: Some(Arc::clone(upstream)),
                 is_broken,
                 ..entrance(port, request)

@@ -17,6 +17,7 @@ mod managers;
 mod operations;
 mod oracle;
 mod placement;
+mod proxies;
 mod queue;
 mod raft;
 mod reports;

@@ -183,7 +183,7 @@ fn a_rule_that_is_not_understood_is_reported() {
     expect![[r#"
         200
         200
-        (shop_traefik.1 on manager1 has answered; what traefik says is known if the scenario gives the image an `answer`)
+        (the real answer is not known; assumed or not understood: the rule Host(`odd.example.com`) && Method(`GET`) of shop_web)
         404
         assumed: shop_traefik (the rule Host(`odd.example.com`) && Method(`GET`) of shop_web)
     "#]].assert_eq(&printed(&shop(labels, rest)));
@@ -246,6 +246,7 @@ fn nginx_follows_its_configuration() {
         from api
         up
         from api
+        (the real answer is not known; assumed or not understood: location ~ x$)
         curl: (7) Failed to connect to localhost port 81 after 0 ms: Couldn't connect to server
         assumed: front (location ~ x$)
     "#]]
@@ -306,6 +307,106 @@ fn a_plan_fails_if_a_service_leaves_the_network_of_its_proxy() {
         ))
         .succeeds()
     );
+}
+
+#[test]
+fn a_plan_compares_the_routes() {
+    let (old, mut told) = (stack("public", "team: shop"), String::new());
+    for (from, to) in [
+        ("team: shop", "team: sales"),
+        ("team: shop", "traefik.enable: 'false'"),
+        ("team: shop", "traefik.http.routers.web.entrypoints: http"),
+        ("team: shop", "traefik.http.routers.web.middlewares: auth"),
+        ("team: shop", "traefik.http.routers.web.entrypoint: web"),
+        (
+            "team: shop",
+            "traefik.http.services.web.loadbalancer.server.scheme: h2c",
+        ),
+        ("shop.example.com", "store.example.com"),
+        ("Host(`shop.example.com`)", "HostRegexp(`shop`)"),
+        ("      labels:", "    labels:"),
+        ("address=:80", "address=:81"),
+        ("'80:80'", "'81:80'"),
+        ("role==manager", "role==worker"),
+        ("swarm,", "swarm.exposedbydefault=false,"),
+        ("v3.7", "v2.11"),
+        (
+            "postgres,",
+            "a, deploy: {labels: [traefik.http.routers.web.priority=1, traefik.http.services.a.loadbalancer.server.port=1]},",
+        ),
+    ] {
+        let verdict = planned(&scenario([&old, &old.replace(from, to)], "")).verdict;
+        let _ = writeln!(
+            told,
+            "{}: {to}",
+            if verdict.passes { "passes" } else { "fails" }
+        );
+        let messages = verdict.findings.iter().map(|it| it.message.to_string());
+        for message in messages.filter(|it| it.contains("is out") || it.contains("exit")) {
+            let _ = writeln!(told, "  {message}");
+        }
+        for assumption in verdict.assumed.iter().filter(|it| it.kind == "route") {
+            let _ = writeln!(told, "  ? {}", assumption.subjects.join("; "));
+        }
+    }
+    expect![[r#"
+        passes: team: sales
+        passes: traefik.enable: 'false'
+          shop.example.com is out: port 80 no longer leads to shop_web
+        fails: traefik.http.routers.web.entrypoints: http
+          shop.example.com is out: the router web needs the entry point http, which Traefik lacks
+        fails: traefik.http.routers.web.middlewares: auth
+          shop.example.com is out: the router web needs the middleware auth, which Traefik lacks
+        fails: traefik.http.routers.web.entrypoint: web
+          shop.example.com is out: Traefik skips shop_web because of the unknown label traefik.http.routers.web.entrypoint
+        passes: traefik.http.services.web.loadbalancer.server.scheme: h2c
+          ? shop_traefik (the label traefik.http.services.web.loadbalancer.server.scheme of shop_web)
+        passes: store.example.com
+          shop.example.com is out: port 80 no longer leads to shop_web
+        passes: HostRegexp(`shop`)
+          ? shop_traefik (the rule HostRegexp(`shop`) of shop_web)
+        fails:     labels:
+          shop.example.com is out: the labels of shop_web are on its containers, and Traefik reads those under `deploy`
+        passes: address=:81
+          shop.example.com is out: port 80 no longer leads to shop_web
+        passes: '81:80'
+          shop.example.com is out: port 80 no longer leads to shop_web
+        fails: role==worker
+          shop.example.com is out: Traefik finds no routes through the socket of worker2, which is not a manager
+        fails: swarm.exposedbydefault=false,
+          shop.example.com is out: no Traefik reads the labels of shop_web; see `traefik.enable`, and the provider with its constraints
+        fails: v2.11
+          shop_traefik: 0 of 1 task running; its tasks keep exiting and restarting; task: non-zero exit (1); Traefik 2 has no option providers.swarm.network
+          shop_traefik: task: non-zero exit (1); Traefik 2 has no option providers.swarm.network; its update is paused, and every task is replaced
+        fails: a, deploy: {labels: [traefik.http.routers.web.priority=1, traefik.http.services.a.loadbalancer.server.port=1]},
+          shop.example.com is out: shop_web and shop_db define the router web differently
+    "#]].assert_eq(&told);
+}
+
+#[test]
+fn health_checks_and_retries_spare_requests() {
+    let check = "traefik.http.services.web.loadbalancer.healthcheck";
+    let mut told = String::new();
+    for labels in [
+        String::new(),
+        format!("{check}.path: /\n        {check}.interval: 2s\n        {check}.timeout: 1s"),
+        "traefik.http.routers.web.middlewares: again\n        traefik.http.middlewares.again.retry.attempts: 2".to_owned(),
+    ] {
+        for step in ["run: docker service scale -d shop_web=1", "crash: worker2"] {
+            let rest = format!("- run: docker service scale -d shop_web=2\n- {{at: 32s, {step}}}\n{CLIENT}");
+            let text = shop(&labels, &rest).replace("to: 80", "to: 80, nodes: [manager1]");
+            let _ = writeln!(told, "{}", requests(&text).lines().next().unwrap_or_default());
+        }
+    }
+    expect![[r#"
+        people: 546 of 600 ok; 54 with an HTTP error
+        people: 530 of 600 ok; 70 timed out
+        people: 596 of 600 ok; 4 with an HTTP error
+        people: 585 of 600 ok; 15 timed out
+        people: 575 of 600 ok; 25 timed out
+        people: 530 of 600 ok; 70 timed out
+    "#]]
+    .assert_eq(&told);
 }
 
 #[test]

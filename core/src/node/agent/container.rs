@@ -15,6 +15,7 @@ use crate::base::collections::{BinaryHeap, StableSort as _};
 use crate::base::ids::TaskId;
 use crate::base::rng::Stream;
 use crate::base::time::{SECOND, SimTime};
+use crate::node::proxy_config;
 use crate::state::chance::ChoiceSubject;
 use crate::state::context::{Context, Settings};
 use crate::state::engine::{Behaviour, OnSigterm, OutputLine, Serving};
@@ -28,6 +29,8 @@ pub(crate) const KILLED: i32 = 137;
 pub(crate) const UNSEEN: i32 = 255;
 /// The engine's default grace period.
 const GRACE_NS: u64 = 10 * SECOND;
+/// How long a proxy runs that refuses its configuration; an estimate.
+const REFUSAL_NS: u64 = SECOND;
 /// Maximum number of output lines returned.
 const OUTPUT_LINES_MAX: usize = 10_000;
 
@@ -181,6 +184,15 @@ impl Container {
             }
         }
         self.plan_health(settings, task, spec);
+        let stored = context.store.task(task).filter(|_| !self.is_older);
+        if let Some(why) = stored.and_then(|it| proxy_config::refusal(context, it))
+            && image_of(settings, spec).is_none_or(|it| it.behaviour == Behaviour::Forever)
+        {
+            self.end = Some((at + REFUSAL_NS, 1));
+            self.program =
+                ContainerProgram::Previewed(Preview::failing(why.to_string(), REFUSAL_NS).into());
+            return;
+        }
         self.end = match image_of(settings, spec)
             .map(|image| image.behaviour)
             .unwrap_or_default()

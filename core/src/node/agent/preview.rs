@@ -22,6 +22,19 @@ pub(super) struct Preview {
 }
 
 impl Preview {
+    /// A program that prints a line, and exits with 1 after some time.
+    pub(super) fn failing(line: String, after_ns: u64) -> Self {
+        Self {
+            output: vec![OutputLine {
+                line,
+                after: Duration(0),
+                every: None,
+            }],
+            end: Some((after_ns, 1)),
+            hears_sigterm: true,
+        }
+    }
+
     /// Runs a command. None if it depends on anything, or prints anything but whole lines on standard output.
     pub(super) fn of(words: Vec<String>, shell: Shell, hostname: &str) -> Option<Self> {
         let mut files = Files::default();

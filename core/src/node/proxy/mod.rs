@@ -1,29 +1,41 @@
 //! Proxies and dependencies: tasks that answer a request by calling other services.
 //!
-//! The calls are declared, or read from the configuration of `traefik` (with its `rule`s) or `nginx` into a table of
-//! `route`s. This module only says how a task handles a request. Clients then make the calls from that task, through
+//! The calls are declared, or read from the configuration of `traefik` or `nginx` into a table of `route`s. For
+//! Traefik, `labels` define `routers` with their `rule`s, and `servers`, whose `health` it may check.
+//!
+//! This module only says how a task handles a request. Clients then make the calls from that task, through
 //! the same names, virtual IPs and networks as any other request.
 //!
 //! A proxy reads its routes when it starts, and Traefik again at intervals. These are not events: the store does not
 //! change between two events, so the last reading that is due is made right before the next one.
 
+mod health;
+mod labels;
 mod nginx;
 mod route;
+mod routers;
 mod rule;
+mod servers;
 mod traefik;
 
+pub(crate) use labels::named_routers;
 pub(crate) use route::{Handling, HttpTarget, RouteTable, Upstream, UpstreamCall};
 
 use std::sync::Arc;
 
-use crate::base::collections::FlatMap;
+use crate::base::collections::{FlatMap, FlatSet};
 use crate::base::ids::{NodeId, ServiceId, TaskId};
 use crate::base::time::{SECOND, SimTime};
 use crate::node::agent::Agents;
 use crate::node::mesh::{MeshView, networks_of};
+use crate::node::proxy_config::{TraefikOptions, has_nginx_files};
 use crate::state::context::{Context, GapKind};
-use crate::state::model::{Task, Version};
-use traefik::{ServiceLabels, Traefik};
+use crate::state::message::Message;
+use crate::state::model::{Service, Task, TaskState, Version};
+use crate::state::store::Store;
+use health::ServerHealth;
+use labels::ServiceLabels;
+use traefik::Traefik;
 
 /// How long a task waits for a service that it is declared to call; an assumption.
 const CALL_TIMEOUT_NS: u64 = 30 * SECOND;
@@ -57,8 +69,14 @@ struct Proxy {
     /// None for nginx.
     traefik: Option<Arc<Traefik>>,
     table: Option<Arc<RouteTable>>,
+    /// The same without the servers that fail their health checks.
+    healthy: Option<Arc<RouteTable>>,
+    health: ServerHealth,
+    /// When it next reads its routes.
+    reads_at: SimTime,
     /// The version of the store that Traefik has its table from.
     read_from: Option<Version>,
+    /// When it next reads its routes or probes a server.
     next_at: SimTime,
     /// How often it reads its routes.
     period_ns: u64,
@@ -66,19 +84,73 @@ struct Proxy {
     turn: usize,
 }
 
+/// A running proxy, with the routes that it would have if it read them now.
+pub(crate) struct ProxyView {
+    pub(crate) service: ServiceId,
+    pub(crate) table: Arc<RouteTable>,
+    traefik: Option<Arc<Traefik>>,
+}
+
+impl ProxyView {
+    pub(crate) fn runs_traefik(service: &Service) -> bool {
+        TraefikOptions::of(&service.spec.task).is_some()
+    }
+
+    pub(crate) fn is_traefik(&self) -> bool {
+        self.traefik.is_some()
+    }
+
+    /// Whether it is not known which labels it reads.
+    pub(crate) fn is_opaque(&self) -> bool {
+        self.traefik
+            .as_ref()
+            .is_some_and(|it| it.is_opaque() || it.options.refusal.is_some())
+    }
+
+    pub(crate) fn may_read_containers(&self) -> bool {
+        self.traefik
+            .as_ref()
+            .is_some_and(|it| it.may_have("docker"))
+    }
+}
+
 impl Proxy {
     fn of(task: &Arc<Task>) -> Option<Self> {
         let traefik = Traefik::of(&task.spec).map(Arc::new);
-        (traefik.is_some() || nginx::is_configured(&task.spec)).then(|| Self {
+        (traefik.is_some() || has_nginx_files(&task.spec)).then(|| Self {
             task: Arc::clone(task),
             node: task.node_id.unwrap_or(NodeId(0)),
             period_ns: traefik.as_ref().map_or(u64::MAX, |it| it.refresh_ns()),
             traefik,
             table: None,
+            healthy: None,
+            health: ServerHealth::default(),
+            reads_at: SimTime::ZERO,
             read_from: None,
             next_at: SimTime::ZERO,
             turn: 0,
         })
+    }
+
+    fn is_blind(&self, context: &Context) -> bool {
+        self.traefik
+            .as_ref()
+            .is_some_and(|it| it.blindness(context, self.node).is_some())
+    }
+
+    /// Its table if it refuses its configuration. The scenario or a snapshot may say that it runs nevertheless.
+    fn refusing(&self, cluster: MeshView<'_>, why: &Message) -> RouteTable {
+        let mut table = RouteTable::default();
+        if cluster
+            .any_container(self.task.id)
+            .is_some_and(|it| it.end.is_some())
+        {
+            table.add_default(Vec::new(), Handling::Closed);
+        } else {
+            table.doubts.push(format!("it runs, although {why}"));
+            table.add_default(Vec::new(), Handling::Unknown);
+        }
+        table
     }
 
     /// Whether a Traefik would get an answer from the managers.
@@ -87,6 +159,7 @@ impl Proxy {
         let leader = raft.leader().and_then(|it| raft.seat_of(it));
         let has_manager = self.traefik.as_ref().is_some_and(|it| !it.uses_socket)
             || (raft.member_on(self.node).is_some()
+                && !self.is_blind(context)
                 && !context.absences.is_away(self.node, context.now));
         raft.is_empty()
             || (has_manager
@@ -108,19 +181,29 @@ impl Proxy {
         cluster: MeshView<'_>,
         labels: &mut dyn FnMut() -> Arc<ServiceLabels>,
     ) -> Arc<RouteTable> {
-        let store = &cluster.context.store;
-        let is_answered = self.is_answered(cluster.context);
-        match (&self.traefik, &self.table) {
-            (None, None) => Arc::new(nginx::table(cluster, &self.task)),
-            (None, Some(table)) => Arc::clone(table),
-            (Some(_), Some(table)) if !is_answered || self.read_from == Some(store.version()) => {
-                Arc::clone(table)
-            }
-            (Some(traefik), _) => {
-                let labels = labels();
-                Arc::new(traefik.table(&self.task, is_answered.then_some((store, &*labels))))
-            }
+        let context = cluster.context;
+        // One that has never seen the labels has their routes as dropped ones, which say why.
+        let has_labels =
+            self.is_answered(context) || self.read_from.is_none() && self.is_blind(context);
+        let is_kept = self.traefik.is_none()
+            || !has_labels
+            || self.read_from == Some(context.store.version());
+        if let Some(table) = self.table.as_ref().filter(|_| is_kept) {
+            return Arc::clone(table);
         }
+        let table = match &self.traefik {
+            None => nginx::table(cluster, &self.task),
+            Some(traefik) => match &traefik.options.refusal {
+                Some(why) => Err(why.clone()),
+                None => Ok(routers::table(
+                    traefik,
+                    &self.task,
+                    context,
+                    has_labels.then(labels).as_deref(),
+                )),
+            },
+        };
+        Arc::new(table.unwrap_or_else(|why| self.refusing(cluster, &why)))
     }
 }
 
@@ -182,10 +265,44 @@ impl Proxies {
         self.due_at.unwrap_or(SimTime::MAX)
     }
 
-    /// The longest interval at which a proxy reads its routes.
-    pub(crate) fn refresh_ns(&self) -> u64 {
+    /// How long it can take until every proxy has read its routes and probed their servers.
+    pub(crate) fn refresh_ns(&self, store: &Store) -> u64 {
         let all = self.tasks.values().filter_map(|it| it.traefik.as_deref());
-        all.map(Traefik::refresh_ns).max().unwrap_or(0)
+        all.map(Traefik::refresh_ns).max().map_or(0, |refresh_ns| {
+            let labels = self.labels.current(store);
+            let groups = labels.labelled.values().flat_map(|it| it.services.values());
+            let intervals = groups
+                .filter_map(servers::check_of)
+                .map(|it| it.interval_ns);
+            refresh_ns.saturating_add(intervals.max().unwrap_or(0))
+        })
+    }
+
+    /// The running proxies by service, with at most so many tasks of each.
+    pub(crate) fn views(&self, cluster: MeshView<'_>, task_count_max: usize) -> Vec<ProxyView> {
+        let (store, mut views) = (&cluster.context.store, Vec::new());
+        let services: FlatSet<ServiceId> = self
+            .tasks
+            .values()
+            .filter_map(|it| it.task.service_id)
+            .collect();
+        for service in services {
+            let running = store
+                .tasks_of_service(service)
+                .filter(|it| it.is_wanted() && it.status.state == TaskState::Running);
+            for proxy in running
+                .filter_map(|it| self.tasks.get(&it.id))
+                .take(task_count_max)
+            {
+                let table = proxy.read(cluster, &mut || self.labels.current(store));
+                views.push(ProxyView {
+                    service,
+                    table,
+                    traefik: proxy.traefik.clone(),
+                });
+            }
+        }
+        views
     }
 
     /// Lets the proxies read their routes if that has become due. Nothing may have changed since it did.
@@ -221,7 +338,8 @@ impl Proxies {
                 return true;
             };
             proxy.next_at = proxy.next_at.max(started_at);
-            if proxy.next_at <= now {
+            let read_at = started_at + now.since(started_at) / proxy.period_ns * proxy.period_ns;
+            if proxy.reads_at.max(started_at) <= now {
                 let (version, is_answered) = (context.store.version(), proxy.is_answered(context));
                 let is_news =
                     is_answered && proxy.traefik.is_some() && proxy.read_from != Some(version);
@@ -238,16 +356,22 @@ impl Proxies {
                 if is_answered {
                     proxy.read_from = Some(version);
                 }
-                if (proxy.table.as_ref()).is_none_or(|known| known.doubts != table.doubts) {
+                if (proxy.table.as_ref()).is_none_or(|known| !Arc::ptr_eq(known, &table)) {
                     let service = agent.container_of(id).map_or("", |it| it.service_name);
-                    for doubt in &table.doubts {
+                    for doubt in table.all_doubts() {
                         context.gaps.note(now, GapKind::Route, service, doubt);
                     }
                 }
-                let count = now.since(started_at) / proxy.period_ns + 1;
-                proxy.next_at = started_at + proxy.period_ns.saturating_mul(count);
+                proxy.reads_at = read_at + proxy.period_ns;
                 proxy.table = Some(table);
                 self.last_read.extend(shared.map(|it| (it, proxy.clone())));
+            }
+            if let Some(table) = proxy.table.as_ref().filter(|_| proxy.next_at <= now) {
+                let (healthy, probes_at) =
+                    proxy
+                        .health
+                        .probe(MeshView { context, agents }, (proxy.node, read_at), table);
+                (proxy.healthy, proxy.next_at) = (Some(healthy), probes_at.min(proxy.reads_at));
                 self.revision += 1;
             }
             self.due_at = Some(
@@ -271,7 +395,8 @@ impl Proxies {
         };
         match self.tasks.get(&task.id) {
             Some(Proxy {
-                table: Some(table), ..
+                healthy: Some(table),
+                ..
             }) if !is_fresh => Some(Arc::clone(table)),
             Some(proxy) => Some(read(proxy)),
             None => Some(read(&Proxy::of(task)?)),

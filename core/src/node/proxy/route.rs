@@ -2,7 +2,9 @@
 
 use std::sync::Arc;
 
+use crate::base::collections::FlatSet;
 use crate::base::ids::{NetworkId, ServiceId, TaskId};
+use crate::state::message::Message;
 use crate::state::request_stats::{Cause, UpstreamFault};
 
 /// What a proxy sees of a request.
@@ -12,6 +14,29 @@ pub(crate) struct HttpTarget {
     pub(crate) host: String,
     /// Empty for a connection without a request.
     pub(crate) path: String,
+}
+
+impl HttpTarget {
+    /// One that meets some conditions.
+    pub(super) fn meeting(matchers: &[Matcher]) -> Self {
+        let mut request = Self {
+            host: String::new(),
+            path: "/".to_owned(),
+        };
+        for matcher in matchers {
+            match matcher {
+                Matcher::Host(host) => request.host = host.replace('*', "www"),
+                Matcher::Path(path) | Matcher::PathPrefix(path) => request.path.clone_from(path),
+                Matcher::Unknown => {}
+            }
+        }
+        request
+    }
+
+    /// What reports call its route at a host or a port: `shop.example.com/api`.
+    pub(crate) fn name_at(&self, place: &str) -> String {
+        [place, self.path.trim_end_matches('/')].concat()
+    }
 }
 
 /// Where a task connects to.
@@ -75,8 +100,21 @@ pub(crate) enum Handling {
 impl Handling {
     /// The 404 of a proxy, because of a service or for no known reason.
     pub(super) fn not_found(service: &str, cause: Cause) -> Self {
+        Self::error(404, service, cause)
+    }
+
+    pub(super) fn redirection(is_permanent: bool) -> Self {
+        let (status, body) = if is_permanent {
+            (301, "Moved Permanently")
+        } else {
+            (302, "Found")
+        };
+        Self::Fixed(status, body.to_owned())
+    }
+
+    pub(super) fn error(status: u16, service: &str, cause: Cause) -> Self {
         Self::Fails(UpstreamFault {
-            status: 404,
+            status,
             service: service.into(),
             cause,
         })
@@ -122,11 +160,51 @@ impl Matcher {
 
 /// The requests that meet all of some conditions, and what becomes of them.
 #[derive(Clone, Debug)]
-pub(super) struct ProxyRoute {
+pub(crate) struct ProxyRoute {
     pub(super) matchers: Vec<Matcher>,
     /// The ports of the proxy on which it applies; empty for all.
     pub(super) ports: Vec<u32>,
-    pub(super) handling: Arc<Handling>,
+    pub(crate) handling: Arc<Handling>,
+    pub(super) check: Option<ServerCheck>,
+    /// What is not understood, and may change its answers.
+    pub(super) doubts: Arc<Vec<String>>,
+    /// The mistake for which nginx answers with an error.
+    pub(crate) refusal: Option<Message>,
+}
+
+impl ProxyRoute {
+    pub(super) fn new(matchers: Vec<Matcher>, ports: Vec<u32>, handling: Handling) -> Self {
+        Self {
+            matchers,
+            ports,
+            handling: Arc::new(handling),
+            check: None,
+            doubts: Arc::default(),
+            refusal: None,
+        }
+    }
+}
+
+/// How Traefik probes the servers of a route.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct ServerCheck {
+    /// Version 3 waits for an interval before its first probe.
+    pub(super) starts_late: bool,
+    pub(super) interval_ns: u64,
+    pub(super) timeout_ns: u64,
+}
+
+/// A router in the labels of a service that Traefik looks at.
+#[derive(Clone, Debug)]
+pub(crate) struct RouterFate {
+    pub(crate) service: ServiceId,
+    pub(crate) name: String,
+    /// The mistake for which Traefik drops it.
+    pub(crate) refusal: Option<Message>,
+}
+
+fn is_among(port: Option<u32>, ports: &[u32]) -> bool {
+    ports.is_empty() || port.is_none_or(|it| ports.contains(&it))
 }
 
 /// What a proxy knows.
@@ -136,39 +214,65 @@ pub(crate) struct RouteTable {
     pub(super) routes: Vec<ProxyRoute>,
     /// The ports that it listens on; empty if they are not known.
     pub(super) ports: Vec<u32>,
-    /// What was not understood, or had to be guessed.
+    /// What was not understood, or had to be guessed, and can affect every route.
     pub(super) doubts: Vec<String>,
+    pub(crate) routers: Vec<RouterFate>,
 }
 
 impl RouteTable {
     /// Adds a route for every request on these ports.
     pub(super) fn add_default(&mut self, ports: Vec<u32>, handling: Handling) {
-        self.routes.push(ProxyRoute {
-            matchers: Vec::new(),
-            ports,
-            handling: Arc::new(handling),
-        });
+        self.routes
+            .push(ProxyRoute::new(Vec::new(), ports, handling));
+    }
+
+    /// The routes that admit a request, or may do so.
+    fn admitting(
+        &self,
+        request: &HttpTarget,
+        port: Option<u32>,
+    ) -> impl Iterator<Item = &ProxyRoute> {
+        let mut request = request.clone();
+        if request.host.is_empty() {
+            request.host = self.only_host();
+        }
+        let routes = self.routes.iter();
+        routes.filter(move |route| {
+            is_among(port, &route.ports) && route.matchers.iter().all(|it| it.admits(&request))
+        })
     }
 
     /// How it answers a request that arrives on a port, or on any.
     pub(crate) fn handling(&self, request: &HttpTarget, port: Option<u32>) -> Arc<Handling> {
-        let is_among =
-            |ports: &[u32]| ports.is_empty() || port.is_none_or(|it| ports.contains(&it));
-        if !is_among(&self.ports) {
+        if !is_among(port, &self.ports) {
             return Arc::new(Handling::Closed);
         }
-        let request = &HttpTarget {
-            host: if request.host.is_empty() {
-                self.only_host()
-            } else {
-                request.host.clone()
-            },
-            path: request.path.clone(),
-        };
-        let mut routes = self.routes.iter().filter(|route| is_among(&route.ports));
-        let route = routes.find(|route| route.matchers.iter().all(|it| it.admits(request)));
         let missing = || Arc::new(Handling::not_found("", Cause::NoRoute));
-        route.map_or_else(missing, |route| Arc::clone(&route.handling))
+        (self.admitting(request, port).next())
+            .map_or_else(missing, |route| Arc::clone(&route.handling))
+    }
+
+    /// What keeps that answer from being known.
+    pub(crate) fn doubts_about(&self, request: &HttpTarget, port: Option<u32>) -> FlatSet<&str> {
+        let routes = self.admitting(request, port).enumerate();
+        let routes = routes.filter(|(at, it)| *at == 0 || it.matchers.contains(&Matcher::Unknown));
+        self.doubts_with(&mut routes.map(|it| it.1))
+    }
+
+    /// What keeps any answer from being known.
+    pub(crate) fn all_doubts(&self) -> FlatSet<&str> {
+        self.doubts_with(&mut self.routes.iter())
+    }
+
+    fn doubts_with<'t>(
+        &'t self,
+        routes: &mut dyn Iterator<Item = &'t ProxyRoute>,
+    ) -> FlatSet<&'t str> {
+        let all = self
+            .doubts
+            .iter()
+            .chain(routes.flat_map(|it| it.doubts.iter()));
+        all.map(String::as_str).collect()
     }
 
     /// The host of its routes to services, if they all have the same; else nothing.
@@ -183,26 +287,12 @@ impl RouteTable {
     }
 
     /// For each route that is meant to lead to a service, a request that it admits.
-    pub(crate) fn examples(&self) -> impl Iterator<Item = (HttpTarget, &Arc<Handling>)> {
+    pub(crate) fn examples(&self) -> impl Iterator<Item = (HttpTarget, &ProxyRoute)> {
         let leads_on = |route: &&ProxyRoute| match &*route.handling {
             Handling::Fails(fault) => !fault.service.is_empty(),
             handling => !handling.calls().is_empty(),
         };
-        self.routes.iter().filter(leads_on).map(|route| {
-            let mut request = HttpTarget {
-                host: String::new(),
-                path: "/".to_owned(),
-            };
-            for matcher in &route.matchers {
-                match matcher {
-                    Matcher::Host(host) => request.host = host.replace('*', "www"),
-                    Matcher::Path(path) | Matcher::PathPrefix(path) => {
-                        request.path.clone_from(path);
-                    }
-                    Matcher::Unknown => {}
-                }
-            }
-            (request, &route.handling)
-        })
+        let routes = self.routes.iter().filter(leads_on);
+        routes.map(|route| (HttpTarget::meeting(&route.matchers), route))
     }
 }

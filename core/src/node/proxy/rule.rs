@@ -17,6 +17,23 @@ pub(super) fn parse(rule: &str) -> Alternatives {
     whole.unwrap_or_else(|| vec![vec![Matcher::Unknown]])
 }
 
+/// Whether a rule has what version 3 has dropped: several values in one matcher, or a matcher that is renamed.
+pub(super) fn needs_version_2(rule: &str) -> bool {
+    let mut matcher = "";
+    let quote = if rule.contains('`') { '`' } else { '"' };
+    rule.split(quote).step_by(2).any(|between| {
+        if let Some(before) = between.trim_end().strip_suffix('(') {
+            matcher = before
+                .rsplit(|it: char| !it.is_ascii_alphabetic())
+                .next()
+                .unwrap_or_default();
+        }
+        let is = |names: &str| names.split(' ').any(|it| it.eq_ignore_ascii_case(matcher));
+        is("HostHeader Headers HeadersRegexp")
+            || between.trim() == "," && is("Host HostRegexp Method Path PathPrefix")
+    })
+}
+
 fn eat(rest: &mut &str, token: &str) -> bool {
     let after = rest.trim_start().strip_prefix(token);
     *rest = after.unwrap_or(rest);
@@ -62,11 +79,18 @@ fn one(rest: &mut &str, depth: u32) -> Option<Alternatives> {
         let value;
         (value, *rest) = rest.split_once(quote)?;
         // Version 2 has placeholders in paths, such as `/{id:[0-9]+}`.
-        alternatives.push(vec![match name.trim().to_ascii_lowercase().as_str() {
-            _ if value.contains('{') => Matcher::Unknown,
-            "host" | "hostheader" => Matcher::Host(value.to_owned()),
-            "path" => Matcher::Path(value.to_owned()),
-            "pathprefix" => Matcher::PathPrefix(value.to_owned()),
+        alternatives.push(vec![match name.trim() {
+            _ if value.is_empty() || !value.is_ascii() || value.contains(['{', '*']) => {
+                Matcher::Unknown
+            }
+            "Host" | "host" | "HOST" | "HostHeader" => {
+                Matcher::Host(value.trim_end_matches('.').to_owned())
+            }
+            _ if !value.starts_with('/') => Matcher::Unknown,
+            "Path" | "path" | "PATH" => Matcher::Path(value.to_owned()),
+            "PathPrefix" | "pathprefix" | "Pathprefix" | "PATHPREFIX" => {
+                Matcher::PathPrefix(value.to_owned())
+            }
             _ => Matcher::Unknown,
         }]);
         if !eat(rest, ",") {

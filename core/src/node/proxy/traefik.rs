@@ -1,521 +1,227 @@
-//! The routes that Traefik reads from the labels of services.
+//! What follows from the options of a Traefik: its ports, its own routes, and which services it looks at.
 //!
-//! Upstream: traefik `pkg/provider/docker/{pswarm,config}.go`. It asks a manager for services and tasks at regular
-//! intervals, so it goes on sending to the tasks that it saw last. A service without a running task has no route.
+//! Upstream: traefik `pkg/provider/{traefik,docker}`. It asks a manager for services and tasks at regular intervals, so
+//! it goes on sending to the tasks that it saw last.
 //!
-//! Not modelled: TLS, middlewares other than `stripprefix`, its own health checks, TCP and UDP routers, other
-//! providers, and the connections that it keeps open to its servers.
+//! Not modelled: certificates, and the connections that it keeps open to its servers.
 
-use std::sync::{Arc, OnceLock};
-
-use super::route::{Handling, Matcher, ProxyRoute, RouteTable, Upstream, UpstreamCall};
-use super::rule;
-use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
-use crate::base::ids::{NetworkId, ServiceId};
-use crate::base::time::{SECOND, parse_duration};
-use crate::state::constraint::strip_prefix_fold;
-use crate::state::model::{MountType, Service, ServiceSpec, Task, TaskSpec, TaskState};
-use crate::state::request_stats::Cause;
-use crate::state::store::Store;
+use super::route::{Handling, Matcher, ProxyRoute, RouteTable};
+use crate::base::collections::FlatMap;
+use crate::base::ids::NodeId;
+use crate::base::time::SECOND;
+use crate::node::proxy_config::{TraefikKeys, TraefikOptions, duration_ns, is_true};
+use crate::state::context::Context;
+use crate::state::engine::bugs::EngineBug;
+use crate::state::message::{Message, proxy as message};
+use crate::state::model::{MountType, TaskSpec};
 
 /// The default of `refreshSeconds`.
 const REFRESH_NS: u64 = 15 * SECOND;
-/// The default of `dialTimeout`.
-const DIAL_NS: u64 = 30 * SECOND;
 /// The port of the dashboard and of `/ping`.
 const OWN_PORT: u32 = 8080;
 
-/// Options or labels, by their names in lower case.
-#[derive(Clone, Debug, Default)]
-struct TraefikKeys(FlatMap<String, String>);
-
-impl TraefikKeys {
-    fn get(&self, key: &str) -> Option<&str> {
-        self.0.get(key).map(String::as_str)
-    }
-
-    /// A key that version 3 has below `swarm`, and version 2 below `docker`.
-    fn of_provider(&self, prefix: &str, key: &str) -> Option<&str> {
-        let mut providers = ["swarm", "docker"].into_iter();
-        providers.find_map(|provider| self.get(&format!("{prefix}{provider}.{key}")))
-    }
-
-    fn has_below(&self, prefix: &str) -> bool {
-        self.0.keys().any(|key| key.starts_with(prefix))
-    }
-
-    /// The names that follow a prefix: `web` for `entrypoints.` and `entrypoints.web.address`.
-    fn names(&self, prefix: &str) -> FlatSet<&str> {
-        let below = self.0.keys().filter_map(|key| key.strip_prefix(prefix));
-        below.filter_map(|rest| rest.split('.').next()).collect()
-    }
-}
-
-fn is_true(value: &str) -> bool {
-    matches!(value, "1" | "t" | "T" | "true" | "True" | "TRUE")
-}
-
-fn items(list: Option<&str>) -> impl Iterator<Item = &str> {
-    let items = list.unwrap_or_default().split(',').map(str::trim);
-    items.filter(|item| !item.is_empty())
-}
-
-/// The static configuration of a Traefik.
+/// A Traefik, apart from the labels that it reads.
 #[derive(Clone, Debug)]
 pub(super) struct Traefik {
-    options: TraefikKeys,
-    /// Whether it has a configuration file, which is not read.
-    has_file: bool,
+    pub(super) options: TraefikOptions,
+    pub(super) entry_points: FlatMap<String, TraefikKeys>,
     /// Whether it asks the engine of its own node.
     pub(super) uses_socket: bool,
-    /// Derived from the options when it first reads its routes, which it then does every few seconds.
-    fixed: OnceLock<FixedRoutes>,
+    pub(super) reads_swarm: bool,
+    /// The providers that are not modelled.
+    pub(super) other_providers: Vec<String>,
+    /// The part of its table that does not depend on the services.
+    pub(super) fixed: RouteTable,
 }
 
-/// The part of a table that does not depend on the services.
-#[derive(Clone, Debug)]
-struct FixedRoutes {
-    table: RouteTable,
-    reads_swarm: bool,
-    /// Whether it looks at services without the label `enable`.
-    exposes_all: bool,
-    /// The first provider that is not modelled.
-    other_provider: Option<String>,
-}
-
-/// A service that Traefik looks at, with its labels below `traefik.`.
-type Exposed<'s> = (&'s Service, &'s TraefikKeys);
-
-/// The labels below `traefik.` of services, in the order of the store. Proxies read them far more often than
-/// they change.
-#[derive(Debug, Default)]
-pub(super) struct ServiceLabels {
-    /// The specs of all services.
-    specs: Vec<Arc<ServiceSpec>>,
-    /// The services that have labels from which a route can follow.
-    labelled: Vec<(ServiceId, TraefikKeys)>,
-}
-
-impl ServiceLabels {
-    /// These, unless a service has changed.
-    pub(super) fn current(self: &Arc<Self>, store: &Store) -> Arc<Self> {
-        let known = self.specs.iter().map(Arc::as_ptr);
-        if known.eq(store.services().map(|it| Arc::as_ptr(&it.spec))) {
-            return Arc::clone(self);
-        }
-        let labelled = store.services().filter_map(|service| {
-            let labels = service.spec.annotations.labels.iter();
-            let labels = labels.filter_map(|(key, value)| {
-                let key = strip_prefix_fold(key, "traefik.")?;
-                Some((key.to_ascii_lowercase(), value.clone()))
-            });
-            let labels = TraefikKeys(labels.collect());
-            let says_more = labels.0.keys().any(|key| key != "enable");
-            says_more.then_some((service.id, labels))
-        });
-        Arc::new(Self {
-            specs: store.services().map(|it| Arc::clone(&it.spec)).collect(),
-            labelled: labelled.collect(),
-        })
-    }
-
-    /// The services that a Traefik looks at.
-    fn exposed<'s>(&'s self, store: &'s Store, by_default: bool) -> Vec<Exposed<'s>> {
-        let all = self.labelled.iter();
-        all.filter(|(_, labels)| labels.get("enable").map_or(by_default, is_true))
-            .filter_map(|(id, labels)| Some((&**store.service(*id)?, labels)))
-            .collect()
-    }
-}
-
-/// Adds the servers that another swarm service gives to the same service of Traefik. False if they do not fit.
-fn merge(known: &mut Handling, other: Handling) -> bool {
-    match (&mut *known, other) {
-        (Handling::Forwards(known), Handling::Forwards(other)) => {
-            let (Upstream::Tasks(services, network, tasks), Upstream::Tasks(more, theirs, others)) =
-                (&mut known.upstream, other.upstream)
-            else {
-                return false;
-            };
-            let fits = (*network, known.port) == (theirs, other.port);
-            if fits {
-                services.extend(more);
-                tasks.extend(others);
-            }
-            return fits;
-        }
-        (Handling::Forwards(_), _) => {}
-        (_, other) => *known = other,
-    }
-    true
-}
-
-/// The length of the prefix that `stripprefix` takes from the paths that meet some conditions.
-fn stripped_length(prefixes: &[&str], matchers: &[Matcher]) -> usize {
-    let is_below = |prefix: &&&str| {
-        matchers.iter().any(|it| match it {
-            Matcher::Path(path) | Matcher::PathPrefix(path) => path.starts_with(**prefix),
-            Matcher::Host(_) | Matcher::Unknown => false,
-        })
-    };
-    prefixes
-        .iter()
-        .find(is_below)
-        .map_or(0, |it| it.trim_end_matches('/').len())
+/// The TCP port of an entry point.
+pub(super) fn port_of(entry_point: &TraefikKeys) -> Option<u32> {
+    let port = entry_point.get("address")?.rsplit(':').next()?;
+    port.trim_end_matches("/tcp").parse().ok()
 }
 
 impl Traefik {
     /// None for other programs, and for a Traefik without any configuration.
     pub(super) fn of(spec: &TaskSpec) -> Option<Self> {
-        let container = &spec.container;
-        let name = container.image.split('@').next()?.rsplit('/').next()?;
-        let words = || container.command.iter().chain(&container.args);
-        if name.split(':').next() != Some("traefik")
-            && !words().any(|it| it.starts_with("--providers."))
-        {
-            return None;
-        }
-        let mut options = FlatMap::new();
-        let mut words = words().peekable();
-        while let Some(word) = words.next() {
-            if let Some(option) = word.strip_prefix("--") {
-                let (key, value) = option.split_once('=').unwrap_or_else(|| {
-                    let value = words.next_if(|next| !next.starts_with('-'));
-                    (option, value.map_or("true", String::as_str))
-                });
-                options.insert(key.to_ascii_lowercase(), value.to_owned());
-            }
-        }
-        // It takes its options from one source only.
-        if options.is_empty() {
-            let variables = container.env.iter();
-            let own = variables.filter_map(|it| it.strip_prefix("TRAEFIK_")?.split_once('='));
-            options.extend(own.map(|(key, value)| {
-                (key.to_ascii_lowercase().replace('_', "."), value.to_owned())
-            }));
-        }
-        let files = container.runtime.configs.iter().map(|it| &it.target);
-        let mut targets = files.chain(container.mounts.iter().map(|it| &it.target));
-        let is_static = |target: &String| {
-            let name = target.rsplit('/').next().unwrap_or_default();
-            ["traefik.yml", "traefik.yaml", "traefik.toml"].contains(&name)
-                || (options.is_empty() && target.trim_end_matches('/') == "/etc/traefik")
+        let options = TraefikOptions::of(spec)?;
+        let keys = &options.keys;
+        let endpoint = options
+            .of_provider("endpoint")
+            .unwrap_or("unix:///var/run/docker.sock");
+        let socket = endpoint
+            .strip_prefix("unix://")
+            .map(|it| it.trim_start_matches("/var"));
+        let uses_socket = spec.container.mounts.iter().any(|it| {
+            it.kind == MountType::Bind
+                && it.source.ends_with("docker.sock")
+                && socket == Some(it.target.trim_start_matches("/var"))
+        });
+        let reads_swarm = options.version.major() > 1
+            && (options.is_unread
+                || keys.has_below("providers.swarm")
+                || keys.get("providers.docker.swarmmode").is_some_and(is_true));
+        let mut fixed = RouteTable {
+            doubts: options.doubts.clone(),
+            ..RouteTable::default()
         };
-        let has_file = options.contains_key("configfile") || targets.any(is_static);
-        if options.is_empty() && !has_file {
-            return None;
+        if reads_swarm && !uses_socket && !options.is_unread {
+            let way = socket.map_or(endpoint, |_| "a socket that is not mounted");
+            fixed
+                .doubts
+                .push(format!("it reaches a manager through {way}"));
         }
-        let options = TraefikKeys(if has_file { FlatMap::new() } else { options });
-        let endpoint = options.of_provider("providers.", "endpoint");
-        let mut mounts = container.mounts.iter();
-        let uses_socket = endpoint.is_none_or(|it| it.starts_with("unix:"))
-            && mounts.any(|it| it.kind == MountType::Bind && it.source.ends_with("docker.sock"));
-        Some(Self {
+        let providers = keys
+            .sections("providers.")
+            .into_keys()
+            .map(|it| it.to_ascii_lowercase());
+        let is_other = |it: &String| {
+            (!reads_swarm || it != options.version.provider()) && it != "providersthrottleduration"
+        };
+        let mut traefik = Self {
+            entry_points: keys.sections("entrypoints."),
+            other_providers: providers.filter(is_other).collect(),
             options,
-            has_file,
             uses_socket,
-            fixed: OnceLock::new(),
-        })
+            reads_swarm,
+            fixed,
+        };
+        for provider in &traefik.other_providers {
+            traefik
+                .fixed
+                .doubts
+                .push(format!("the routes of its provider {provider}"));
+        }
+        if traefik.options.of_provider("constraints").is_some() && traefik.constraint().is_none() {
+            traefik
+                .fixed
+                .doubts
+                .push("its option constraints".to_owned());
+        }
+        traefik.add_own_routes();
+        Some(traefik)
+    }
+
+    /// Whether its entry points and providers are not known.
+    pub(super) fn is_opaque(&self) -> bool {
+        self.options.is_unread || self.options.version.major() < 2
+    }
+
+    /// Whether it may have a provider besides that of the swarm.
+    pub(super) fn may_have(&self, provider: &str) -> bool {
+        self.is_opaque() || self.other_providers.iter().any(|it| it == provider)
     }
 
     /// How often it asks for services and tasks.
     pub(super) fn refresh_ns(&self) -> u64 {
-        let keys = ["refreshseconds", "swarmmoderefreshseconds"];
-        let text = keys
-            .iter()
-            .find_map(|key| self.options.of_provider("providers.", key));
-        let seconds = text.and_then(|it| it.parse::<u64>().ok());
-        let ns = seconds.map(|it| it.saturating_mul(SECOND));
-        let ns = ns.or_else(|| parse_duration(text?).ok());
+        let mut keys = ["refreshseconds", "swarmmoderefreshseconds"].into_iter();
+        let ns = keys.find_map(|key| duration_ns(self.options.of_provider(key)?));
         ns.map_or(REFRESH_NS, |ns| ns.max(SECOND / 10))
     }
 
-    fn port_of(&self, entry_point: &str) -> Option<u32> {
-        let key = format!("entrypoints.{}.address", entry_point.to_ascii_lowercase());
-        let port = self.options.get(&key)?.rsplit(':').next()?;
-        port.trim_end_matches("/tcp").parse().ok()
-    }
-
-    /// Its table. Without an answer, it has not been able to ask for services.
-    pub(super) fn table(&self, own: &Task, answer: Option<(&Store, &ServiceLabels)>) -> RouteTable {
-        let fixed = self.fixed.get_or_init(|| self.fixed_routes());
-        let mut table = fixed.table.clone();
-        if let Some((store, labels)) = answer.filter(|_| fixed.reads_swarm) {
-            let exposed = labels.exposed(store, fixed.exposes_all);
-            self.add_routers(&mut table, own, store, &exposed);
-        }
-        if let Some(provider) = &fixed.other_provider {
-            table
-                .doubts
-                .push(format!("the routes of its provider {provider}"));
-            if !fixed.reads_swarm {
-                table.add_default(Vec::new(), Handling::Unknown);
-            }
-        }
-        table
-    }
-
-    fn fixed_routes(&self) -> FixedRoutes {
-        let options = &self.options;
-        let mut table = RouteTable::default();
-        let reads_swarm = self.has_file
-            || options.has_below("providers.swarm")
-            || options
-                .get("providers.docker.swarmmode")
-                .is_some_and(is_true);
-        let entry_points = options.names("entrypoints.");
-        if !self.has_file {
-            table.ports = entry_points
-                .iter()
-                .filter_map(|it| self.port_of(it))
-                .collect();
-            if table.ports.is_empty() {
-                table.ports.push(80);
-            }
-            if !table.ports.contains(&OWN_PORT) {
-                table.ports.push(OWN_PORT);
-                table.add_default(vec![OWN_PORT], Handling::Unknown);
-            }
-        }
-        if self.has_file || options.has_below("ping") {
-            table.routes.push(ProxyRoute {
-                matchers: vec![Matcher::Path("/ping".to_owned())],
-                ports: options
-                    .get("ping.entrypoint")
-                    .and_then(|it| self.port_of(it))
-                    .map_or(vec![OWN_PORT], |it| vec![it]),
-                handling: Arc::new(Handling::Fixed(200, "OK".to_owned())),
-            });
-        }
-        for name in &entry_points {
-            if options.has_below(&format!("entrypoints.{name}.http.redirections.")) {
-                let moved = Handling::Fixed(301, "Moved Permanently".to_owned());
-                table.add_default(vec![self.port_of(name).unwrap_or(0)], moved);
-            }
-        }
-        let endpoint = options.of_provider("providers.", "endpoint");
-        if self.has_file {
-            table
-                .doubts
-                .push("its configuration file is not read".to_owned());
-        } else if reads_swarm && !self.uses_socket {
-            let endpoint = endpoint.unwrap_or("a socket that is not mounted");
-            table
-                .doubts
-                .push(format!("it reaches a manager through {endpoint}"));
-        }
-        let unread = ["constraints", "defaultrule", "usebindportip"].into_iter();
-        let unread = unread.filter(|key| options.of_provider("providers.", key).is_some());
-        table
-            .doubts
-            .extend(unread.map(|key| format!("its option {key}")));
-        let mut providers = options.names("providers.");
-        providers.retain(|it| !reads_swarm || !["swarm", "docker"].contains(it));
-        // Version 1 has `--docker`.
-        providers.extend(options.has_below("docker").then_some("docker"));
-        FixedRoutes {
-            table,
-            reads_swarm,
-            exposes_all: (options.of_provider("providers.", "exposedbydefault"))
-                .is_none_or(is_true),
-            other_provider: providers.first().map(|&it| it.to_owned()),
+    /// The label that its constraint asks for, if that is a single ``Label(`key`, `value`)``.
+    pub(super) fn constraint(&self) -> Option<(&str, &str)> {
+        let parts = self.options.of_provider("constraints")?.split(['`', '"']);
+        match parts.map(str::trim).collect::<Vec<_>>()[..] {
+            ["Label(", key, ",", value, ")"] => Some((key, value)),
+            _ => None,
         }
     }
 
-    /// Traefik's services by name, each with where its requests go.
-    fn backends<'e>(
-        &self,
-        doubts: &mut Vec<String>,
-        (own, store): (&Task, &Store),
-        exposed: &'e [Exposed<'_>],
-    ) -> FlatMap<&'e str, Handling> {
-        let mut backends = FlatMap::new();
-        for (service, labels) in exposed {
-            for name in labels.names("http.services.") {
-                let port = labels.get(&format!("http.services.{name}.loadbalancer.server.port"));
-                let port = port.and_then(|it| it.parse().ok());
-                let servers =
-                    port.map(|port| self.servers(doubts, (own, store), (service, labels), port));
-                let known = backends.entry(name).or_insert(Handling::Unknown);
-                if !servers.is_some_and(|servers| merge(known, servers)) {
-                    doubts.push(format!("the service {name} of {}", service.name()));
-                }
-            }
-        }
-        backends
+    /// Whether the engine of a node refuses its version of the API, unless it is set up otherwise.
+    pub(super) fn is_too_old(&self, context: &Context, node: NodeId) -> bool {
+        let machine = context
+            .store
+            .node(node)
+            .and_then(|it| it.description.as_ref());
+        self.options.version.has_old_client()
+            && machine.is_some_and(|it| EngineBug::OldClientRefused.is_on(it))
     }
 
-    fn add_routers(
-        &self,
-        table: &mut RouteTable,
-        own: &Task,
-        store: &Store,
-        exposed: &[Exposed<'_>],
-    ) {
-        let backends = self.backends(&mut table.doubts, (own, store), exposed);
-        let mut routes = Vec::new();
-        for (service, labels) in exposed {
-            let name = service.name();
-            let others = ["tcp.", "udp.", "frontend."].into_iter();
-            let others = others.filter(|prefix| labels.has_below(prefix));
-            table
-                .doubts
-                .extend(others.map(|prefix| format!("the labels traefik.{prefix}* of {name}")));
-            let own_backends = labels.names("http.services.");
-            let mut routers = labels.names("http.routers.");
-            if routers.is_empty() && !own_backends.is_empty() {
-                routers.insert("");
-            }
-            for router in routers {
-                let label = |key: &str| labels.get(&format!("http.routers.{router}.{key}"));
-                let default = format!(
-                    "Host(`{}`)",
-                    name.replace(|c: char| !c.is_alphanumeric(), "-")
-                );
-                let text = label("rule").unwrap_or(&default);
-                let only = own_backends.first().filter(|_| own_backends.len() == 1);
-                let wanted = label("service")
-                    .or(only.copied())
-                    .map(str::to_ascii_lowercase);
-                let wanted = wanted
-                    .as_deref()
-                    .map(|it| it.trim_end_matches("@swarm").trim_end_matches("@docker"));
-                let mut handling = match wanted {
-                    // Without a port, Traefik skips the whole service.
-                    _ if own_backends.is_empty() => Handling::not_found(name, Cause::NoPort),
-                    Some(wanted) if wanted.contains('@') => Handling::Unknown,
-                    _ => match wanted.and_then(|it| backends.get(it)) {
-                        Some(handling) => handling.clone(),
-                        None => Handling::not_found(name, Cause::NoRoute),
-                    },
-                };
-                let mut prefixes = Vec::new();
-                for middleware in items(label("middlewares")) {
-                    let bare = middleware
-                        .split('@')
-                        .next()
-                        .unwrap_or_default()
-                        .to_ascii_lowercase();
-                    let key = format!("http.middlewares.{bare}.stripprefix.prefixes");
-                    match exposed.iter().find_map(|(_, labels)| labels.get(&key)) {
-                        Some(list) => prefixes.extend(items(Some(list))),
-                        None => table
-                            .doubts
-                            .push(format!("the middleware {middleware} lets requests pass")),
-                    }
-                }
-                let entry_points = items(label("entrypoints")).filter(|_| !self.has_file);
-                let ports: Vec<u32> = entry_points
-                    .map(|it| self.port_of(it).unwrap_or(0))
-                    .collect();
-                let priority = label("priority").and_then(|it| it.parse::<i64>().ok());
-                let priority = priority
-                    .filter(|it| *it != 0)
-                    .or(text.len().try_into().ok());
-                for matchers in rule::parse(text) {
-                    let is_understood = !matchers.contains(&Matcher::Unknown);
-                    if !is_understood {
-                        table.doubts.push(format!("the rule {text} of {name}"));
-                    }
-                    if let Handling::Forwards(call) = &mut handling {
-                        call.rewrite.0 = stripped_length(&prefixes, &matchers);
-                    }
-                    // A router that Traefik lacks only explains a 404, if no other one takes the request.
-                    let rank = (
-                        matches!(handling, Handling::Fails(_)),
-                        !is_understood,
-                        std::cmp::Reverse(priority),
-                    );
-                    let handling = Arc::new(if is_understood {
-                        handling.clone()
-                    } else {
-                        Handling::Unknown
-                    });
-                    routes.push((
-                        rank,
-                        ProxyRoute {
-                            matchers,
-                            ports: ports.clone(),
-                            handling,
-                        },
-                    ));
-                }
-            }
-        }
-        routes.order_by_key(|(rank, _)| *rank);
-        table
-            .routes
-            .extend(routes.into_iter().map(|(_, route)| route));
-    }
-
-    /// Where the requests for a service go: to its virtual IP, or to its running tasks.
-    fn servers(
-        &self,
-        doubts: &mut Vec<String>,
-        (own, store): (&Task, &Store),
-        (service, labels): (&Service, &TraefikKeys),
-        port: u32,
-    ) -> Handling {
-        let name = service.name();
-        let is_running = |task: &&Arc<Task>| {
-            (task.desired_state, task.status.state) == (TaskState::Running, TaskState::Running)
-        };
-        let tasks: Vec<&Arc<Task>> = store
-            .tasks_of_service(service.id)
-            .filter(is_running)
-            .collect();
-        let uses_vip = labels.of_provider("", "lbswarm").is_some_and(is_true);
-        let networks: Vec<NetworkId> = if uses_vip {
-            let vips = service.endpoint.iter().flat_map(|it| &it.virtual_ips);
-            vips.filter(|it| it.address.is_some())
-                .map(|it| it.network)
-                .collect()
-        } else if let Some(newest) = tasks.last() {
-            let attachments = newest.networks.iter().filter(|it| it.address.is_some());
-            attachments.map(|it| it.network.id).collect()
+    /// Why it gets no services on a node, however well the managers are.
+    pub(super) fn blindness(&self, context: &Context, node: NodeId) -> Option<Message> {
+        let host = || context.store.node(node).map_or("", |it| it.hostname());
+        if !self.uses_socket || !self.reads_swarm || context.raft.is_empty() {
+            None
+        } else if context.raft.member_on(node).is_none() {
+            Some(message::on_worker(host()))
         } else {
-            return Handling::not_found(name, Cause::NoTask);
+            // A snapshot does not show whether an engine has `min-api-version`.
+            (context.observed.taken.is_none() && self.is_too_old(context, node))
+                .then(|| message::too_old(host()))
+        }
+    }
+
+    fn add_own_routes(&mut self) {
+        let is_opaque = self.is_opaque();
+        let (keys, table) = (&self.options.keys, &mut self.fixed);
+        if self.entry_points.is_empty() {
+            self.entry_points
+                .entry("http".to_owned())
+                .or_default()
+                .insert("address", ":80");
+        }
+        let has_dashboard = keys.get("api.insecure").is_some_and(is_true);
+        let has_own = |section: &str| {
+            keys.has_section(section) && keys.get(&format!("{section}.entrypoint")).is_none()
         };
-        let wanted = labels.of_provider("", "network");
-        let wanted = wanted.or_else(|| self.options.of_provider("providers.", "network"));
-        let is_wanted = |id: &&NetworkId| {
-            store
-                .network(**id)
-                .is_some_and(|it| Some(it.name()) == wanted)
+        if (has_dashboard || has_own("ping") || has_own("metrics.prometheus"))
+            && !self.entry_points.contains_key("traefik")
+        {
+            self.entry_points
+                .entry("traefik".to_owned())
+                .or_default()
+                .insert("address", &format!(":{OWN_PORT}"));
+        }
+        let port_for = |key| {
+            let entry_point = self.entry_points.get(keys.get(key).unwrap_or("traefik"));
+            vec![entry_point.and_then(port_of).unwrap_or(OWN_PORT)]
         };
-        let is_shared = |id: &&NetworkId| {
-            own.networks
-                .iter()
-                .any(|it| it.network.id == **id && !it.network.spec.ingress)
-        };
-        let named = networks.iter().find(is_wanted);
-        let shared = networks.iter().find(is_shared);
-        // Upstream takes the first of a Go map, anew at each refresh.
-        if named.is_none() && shared.is_some() && !networks.iter().all(|id| is_shared(&id)) {
-            doubts.push(format!(
-                "of the networks of {name}, it picks the one that it shares, not a random one"
+        let pages = [
+            (
+                is_opaque || keys.has_section("ping"),
+                "/ping",
+                "ping.entrypoint",
+                Handling::Fixed(200, "OK".to_owned()),
+            ),
+            (
+                keys.has_section("metrics.prometheus"),
+                "/metrics",
+                "metrics.prometheus.entrypoint",
+                Handling::Unknown,
+            ),
+        ];
+        for (_, path, key, handling) in pages.into_iter().filter(|it| it.0) {
+            table.routes.push(ProxyRoute::new(
+                vec![Matcher::Path(path.to_owned())],
+                port_for(key),
+                handling,
             ));
         }
-        let Some(&network) = named.or(shared).or(networks.first()) else {
-            return Handling::not_found(name, Cause::NoNetwork);
-        };
-        let is_there = |task: &&&Arc<Task>| task.networks.iter().any(|it| it.network.id == network);
-        Handling::Forwards(UpstreamCall {
-            service: name.into(),
-            upstream: if uses_vip {
-                Upstream::VirtualIp(service.id, network)
-            } else {
-                Upstream::Tasks(
-                    vec![service.id],
-                    network,
-                    tasks.iter().filter(is_there).map(|it| it.id).collect(),
-                )
-            },
-            port: Some(port),
-            host: None,
-            rewrite: (0, String::new()),
-            timeout_ns: DIAL_NS,
-            retries: 0,
-        })
+        if has_dashboard {
+            table.add_default(port_for(""), Handling::Unknown);
+        }
+        for (name, entry_point) in self.entry_points.iter().filter(|_| !is_opaque) {
+            let Some(port) = port_of(entry_point).filter(|it| !table.ports.contains(it)) else {
+                table
+                    .doubts
+                    .push(format!("the port of its entry point {name}"));
+                continue;
+            };
+            table.ports.push(port);
+            let redirection =
+                |key: &str| entry_point.get(&format!("http.redirections.entrypoint.{key}"));
+            if redirection("to")
+                .is_some_and(|it| it.starts_with(':') || self.entry_points.contains_key(it))
+            {
+                table.add_default(
+                    vec![port],
+                    Handling::redirection(redirection("permanent").is_none_or(is_true)),
+                );
+            } else if entry_point.has_below("http.redirections.") {
+                table
+                    .doubts
+                    .push(format!("the redirection of its entry point {name}"));
+            }
+        }
     }
 }

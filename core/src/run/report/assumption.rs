@@ -50,7 +50,7 @@ assumptions! {
         "use an image that has them";
     Route "route",
         "requests succeed where a route is not understood or has to be guessed",
-        "plain `Host`, `PathPrefix` and `proxy_pass` rules, or `calls`";
+        "use what `docs/reference/proxy-keys.md` lists, or `calls`";
     Template "template",
         "templates that are not understood are valid, and stay unexpanded",
         "use only fields, `if`, `range`, `env`, `secret` and `config`";
@@ -112,6 +112,9 @@ assumptions! {
     Clients "clients",
         "each of these gets 10 requests per second, without retries, through the nodes that answer",
         "clients under `traffic`";
+    Proxy "proxy",
+        "a proxy that is not simulated serves these routes",
+        "`--against` with a cluster that runs Traefik";
 }
 
 impl AssumptionKind {

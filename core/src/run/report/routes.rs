@@ -6,11 +6,39 @@ use serde::Serialize;
 
 use super::document::{DocumentPart, ListItem, Rating};
 use super::traffic::{RequestFailure, TrafficView};
+use crate::base::collections::FlatSet;
+use crate::base::credentials::{TextKind, masked};
 use crate::base::time::{MILLISECOND, SECOND};
 use crate::base::units::Duration;
 use crate::node::traffic::ClientSetup;
+use crate::state::context::GapKind;
 use crate::state::message::{Message, traffic as message};
 use crate::state::request_stats::{Cause, UpstreamFault};
+use crate::swarm::Swarm;
+
+/// What proxies have not understood so far, and what they will not at their next reading, which a run may not wait for.
+pub(crate) fn route_doubts(swarm: &Swarm) -> FlatSet<String> {
+    let context = &swarm.kernel;
+    let mut gaps = context.gaps.clone();
+    for proxy in swarm.proxies.views(swarm.cluster(), 1) {
+        let service = context
+            .store
+            .service(proxy.service)
+            .map_or("", |it| it.name());
+        for doubt in proxy.table.all_doubts() {
+            gaps.note(context.now, GapKind::Route, service, doubt);
+        }
+    }
+    let mut doubts = FlatSet::new();
+    for (_, subject, _, details) in gaps.iter().filter(|it| it.0 == GapKind::Route) {
+        doubts.extend(
+            details
+                .iter()
+                .map(|it| format!("{subject} ({})", masked(it, TextKind::Setting))),
+        );
+    }
+    doubts
+}
 
 /// Requests that failed in a proxy, or in a service that another one called.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

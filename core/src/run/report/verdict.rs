@@ -9,7 +9,7 @@ pub use super::engine_bugs::BugExposure;
 use super::finding::RatedFinding;
 use super::problems::{self, Problem};
 pub use super::races::DecidingRace;
-use super::{engine_bugs, races};
+use super::{engine_bugs, races, routes};
 use crate::base::collections::FlatSet;
 use crate::base::credentials::{TextKind, masked};
 use crate::base::time::format_unix;
@@ -18,7 +18,7 @@ use crate::node::agent::is_well_known;
 use crate::run::scenario::written_override;
 use crate::run::scenario::{Expectation, ParsedScenario};
 use crate::run::simulation::Simulation;
-use crate::state::context::Context;
+use crate::state::context::{Context, GapKind};
 use crate::state::observed::INFO;
 use crate::state::registry::{doubts, image_of, uses_well_known};
 
@@ -198,7 +198,7 @@ impl Verdict {
                 doubts.map(|doubt| doubt.to_string()),
             );
         }
-        for (kind, subject, _, details) in context.gaps.iter() {
+        for (kind, subject, _, details) in context.gaps.iter().filter(|it| it.0 != GapKind::Route) {
             if let Some(kind) = AssumptionKind::of_gap(kind) {
                 let details: Vec<String> = details
                     .iter()
@@ -207,6 +207,10 @@ impl Verdict {
                 verdict.assume(kind, [format!("{subject} ({})", details.join(", "))]);
             }
         }
+        verdict.assume(
+            AssumptionKind::Route,
+            routes::route_doubts(simulation.swarm()),
+        );
         verdict.assume(
             AssumptionKind::EngineBug,
             engine_bugs::assumed_absent(context),

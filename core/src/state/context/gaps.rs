@@ -7,6 +7,8 @@ use crate::base::time::SimTime;
 
 /// Further details of one kind and subject become `...`: a loop can make up any number of them.
 const DETAILS_MAX: usize = 3;
+/// The same for routes: one proxy has the doubts about all services behind it.
+const ROUTE_DETAILS_MAX: usize = 200;
 
 /// Where the simulation has to do without knowledge.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -45,22 +47,19 @@ type GapDetails = (SimTime, Vec<String>);
 impl Gaps {
     /// Notes a gap of a service or a container.
     pub(crate) fn note(&mut self, now: SimTime, kind: GapKind, subject: &str, detail: &str) {
-        let key = (kind, subject.to_owned());
-        let is_known = |(_, known): &GapDetails| {
-            known.len() > DETAILS_MAX || known.iter().any(|it| it == detail)
+        let most = if kind == GapKind::Route {
+            ROUTE_DETAILS_MAX
+        } else {
+            DETAILS_MAX
         };
+        let key = (kind, subject.to_owned());
+        let is_known =
+            |(_, known): &GapDetails| known.len() > most || known.iter().any(|it| it == detail);
         if !self.0.get(&key).is_some_and(is_known) {
             let (_, details) = Arc::make_mut(&mut self.0)
                 .entry(key)
                 .or_insert((now, Vec::new()));
-            details.push(
-                if details.len() < DETAILS_MAX {
-                    detail
-                } else {
-                    "..."
-                }
-                .to_owned(),
-            );
+            details.push(if details.len() < most { detail } else { "..." }.to_owned());
         }
     }
 

@@ -15,6 +15,7 @@ mod image_store;
 mod ports;
 mod session;
 pub(crate) mod signal;
+mod tag;
 mod timing;
 mod well_known;
 
@@ -26,6 +27,7 @@ pub use image_store::{
 };
 pub use ports::{BoundPort, HostPorts, endpoint_error};
 pub use session::{Assignments, StatusReport};
+pub(crate) use tag::{is_official, tag_version};
 pub use timing::{EngineTiming, STORAGE_PLUGIN_NS};
 pub(crate) use well_known::WellKnownImage;
 

@@ -6,6 +6,7 @@ use std::sync::LazyLock;
 
 use serde::Deserialize;
 
+use super::tag::repository_and_tag;
 use super::{Behaviour, Image, OutputLine, Serving};
 use crate::base::collections::BTreeMap;
 use crate::base::diagnostic::Diagnostics;
@@ -123,14 +124,14 @@ impl WellKnownImage {
 
     /// The image of a reference, whatever its tag.
     pub(crate) fn of(reference: &str) -> Option<&'static Self> {
-        let name = repository(reference);
+        let name = repository_and_tag(reference).0;
         let found = IMAGES.binary_search_by_key(&name, |image| image.name);
         found.ok().map(|at| &IMAGES[at])
     }
 
     /// The official image from whose name a reference is one slip away.
     pub(crate) fn meant_by(reference: &str) -> Option<&'static Self> {
-        let name = repository(reference);
+        let name = repository_and_tag(reference).0;
         if name.len() < MISSPELLED_LENGTH_MIN || name.contains('/') || Self::of(name).is_some() {
             return None;
         }
@@ -167,17 +168,6 @@ impl WellKnownImage {
             && container.mounts.iter().all(|it| holds_data(&it.target))
             && !container.env.iter().any(|it| it.contains("PORT"));
         self.running.as_ref().filter(|_| is_plain)
-    }
-}
-
-/// A reference without Docker Hub's name, its tag and its digest.
-fn repository(reference: &str) -> &str {
-    let name = reference.split('@').next().unwrap_or_default();
-    let name = name.strip_prefix("docker.io/").unwrap_or(name);
-    let name = name.strip_prefix("library/").unwrap_or(name);
-    match name.rsplit_once(':') {
-        Some((repository, tag)) if !tag.contains('/') => repository,
-        _ => name,
     }
 }
 

@@ -21,6 +21,7 @@ pub mod fault;
 pub(crate) mod finding;
 pub mod placement;
 pub mod problem;
+pub(crate) mod proxy;
 mod read;
 pub mod risk;
 pub mod service;
@@ -183,6 +184,7 @@ pub fn catalog() -> impl Iterator<Item = &'static CatalogueEntry> {
         traffic::CATALOG,
         risk::CATALOG,
         tip::CATALOG,
+        proxy::CATALOG,
     ];
     parts.into_iter().flatten()
 }

@@ -181,7 +181,7 @@ fn of_routes(plan: &DeploymentPlan) -> impl Iterator<Item = RatedFinding> {
         let cut = plan.cut_routes.iter().find(|cut| cut.route == it.route);
         let message = cut.map_or_else(|| finding::route_broken(&it.route), |it| it.message.clone());
         let one = RatedFinding::from(SwarmFinding::new(FindingKind::Route, &it.route, message));
-        Some(one.failing(cut.is_some()))
+        Some(one.failing(cut.is_some_and(|it| it.fails)))
     })
 }
 

@@ -23,6 +23,7 @@ mod play;
 mod rehearsal;
 mod requests;
 mod risks;
+mod routes;
 mod session;
 mod values;
 mod variables;

@@ -3,7 +3,7 @@
 use super::risks::Risk;
 use super::{
     Deployment, DeploymentPlan, Interruption, Loss, PlanEvent, PlanOptions, SCHEMA_VERSION,
-    Shortfall, Unplaced, WATCH_NS, changes, data, judge, losses, networks, requests, risks,
+    Shortfall, Unplaced, WATCH_NS, changes, data, judge, losses, networks, requests, risks, routes,
 };
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::base::ids::ServiceId;
@@ -39,11 +39,7 @@ pub(super) fn play(
     let deploy = |run: &mut Simulation| _ = run.type_line(on, &line);
     let mut run = DeploymentRun::new(simulation);
     deploy(&mut run.fork);
-    let told = config.as_ref().map_or_else(
-        |_| String::new(),
-        |config| format!("{}{}", config.notices, config.warnings),
-    );
-    let (refusal, warnings) = said(run.records(), &told);
+    let (refusal, warnings) = said(run.records(), config.as_ref().ok());
     // A rollback may undo what the command itself has done.
     let deployed = run.fork.swarm().kernel.clone();
     let settled_at = run.settle(simulation, stack);
@@ -134,6 +130,7 @@ pub(super) fn play(
     if let Ok(config) = &config {
         judge::assume_unseen(&mut plan, before, scenario, config, options);
     }
+    routes::compare(&mut plan, [simulation.swarm(), fork.swarm()]);
     judge::judge(&mut plan, &troubles, run.findings(simulation, warm_at));
     plan
 }
@@ -370,9 +367,10 @@ fn with_remedies(
     waiting
 }
 
-/// The error of the command, if it failed, and its warnings. `told` are the warnings about the files
-/// alone.
-fn said(records: &[Record], told: &str) -> (Option<String>, Vec<String>) {
+/// The error of the command, if it failed, and its warnings.
+fn said(records: &[Record], config: Option<&StackConfig>) -> (Option<String>, Vec<String>) {
+    // The warnings about the files alone.
+    let told = &*config.map_or_else(String::new, |it| format!("{}{}", it.notices, it.warnings));
     let (mut errors, mut code) = (String::new(), 0);
     for record in records {
         match &record.what {

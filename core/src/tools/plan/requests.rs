@@ -22,11 +22,13 @@ const CATCH_UP_NS: u64 = 3 * SECOND;
 /// How long the entrances are tried after that.
 const PROBE_NS: u64 = 3 * SECOND;
 
-/// A route whose service is no longer on the network of its caller.
+/// A route that is out for a known reason.
 #[derive(Clone, Debug)]
 pub(super) struct CutRoute {
     pub(super) route: String,
     pub(super) message: Message,
+    /// Whether it fails the plan.
+    pub(super) fails: bool,
 }
 
 /// The results of the requests, and the routes that the deployment breaks for good.
@@ -104,6 +106,7 @@ pub(super) fn send(
             broken.push(CutRoute {
                 route: views[0].client.clone(),
                 message: finding::route_cut(&entrance.name, why),
+                fails: true,
             });
         }
     }

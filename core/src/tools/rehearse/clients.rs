@@ -55,7 +55,10 @@ pub(crate) fn open_entrances(swarm: &Swarm, is_fresh: bool) -> (Vec<Entrance>, V
 
 /// How long proxies take to learn what the cluster has now.
 pub(crate) fn proxy_wait_ns(swarm: &Swarm) -> u64 {
-    swarm.proxies.refresh_ns().min(10 * MINUTE)
+    swarm
+        .proxies
+        .refresh_ns(&swarm.kernel.store)
+        .min(10 * MINUTE)
 }
 
 /// The entrances that work, and whose services have all their tasks.

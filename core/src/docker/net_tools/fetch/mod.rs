@@ -299,7 +299,8 @@ impl Fetch {
         let node = stored.and_then(|task| task.node_id);
         let is_up = node.is_some_and(|node| swarm.has_power(node));
         if now >= done_at && cuts_at >= done_at {
-            if let Some(page) = relayed {
+            if let Some(mut page) = relayed {
+                page.note += &self.calls.note;
                 return Ok(Fetched::Page(page));
             }
             let mut page = served(
@@ -309,6 +310,9 @@ impl Fetch {
                 self.is_read,
                 self.calls.is_unknown(),
             );
+            if !self.calls.note.is_empty() {
+                page.note.clone_from(&self.calls.note);
+            }
             if image.is_some_and(|image| image.serving.answer.is_some()) {
                 let source = self.source.map(|address| address.to_string());
                 page.body = page

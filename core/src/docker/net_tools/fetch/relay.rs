@@ -4,6 +4,7 @@ use std::net::Ipv4Addr;
 use std::sync::Arc;
 
 use super::{Fetch, Fetched, Page, Url};
+use crate::base::credentials::{TextKind, masked};
 use crate::base::ids::TaskId;
 use crate::base::time::SimTime;
 use crate::node::agent::Listening;
@@ -20,6 +21,8 @@ const CALL_COUNT_MAX: u32 = 1_000;
 #[derive(Clone, Debug, Default)]
 pub(super) struct FetchCalls {
     handling: Option<Arc<Handling>>,
+    /// What the proxies on its way do not understand about it: whole lines.
+    pub(super) note: String,
     /// The number of calls that have succeeded.
     done: usize,
     current: Option<Box<Fetch>>,
@@ -67,7 +70,24 @@ impl Fetch {
                 .handling(swarm.cluster(), task, &self.target(), port)
         };
         self.calls.handling = swarm.task_of(task).map(handle);
+        self.calls.note = self.doubts(swarm, task, port).unwrap_or_default();
         self.calls.handling.as_deref() != Some(&Handling::Closed)
+    }
+
+    /// The line that says why the answer of a proxy is not known.
+    fn doubts(&self, swarm: &Swarm, task: TaskId, port: Option<u32>) -> Option<String> {
+        let table = swarm
+            .proxies
+            .table(swarm.cluster(), swarm.task_of(task)?, false)?;
+        let doubts = table.doubts_about(&self.target(), port);
+        let first = masked(doubts.first()?, TextKind::Setting);
+        let more = match doubts.len() - 1 {
+            0 => String::new(),
+            count => format!(", and {count} more"),
+        };
+        Some(format!(
+            "(the real answer is not known; assumed or not understood: {first}{more})\n"
+        ))
     }
 
     /// Goes on with the calls. Returns the answer, unless it is the task's own, or else the time of the next poll.

@@ -98,6 +98,7 @@ impl Wget {
         let address = address.map_or_else(String::new, |address| address.to_string());
         let refused = match fetched? {
             Fetched::Page(page) if page.status >= 400 => {
+                self.printed.stderr += &page.note;
                 let status = format!("{} {}", page.status, page.reason());
                 format!("server returned error: HTTP/1.1 {status}")
             }

@@ -1,6 +1,7 @@
 //! What is wrong with a service now, and will not end by itself.
 
 use super::{FindingKind, FindingSeverity, SwarmFinding, SwarmObserver};
+use crate::node::proxy_config;
 use crate::run::report::problems;
 use crate::run::report::stalls::{self, Stall, StallKind};
 use crate::state::message::{Message, finding, joined, placement, problem, service as message};
@@ -123,11 +124,16 @@ impl SwarmObserver<'_> {
 
     /// The error of the task of a service that failed last.
     fn last_error(&self, service: &Service) -> Option<Message> {
-        let store = &self.simulation.swarm().kernel.store;
-        let statuses = store.tasks_of_service(service.id).map(|task| &task.status);
-        let failed = statuses.filter(|it| it.state > TaskState::Complete && !it.err.is_empty());
-        let last = failed.max_by_key(|it| it.timestamp)?;
-        Some(finding::task_error(&last.err))
+        let context = &self.simulation.swarm().kernel;
+        let tasks = context.store.tasks_of_service(service.id);
+        let failed =
+            tasks.filter(|it| it.status.state > TaskState::Complete && !it.status.err.is_empty());
+        let last = failed.max_by_key(|it| it.status.timestamp)?;
+        let error = [finding::task_error(&last.status.err)].into_iter();
+        joined(
+            error.chain(proxy_config::refusal(context, last)),
+            placement::reasons,
+        )
     }
 }
 
