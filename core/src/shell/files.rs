@@ -51,6 +51,12 @@ impl Files {
         is_usual.contains(&name) || self.names_from(&inside).next().is_some()
     }
 
+    /// Whether a directory of this name was made, and has nothing in it.
+    pub(crate) fn is_empty_directory(&self, name: &str) -> bool {
+        let inside = format!("{name}/");
+        self.names_from(&inside).eq([&inside])
+    }
+
     /// The paths that begin with a text.
     fn names_from(&self, start: &str) -> impl Iterator<Item = &String> {
         let from = self.0.range(start.to_owned()..);

@@ -5,7 +5,7 @@
 use crate::state::context::{Context, Settings};
 use crate::state::engine::{ALL_OTHER_IMAGES, Image, WellKnownImage, split_name};
 use crate::state::message::{Message, tip};
-use crate::state::model::{Service, TaskSpec};
+use crate::state::model::{ContainerSpec, Service, TaskSpec};
 
 /// The familiar name of an image reference, with a tag and without a digest: `web:latest` for
 /// `docker.io/library/web@sha256:...`.
@@ -90,7 +90,48 @@ pub(crate) fn doubts(context: &Context, service: &Service) -> Vec<Message> {
     let other_port = typical
         .filter(|port| image.port.is_none() && !targets.is_empty() && !targets.contains(port))
         .map(|port| tip::other_port(service.name(), image.name, port.into()));
-    lacking.into_iter().chain(other_port).collect()
+    let mistakes = image_mistakes(service.name(), container);
+    lacking
+        .into_iter()
+        .chain(mistakes)
+        .chain(other_port)
+        .collect()
+}
+
+/// What the tag of a well-known image proves to be wrong with a container.
+pub(crate) fn image_mistakes(service: &str, container: &ContainerSpec) -> Vec<Message> {
+    let name = familiar(container.origin());
+    let stale = WellKnownImage::of(&name)
+        .and_then(|it| it.stale_mount(container))
+        .filter(|it| it.1);
+    let check = container.healthcheck.as_ref().and_then(|it| it.test.get(1));
+    // With `||`, it may have a second way.
+    let check = check.filter(|it| {
+        it.split("||")
+            .skip(1)
+            .all(|it| it.trim().starts_with("exit 1"))
+    });
+    let program = check.and_then(|it| it.split(' ').next());
+    let lacked = program.filter(|it| WellKnownImage::has_program(container, it) == Some(false));
+    let stale = stale.map(|(moved, _)| tip::data_moved(service, &name, &moved.to));
+    stale
+        .into_iter()
+        .chain(lacked.map(|it| tip::lacks_program(service, &name, it)))
+        .collect()
+}
+
+/// The version that the image of a service is taken to have, if that matters and its tag does not say it.
+pub(crate) fn assumed_version(service: &Service) -> Option<String> {
+    let container = &service.spec.task.container;
+    let image = WellKnownImage::of(container.origin())?;
+    let (moved, _) = image.stale_mount(container).filter(|it| !it.1)?;
+    Some(format!(
+        "{} ({} {} needs its volume at {})",
+        service.name(),
+        image.name,
+        moved.from,
+        moved.to
+    ))
 }
 
 /// What a newcomer should know about the image of a service.
@@ -103,8 +144,7 @@ pub(crate) fn tips(context: &Context, service: &Service) -> Vec<Message> {
     let known = WellKnownImage::of(container.origin());
     if let Some(image) = known.filter(|_| tips.is_empty() && uses_well_known(&context.settings))
         && let Some(path) = image
-            .volumes
-            .first()
+            .data_path(container)
             .filter(|_| container.mounts.is_empty())
     {
         tips.push(tip::unsaved_data(service.name(), image.name, path));

@@ -26,6 +26,7 @@ mod first_release;
 mod flags;
 mod gossip;
 mod ignored;
+mod image_knowledge;
 mod lab;
 mod lab_operations;
 mod lab_strategies;

@@ -1957,6 +1957,12 @@ export interface MessageArgs {
   /** A database lacks its password.
    * @example {service} runs {image}, which exits at its first start unless {variable} is set */
   "tip.needs_variable": { service: string; image: string; variable: string };
+  /** A database has its volume where earlier versions wanted it.
+   * @example {service} runs {image}, which exits unless its volume is at {path} */
+  "tip.data_moved": { service: string; image: string; path: string };
+  /** A health check cannot run.
+   * @example {service} runs {image}, which has no {program} for its health check */
+  "tip.lacks_program": { service: string; image: string; program: string };
   /** A service publishes other ports than the one of its image.
    * @example {service} runs {image}, which listens on the unpublished port {port} */
   "tip.other_port": { service: string; image: string; port: number };
@@ -1966,6 +1972,66 @@ export interface MessageArgs {
   /** A service has an image that was built and not pushed.
    * @example {service} runs {image}, which only the node that built it has; `docker push` lets all nodes pull it */
   "tip.not_pushed": { service: string; image: string };
+  /** An option of another version, or a misspelled one.
+   * @example Traefik {version} has no option {option} */
+  "proxy.no_option": { version: string; option: string };
+  /** A misspelled label.
+   * @example Traefik skips {service} because of the unknown label {label} */
+  "proxy.no_field": { service: string; label: string };
+  /** Two services with a router of the same name.
+   * @example {service} and {other} define the router {router} differently */
+  "proxy.defined_twice": { router: string; service: string; other: string };
+  /** A rule without backticks, or one of another version.
+   * @example Traefik {version} cannot read the rule of the router {router} */
+  "proxy.bad_rule": { router: string; version: string };
+  /** A router without a valid entry point.
+   * @example the router {router} needs the entry point {name}, which Traefik lacks */
+  "proxy.no_entry_point": { router: string; name: string };
+  /** A router whose middleware nobody defines.
+   * @example the router {router} needs the middleware {name}, which Traefik lacks */
+  "proxy.no_middleware": { router: string; name: string };
+  /** A router whose service nobody defines.
+   * @example the router {router} needs the service {name}, which Traefik lacks */
+  "proxy.no_service": { router: string; name: string };
+  /** A router that has to choose.
+   * @example the router {router} does not say which of several services it uses */
+  "proxy.several_services": { router: string };
+  /** A router for HTTPS on the port of HTTP.
+   * @example the router {router} takes only TLS, and only on port 80 */
+  "proxy.only_tls": { router: string };
+  /** A Traefik that asks a worker for services.
+   * @example Traefik finds no routes through the socket of {node}, which is not a manager */
+  "proxy.on_worker": { node: string };
+  /** A Traefik whose version of the Engine API is refused.
+   * @example the engine of {node} refuses a Traefik before 2.11.31 or 3.6.1 */
+  "proxy.too_old": { node: string };
+  /** Labels that no Traefik looks at.
+   * @example no Traefik reads the labels of {service}; see `traefik.enable`, and the provider with its constraints */
+  "proxy.not_read": { service: string };
+  /** Labels in a cluster without Traefik.
+   * @example no service runs Traefik */
+  "proxy.no_traefik": Record<never, never>;
+  /** Labels in the wrong place.
+   * @example the labels of {service} are on its containers, and Traefik reads those under `deploy` */
+  "proxy.container_labels": { service: string };
+  /** A route that a deployment takes away.
+   * @example port {port} no longer leads to {service} */
+  "proxy.gone": { port: string; service: string };
+  /** A file of nginx with a missing or stray character.
+   * @example nginx cannot parse {place} */
+  "proxy.syntax": { place: string };
+  /** A directive with too many or too few words.
+   * @example nginx refuses the arguments of `{directive}`; a `;` may be missing */
+  "proxy.arguments": { directive: string };
+  /** A directive in the wrong block.
+   * @example nginx does not allow `{directive}` in the {block} block */
+  "proxy.misplaced": { directive: string; block: string };
+  /** A main file without `events`.
+   * @example nginx needs an `events` block */
+  "proxy.no_events": Record<never, never>;
+  /** A name that nginx has to resolve for each request.
+   * @example nginx has no `resolver` to look up {host} */
+  "proxy.no_resolver": { host: string };
 }
 
 /** Something to tell a user: in English, and as data for other languages. */

@@ -46,8 +46,8 @@ assumptions! {
         "`ping` finds its host on the internet and keeps running",
         "`images.NAME.exits` if nodes have no access";
     Program "program",
-        "images have programs that their official builds lack",
-        "use an image that has them";
+        "images have these programs",
+        "use an image that has them; for a health check, describe it under `images`";
     Route "route",
         "requests succeed where a route is not understood or has to be guessed",
         "use what `docs/reference/proxy-keys.md` lists, or `calls`";
@@ -115,6 +115,9 @@ assumptions! {
     Proxy "proxy",
         "a proxy that is not simulated serves these routes",
         "`--against` with a cluster that runs Traefik";
+    ImageVersion "image-version",
+        "images without a version in their tag are old enough for their mounts",
+        "write the version into the tag";
 }
 
 impl AssumptionKind {

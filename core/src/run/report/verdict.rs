@@ -20,7 +20,7 @@ use crate::run::scenario::{Expectation, ParsedScenario};
 use crate::run::simulation::Simulation;
 use crate::state::context::{Context, GapKind};
 use crate::state::observed::INFO;
-use crate::state::registry::{doubts, image_of, uses_well_known};
+use crate::state::registry::{assumed_version, doubts, image_of, uses_well_known};
 
 /// The text of an assumption names this many subjects.
 const SUBJECTS_SHOWN: usize = 4;
@@ -191,6 +191,11 @@ impl Verdict {
             AssumptionKind::Image,
             unknown.map(|spec| spec.container.image.clone()),
         );
+        let versions = context
+            .store
+            .services()
+            .filter_map(|it| assumed_version(it));
+        verdict.assume(AssumptionKind::ImageVersion, versions);
         if !uses_well_known(&context.settings) {
             let doubts = context.store.services().flat_map(|it| doubts(context, it));
             verdict.assume(

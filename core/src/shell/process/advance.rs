@@ -196,7 +196,12 @@ impl Process {
 
     /// Whether the rest of the script names a program that is not simulated.
     pub(crate) fn names_foreign_program(&self) -> bool {
-        let names = |command: &Arc<Command>| command.names_program(|name| find(name).is_none());
+        self.names_program(&|name| find(name).is_none())
+    }
+
+    /// Whether the rest of the script names a program that passes a test.
+    pub(crate) fn names_program(&self, is_meant: &dyn Fn(&str) -> bool) -> bool {
+        let names = |command: &Arc<Command>| command.names_program(is_meant);
         self.frames.iter().any(|frame| match frame {
             Frame::List(script, at) => script.items[*at..]
                 .iter()

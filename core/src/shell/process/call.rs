@@ -142,7 +142,8 @@ impl Process {
             run(&mut io)
         };
         if code != 0 && io.snag.is_none() {
-            io.snag = io.missing_path().map(Snag::MissingFile);
+            let missing = io.missing_path().map(Snag::MissingFile);
+            io.snag = missing.or_else(|| io.missing_file().map(Snag::AbsentFile));
         }
         let Io {
             out,

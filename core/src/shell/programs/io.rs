@@ -138,10 +138,18 @@ impl Io<'_> {
             .cloned()
     }
 
+    /// The same where it needs a file, so that an empty directory will not do. A bind mount of an unknown file looks
+    /// like one.
+    pub(in crate::shell) fn missing_file(&self) -> Option<String> {
+        let is_hollow = |path: &&String| self.files.is_empty_directory(path);
+        self.missing_path()
+            .or_else(|| self.paths.borrow().iter().find(is_hollow).cloned())
+    }
+
     /// Reads a file that is to be run.
     pub(super) fn read_script(&mut self, name: &str) -> Option<Arc<str>> {
         let text = self.read_file(name);
-        self.snag = self.missing_path().map(Snag::MissingScript);
+        self.snag = self.missing_file().map(Snag::MissingScript);
         text
     }
 

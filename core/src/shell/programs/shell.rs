@@ -409,7 +409,13 @@ pub(super) fn test(io: &mut Io<'_>) -> u8 {
     let mut rest = words.as_slice();
     match either(io, &mut rest, 0) {
         Ok(is_true) if rest.is_empty() => {
-            io.snag = io.missing_path().map(Snag::AbsentFile);
+            let needs_file = words.iter().any(|it| ["-f", "-s"].contains(it));
+            let missing = if needs_file {
+                io.missing_file()
+            } else {
+                io.missing_path()
+            };
+            io.snag = missing.map(Snag::AbsentFile);
             u8::from(!is_true)
         }
         Ok(_) => io.reject(format!("{}: unexpected operator", rest[0])),

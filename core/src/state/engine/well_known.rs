@@ -6,7 +6,8 @@ use std::sync::LazyLock;
 
 use serde::Deserialize;
 
-use super::tag::repository_and_tag;
+use super::bugs::EngineVersion;
+use super::tag::{repository_and_tag, tag_version};
 use super::{Behaviour, Image, OutputLine, Serving};
 use crate::base::collections::BTreeMap;
 use crate::base::diagnostic::Diagnostics;
@@ -26,7 +27,27 @@ struct WellKnownFile {
     port: Option<u32>,
     answer: Option<String>,
     volumes: Vec<String>,
+    builds: Vec<BuildFile>,
+    moved: Option<MovedData>,
     typical: Option<TypicalFile>,
+}
+
+#[derive(Debug, Default, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+struct BuildFile {
+    like: String,
+    from: String,
+    has: String,
+    lacks: String,
+}
+
+/// Where an image keeps its data from some major version on.
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct MovedData {
+    pub(crate) from: u32,
+    pub(crate) to: String,
+    variable: String,
 }
 
 #[derive(Debug, Default, Deserialize)]
@@ -63,11 +84,15 @@ pub(crate) struct WellKnownImage {
     /// The port and the answer that every run assumes.
     pub(crate) port: Option<u32>,
     pub(crate) answer: Option<&'static str>,
-    pub(crate) volumes: &'static [String],
+    volumes: &'static [String],
+    builds: &'static [BuildFile],
+    moved: Option<&'static MovedData>,
     needs: &'static [String],
     /// How its containers typically behave, with and without the variable that it needs.
     running: Option<Image>,
     refusing: Image,
+    /// The same with a mount where it kept its data before.
+    misplacing: Image,
 }
 
 impl WellKnownImage {
@@ -109,8 +134,19 @@ impl WellKnownImage {
                 .unwrap_or_default(),
             ..Image::default()
         };
+        let advice = file
+            .moved
+            .iter()
+            .map(|it| format!("Error: mount the data at {}", it.to));
+        let misplacing = Image {
+            output: advice.map(|it| line(it, Duration(0))).collect(),
+            ..refusing.clone()
+        };
         Self {
             name,
+            builds: &file.builds,
+            moved: file.moved.as_ref(),
+            misplacing,
             entrypoint: words(&file.entrypoint),
             command: words(&file.command),
             port: file.port,
@@ -141,25 +177,83 @@ impl WellKnownImage {
         official.find(|it| strsim::osa_distance(name, it.name) == 1)
     }
 
+    /// Whether the image of a container has a program, if that is known.
+    pub(crate) fn has_program(container: &ContainerSpec, program: &str) -> Option<bool> {
+        let (reference, image) = (container.origin(), Self::of(container.origin())?);
+        let (tag, version) = (repository_and_tag(reference).1, tag_version(reference));
+        let build = image.builds.iter().find(|it| {
+            tag.contains(&it.like)
+                && version
+                    .zip(EngineVersion::parse(&it.from))
+                    .is_none_or(|(own, from)| own >= from.0)
+        })?;
+        let names = |list: &str| list.split(' ').any(|it| it == program);
+        // A start script may install it, a mount may bring it, and a bare digest may be that of any build.
+        let mut words = container.command.iter().chain(&container.args);
+        let may_have = words.any(|it| ["apk ", "apt", ".sh"].iter().any(|part| it.contains(part)))
+            || container
+                .mounts
+                .iter()
+                .any(|it| it.target.contains("bin") || it.target.ends_with(program))
+            || tag.is_empty() && reference.contains('@');
+        (names(&build.has) || names(&build.lacks) && !may_have).then(|| names(&build.has))
+    }
+
+    /// Where a container keeps its data.
+    pub(crate) fn data_path(&self, container: &ContainerSpec) -> Option<&'static str> {
+        let moved = self
+            .moved
+            .filter(|it| tag_version(container.origin()).is_none_or(|own| own[0] >= it.from));
+        moved
+            .map(|it| &it.to)
+            .or(self.volumes.first())
+            .map(String::as_str)
+    }
+
+    /// If a container has a mount where earlier versions kept their data: the new place, and whether its tag proves a
+    /// later version.
+    pub(crate) fn stale_mount(
+        &self,
+        container: &ContainerSpec,
+    ) -> Option<(&'static MovedData, bool)> {
+        let (moved, old) = (self.moved?, self.volumes.first()?);
+        let is_stale = self.starts_server(container)
+            && self.data_path(container) != Some(old)
+            && container
+                .mounts
+                .iter()
+                .any(|it| it.target.trim_end_matches('/') == old)
+            && container
+                .env
+                .iter()
+                .all(|it| it.split('=').next() != Some(&moved.variable));
+        is_stale.then(|| (moved, tag_version(container.origin()).is_some()))
+    }
+
+    /// The entrypoint only prepares the server, and passes options on to it.
+    fn starts_server(&self, container: &ContainerSpec) -> bool {
+        let first = container.args.first().map(String::as_str);
+        container.command.is_empty()
+            && first.is_none_or(|it| it.starts_with('-') || self.command.first() == Some(&it))
+    }
+
     /// The variable for lack of which a container with an empty data directory exits.
     pub(crate) fn lacking(&self, container: &ContainerSpec) -> Option<&'static str> {
-        // The entrypoint only prepares the server, and passes options on to it.
-        let first = container.args.first().map(String::as_str);
-        let starts_server = container.command.is_empty()
-            && first.is_none_or(|it| it.starts_with('-') || self.command.first() == Some(&it));
         let is_needed = |entry: &String| {
             let (name, value) = entry.split_once('=').unwrap_or((entry, ""));
             let name = name.strip_suffix("_FILE").unwrap_or(name);
             !value.is_empty() && self.needs.iter().any(|it| it == name)
         };
         let needed = self.needs.first().map(String::as_str);
-        needed.filter(|_| starts_server && !container.env.iter().any(is_needed))
+        needed.filter(|_| self.starts_server(container) && !container.env.iter().any(is_needed))
     }
 
     /// How a container typically behaves. Nothing is known of one with a command, a port or files of its own.
     pub(crate) fn typical(&self, container: &ContainerSpec) -> Option<&Image> {
         if self.lacking(container).is_some() {
             return Some(&self.refusing);
+        } else if self.stale_mount(container).is_some_and(|it| it.1) {
+            return Some(&self.misplacing);
         }
         let holds_data = |target: &str| self.volumes.iter().any(|it| it.starts_with(target));
         let is_plain = container.command.is_empty()

@@ -19,6 +19,10 @@ messages! {
     misspelled(image: &str, meant: &str) = "there is no official image {image}; did you mean {meant}?";
     /// A database lacks its password.
     needs_variable(service: &str, image: &str, variable: &str) = "{service} runs {image}, which exits at its first start unless {variable} is set";
+    /// A database has its volume where earlier versions wanted it.
+    data_moved(service: &str, image: &str, path: &str) = "{service} runs {image}, which exits unless its volume is at {path}";
+    /// A health check cannot run.
+    lacks_program(service: &str, image: &str, program: &str) = "{service} runs {image}, which has no {program} for its health check";
     /// A service publishes other ports than the one of its image.
     other_port(service: &str, image: &str, port: u64) = "{service} runs {image}, which listens on the unpublished port {port}";
     /// A service has no mount where its image keeps data.

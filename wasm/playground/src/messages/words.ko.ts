@@ -672,6 +672,9 @@ export const ko: Wording = {
   "tip.misspelled": ({ image, meant }) => `${josa(image, "이라는/라는")} 공식 이미지는 없습니다. ${meant} 아닌가요?`,
   "tip.needs_variable": ({ service, image, variable }) =>
     `${service}: ${variable} 변수가 없으면 ${josa(image, "은/는")} 처음 시작할 때 종료됩니다`,
+  "tip.data_moved": ({ service, image, path }) => `${service}: 볼륨이 ${path}에 없으면 ${image} 이미지는 종료됩니다`,
+  "tip.lacks_program": ({ service, image, program }) =>
+    `${service}: ${image} 이미지에는 헬스 체크에 필요한 ${program} 명령이 없습니다`,
   "tip.other_port": ({ service, image, port }) =>
     `${service}: ${josa(image, "은/는")} ${port}번 포트를 쓰는데, 이 포트는 공개되지 않았습니다`,
   "tip.unsaved_data": ({ service, image, path }) =>

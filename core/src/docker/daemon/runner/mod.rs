@@ -28,6 +28,7 @@ use crate::docker::container_fs::{container_files, read_only_paths, set_containe
 use crate::docker::wait_step::WaitStep;
 use crate::node::mesh::Contacts;
 use crate::shell::{Call, Files, Outside, Printed, Process, ProcessStep, Snag};
+use crate::state::context::GapKind;
 use crate::swarm::Swarm;
 
 /// A loop without a pause goes on after this time.
@@ -44,6 +45,9 @@ struct Runner {
     /// Output that has not been taken.
     printed: Printed,
     usage: Usage,
+    is_probe: bool,
+    /// A file that it has missed and that may well exist, if its exit code can be due to that.
+    guess: Option<String>,
 }
 
 /// Why a runner has returned.
@@ -103,6 +107,8 @@ impl Runner {
             returned: None,
             printed: Printed::new(),
             usage: Usage::default(),
+            is_probe: false,
+            guess: None,
         }
     }
 
@@ -144,9 +150,28 @@ impl Runner {
         }
     }
 
+    /// Goes on without a file or a variable that the image or the host may have.
+    fn miss(&mut self, swarm: &mut Swarm, site: ContainerSite, name: String) {
+        if unknown::is_out_of_sight(swarm, site, &name) {
+            self.trust_guess(swarm, site);
+            self.guess = Some(name);
+        } else {
+            site.note(swarm, GapKind::Absent, &name);
+        }
+    }
+
+    /// Notes that what it has missed last is taken to be absent.
+    fn trust_guess(&mut self, swarm: &mut Swarm, site: ContainerSite) {
+        if let Some(name) = self.guess.take() {
+            site.note(swarm, GapKind::Absent, &name);
+        }
+    }
+
     /// Starts a program outside of the shell. None if the process can go on.
     fn call(&mut self, swarm: &mut Swarm, site: ContainerSite, call: &Call) -> Option<RunnerStep> {
         let name = call.words.first()?;
+        let not_found =
+            || CommandOutput::refused(format!("sh: {name}: not found")).with_exit_code(127);
         let listens = |word: &String| word.starts_with('-') && word.contains('l');
         match call.program {
             Some(Outside::Top) if call.options().is_ok() => return Some(RunnerStep::Sleeps(None)),
@@ -154,7 +179,11 @@ impl Runner {
             Some(Outside::Nc) if call.words.iter().any(listens) => {}
             None | Some(Outside::Docker) => {}
             Some(program) => {
-                unknown::note_absent_program(swarm, site, program, name);
+                if unknown::lacks_program(swarm, site, program, name, self.is_probe) {
+                    self.returned = Some(not_found());
+                    return None;
+                }
+                self.trust_guess(swarm, site);
                 swarm.mesh.take_contacts();
                 let execution = ask_network(swarm, site.node, Some(site.id), call);
                 let contacts = swarm.mesh.take_contacts();
@@ -177,8 +206,7 @@ impl Runner {
                 return None;
             }
         }
-        self.returned =
-            Some(CommandOutput::refused(format!("sh: {name}: not found")).with_exit_code(127));
+        self.returned = Some(not_found());
         Unknown::of_program(swarm, site, name).map(RunnerStep::Meets)
     }
 

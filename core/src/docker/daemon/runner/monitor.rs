@@ -29,6 +29,8 @@ pub(in crate::docker::daemon) struct HealthMonitor {
     warm_at: Option<SimTime>,
     /// Whether the next probe is known to pass in reality.
     is_adopted: bool,
+    /// Whether a probe has passed with the files that are simulated, so that those decide from then on.
+    has_own_files: bool,
 }
 
 #[derive(Clone, Debug)]
@@ -56,6 +58,7 @@ impl HealthMonitor {
             failing_streak: 0,
             steady: None,
             warm_at: None,
+            has_own_files: false,
             is_adopted: of.container.is_older,
         })
     }
@@ -83,7 +86,10 @@ impl HealthMonitor {
                 let process =
                     Process::of_words(self.check.1.clone(), container_shell(swarm, site.id));
                 Box::new(Probe {
-                    runner: Runner::new(process),
+                    runner: Runner {
+                        is_probe: true,
+                        ..Runner::new(process)
+                    },
                     began_at: now,
                     sleeps_until: now,
                 })
@@ -92,7 +98,7 @@ impl HealthMonitor {
             let result = if ambience.evidence.passing.contains(&self.check) {
                 Ok(assume(swarm, site, "it passes in the snapshot"))
             } else {
-                probe.run(swarm, site)
+                probe.run(swarm, site, &mut self.has_own_files)
             };
             match result {
                 Err(at) if now < deadline => {
@@ -168,10 +174,23 @@ impl HealthMonitor {
 
 impl Probe {
     /// Whether it passes, or when it goes on.
-    fn run(&mut self, swarm: &mut Swarm, site: ContainerSite) -> Result<bool, SimTime> {
+    fn run(
+        &mut self,
+        swarm: &mut Swarm,
+        site: ContainerSite,
+        has_own_files: &mut bool,
+    ) -> Result<bool, SimTime> {
         while self.sleeps_until <= swarm.kernel.now {
             match self.runner.run(swarm, site) {
-                RunnerStep::Ended(code) => return Ok(code == 0),
+                RunnerStep::Ended(code) => {
+                    if let Some(name) = self.runner.guess.take_if(|_| code != 0 && !*has_own_files)
+                    {
+                        return Ok(assume(swarm, site, &name));
+                    }
+                    *has_own_files |= code == 0;
+                    self.runner.trust_guess(swarm, site);
+                    return Ok(code == 0);
+                }
                 RunnerStep::Sleeps(until) => self.sleeps_until = until.unwrap_or(SimTime::MAX),
                 RunnerStep::Waits(wake) => return Err(wake.at.unwrap_or(SimTime::MAX)),
                 RunnerStep::NeedsInput
@@ -185,7 +204,7 @@ impl Probe {
                     return Ok(assume(swarm, site, &name));
                 }
                 RunnerStep::Meets(Unknown::Content { name, .. }) => {
-                    site.note(swarm, GapKind::Absent, &name);
+                    self.runner.miss(swarm, site, name);
                 }
                 RunnerStep::Meets(Unknown::Answer(image)) => {
                     return Ok(assume(swarm, site, &format!("the answer of {image}")));

@@ -5,8 +5,8 @@ use super::{Ambience, ContainerSite, Runner, RunnerStep, Unknown, Wake};
 use crate::base::time::SimTime;
 use crate::docker::container_fs::container_files;
 use crate::docker::daemon::container_shell;
-use crate::node::agent::{has_declared_port, has_input, is_base_image, script_of};
-use crate::shell::{Files, Process, not_found};
+use crate::node::agent::{ForeignProgram, has_declared_port, has_input, is_base_image, script_of};
+use crate::shell::{Files, Process, find, not_found};
 use crate::state::context::GapKind;
 use crate::swarm::Swarm;
 
@@ -136,6 +136,18 @@ impl ContainerScript {
                 continue;
             }
             self.publish(swarm, site);
+            // The failure of a task is a finding, which must not rest on a guess.
+            let is_end =
+                matches!(step, RunnerStep::Ended(1..)) && self.role != ScriptRole::Detached;
+            if let Some(name) = self
+                .runner
+                .guess
+                .take_if(|_| is_end && swarm.kernel.store.task(site.id).is_some())
+            {
+                self.serve(swarm, site, &format!("needs {name}"));
+                continue;
+            }
+            self.runner.trust_guess(swarm, site);
             match step {
                 RunnerStep::Ended(code) => self.exit(swarm, site, code),
                 RunnerStep::Sleeps(until) => {
@@ -219,9 +231,15 @@ impl ContainerScript {
             || has_declared_port(&swarm.kernel.settings, of.spec)
                 && !matches!(unknown, Unknown::Content { .. } | Unknown::Answer(_))
             || !is_base && process.names_foreign_program();
+        let is_daemon = |name: &str| {
+            find(name).is_none()
+                && ForeignProgram::of(&swarm.kernel.settings, of.spec, name)
+                    == ForeignProgram::Server
+        };
+        let leads_to_daemon = is_base && process.names_program(&is_daemon);
         match unknown {
             Unknown::Program(name) => self.serve(swarm, site, &name),
-            Unknown::Tool(name) if is_proven => self.serve(swarm, site, &name),
+            Unknown::Tool(name) if is_proven || leads_to_daemon => self.serve(swarm, site, &name),
             Unknown::Internet {
                 host,
                 is_endless: true,
@@ -244,7 +262,7 @@ impl ContainerScript {
                     .pop_if(|(is_error, _)| *is_error && is_needed);
                 self.serve(swarm, site, &format!("needs {name}"));
             }
-            Unknown::Content { name, .. } => site.note(swarm, GapKind::Absent, &name),
+            Unknown::Content { name, .. } => self.runner.miss(swarm, site, name),
             Unknown::Answer(image) => site.note(swarm, GapKind::Answer, &image),
             Unknown::Tool(name) => self.refuse(
                 swarm,
@@ -325,6 +343,7 @@ impl ContainerScript {
 
     /// Logs the rest of its output. Nothing more follows.
     pub(in crate::docker::daemon) fn finish(&mut self, swarm: &mut Swarm, site: ContainerSite) {
+        self.runner.trust_guess(swarm, site);
         if !self.is_done() {
             self.state = ScriptPhase::Done;
             self.publish(swarm, site);

@@ -4,12 +4,16 @@ use super::ContainerSite;
 use crate::base::collections::FlatSet;
 use crate::base::ids::TaskId;
 use crate::docker::cli::CommandOutput;
-use crate::docker::container_fs::image_of;
-use crate::node::agent::{ForeignProgram, Listening, has_declared_port, is_base_image};
+use crate::docker::container_fs::{container_files, image_of};
+use crate::node::agent::{
+    ForeignProgram, Listening, has_declared_port, is_base_image, is_well_known,
+};
 use crate::node::mesh::Contacts;
 use crate::shell::{Outside, Snag, absolute, below};
 use crate::state::context::GapKind;
-use crate::state::model::MountType;
+use crate::state::engine::WellKnownImage;
+use crate::state::model::{Mount, MountType, TaskSpec};
+use crate::state::registry::{is_listed, uses_well_known};
 use crate::swarm::Swarm;
 
 /// Where base images and the kernel have files.
@@ -58,18 +62,18 @@ impl Unknown {
     /// None if a real shell would have met the snag too.
     pub(super) fn of_snag(swarm: &Swarm, site: ContainerSite, snag: Snag) -> Option<Self> {
         let spec = site.get(swarm)?.spec;
-        let is_base = is_base_image(&swarm.kernel.settings, spec);
+        let script = site.get(swarm)?.container.script();
+        let is_base = is_base_image(&swarm.kernel.settings, spec)
+            && script.is_none_or(|it| it.server_at.is_none());
         let may_exist = |path: &str| {
-            let is_in = |top: &str| below(path, top).is_some();
-            let mounts = spec
-                .container
-                .mounts
-                .iter()
-                .filter(|it| is_in(&absolute("/", &it.target)));
-            match mounts.max_by_key(|it| it.target.len()).map(|it| it.kind) {
-                Some(MountType::Tmpfs) => false,
-                // A new volume gets the files that the image has there.
-                Some(MountType::Volume) => !is_base,
+            let (is_in, mount) = (|top: &str| below(path, top).is_some(), mount_of(spec, path));
+            match mount.map(|it| it.kind) {
+                Some(MountType::Bind) => true,
+                _ if container_files(swarm, site.id).exists(path) => false,
+                // A new volume gets the files that the image has there, and its programs may write anywhere.
+                Some(MountType::Volume | MountType::Tmpfs) => {
+                    !is_base || mount.is_some_and(|it| has_unknown_writer(swarm, it))
+                }
                 Some(_) => true,
                 None if is_base => SYSTEM_DIRECTORIES.into_iter().any(is_in),
                 None => !is_in("/run/secrets"),
@@ -156,19 +160,73 @@ fn is_configured(swarm: &Swarm, container: TaskId) -> bool {
     })
 }
 
-/// Every container has every simulated program. Notes the calls that would fail in the official image.
-pub(super) fn note_absent_program(
+/// The mount that a path is in.
+fn mount_of<'s>(spec: &'s TaskSpec, path: &str) -> Option<&'s Mount> {
+    let mounts = spec.container.mounts.iter();
+    let around = mounts.filter(|it| below(path, &absolute("/", &it.target)).is_some());
+    around.max_by_key(|it| it.target.len())
+}
+
+/// Whether a service whose program is not simulated has the same volume.
+fn has_unknown_writer(swarm: &Swarm, mount: &Mount) -> bool {
+    let mut specs = swarm.kernel.store.services().map(|it| &it.spec.task);
+    !mount.source.is_empty()
+        && specs.any(|spec| {
+            spec.container
+                .mounts
+                .iter()
+                .any(|it| it.source == mount.source)
+                && !is_base_image(&swarm.kernel.settings, spec)
+        })
+}
+
+/// Whether a file or a variable is likely enough to exist that nothing may fail for lack of it. A well-known image with
+/// its usual command is known to write only to its own directories.
+pub(super) fn is_out_of_sight(swarm: &Swarm, site: ContainerSite, path: &str) -> bool {
+    site.get(swarm).is_some_and(|of| {
+        let container = &of.spec.container;
+        let has_server = of
+            .container
+            .script()
+            .is_some_and(|it| it.server_at.is_some());
+        let has_command = !container.command.is_empty() || !container.args.is_empty();
+        let mut directories = SYSTEM_DIRECTORIES.into_iter().chain(["/run"]);
+        has_server
+            || !is_well_known(of.spec)
+            || has_command && !is_base_image(&swarm.kernel.settings, of.spec)
+            || mount_of(of.spec, path).is_some()
+            || directories.any(|top| below(path, top).is_some())
+    })
+}
+
+/// Whether a health check fails for lack of a program. Otherwise every container has every simulated program, and it is
+/// noted where that may not be so.
+pub(super) fn lacks_program(
     swarm: &mut Swarm,
     site: ContainerSite,
     program: Outside,
     name: &str,
-) {
-    let is_absent = match image_of(swarm, site.id).as_str() {
-        "alpine" | "busybox" | "bash" => program == Outside::Curl,
-        "debian" | "ubuntu" => !matches!(program, Outside::Getent | Outside::Top),
-        _ => false,
+    is_probe: bool,
+) -> bool {
+    let (Some(of), settings) = (site.get(swarm), &swarm.kernel.settings) else {
+        return false;
     };
-    if is_absent {
+    let container = &of.spec.container;
+    let counts = is_probe && !is_listed(settings, container.origin());
+    let is_assumed =
+        match WellKnownImage::has_program(container, name.rsplit('/').next().unwrap_or(name)) {
+            Some(false) if counts && uses_well_known(settings) => return true,
+            Some(has) => !has,
+            None => {
+                counts
+                    && matches!(
+                        program,
+                        Outside::Curl | Outside::Wget | Outside::Nc | Outside::Ping
+                    )
+            }
+        };
+    if is_assumed {
         site.note(swarm, GapKind::Program, name);
     }
+    false
 }

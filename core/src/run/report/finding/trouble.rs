@@ -6,6 +6,7 @@ use crate::run::report::problems;
 use crate::run::report::stalls::{self, Stall, StallKind};
 use crate::state::message::{Message, finding, joined, placement, problem, service as message};
 use crate::state::model::{Service, TaskState, UpdateState};
+use crate::state::registry::{image_mistakes, uses_well_known};
 use crate::swarm::{Quorum, ServiceStatus};
 
 /// One thing that is wrong with a service.
@@ -129,7 +130,11 @@ impl SwarmObserver<'_> {
         let failed =
             tasks.filter(|it| it.status.state > TaskState::Complete && !it.status.err.is_empty());
         let last = failed.max_by_key(|it| it.status.timestamp)?;
-        let error = [finding::task_error(&last.status.err)].into_iter();
+        let mut mistakes = image_mistakes(service.name(), &last.spec.container);
+        mistakes.retain(|_| uses_well_known(&context.settings));
+        let error = [finding::task_error(&last.status.err)]
+            .into_iter()
+            .chain(mistakes);
         joined(
             error.chain(proxy_config::refusal(context, last)),
             placement::reasons,
