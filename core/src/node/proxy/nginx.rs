@@ -329,7 +329,7 @@ impl Reader<'_> {
             || pass.word(0) == "proxy_pass" && !["http", "https"].contains(&scheme)
             || !uri.is_empty() && matcher_of(block).is_none()
             || group.is_none() && http.all("upstream").any(|it| it.word(1) == host);
-        let doubt = format!("{} {name}", pass.word(0));
+        let doubt = pass.words.join(" ");
         if may_be_refused && !has_variable {
             self.table.doubts.push(doubt);
         } else if may_be_refused || scheme != "http" {
