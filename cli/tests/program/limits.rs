@@ -540,7 +540,7 @@ fn runs_stop_at_their_limits() {
         (
             "nginx routes",
             nginx(format!(
-                "http {{ server {{ listen 80; server_name{names}; {places}}} }}"
+                "events {{}} http {{ server {{ listen 80; server_name{names}; {places}}} }}"
             )),
             "not understood",
         ),
