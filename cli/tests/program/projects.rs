@@ -441,3 +441,18 @@ fn an_import_skips_prompts() {
         assert_eq!((out, code), (plain.clone(), Some(0)), "{prompt}: {err}");
     }
 }
+
+#[test]
+fn a_health_check_without_its_program_fails() {
+    let project = Project::of(&[(
+        "a.yml",
+        "services: {web: {image: 'httpd:2.4', healthcheck: {test: curl -f localhost}, deploy: {replicas: 3}}}",
+    )]);
+    for line in ["plan a.yml", "check a.yml --faults 0 --ties by-name"] {
+        let (out, code) = project.run(line);
+        assert!(
+            code == Some(1) && out.contains("✗ a.yml:1: ") && out.contains("curl"),
+            "{out}"
+        );
+    }
+}

@@ -46,11 +46,11 @@ assumptions! {
         "`ping` finds its host on the internet and keeps running",
         "`images.NAME.exits` if nodes have no access";
     Program "program",
-        "images have programs that their official builds lack",
-        "use an image that has them";
+        "images have these programs",
+        "use an image that has them; for a health check, describe it under `images`";
     Route "route",
         "requests succeed where a route is not understood or has to be guessed",
-        "plain `Host`, `PathPrefix` and `proxy_pass` rules, or `calls`";
+        "use what `docs/reference/proxy-keys.md` lists, or `calls`";
     Template "template",
         "templates that are not understood are valid, and stay unexpanded",
         "use only fields, `if`, `range`, `env`, `secret` and `config`";
@@ -121,6 +121,12 @@ assumptions! {
     Clients "clients",
         "each of these gets 10 requests per second, without retries, through the nodes that answer",
         "clients under `traffic`";
+    Proxy "proxy",
+        "a proxy that is not simulated serves these routes",
+        "`--against` with a cluster that runs Traefik";
+    ImageVersion "image-version",
+        "images without a version in their tag are old enough for their mounts",
+        "write the version into the tag";
 }
 
 impl AssumptionKind {

@@ -134,7 +134,9 @@ impl Verdict {
     pub(crate) fn with_news_first(&self, mut document: Document) -> Document {
         let is_grave = |it: &&RatedFinding| match it.kind {
             FindingKind::Exits | FindingKind::SharedData => true,
-            FindingKind::Requests | FindingKind::TwoWriters => document.verdict == Rating::Good,
+            FindingKind::Requests | FindingKind::Route | FindingKind::TwoWriters => {
+                document.verdict == Rating::Good
+            }
             _ => {
                 document.verdict == Rating::Good
                     && it.severity >= FindingSeverity::High

@@ -43,7 +43,7 @@ impl Verdict {
             .order_by_key(|it| std::cmp::Reverse(it.severity));
     }
 
-    /// Adds findings that fail only with `--fail-on` to those of its question.
+    /// Adds findings to those of its question.
     pub(crate) fn add_findings(&mut self, findings: Vec<RatedFinding>) {
         for mut finding in findings {
             finding.id.insert_str(0, &self.question);
@@ -52,6 +52,7 @@ impl Verdict {
                 .partition_point(|it| it.severity >= finding.severity);
             self.findings.insert(place, finding);
         }
+        self.count_findings();
     }
 
     /// Lets accepted findings pass. With `fail_on`, the others fail if they have at least that severity; without it,

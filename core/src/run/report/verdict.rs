@@ -9,7 +9,7 @@ pub use super::engine_bugs::BugExposure;
 use super::finding::RatedFinding;
 use super::problems::{self, Problem};
 pub use super::races::DecidingRace;
-use super::{engine_bugs, races};
+use super::{engine_bugs, races, routes};
 use crate::base::collections::{FlatSet, StableSort as _};
 use crate::base::credentials::{TextKind, masked};
 use crate::base::time::format_unix;
@@ -18,9 +18,9 @@ use crate::node::agent::is_well_known;
 use crate::run::scenario::written_override;
 use crate::run::scenario::{Expectation, ParsedScenario};
 use crate::run::simulation::Simulation;
-use crate::state::context::Context;
+use crate::state::context::{Context, GapKind};
 use crate::state::observed::INFO;
-use crate::state::registry::{doubts, image_of, uses_well_known};
+use crate::state::registry::{assumed_version, doubts, image_of, uses_well_known};
 
 /// The text of an assumption names this many subjects.
 const SUBJECTS_SHOWN: usize = 4;
@@ -195,6 +195,11 @@ impl Verdict {
             AssumptionKind::Image,
             unknown.map(|spec| spec.container.image.clone()),
         );
+        let versions = context
+            .store
+            .services()
+            .filter_map(|it| assumed_version(it));
+        verdict.assume(AssumptionKind::ImageVersion, versions);
         if !uses_well_known(&context.settings) {
             let doubts = context.store.services().flat_map(|it| doubts(context, it));
             verdict.assume(
@@ -202,7 +207,7 @@ impl Verdict {
                 doubts.map(|doubt| doubt.to_string()),
             );
         }
-        for (kind, subject, _, details) in context.gaps.iter() {
+        for (kind, subject, _, details) in context.gaps.iter().filter(|it| it.0 != GapKind::Route) {
             if let Some(kind) = AssumptionKind::of_gap(kind) {
                 let details: Vec<String> = details
                     .iter()
@@ -211,6 +216,10 @@ impl Verdict {
                 verdict.assume(kind, [format!("{subject} ({})", details.join(", "))]);
             }
         }
+        verdict.assume(
+            AssumptionKind::Route,
+            routes::route_doubts(simulation.swarm()),
+        );
         verdict.assume(
             AssumptionKind::EngineBug,
             engine_bugs::assumed_absent(context),

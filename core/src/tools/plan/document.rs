@@ -59,10 +59,16 @@ pub fn document(plan: &DeploymentPlan) -> Document {
             plan.short.iter().partition(|it| it.running < it.wanted);
         section("Lack tasks", short(&lacking));
         section("Not updated", short(&whole));
-        let cut = plan
-            .cut_routes
-            .iter()
-            .map(|it| ListItem::judged(Rating::Bad, it.message.to_string()));
+        let cut = plan.cut_routes.iter().map(|it| {
+            ListItem::judged(
+                if it.fails {
+                    Rating::Bad
+                } else {
+                    Rating::Warning
+                },
+                it.message.to_string(),
+            )
+        });
         section("Cut off from its proxy or caller", cut.collect());
         section("Fewer tasks than before for a while", interruptions(plan));
         let (new, known): (Vec<&Risk>, Vec<&Risk>) =

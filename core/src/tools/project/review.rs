@@ -325,7 +325,6 @@ const fn keys_of(kind: FindingKind) -> &'static [&'static str] {
         Kind::LateHealthCheck => &["healthcheck", "interval"],
         Kind::TwoInSlot => &["stop_grace_period"],
         Kind::DependsOn => &["depends_on"],
-        Kind::Exits => &["environment"],
         _ => &[],
     }
 }

@@ -11,7 +11,7 @@ use crate::state::context::Context;
 use crate::state::engine::{Image, WellKnownImage};
 use crate::state::message::{finding as message, tip};
 use crate::state::model::{Mount, MountType, RestartCondition, Service, ServiceMode, ServiceSpec};
-use crate::state::registry::declared_image;
+use crate::state::registry::{declared_image, image_mistakes, uses_well_known};
 use crate::swarm::Swarm;
 use crate::swarm::local_data::{host_path, is_local_volume};
 
@@ -36,13 +36,13 @@ pub(crate) fn spec_findings(
         .filter_map(|&it| Some((it, database_mount(it)?)))
         .collect();
     let own = || services.iter().copied().filter(|it| is_meant(it));
-    let mut found = Vec::new();
+    let (mut found, mut ending) = (Vec::new(), Vec::new());
     for service in own() {
         let (name, restart) = (
             service.name(),
             service.spec.task.restart.unwrap_or_default(),
         );
-        found.extend(exits(context, scenario, service));
+        ending.extend(exits(context, scenario, service));
         found.extend(shared_data(swarm, service, &databases));
         found.extend(late_check_ns(&service.spec).map(|it| {
             let message = message::about(name, message::awaits_health(Duration(it)));
@@ -72,7 +72,11 @@ pub(crate) fn spec_findings(
         ));
     }
     found.extend(overcommitted(context, is_meant));
-    found.into_iter().map(RatedFinding::from).collect()
+    found
+        .into_iter()
+        .map(RatedFinding::from)
+        .chain(ending)
+        .collect()
 }
 
 /// The time until the first health check of a service, if that is long.
@@ -81,10 +85,23 @@ pub(crate) fn late_check_ns(spec: &ServiceSpec) -> Option<u64> {
     check.first_wait_ns().filter(|&it| it > FIRST_CHECK_MAX_NS)
 }
 
-fn exits(context: &Context, scenario: &Scenario, service: &Service) -> Option<SwarmFinding> {
+/// Why the real image would not keep running. What its tag proves fails the verdict; a variable may only be unset where the
+/// question is asked.
+fn exits(context: &Context, scenario: &Scenario, service: &Service) -> Option<RatedFinding> {
     let (name, container) = (service.name(), &service.spec.task.container);
     let image = WellKnownImage::of(container.origin())?;
-    let variable = image.lacking(container)?;
+    // Then the run itself shows what the image does.
+    if uses_well_known(&context.settings)
+        || declared_image(&context.settings, container.origin())
+            .is_some_and(Image::describes_process)
+    {
+        return None;
+    }
+    if let Some(mistake) = image_mistakes(name, container).pop() {
+        return Some(
+            RatedFinding::from(SwarmFinding::new(FindingKind::Exits, name, mistake)).failing(true),
+        );
+    }
     // Only an empty data directory needs the variable.
     let has_data = !container.mounts.is_empty()
         && scenario
@@ -92,16 +109,15 @@ fn exits(context: &Context, scenario: &Scenario, service: &Service) -> Option<Sw
             .services
             .iter()
             .any(|it| it.what.name == name);
-    let is_described =
-        declared_image(&context.settings, container.origin()).is_some_and(Image::describes_process);
-    (!has_data && !is_described).then(|| SwarmFinding {
+    let variable = image.lacking(container).filter(|_| !has_data)?;
+    Some(RatedFinding::from(SwarmFinding {
         remedy: Some(message::set_variable(variable)),
         ..SwarmFinding::new(
             FindingKind::Exits,
             name,
             tip::needs_variable(name, image.name, variable),
         )
-    })
+    }))
 }
 
 /// Where a service that runs a well-known database keeps its data.
@@ -119,9 +135,8 @@ fn database_mount(service: &Service) -> Option<&Mount> {
             && !it.source.is_empty()
             && !it.source.contains("{{")
             && image
-                .volumes
-                .iter()
-                .any(|path| path == it.target.trim_end_matches('/'))
+                .data_path(container)
+                .is_some_and(|path| it.target.starts_with(path))
     })
 }
 

@@ -211,7 +211,9 @@ pub(crate) fn size_and_deploy(
         None => Vec::new(),
     };
     let (unavoidable, mut findings): (_, Vec<_>) = enough.unavoidable()?.into_iter().unzip();
-    findings.extend(spec_findings(enough.simulation.swarm(), &given, &|_| true));
+    // They have no bearing on the size.
+    let of_specs = spec_findings(enough.simulation.swarm(), &given, &|_| true);
+    findings.extend(of_specs.into_iter().map(|it| it.failing(false)));
     let sizing = Sizing {
         schema_version: SCHEMA_VERSION,
         lose: match lose {

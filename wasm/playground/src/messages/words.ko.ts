@@ -659,6 +659,29 @@ export const ko: Wording = {
   "check.data": ({ subjects }) => `${anyOf(subjects)}의 데이터 경로가 차단됩니다`,
   "check.gossip": ({ subjects }) => `${anyOf(subjects)}의 gossip이 차단됩니다`,
   "check.unhealthy": ({ subjects }) => `${anyOf(subjects)}의 헬스 체크가 실패합니다`,
+  "proxy.no_option": ({ version, option }) => `Traefik ${version}에는 ${option} 옵션이 없습니다`,
+  "proxy.no_field": ({ service, label }) => `${service}: 알 수 없는 ${label} 레이블 때문에 Traefik이 건너뜁니다`,
+  "proxy.defined_twice": ({ router, service, other }) => `${service}, ${other}의 ${router} 라우터 정의가 서로 다릅니다`,
+  "proxy.bad_rule": ({ router, version }) => `Traefik ${version}에서는 ${router} 라우터의 규칙을 읽을 수 없습니다`,
+  "proxy.no_entry_point": ({ router, name }) => `${router} 라우터에 필요한 ${name} 엔트리포인트가 없습니다`,
+  "proxy.no_middleware": ({ router, name }) => `${router} 라우터에 필요한 ${name} 미들웨어가 없습니다`,
+  "proxy.no_service": ({ router, name }) => `${router} 라우터에 필요한 ${name} 서비스가 없습니다`,
+  "proxy.several_services": ({ router }) => `${router} 라우터가 어느 서비스를 쓸지 지정하지 않았습니다`,
+  "proxy.only_tls": ({ router }) => `${router} 라우터는 80번 포트에서 TLS만 받습니다`,
+  "proxy.on_worker": ({ node }) => `매니저가 아닌 ${node}의 소켓으로는 Traefik이 경로를 찾지 못합니다`,
+  "proxy.too_old": ({ node }) => `${node}의 엔진은 2.11.31 또는 3.6.1 이전의 Traefik을 거부합니다`,
+  "proxy.not_read": ({ service }) =>
+    `${service}의 레이블을 읽는 Traefik이 없습니다. ${code("traefik.enable")}, 프로바이더와 그 제약 조건을 확인하세요`,
+  "proxy.no_traefik": () => "Traefik을 실행하는 서비스가 없습니다",
+  "proxy.container_labels": ({ service }) =>
+    `${service}의 레이블은 컨테이너에 있지만 Traefik은 ${code("deploy")} 아래의 레이블을 읽습니다`,
+  "proxy.gone": ({ port, service }) => `${port}번 포트가 더 이상 ${service}에 연결되지 않습니다`,
+  "proxy.syntax": ({ place }) => `nginx 구문 오류: ${place}`,
+  "proxy.arguments": ({ directive }) =>
+    `nginx가 ${code(directive)}의 인자를 거부합니다. ${code(";")}이 빠졌을 수 있습니다`,
+  "proxy.misplaced": ({ directive, block }) => `nginx의 ${block} 블록에는 ${code(directive)} 지시어를 쓸 수 없습니다`,
+  "proxy.no_events": () => `nginx에는 ${code("events")} 블록이 필요합니다`,
+  "proxy.no_resolver": ({ host }) => `nginx에 ${host} 이름을 조회할 ${code("resolver")}가 없습니다`,
   "tip.clock_stands": () =>
     "명령 사이에는 시간이 멈춰 있습니다. `tick 5s`로 시간을 보내거나 `run until converged`로 서비스를 기다리세요",
   "tip.swarm_exists": () => "이 스웜은 처음부터 만들어져 있습니다.",
@@ -669,6 +692,9 @@ export const ko: Wording = {
   "tip.misspelled": ({ image, meant }) => `${josa(image, "이라는/라는")} 공식 이미지는 없습니다. ${meant} 아닌가요?`,
   "tip.needs_variable": ({ service, image, variable }) =>
     `${service}: ${variable} 변수가 없으면 ${josa(image, "은/는")} 처음 시작할 때 종료됩니다`,
+  "tip.data_moved": ({ service, image, path }) => `${service}: 볼륨이 ${path}에 없으면 ${image} 이미지는 종료됩니다`,
+  "tip.lacks_program": ({ service, image, program }) =>
+    `${service}: ${image} 이미지에는 헬스 체크에 필요한 ${program} 명령이 없습니다`,
   "tip.other_port": ({ service, image, port }) =>
     `${service}: ${josa(image, "은/는")} ${port}번 포트를 쓰는데, 이 포트는 공개되지 않았습니다`,
   "tip.unsaved_data": ({ service, image, path }) =>

@@ -152,7 +152,7 @@ findings! {
     NoHealthCheck "no-health-check", Service, Low..=Low;
     /// A manager runs tasks.
     BusyManagers "busy-managers", Node, Low..=Low;
-    /// A well-known image lacks a variable without which it exits.
+    /// A well-known image lacks a variable or the program of its health check, or its data is mounted in the wrong place.
     Exits "exits", Service, High..=High;
     /// Two containers of a well-known database can have the same data directory.
     SharedData "shared-data" or &["two-writers"], Service, High..=High, finding::own_volume;

@@ -2,10 +2,12 @@
 
 use super::{FindingKind, FindingSeverity, SwarmFinding, SwarmObserver};
 use crate::base::units::Duration;
+use crate::node::proxy_config;
 use crate::run::report::problems;
 use crate::run::report::stalls::{self, Stall, StallKind};
 use crate::state::message::{Message, finding, joined, placement, problem, service as message};
 use crate::state::model::{Service, TaskState, UpdateState};
+use crate::state::registry::{image_mistakes, uses_well_known};
 use crate::swarm::{Quorum, ServiceStatus};
 
 /// One thing that is wrong with a service.
@@ -144,11 +146,20 @@ impl SwarmObserver<'_> {
 
     /// The error of the task of a service that failed last.
     fn last_error(&self, service: &Service) -> Option<Message> {
-        let store = &self.simulation.swarm().kernel.store;
-        let statuses = store.tasks_of_service(service.id).map(|task| &task.status);
-        let failed = statuses.filter(|it| it.state > TaskState::Complete && !it.err.is_empty());
-        let last = failed.max_by_key(|it| it.timestamp)?;
-        Some(finding::task_error(&last.err))
+        let context = &self.simulation.swarm().kernel;
+        let tasks = context.store.tasks_of_service(service.id);
+        let failed =
+            tasks.filter(|it| it.status.state > TaskState::Complete && !it.status.err.is_empty());
+        let last = failed.max_by_key(|it| it.status.timestamp)?;
+        let mut mistakes = image_mistakes(service.name(), &last.spec.container);
+        mistakes.retain(|_| uses_well_known(&context.settings));
+        let error = [finding::task_error(&last.status.err)]
+            .into_iter()
+            .chain(mistakes);
+        joined(
+            error.chain(proxy_config::refusal(context, last)),
+            placement::reasons,
+        )
     }
 }
 

@@ -53,7 +53,10 @@ impl ManagerRisks {
             // It is so rare that one sample has it and the next has not.
             (
                 RemedyChange::Spec(own, _),
-                Requirement::Served { service } | Requirement::Alone { service },
+                Requirement::Served { service }
+                | Requirement::Alone { service }
+                | Requirement::Recovers { service }
+                | Requirement::KeepsData { service },
             ) => own != service,
             _ => false,
         };
