@@ -370,6 +370,11 @@ impl Agent {
         }
     }
 
+    /// Whether its machine or its engine is starting.
+    pub(crate) fn is_booting(&self) -> bool {
+        self.power == Power::Booting
+    }
+
     pub(crate) fn engine_state(&self) -> EngineState {
         match (self.power, self.engine_end) {
             (Power::On | Power::Left, _) => EngineState::Runs,

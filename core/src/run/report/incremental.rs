@@ -35,6 +35,7 @@ struct Stand {
     store: Version,
     is_quiet: bool,
     cuts: Vec<CutView>,
+    stopped_machines: Vec<String>,
 }
 
 impl IncrementalView {
@@ -54,6 +55,7 @@ impl IncrementalView {
             store: context.store.version(),
             is_quiet: simulation.is_quiet(),
             cuts: view::cuts(&context.network),
+            stopped_machines: view::stopped_machines(simulation, scenario),
         };
         let before = self.surroundings.take();
         let is_still = |(known, _): &(Stand, View)| changed.is_empty() && *known == stand;

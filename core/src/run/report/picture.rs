@@ -169,19 +169,19 @@ fn cards(simulation: &Simulation, now: SimTime) -> Vec<Card> {
         let status = &task.status;
         status.state <= TaskState::Running || now.since(status.timestamp) < ENDED_SHOWN_NS
     };
-    let drawn = |task: &Arc<Task>, is_up: bool| DrawnTask {
+    let drawn = |task: &Arc<Task>, is_known: bool| DrawnTask {
         id: task.id,
         is_changed: false,
         name: store.task_name(task),
         state: match task.status.state {
             // The managers have heard nothing else.
-            state if !is_up && state <= TaskState::Running => format!("was {state}"),
+            state if !is_known && state <= TaskState::Running => format!("was {state}"),
             state if task.desired_state > TaskState::Complete && state <= TaskState::Running => {
                 "stopping".to_owned()
             }
             state => state.to_string(),
         },
-        look: if is_up {
+        look: if is_known {
             TaskStyle::of(task)
         } else {
             TaskStyle::Stopped
@@ -193,7 +193,12 @@ fn cards(simulation: &Simulation, now: SimTime) -> Vec<Card> {
         .map(|node| {
             let node = node.view();
             let tasks = store.tasks_of_node(NodeId(node.id)).filter(is_shown);
-            let tasks = tasks.map(|task| drawn(task, node.is_up)).collect();
+            // Containers outlive their engine.
+            let is_known = |task: &Task| match task.status.state {
+                TaskState::Running => !node.dead_tasks.contains(&task.id.0),
+                _ => node.is_up,
+            };
+            let tasks = tasks.map(|task| drawn(task, is_known(task))).collect();
             Card::of(node, tasks)
         })
         .collect();
@@ -216,7 +221,11 @@ fn cards(simulation: &Simulation, now: SimTime) -> Vec<Card> {
 
 impl Card {
     fn of(node: NodeView, tasks: Vec<DrawnTask>) -> Self {
-        let (state, colour) = if !node.has_power {
+        let (state, colour) = if node.has_left {
+            ("left".to_owned(), MUTED)
+        } else if node.is_booting {
+            ("starting".to_owned(), MUTED)
+        } else if !node.has_power {
             ("no power".to_owned(), BAD)
         } else if !node.is_up {
             ("no engine".to_owned(), BAD)
@@ -537,6 +546,22 @@ steps:
             waiting
             stopped or lost"#]]
         .assert_eq(&texts(&at(41)));
+    }
+
+    #[test]
+    fn tells_a_node_that_left_from_one_whose_containers_outlive_its_engine() {
+        let text = SCENARIO.replace(
+            "crash: worker2}",
+            "kill_engine: worker2}\n  - {at: 40s, on: worker1, run: docker swarm leave}",
+        );
+        let (scenario, _) = crate::run::scenario::ParsedScenario::parse(&text).expect("valid");
+        let mut simulation = Simulation::start(&scenario, &RunOptions::default()).expect("valid");
+        simulation.run_until(SimTime::from_secs(41));
+        let shown = texts(&svg(&simulation, &scenario)).replace('\n', " ");
+        assert!(
+            shown.contains("worker1 left worker worker2 no engine worker web.2 running"),
+            "{shown}"
+        );
     }
 
     #[test]

@@ -13,12 +13,14 @@ use crate::base::ids::{NodeId, TaskId};
 use crate::base::time::MILLISECOND;
 use crate::docker::cli::print::ManagerStatus;
 use crate::docker::daemon::manager_status;
+use crate::node::agent::Agent;
 use crate::run::scenario::Scenario;
 use crate::run::simulation::Simulation;
 use crate::state::context::Context;
 use crate::state::model::{Node, PublishMode, Service, ServiceMode, Task, TaskState};
 use crate::state::network::HostNetwork;
 use crate::state::store::Store;
+use crate::swarm::Swarm;
 
 /// A swarm at a moment.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -38,6 +40,8 @@ pub struct View {
     pub cuts: Vec<CutView>,
     /// Notices about the state of the swarm.
     pub notices: Vec<Notice>,
+    /// Those of `machines` whose engine does not run: they were removed while they were down.
+    pub stopped_machines: Vec<String>,
 }
 
 /// A network partition: messages from some nodes do not reach others.
@@ -93,6 +97,14 @@ pub struct NodeView {
     pub memory_bytes: i64,
     /// Memory that is not reserved, in bytes.
     pub memory_free_bytes: i64,
+    /// Whether its machine has left the swarm. The managers list it until it is removed.
+    pub has_left: bool,
+    /// Its ID, where commands may need it: a machine that joins again has two nodes with one name.
+    pub id_text: Option<String>,
+    /// The tasks that the managers see running although their containers have ended, while it cannot tell them.
+    pub dead_tasks: Vec<u32>,
+    /// Whether its machine or its engine is starting.
+    pub is_booting: bool,
 }
 
 /// The Raft state of a manager, from its own point of view.
@@ -203,7 +215,19 @@ pub(super) fn surroundings(simulation: &Simulation, scenario: &Scenario) -> View
         nodes: Vec::new(),
         cuts: cuts(&simulation.swarm().kernel.network),
         notices: notices::of(simulation),
+        stopped_machines: stopped_machines(simulation, scenario),
     }
+}
+
+pub(super) fn stopped_machines(simulation: &Simulation, scenario: &Scenario) -> Vec<String> {
+    let (swarm, mut found) = (simulation.swarm(), Vec::new());
+    for setup in &scenario.nodes {
+        let node = simulation.node_of(&setup.name);
+        if node.is_some_and(|it| !swarm.is_up(it) && swarm.kernel.store.node(it).is_none()) {
+            found.push(setup.name.clone());
+        }
+    }
+    found
 }
 
 pub(super) fn cuts(network: &HostNetwork) -> Vec<CutView> {
@@ -227,6 +251,10 @@ pub(super) struct Sight {
     has_power: bool,
     is_frozen: bool,
     is_data_blocked: bool,
+    is_booting: bool,
+    has_left: bool,
+    id_text: Option<String>,
+    dead_tasks: Vec<u32>,
     /// CPU and memory that are free according to the scheduler.
     free: Option<(i64, i64)>,
 }
@@ -237,7 +265,17 @@ pub(super) fn sights(simulation: &Simulation) -> Vec<Sight> {
     let mut raft = raft(&swarm.kernel);
     let scheduler = swarm.leader.scheduler.as_ref();
     let known = |id| scheduler.and_then(|scheduler| scheduler.view().node(id));
+    let has_left =
+        |node: &Node| !swarm.is_up(node.id) && simulation.node_of(node.hostname()) != Some(node.id);
+    let left = swarm.kernel.store.nodes().filter(|node| has_left(node));
+    let left: Vec<&str> = left.map(|node| node.hostname()).collect();
     let nodes = swarm.kernel.store.nodes().map(|node| Sight {
+        is_booting: swarm.agent(node.id).is_some_and(Agent::is_booting),
+        has_left: has_left(node),
+        id_text: left
+            .contains(&node.hostname())
+            .then(|| swarm.kernel.ids.text(node.id)),
+        dead_tasks: dead_tasks(swarm, node.id),
         node: Arc::clone(node),
         manager: manager_status(&swarm.kernel, node),
         raft: raft.remove(&node.id.0),
@@ -250,6 +288,18 @@ pub(super) fn sights(simulation: &Simulation) -> Vec<Sight> {
             .or_else(|| free_by_tasks(&swarm.kernel.store, node)),
     });
     nodes.collect()
+}
+
+/// A node that is in touch reports the end of a container at once, so its tasks are not looked at.
+fn dead_tasks(swarm: &Swarm, node: NodeId) -> Vec<u32> {
+    let is_network_whole = swarm.kernel.network.partitions().next().is_none();
+    if is_network_whole && swarm.is_up(node) && !swarm.is_frozen(node) && swarm.has_session(node) {
+        return Vec::new();
+    }
+    let tasks = swarm.kernel.store.tasks_of_node(node);
+    let dead =
+        tasks.filter(|task| task.status.state == TaskState::Running && !swarm.is_alive(task));
+    dead.map(|task| task.id.0).collect()
 }
 
 /// The free CPU and memory of a node while there is no leader, whose scheduler counts them.
@@ -295,6 +345,10 @@ impl Sight {
             cpu_free_nano: free.0,
             memory_bytes: all.1,
             memory_free_bytes: free.1,
+            is_booting: self.is_booting,
+            has_left: self.has_left,
+            id_text: self.id_text.clone(),
+            dead_tasks: self.dead_tasks.clone(),
         }
     }
 }
