@@ -89,6 +89,22 @@ impl Search {
         )
     }
 
+    /// After `sheet`: tests a more careful client against a `promise`. The JSON of a `ClientRemedy`, or `null`.
+    #[wasm_bindgen(js_name = clientRemedy)]
+    pub fn client_remedy(&self, promise: usize) -> String {
+        let findings = self.findings.as_ref();
+        text(&findings.and_then(|it| it.client_remedy(promise)))
+    }
+
+    /// After `sheet`: tests changes of the swarm against the worst findings. The JSON of an array of `CheckRemedy`.
+    pub fn remedies(&mut self) -> String {
+        let remedies = self.findings.as_mut().map(|it| {
+            it.try_remedies(&|_, _| true);
+            &it.remedies[..]
+        });
+        text(remedies.unwrap_or_default())
+    }
+
     /// The run in which a `way` broke a `promise`, as a scenario.
     pub fn scenario(&self, promise: usize, way: usize) -> Option<String> {
         let scenario = self.findings.as_ref()?.kept(promise, way)?;

@@ -32,4 +32,6 @@ pub mod summary;
 pub mod sweep;
 mod undisturbed;
 
+pub use causes::ClientRemedy;
+
 pub use crate::compat::in_tools_explore::*;
