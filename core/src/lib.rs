@@ -37,7 +37,7 @@ pub use state::{chance, context, engine::bugs as engine_bugs, message, model, st
 pub use tools::playground_schema;
 #[cfg(feature = "proptest")]
 pub use tools::strategies;
-pub use tools::{course, experiment, explore, import, lab, maintenance, plan, sizing};
+pub use tools::{course, experiment, explore, import, lab, maintenance, pages, plan, sizing};
 
 // Parts of the model.
 #[doc(hidden)]

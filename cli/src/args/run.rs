@@ -14,6 +14,8 @@ Examples:
   swarmlab run scenario.yaml
   swarmlab run --quiet scenarios/*.yaml
       print failures only
+  swarmlab run tutorial.md
+      play the commands of a Markdown page
   swarmlab run --seed 7 --ties seeded scenario.yaml
       a different placement that SwarmKit could also have chosen
   swarmlab run --until 25s --show raft scenario.yaml
@@ -40,7 +42,7 @@ Changes for --set and --vary:
 
 #[derive(Debug, Args)]
 pub(crate) struct Run {
-    /// Scenario files, or - for standard input
+    /// Scenario files, Markdown pages, or - for standard input
     #[arg(required = true, value_name = "FILE")]
     pub(crate) files: Vec<PathBuf>,
     #[command(flatten)]

@@ -14,6 +14,7 @@ pub(crate) mod maintain;
 pub(crate) mod man;
 pub(crate) mod mark;
 pub(crate) mod merge;
+mod page;
 pub(crate) mod plan;
 pub(crate) mod playground;
 pub(crate) mod run;

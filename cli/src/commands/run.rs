@@ -115,6 +115,9 @@ fn open(
     color: Color,
     out: &mut SafeStdout,
 ) -> io::Result<ExitCode> {
+    if super::page::is_page(path) {
+        return super::page::run(path, arguments, color, out);
+    }
     let loaded = batch::load(path, &arguments.overrides, color).unwrap_or_else(|error| {
         complain!("swarmlab: {error}");
         None

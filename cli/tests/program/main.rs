@@ -16,6 +16,7 @@ mod limits;
 mod maintain;
 mod merge;
 mod outputs;
+mod pages;
 mod plan;
 mod playground;
 #[cfg(unix)]

@@ -3,7 +3,7 @@
 //!
 //! May use: `base`, `shell`, `state`, `manager`, `node`, `swarm`, `docker`, `run`.
 //! Modules, each using only those before it: `rehearse`, `explore`, `experiment`, `plan`, `import`,
-//! `maintenance`, `sizing`, `lab`, `course`, `playground_schema`, `strategies`.
+//! `maintenance`, `sizing`, `lab`, `course`, `pages`, `playground_schema`, `strategies`.
 
 pub mod course;
 pub mod experiment;
@@ -11,6 +11,7 @@ pub mod explore;
 pub mod import;
 pub mod lab;
 pub mod maintenance;
+pub mod pages;
 pub mod plan;
 #[cfg(feature = "schema")]
 pub mod playground_schema;

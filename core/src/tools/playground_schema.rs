@@ -8,8 +8,9 @@ use crate::run::scenario::Verb;
 use crate::state::message;
 use crate::tools::course::{self, author};
 use crate::tools::experiment;
-use crate::tools::explore::{compare, sequences, summary};
+use crate::tools::explore::{ClientRemedy, compare, findings, sequences, summary};
 use crate::tools::import::ImportView;
+use crate::tools::pages;
 
 /// The JSON Schema of every type that is sent to a page, by name. Also every message with the types of its
 /// parameters, for translations, the faults of nodes, and the task states.
@@ -36,6 +37,10 @@ pub fn json_schema() -> Value {
     generator.subschema_for::<course::Goal>();
     generator.subschema_for::<course::Prediction>();
     generator.subschema_for::<author::PossibleGoal>();
+    generator.subschema_for::<pages::MarkdownPage>();
+    generator.subschema_for::<pages::PlaceholderChoice>();
+    generator.subschema_for::<ClientRemedy>();
+    generator.subschema_for::<findings::CheckRemedy>();
     let definitions = generator.take_definitions(true);
     let states = crate::state::model::TaskState::ALL.iter();
     let states: Vec<&str> = states.map(|state| state.as_str()).collect();

@@ -12,6 +12,20 @@ export interface Acceptance {
   ticket: string | null;
 }
 
+/** A change as a report tells it. */
+export interface Advice {
+  /** What has to be true of the program for it to be safe. */
+  assumes: string | null;
+  /** The command that makes it; none for new nodes. */
+  command: string | null;
+  /** What it takes, and what is worse with it. */
+  costs: string[];
+  /** The same in the service's entry of a stack file. */
+  stack_line: string | null;
+  /** The change in words. */
+  what: string;
+}
+
 /** Something that the simulation has taken for granted. */
 export interface Assumption {
   /** A stable name for what is assumed, such as `health-check`. */
@@ -80,6 +94,42 @@ export interface Certainty {
 
 /** For which choices a search knows that its requirements hold. */
 export type CertaintyKind = "every-choice" | "sample" | "not-decided";
+
+/** The changes that were tested against a violated requirement. */
+export interface CheckRemedy {
+  /** For which choices it does. */
+  certainty: Certainty | null;
+  /** The smallest change that removes the finding and adds none. */
+  found: Advice | null;
+  /** The index of the requirement. */
+  promise: number;
+  /** The changes that do not. */
+  rejected: string[];
+  /** The changes for which no run was left. */
+  untried: string[];
+}
+
+/** A change of a client with which none of its requests fails in the same check, and nothing else breaks. */
+export interface ClientRemedy {
+  /** Whether most requests fail because it keeps calling a lost node: checking its nodes alone saves them. */
+  calls_lost_nodes: boolean;
+  /** How often it checks its nodes with the change, if it did not before. */
+  check_every_ns: number | null;
+  /** The client. */
+  client: string;
+  /** How often it retries with the change. */
+  retries: number;
+  /** The scenario with the change. */
+  yaml: string;
+}
+
+/** A part of a command: literal text, or something that the reader has to replace. */
+export interface CommandPiece {
+  /** What it stands for, if it is a placeholder. */
+  placeholder: PlaceholderKind | null;
+  /** As it is written. */
+  text: string;
+}
 
 /** How two runs differ, in words. */
 export interface ComparisonView {
@@ -410,6 +460,26 @@ export interface Line {
   terminal: number | null;
   /** The event as text. The output of a command can have several lines. */
   text: string;
+}
+
+/** A page with its cluster. */
+export interface MarkdownPage {
+  /** When its first block may run. */
+  begins_ns: number;
+  /** The blocks that do something, in order. */
+  blocks: PageBlock[];
+  /** What is shown. */
+  content: PageNode[];
+  /** The name of the bundled scenario on which it starts. */
+  example: string | null;
+  /** The number of images and pieces of HTML that are left out. */
+  left_out_count: number;
+  /** The scenario on which it starts; empty if that is an example. */
+  scenario: string;
+  /** The number of other blocks of code, such as output. */
+  text_block_count: number;
+  /** The `title` of its front matter, or its first heading; empty without both. */
+  title: string;
 }
 
 /** What goes on in a swarm at a moment. */
@@ -2009,10 +2079,18 @@ export interface NodeView {
   cpu_free_nano: number;
   /** CPU in billionths of a core. */
   cpu_nano: number;
+  /** The tasks that the managers see running although their containers have ended, while it cannot tell them. */
+  dead_tasks: number[];
+  /** Whether its machine has left the swarm. The managers list it until it is removed. */
+  has_left: boolean;
   /** Whether the machine is on. Without an engine its containers may still run. */
   has_power: boolean;
   /** Its number, by which tasks refer to it. */
   id: number;
+  /** Its ID, where commands may need it: a machine that joins again has two nodes with one name. */
+  id_text: string | null;
+  /** Whether its machine or its engine is starting. */
+  is_booting: boolean;
   /** Whether its overlay traffic is dropped. */
   is_data_blocked: boolean;
   /** Whether its processes are suspended. */
@@ -2109,6 +2187,52 @@ export interface OutcomeRow {
   topic: FactTopic;
 }
 
+/** A block of commands, or the text of a file. */
+export interface PageBlock {
+  /** Its commands, without prompts and output. A file has none. */
+  commands: CommandPiece[][];
+  /** Whether one of its commands is meant to fail. */
+  fails: boolean;
+  /** The name of the file that it is. */
+  file: string | null;
+  /** The nodes and services to point out in the picture. */
+  highlight: string[];
+  /** Whether that machine is taken from the text around it, and not from a mark. */
+  is_node_guessed: boolean;
+  /** The text of its button. */
+  label: string | null;
+  /** Its line in the page. */
+  line: number;
+  /** Its machine. Without one it runs where the console is. */
+  node: string | null;
+  /** The time that passes after it. */
+  pause_ns: number;
+  /** The panes of the playground that it needs. */
+  show: PagePane[];
+  /** As it is written. */
+  text: string;
+  /** What the page itself puts in for placeholders. */
+  values: Record<string, string>;
+}
+
+/** An element of a page. */
+export interface PageNode {
+  /** What it contains. */
+  children: PageNode[];
+  /** The level of a heading, the first number of a list, or the index of a block. */
+  number: number;
+  /** What it is. */
+  tag: PageTag;
+  /** Its text, or the address of a link. */
+  text: string;
+}
+
+/** A part of the playground that is hidden until it is needed. */
+export type PagePane = "services" | "timeline" | "console";
+
+/** The kinds of elements. Most have their names in HTML. */
+export type PageTag = "heading" | "a" | "blockquote" | "br" | "code" | "del" | "em" | "hr" | "li" | "ol" | "p" | "pre" | "span" | "strong" | "table" | "td" | "th" | "tr" | "ul" | "text" | "block" | "image";
+
 /** An event of one of the two runs. */
 export interface PartLine {
   /** The event as a line of the timeline. */
@@ -2147,6 +2271,17 @@ export type PartView = {
   /** An SVG file. */
   svg: string;
 };
+
+/** A value for a placeholder. */
+export interface PlaceholderChoice {
+  /** What tells it from the others; may be empty. */
+  about: string;
+  /** What is put in. */
+  value: string;
+}
+
+/** What a placeholder stands for, as far as its name and its command tell. */
+export type PlaceholderKind = "address" | "token" | "container" | "task" | "service" | "network" | "stack" | "secret" | "config" | "volume" | "worker" | "manager" | "node" | "other";
 
 /** A task that the scheduler places differently in two runs. */
 export interface Placement {
@@ -2659,6 +2794,8 @@ export interface View {
   notices: Notice[];
   /** The services, in order of creation. */
   services: ServiceView[];
+  /** Those of `machines` whose engine does not run: they were removed while they were down. */
+  stopped_machines: string[];
   /** The title of the scenario. */
   title: string | null;
 }

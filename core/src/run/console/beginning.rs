@@ -55,3 +55,16 @@ pub fn machines_beginning(count: u32) -> String {
     }
     text + IMAGES + WELL_KNOWN
 }
+
+/// The cluster of a page that names none: a manager and two workers, at the addresses of VirtualBox's host-only network.
+pub(crate) fn course_beginning() -> String {
+    let cluster = "\
+cluster:
+  managers:
+  - {name: swarm-manager, address: 192.168.56.10}
+  workers:
+  - {name: swarm-worker1, address: 192.168.56.11}
+  - {name: swarm-worker2, address: 192.168.56.12}
+";
+    [cluster, IMAGES, WELL_KNOWN].concat()
+}

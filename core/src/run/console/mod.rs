@@ -33,6 +33,7 @@ mod tips;
 mod undo;
 mod words;
 
+pub(crate) use beginning::course_beginning;
 pub use beginning::{beginning, machines_beginning, session_beginning};
 pub use complete::Completions;
 pub use engine::{ExecOutput, ExecSession, is_shell};
@@ -132,6 +133,11 @@ impl Console {
             Some(inside) => format!("[{now}] root@{}:/# ", inside.hostname),
             None => format!("[{now}] {}$ ", self.state.node),
         }
+    }
+
+    /// The machine at which lines are typed.
+    pub(crate) fn machine(&self) -> &str {
+        &self.state.node
     }
 
     /// The interrupter of this console.

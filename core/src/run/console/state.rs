@@ -32,6 +32,8 @@ const RUN_NS_MAX: u64 = HOUR;
 const RESTART_LOOP_NS: u64 = 15 * SECOND;
 /// How long followed output is shown.
 pub(super) const FOLLOW_NS: u64 = 10 * SECOND;
+/// How the note under a command begins that has waited in vain.
+pub(crate) const GAVE_UP: &str = "(Ctrl-C: the command would";
 
 /// Interrupts a line from another thread, as Ctrl-C does.
 #[derive(Clone, Debug, Default)]
@@ -365,7 +367,7 @@ impl ConsoleState {
                 let mut stalls = stalls::of(&self.simulation);
                 stalls.retain(|stall| stall.kind != StallKind::Line);
                 let stalls = stalls::render(&stalls);
-                format!("(Ctrl-C: the command would never return)\n{stalls}")
+                format!("{GAVE_UP} never return)\n{stalls}")
             }
         })
     }
@@ -374,12 +376,12 @@ impl ConsoleState {
     /// keep ending, the clock goes back to when a user would have seen that and pressed Ctrl-C.
     fn give_up(&mut self, began: SimTime) -> String {
         let over_limit = format!(
-            "(Ctrl-C: the command would keep waiting; the limit is an hour or {EVENTS_PER_LINE_MAX} events)\n"
+            "{GAVE_UP} keep waiting; the limit is an hour or {EVENTS_PER_LINE_MAX} events)\n"
         );
         if self.simulation.waiting_lines().next().is_none() {
             return over_limit;
         }
-        let mut text = "(Ctrl-C: the command would keep waiting)\n".to_owned();
+        let mut text = format!("{GAVE_UP} keep waiting)\n");
         let store = &self.simulation.swarm().kernel.store;
         let mut changed = None;
         for problem in problems::of(&self.simulation, &[]) {
@@ -623,7 +625,7 @@ impl ConsoleState {
 }
 
 /// The note under output that was followed for a while.
-pub(super) fn follow_note() -> String {
+pub(crate) fn follow_note() -> String {
     format!(
         "(Ctrl-C after {}: it goes on)\n",
         format_duration(FOLLOW_NS)

@@ -1,0 +1,154 @@
+//! `swarmlab run PAGE.md`: plays the blocks of a Markdown page.
+
+use std::collections::BTreeSet;
+use std::io::{self, Write as _};
+use std::path::Path;
+
+use swarmlab_core::console::Console;
+use swarmlab_core::pages::{BlockRun, MarkdownPage};
+
+use super::example;
+use crate::args::{Color, Format, Run};
+use crate::exit_code::ExitCode;
+use crate::output::{SafeStdout, complain};
+use crate::{files, input, mask};
+
+/// Whether a file is a page, by its name.
+pub(super) fn is_page(path: &Path) -> bool {
+    path.extension()
+        .is_some_and(|it| it.eq_ignore_ascii_case("md") || it.eq_ignore_ascii_case("markdown"))
+}
+
+/// Plays a page, and writes what its reader would see.
+pub(super) fn run(
+    path: &Path,
+    arguments: &Run,
+    color: Color,
+    out: &mut SafeStdout,
+) -> io::Result<ExitCode> {
+    let opened = open(path, arguments, color).unwrap_or_else(|why| {
+        complain!("swarmlab: {why}");
+        None
+    });
+    let Some((page, mut console)) = opened else {
+        return Ok(ExitCode::Input);
+    };
+    let loader = input::loader().beside(path);
+    let runs = page.play(&mut console, &mut |console, line| {
+        let mut asked = BTreeSet::new();
+        while let Some(name) = input::first_new(console.files_of(line), &mut asked) {
+            if let Some(text) = loader.read(&name).map_err(|why| why.for_program())? {
+                console.try_bring(line, &name, &text)?;
+            }
+        }
+        Ok(())
+    });
+    mask::learn(|values| values.add_scenario(&console.saved()));
+    write_blocks(out, path, &page, &runs, arguments.quiet)?;
+    if page.text_block_count > 0 {
+        writeln!(
+            out,
+            "not run: {} with output, other code or the mark `skip`",
+            blocks(page.text_block_count as usize)
+        )?;
+    }
+    if !console.source().expectations.is_empty() {
+        writeln!(out, "not judged: `expect` of the cluster")?;
+    }
+    let failed = runs.iter().filter(|it| it.failure.is_some()).count();
+    let (name, all) = (path.display(), blocks(runs.len()));
+    if failed > 0 {
+        writeln!(out, "✗ {name}: {failed} of {all} not as expected")?;
+        return Ok(ExitCode::Failed);
+    }
+    writeln!(out, "✓ {name}: {all} as expected")?;
+    Ok(ExitCode::Ok)
+}
+
+fn blocks(count: usize) -> String {
+    format!("{count} block{}", if count == 1 { "" } else { "s" })
+}
+
+/// The first option that a page has no use for.
+fn unusable_option(it: &Run) -> Option<&'static str> {
+    let options = [
+        ("--format", it.format != Format::Text),
+        ("--report", !it.report.is_empty()),
+        ("--strict", it.strict),
+        ("--vary", !it.vary.is_empty()),
+        ("--seeds", it.seeds.is_some()),
+        ("--what-if", it.what_if),
+        ("--show", !it.show.is_empty()),
+        ("--picture", !it.picture.is_empty()),
+        ("--ties", it.overrides.ties.is_some()),
+        ("--until", it.overrides.until.is_some()),
+    ];
+    options
+        .into_iter()
+        .find_map(|(name, is_given)| is_given.then_some(name))
+}
+
+/// The page and its cluster. None if mistakes of the cluster have been reported.
+fn open(path: &Path, arguments: &Run, color: Color) -> io::Result<Option<(MarkdownPage, Console)>> {
+    let refuse = |why: &str| io::Error::other(format!("{}: {why}", path.display()));
+    if let Some(option) = unusable_option(arguments) {
+        return Err(refuse(&format!(
+            "{option} is for scenarios; a page takes --quiet, --seed, --set and --budget"
+        )));
+    }
+    let text = files::read(path)?;
+    let page = MarkdownPage::parse(&text)
+        .map_err(|why| refuse(&mask::with_file(&text).text(&why.to_string())))?;
+    if page.blocks.is_empty() {
+        return Err(refuse(
+            "there is nothing to run; put commands into a block that begins with ```sh",
+        ));
+    }
+    let yaml = match &page.example {
+        Some(name) => example::find(name).ok_or_else(|| {
+            refuse(&format!(
+                "there is no example {name}; `swarmlab example` lists them all"
+            ))
+        })?,
+        None => &page.scenario,
+    };
+    let settings = &arguments.overrides.set;
+    let console = input::parse_beside(yaml, settings, path)?.and_then(|(mut scenario, _)| {
+        scenario.seed = arguments.overrides.seed.unwrap_or(scenario.seed);
+        Console::start(scenario, arguments.limits.budget())
+    });
+    let name = format!("the cluster of {}", path.display());
+    let console = console.map_err(|why| input::report_with(settings, &why, yaml, &name, color));
+    Ok(console.ok().map(|console| (page, console)))
+}
+
+fn write_blocks(
+    out: &mut SafeStdout,
+    path: &Path,
+    page: &MarkdownPage,
+    runs: &[BlockRun],
+    is_quiet: bool,
+) -> io::Result<()> {
+    for (block, run) in page.blocks.iter().zip(runs) {
+        let place = format!("{}:{}", path.display(), block.line);
+        if let Some(node) = block.node.as_ref().filter(|_| block.is_node_guessed) {
+            writeln!(out, "{place}: assumed from the text: on={node}")?;
+        }
+        if is_quiet && run.failure.is_none() {
+            continue;
+        }
+        for command in &run.commands {
+            writeln!(out, "{}{}", command.prompt, command.line)?;
+            if !command.text.is_empty() {
+                writeln!(out, "{}", command.text.trim_end())?;
+            }
+        }
+        match (&run.failure, &block.file) {
+            (Some(failure), _) => writeln!(out, "✗ {place}: {failure}")?,
+            (None, Some(name)) => writeln!(out, "{place}: saved as {name}")?,
+            (None, None) => {}
+        }
+        writeln!(out)?;
+    }
+    Ok(())
+}

@@ -1,0 +1,303 @@
+//! Markdown as a tree of a few harmless elements.
+
+use pulldown_cmark::{CodeBlockKind, Event, Options, Parser, Tag, TagEnd};
+use serde::Serialize;
+
+use super::guess::BlockSurroundings;
+use super::marks::{self, BlockMarks};
+use super::{COMMAND_COUNT_MAX, MarkdownPage, PageError, commands, mistake};
+
+const DEPTH_MAX: usize = 40;
+/// A few bytes of a table can make many cells, and a browser has to draw each.
+const ELEMENT_COUNT_MAX: usize = 30_000;
+
+/// An element of a page.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct PageNode {
+    /// What it is.
+    pub tag: PageTag,
+    /// Its text, or the address of a link.
+    pub text: String,
+    /// The level of a heading, the first number of a list, or the index of a block.
+    pub number: usize,
+    /// What it contains.
+    pub children: Vec<PageNode>,
+}
+
+/// The kinds of elements. Most have their names in HTML.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(rename_all = "lowercase")]
+#[non_exhaustive]
+#[expect(missing_docs, reason = "the names of HTML")]
+pub enum PageTag {
+    /// Plain text.
+    Text,
+    /// One of [`MarkdownPage::blocks`].
+    Block,
+    /// The description of an image.
+    Image,
+    Heading,
+    A,
+    Blockquote,
+    Br,
+    Code,
+    Del,
+    Em,
+    Hr,
+    Li,
+    Ol,
+    P,
+    Pre,
+    Span,
+    Strong,
+    Table,
+    Td,
+    Th,
+    Tr,
+    Ul,
+}
+
+impl PageNode {
+    fn new(tag: PageTag, text: &str, number: usize) -> Self {
+        Self {
+            tag,
+            text: text.to_owned(),
+            number,
+            children: Vec::new(),
+        }
+    }
+
+    fn plain_text(&self) -> String {
+        match self.tag {
+            PageTag::Text | PageTag::Code => self.text.clone(),
+            _ => self.children.iter().map(Self::plain_text).collect(),
+        }
+    }
+}
+
+#[derive(Default)]
+struct PageReader {
+    page: MarkdownPage,
+    /// The elements that have not ended, the innermost last.
+    open: Vec<PageNode>,
+    marks: BlockMarks,
+    surroundings: Vec<BlockSurroundings>,
+    cluster_line: Option<u32>,
+    /// The last paragraph, item or heading since the last block.
+    prose: String,
+    /// The line in which the last element has begun.
+    line: u32,
+    command_count: usize,
+    element_count: usize,
+    is_in_table_head: bool,
+}
+
+/// The page as it is written, what is around each block, and the line of the mark `cluster`.
+pub(super) fn read(
+    text: &str,
+) -> Result<(MarkdownPage, Vec<BlockSurroundings>, Option<u32>), PageError> {
+    let options = Options::ENABLE_TABLES | Options::ENABLE_STRIKETHROUGH;
+    let mut reader = PageReader::default();
+    let (matter, rest) = text.split_at(front_matter_length(text));
+    let title = matter.lines().find_map(|it| it.strip_prefix("title:"));
+    title
+        .unwrap_or_default()
+        .trim()
+        .trim_matches(['"', '\''])
+        .clone_into(&mut reader.page.title);
+    let breaks: Vec<usize> = text.match_indices('\n').map(|it| it.0).collect();
+    for (event, range) in Parser::new_ext(rest, options).into_offset_iter() {
+        let line = breaks.partition_point(|&at| at < matter.len() + range.start) + 1;
+        reader.line = u32::try_from(line).unwrap_or(u32::MAX);
+        reader.see(event).map_err(|why| mistake(reader.line, why))?;
+    }
+    match reader.marks.line {
+        Some(line) => Err(mistake(
+            line,
+            "no block of code follows this mark; put it before one",
+        )),
+        None => Ok((reader.page, reader.surroundings, reader.cluster_line)),
+    }
+}
+
+/// The parser's own option would also hide the text between two rules further down.
+fn front_matter_length(text: &str) -> usize {
+    let mut length = 0;
+    for (index, line) in text.split_inclusive('\n').enumerate() {
+        length += line.len();
+        match (index, line.trim_end() == "---") {
+            (0, false) => break,
+            (1, _) if !line.contains(':') => break,
+            (1.., true) => return length,
+            _ => {}
+        }
+    }
+    0
+}
+
+impl PageReader {
+    fn see(&mut self, event: Event<'_>) -> Result<(), String> {
+        self.element_count += usize::from(!matches!(event, Event::End(_)));
+        match event {
+            _ if self.element_count > ELEMENT_COUNT_MAX => {
+                return Err(format!(
+                    "the page is over the limit of {ELEMENT_COUNT_MAX} elements; split it"
+                ));
+            }
+            Event::Start(_) if self.open.len() == DEPTH_MAX => {
+                return Err(format!(
+                    "lists and quotes are nested too deeply; the limit is {DEPTH_MAX} levels"
+                ));
+            }
+            Event::Start(tag) => {
+                let node = self.begin(&tag);
+                self.open.push(node);
+            }
+            Event::End(tag) => return self.end(tag),
+            Event::Text(text) | Event::Html(text) => self.add_text(PageTag::Text, &text),
+            Event::Code(text) => self.add_text(PageTag::Code, &text),
+            Event::InlineHtml(html) if html.starts_with("<!--") => return self.read_html(&html),
+            // It may as well be a placeholder, as in "replace <NODE>".
+            Event::InlineHtml(html) => self.add_text(PageTag::Text, &html),
+            Event::SoftBreak => self.add_text(PageTag::Text, " "),
+            Event::HardBreak => self.add(PageNode::new(PageTag::Br, "", 0)),
+            Event::Rule => self.add(PageNode::new(PageTag::Hr, "", 0)),
+            _ => {}
+        }
+        Ok(())
+    }
+
+    fn begin(&mut self, tag: &Tag<'_>) -> PageNode {
+        if matches!(tag, Tag::Paragraph | Tag::Item | Tag::Heading { .. }) {
+            self.prose.clear();
+        }
+        let plain = match tag {
+            Tag::Heading { level, .. } => {
+                return PageNode::new(PageTag::Heading, "", *level as usize);
+            }
+            Tag::List(Some(first)) => {
+                return PageNode::new(PageTag::Ol, "", usize::try_from(*first).unwrap_or(1));
+            }
+            Tag::CodeBlock(CodeBlockKind::Fenced(language)) => {
+                return PageNode::new(PageTag::Pre, language, 0);
+            }
+            Tag::Link { dest_url, .. }
+                if dest_url.starts_with("https://") || dest_url.starts_with("http://") =>
+            {
+                return PageNode::new(PageTag::A, dest_url, 0);
+            }
+            Tag::Image { .. } => {
+                self.page.left_out_count += 1;
+                PageTag::Image
+            }
+            Tag::TableHead | Tag::TableRow => {
+                self.is_in_table_head = matches!(tag, Tag::TableHead);
+                PageTag::Tr
+            }
+            Tag::TableCell if self.is_in_table_head => PageTag::Th,
+            Tag::TableCell => PageTag::Td,
+            Tag::Table(_) => PageTag::Table,
+            Tag::CodeBlock(_) | Tag::HtmlBlock => PageTag::Pre,
+            Tag::Paragraph => PageTag::P,
+            Tag::BlockQuote(_) => PageTag::Blockquote,
+            Tag::List(None) => PageTag::Ul,
+            Tag::Item => PageTag::Li,
+            Tag::Emphasis => PageTag::Em,
+            Tag::Strong => PageTag::Strong,
+            Tag::Strikethrough => PageTag::Del,
+            _ => PageTag::Span,
+        };
+        PageNode::new(plain, "", 0)
+    }
+
+    fn end(&mut self, tag: TagEnd) -> Result<(), String> {
+        let Some(node) = self.open.pop() else {
+            return Ok(());
+        };
+        match tag {
+            TagEnd::HtmlBlock => return self.read_html(&node.plain_text()),
+            TagEnd::CodeBlock => return self.add_code(&node.text, &node.plain_text()),
+            TagEnd::Paragraph if node.plain_text().trim().is_empty() => return Ok(()),
+            TagEnd::Heading(_) if self.page.title.is_empty() => self.page.title = node.plain_text(),
+            _ => {}
+        }
+        self.add(node);
+        Ok(())
+    }
+
+    fn add(&mut self, node: PageNode) {
+        match self.open.last_mut() {
+            Some(parent) => parent.children.push(node),
+            None => self.page.content.push(node),
+        }
+    }
+
+    fn add_text(&mut self, tag: PageTag, text: &str) {
+        if self.open.last().is_none_or(|it| it.tag != PageTag::Pre) {
+            self.prose.push_str(text);
+        }
+        self.add(PageNode::new(tag, text, 0));
+    }
+
+    /// Takes the marks, and leaves out the rest.
+    fn read_html(&mut self, html: &str) -> Result<(), String> {
+        let (mut rest, mut has_more) = (html, false);
+        while let Some((before, after)) = rest.split_once("<!--") {
+            has_more |= !before.trim().is_empty();
+            let (comment, after) = after
+                .split_once("-->")
+                .ok_or("this comment hides the rest; end it with -->")?;
+            rest = after;
+            let Some(body) = marks::body(comment) else {
+                continue;
+            };
+            match marks::cluster(body) {
+                Some(_) if self.cluster_line.is_some() => {
+                    return Err("the page has a cluster already; remove one".to_owned());
+                }
+                Some(yaml) => {
+                    (self.page.scenario, self.cluster_line) = (yaml.to_owned(), Some(self.line));
+                }
+                None => self.marks.read(body, self.line, &mut self.page)?,
+            }
+        }
+        self.page.left_out_count += u32::from(has_more || !rest.trim().is_empty());
+        Ok(())
+    }
+
+    fn add_code(&mut self, info: &str, text: &str) -> Result<(), String> {
+        let BlockMarks {
+            mut block,
+            is_skipped,
+            line,
+        } = std::mem::take(&mut self.marks);
+        let language = info.split([' ', ',', ':', '{']).next().unwrap_or_default();
+        let around = BlockSurroundings {
+            language: language.trim_start_matches('.').to_ascii_lowercase(),
+            prose: std::mem::take(&mut self.prose),
+        };
+        let is_file = block.file.is_some() || around.is_file(text);
+        if !is_file {
+            block.commands = commands::of(text, &around.language, line.is_some());
+        }
+        if is_skipped || (!is_file && block.commands.is_empty()) {
+            self.page.text_block_count += 1;
+            self.add(PageNode::new(PageTag::Pre, text.trim_end(), 0));
+            return Ok(());
+        }
+        self.command_count += block.commands.len().max(1);
+        if self.command_count > COMMAND_COUNT_MAX {
+            return Err(format!(
+                "the page is over the limit of {COMMAND_COUNT_MAX} commands; split it"
+            ));
+        }
+        (block.line, block.text) = (self.line, text.to_owned());
+        self.add(PageNode::new(PageTag::Block, "", self.page.blocks.len()));
+        self.page.blocks.push(block);
+        self.surroundings.push(around);
+        Ok(())
+    }
+}
