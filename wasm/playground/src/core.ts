@@ -2079,7 +2079,7 @@ export interface NodeView {
   cpu_free_nano: number;
   /** CPU in billionths of a core. */
   cpu_nano: number;
-  /** The tasks that the managers see running although their containers have ended, while it cannot tell them. */
+  /** The tasks that the managers see running although their containers have ended. */
   dead_tasks: number[];
   /** Whether its machine has left the swarm. The managers list it until it is removed. */
   has_left: boolean;

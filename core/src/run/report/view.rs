@@ -101,7 +101,7 @@ pub struct NodeView {
     pub has_left: bool,
     /// Its ID, where commands may need it: a machine that joins again has two nodes with one name.
     pub id_text: Option<String>,
-    /// The tasks that the managers see running although their containers have ended, while it cannot tell them.
+    /// The tasks that the managers see running although their containers have ended.
     pub dead_tasks: Vec<u32>,
     /// Whether its machine or its engine is starting.
     pub is_booting: bool,
@@ -290,15 +290,23 @@ pub(super) fn sights(simulation: &Simulation) -> Vec<Sight> {
     nodes.collect()
 }
 
-/// A node that is in touch reports the end of a container at once, so its tasks are not looked at.
+/// A node that is in touch soon reports the end of a container. So it is no news there if the task was told to stop,
+/// and in a large swarm it is not worth a look at every task in every frame.
 fn dead_tasks(swarm: &Swarm, node: NodeId) -> Vec<u32> {
-    let is_network_whole = swarm.kernel.network.partitions().next().is_none();
-    if is_network_whole && swarm.is_up(node) && !swarm.is_frozen(node) && swarm.has_session(node) {
+    const TASK_COUNT_MAX: usize = 1_000;
+    let store = &swarm.kernel.store;
+    let is_in_touch = swarm.kernel.network.partitions().next().is_none()
+        && swarm.is_up(node)
+        && !swarm.is_frozen(node)
+        && swarm.has_session(node);
+    if is_in_touch && store.task_count() > TASK_COUNT_MAX {
         return Vec::new();
     }
-    let tasks = swarm.kernel.store.tasks_of_node(node);
-    let dead =
-        tasks.filter(|task| task.status.state == TaskState::Running && !swarm.is_alive(task));
+    let dead = store.tasks_of_node(node).filter(|task| {
+        task.status.state == TaskState::Running
+            && (task.is_wanted() || !is_in_touch)
+            && !swarm.is_alive(task)
+    });
     dead.map(|task| task.id.0).collect()
 }
 
