@@ -22,8 +22,8 @@ lesson:
     en: The loop keeps the first process of each container alive, so the tasks stay `Running` and nothing is restarted. Each node collects the output of its containers, and `docker service logs` gathers it from all nodes.
     ko: 반복문 덕분에 컨테이너의 첫 프로세스가 끝나지 않으므로 태스크는 `Running` 상태로 남고 다시 시작되지 않습니다. 출력은 노드마다 저장되고, `docker service logs`가 모든 노드에서 모아 보여 줍니다.
   task:
-    en: Run the image `alpine:3` as the service `swarm-replicated` with two replicas. Each replica runs as a task, which is one container. Both tasks must print `Replicated Service` every three seconds. Within 44 seconds both must be running, and after that they must never stop.
-    ko: "`alpine:3` 이미지를 서비스 `swarm-replicated`로 실행하고 레플리카는 두 개로 하세요. 레플리카 하나는 태스크 하나로 실행되고, 태스크 하나는 컨테이너 하나입니다. 두 태스크는 3초마다 `Replicated Service`를 출력해야 합니다. 둘 다 44초 안에 실행되어야 하고, 그 뒤로는 멈추지 않아야 합니다."
+    en: Run the image `alpine:3` as the service `swarm-replicated` with two replicas. Each replica runs as a task, which is one container. Both tasks must print `Replicated Service` every three seconds. Both must be running when the clock shows 45 seconds, and after that they must never stop.
+    ko: "`alpine:3` 이미지를 서비스 `swarm-replicated`로 실행하고 레플리카는 두 개로 하세요. 레플리카 하나는 태스크 하나로 실행되고, 태스크 하나는 컨테이너 하나입니다. 두 태스크는 3초마다 `Replicated Service`를 출력해야 합니다. 둘 다 시계가 45초가 되기 전에 실행되어야 하고, 그 뒤로는 멈추지 않아야 합니다."
   hints:
   - en: A container ends when its command ends, and `alpine:3` has no long-running command of its own. As with `docker run`, you can write a command after the image.
     ko: 컨테이너는 명령이 끝나면 함께 끝나는데, `alpine:3` 이미지는 그대로 실행하면 할 일이 없습니다. `docker run`처럼 이미지 뒤에 실행할 명령을 쓸 수 있습니다.

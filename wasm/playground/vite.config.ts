@@ -22,6 +22,27 @@ function titles(): Plugin {
   };
 }
 
+/** `import page from "NAME.md?page"` gives a Markdown page as the core has parsed it. */
+function pages(): Plugin {
+  const url = (path: string) => new URL(`../${path}`, import.meta.url);
+  const half = (name: string) => new WebAssembly.Module(new Uint8Array(readFileSync(url(`pkg/${name}.wasm`))));
+  async function startCore() {
+    const { start } = (await import(url("load.mjs").href)) as typeof import("../load.mjs");
+    start(half("first"), () => half("rest"));
+    return (await import(url("pkg/swarmlab_wasm_bg.js").href)) as typeof import("../pkg/swarmlab_wasm_bg.js");
+  }
+  let core: ReturnType<typeof startCore> | undefined;
+  return {
+    name: "pages",
+    async load(id) {
+      const file = /^(.*\.md)\?page$/.exec(id)?.[1];
+      if (!file) return null;
+      this.addWatchFile(file);
+      return `export default ${(await (core ??= startCore())).readPage(readFileSync(file, "utf8"))}`;
+    },
+  };
+}
+
 /** The core is fetched and its worker started while the scripts of the page are still being read. */
 function early(): Plugin {
   return {
@@ -68,7 +89,7 @@ function offline(): Plugin {
 export default defineConfig({
   // Any static host, any sub-path.
   base: "./",
-  plugins: [svelte(), titles(), early(), offline()],
+  plugins: [svelte(), titles(), pages(), early(), offline()],
   worker: { format: "es" },
   build: {
     target: "es2022",
@@ -82,7 +103,7 @@ export default defineConfig({
             { name: "start", test: /src\/start\.ts$/, priority: 1 },
             {
               name: "shared",
-              test: /node_modules\/(svelte|esm-env|clsx)\/|src\/(?:messages|messages\/en|format|tasks|palette|actions|terminal|scenarios|sim|places|works|news|(?:player|clock)\.svelte)\.ts$|parts\/(?:Glyph|Prose|Waiting)\.svelte|playground\.yaml/,
+              test: /node_modules\/(svelte|esm-env|clsx)\/|src\/(?:messages|messages\/en|format|tasks|palette|actions|scenarios|sim|places|works|news|standing|(?:player|clock|pages\/reader)\.svelte)\.ts$|parts\/(?:Glyph|Waiting)\.svelte|pages\/Content\.svelte|playground\.yaml|first-minute\.md/,
             },
           ],
         },

@@ -1,17 +1,21 @@
 <script lang="ts">
   /** The layout of the page. */
+  import { tick } from "svelte";
+  import type { Brought } from "./intake";
   import { onKey } from "./keys";
   import { t } from "./messages";
   import type { Opened } from "./opened.svelte";
   import type { Player } from "./player.svelte";
-  import { shownTitle } from "./scenarios";
-  import { settled } from "./sim";
+  import { PAGE, shownTitle } from "./scenarios";
+  import { painted, settled } from "./sim";
+  import "./pages/layout.css";
+  import Tour from "./pages/Tour.svelte";
   import Cluster from "./parts/Cluster.svelte";
   import Drop from "./parts/Drop.svelte";
   import Header from "./parts/Header.svelte";
   import Side from "./parts/Side.svelte";
   import Timeline from "./parts/Timeline.svelte";
-  import Work, { type Tab } from "./parts/Work.svelte";
+  import type { default as Work, Tab } from "./parts/Work.svelte";
 
   /** How long the page waits for its first picture before it shows itself without. */
   const PATIENCE_MS = 400;
@@ -21,7 +25,9 @@
 
   /** The lesson that is open. */
   let lesson = $derived(opened.course?.current ?? null);
-  let title = $derived(lesson?.title ?? shownTitle(player.title ?? ""));
+  let title = $derived(lesson?.title ?? shownTitle(opened.title));
+  let reader = $derived(opened.reader);
+  let isAsking = $state(false);
 
   let tab = $state<Tab>("console");
   let work: Work | undefined = $state();
@@ -33,6 +39,7 @@
   setTimeout(() => (isLate = true), PATIENCE_MS);
   let isSearching = $state(false);
   /** The first picture does not need these. */
+  const workPart = painted.then(() => import("./parts/Work.svelte"));
   const noticesPart = settled.then(() => import("./parts/Notices.svelte"));
   const panesPart = settled.then(() => import("./parts/Panes.svelte"));
   const announcerPart = settled.then(() => import("./parts/Announcer.svelte"));
@@ -44,6 +51,13 @@
   $effect(() => {
     document.title = title ? `${title} · ${t.name}` : t.name;
   });
+
+  /** Whoever brings something of their own has finished the first minute. */
+  async function take(brought: Brought) {
+    if (reader?.isTour) opened.closePage();
+    if (!work) await workPart.then(tick);
+    await work?.take(brought);
+  }
 
   /** Only narrow pages have a tab for events. */
   const narrow = matchMedia("(max-width: 1000px)");
@@ -67,24 +81,22 @@
 
 <div
   class="page"
-  class:early={!active.view && !isLate}
+  class:early={!opened.isReady && !isLate}
+  class:waiting={!active.view && !active.crash}
   class:learning={lesson !== null}
+  class:reading={reader !== null}
+  class:touring={reader?.isTour}
+  class:no-services={reader?.shows("services") === false}
+  class:no-timeline={reader?.shows("timeline") === false}
+  class:no-console={reader?.shows("console") === false}
   data-ready={opened.isReady}
   data-playing={active.isPlaying}
   data-at={active.frame?.now ?? ""}
-  data-known={player.future?.complete ?? false}
+  data-known={work !== undefined && (player.future?.complete ?? false)}
   data-busy={active.typing > 0}
   data-fingerprint={active.frame?.fingerprint ?? ""}
 >
-  <Header
-    {player}
-    scenario={opened.name}
-    {title}
-    onlessons={() => opened.list()}
-    mine={opened.mine}
-    onchoose={(name) => opened.open(name)}
-    onhelp={() => (hasHelp = true)}
-  />
+  <Header {player} {opened} {title} bind:isAsking onhelp={() => (hasHelp = true)} />
   {#if opened.before !== null}
     <p class="banner" role="status">
       {t.restored}
@@ -96,6 +108,15 @@
     <p class="banner trouble" role="alert">{t.crashed} <span class="mono">{active.crash}</span></p>
   {/if}
   <main bind:this={main}>
+    {#if reader?.isTour}
+      <Tour
+        {reader}
+        onlessons={() => opened.list()}
+        onexperiments={() => (isAsking = true)}
+        onpage={(name) => opened.open(PAGE + name)}
+        onfiles={take}
+      />
+    {/if}
     <section class="cluster" aria-label={t.cluster}>
       {#if experiment}
         {#key experiment}<experiment.parts.Board
@@ -107,6 +128,7 @@
       {:else}
         <Cluster
           {player}
+          {reader}
           bind:isTable
           onsearch={() => (isSearching = true)}
           prefill={(line, select) => work?.prefill(line, select)}
@@ -117,6 +139,9 @@
       <Timeline {player} />
     </section>
     <div class="right">
+      {#if player.visit && !experiment}
+        {#await import("./browser/Browser.svelte") then { default: Browser }}<Browser {player} />{/await}
+      {/if}
       {#if opened.course && lesson}
         {#await import("./parts/Lesson.svelte") then { default: Lesson }}
           <Lesson
@@ -127,31 +152,44 @@
             onlist={() => opened.list()}
           />
         {/await}
-      {:else}
+      {:else if reader && !reader.isTour}
+        {#await import("./pages/Page.svelte") then { default: Page }}
+          {#each reader ? [reader] : [] as one (one)}<Page
+              reader={one}
+              prefill={(line) => work?.prefill(line)}
+              onclose={() => opened.closePage()}
+            />{/each}
+        {/await}
+      {:else if !reader}
         <section class="notices" aria-label={t.notices}>
           {#await noticesPart then { default: Notices }}<Notices player={active} />{/await}
         </section>
       {/if}
       <section
         class="side"
-        class:current={tab === "events"}
-        class:unwanted={lesson !== null && active.selected === null}
+        class:current={tab === "events" && (active.selected !== null || reader?.shows("console") !== false)}
+        class:unwanted={(lesson ?? reader) !== null && active.selected === null}
         aria-label={t.events}
       >
         <Side player={active} isPlain={experiment !== null} />
       </section>
     </div>
     <div class="work" inert={lesson !== null && opened.course?.isAsking}>
-      <Work
-        {player}
-        bind:this={work}
-        bind:tab
-        {isNarrow}
-        isLesson={lesson !== null}
-        onplay={(isNew) => opened.part(isNew)}
-      />
+      {#await workPart then part}<part.default
+          {player}
+          bind:this={work}
+          bind:tab
+          {isNarrow}
+          isLesson={lesson !== null}
+          onread={(markdown) => opened.read(markdown)}
+          onneeded={() => reader && (reader.panes.console = true)}
+          onplay={(isNew) => opened.part(isNew)}
+        />{/await}
     </div>
-    {#await panesPart then { default: Panes }}{#if main}<Panes {main} />{/if}{/await}
+    {#await panesPart then { default: Panes }}{#if main && !reader?.isTour}<Panes
+          {main}
+          hasWork={!reader}
+        />{/if}{/await}
   </main>
   {#if isSearching || experiment?.watched}
     {#await import("./search/Search.svelte") then { default: Search }}
@@ -178,7 +216,7 @@
       <Help fingerprint={active.frame?.fingerprint ?? ""} onclose={() => (hasHelp = false)} />
     {/await}
   {/if}
-  <Drop ontake={(brought) => work?.take(brought)} />
+  <Drop ontake={take} />
   {#await announcerPart then { default: Announcer }}<Announcer player={active} />{/await}
 </div>
 
@@ -190,6 +228,10 @@
   }
   .early {
     display: none;
+  }
+  /* Which panes there will be is not known yet. */
+  .waiting :global(:is(header > :not(h1, .kind), .head, .legend, .time, .right, .work)) {
+    visibility: hidden;
   }
   .banner {
     margin: 0;

@@ -1,14 +1,47 @@
 /** Buttons, and the command lines that they run. */
-import type { CutView, NodeView, ServiceView, View } from "./core";
+import type { CutView, NodeView, QuorumSight, ServiceView, View } from "./core";
 import { t } from "./messages";
-import type { Player } from "./player.svelte";
+import { isOver, type Task } from "./tasks";
 
 export interface Action {
   label: string;
   line: string;
 }
 
-export const availability = (node: NodeView, word: string) => `docker node update --availability ${word} ${node.name}`;
+/** How commands name a node. */
+export const operand = (node: NodeView) => node.id_text ?? node.name;
+
+/** Where lines about the swarm are typed: the leader, or else a manager that answers. */
+export function leading(view: View | null): NodeView | undefined {
+  const managers = view?.nodes.filter((node) => node.role === "manager") ?? [];
+  return managers.find((node) => node.manager === "leader") ?? managers.find((node) => node.is_up) ?? managers[0];
+}
+
+/** Whether that manager takes commands. The quorum is not known before the whole core is there. */
+export function takesChanges(view: View | null, quorum: QuorumSight | null | undefined): boolean {
+  const manager = leading(view);
+  return !!manager?.is_up && !manager.is_frozen && (!quorum || quorum.state === "held");
+}
+
+/** The machines outside of the swarm that could join it. */
+export const joinable = (view: View) => view.machines.filter((name) => !view.stopped_machines.includes(name));
+
+/** A machine whose node was removed by force still takes itself for a member. */
+export const joinLine = (machine: string) => `@${machine} docker swarm leave --force >/dev/null 2>&1; join ${machine}`;
+
+/** For a node that has left. Its entry goes first, or its name would mean two nodes from then on. */
+export function rejoin(node: NodeView, view: View): Action {
+  const [manager, id] = [`@${leading(view)?.name}`, operand(node)];
+  const demote = node.manager ? `${manager} docker node demote ${id} && sleep 1 && ` : "";
+  const line = `${demote}${manager} docker node rm --force ${id}`;
+  const isBack = view.nodes.some((one) => one.name === node.name && !one.has_left);
+  return isBack
+    ? { label: t.forget(node.name), line }
+    : { label: t.rejoin(node.name), line: `${line} && join ${node.name}` };
+}
+
+export const availability = (node: NodeView, word: string) =>
+  `docker node update --availability ${word} ${operand(node)}`;
 
 /** Whether messages from one node reach another. */
 export const reaches = (cuts: CutView[], from: number, to: number) =>
@@ -41,19 +74,18 @@ export const update = (service: ServiceView) => {
  * The primary button: it starts a lost node, activates a drained one, or drains a worker. It never drains
  * the last active worker, and adds a replica instead.
  */
-export function proposal(player: Player): Action | null {
-  const nodes = player.view?.nodes ?? [];
-  const services = player.view?.services ?? [];
-  const lost = nodes.find((node) => !node.is_up);
+export function proposal(view: View, canChange: boolean, isEmpty: boolean): Action | null {
+  const { nodes, services } = view;
+  const lost = nodes.find((node) => !node.is_up && !node.has_left && !node.is_booting);
   if (lost) return { label: t.activate(lost.name), line: `recover ${lost.name}` };
+  if (!canChange) return null;
+  const left = nodes.find((node) => node.has_left);
+  if (left) return rejoin(left, view);
   // Managers are often drained for good.
   const isAway = (node: NodeView) => node.availability !== "active";
   const away = nodes.find((node) => node.role === "worker" && isAway(node)) ?? (nodes.every(isAway) && nodes[0]);
   if (away) return { label: t.activate(away.name), line: availability(away, "active") };
-  if (services.length === 0) {
-    const isEmpty = player.ahead?.complete && player.series.length === 0;
-    return isEmpty ? { label: t.createFirst, line: create.line } : null;
-  }
+  if (services.length === 0) return isEmpty ? { label: t.createFirst, line: create.line } : null;
   const workers = nodes.filter((node) => node.role === "worker" && node.state === "ready");
   const worker = workers.at(-1);
   if (worker && workers.length > 1) return { label: t.drain(worker.name), line: availability(worker, "drain") };
@@ -62,11 +94,13 @@ export function proposal(player: Player): Action | null {
   return { label: t.moreReplicas(service.name), line: scale(service, (service.replicas ?? 0) + 1) };
 }
 
-/** A request to the published port; empty if the service has none. */
-export function ask(service: ServiceView, view: View | null): string {
-  const port = /^\d+/.exec(service.ports[0] ?? "")?.[0];
-  const node = view?.nodes.find((one) => one.is_up);
-  return port && node ? `curl ${node.address}:${port}` : "";
+/** Where the first published TCP port of a service is reached; empty if it has none. */
+export function entrance(service: ServiceView, view: View | null, tasks: Task[]): string {
+  const [, port, isLocal] = /^([1-9]\d*)→\d+\/tcp( \(host\))?/m.exec(service.ports.join("\n")) ?? [];
+  const hasTask = (node: number) =>
+    tasks.some((one) => one.node === node && one.service === service.id && !isOver(one));
+  const node = port && view?.nodes.find((one) => one.is_up && (!isLocal || hasTask(one.id)));
+  return node ? `${node.address}:${port}` : "";
 }
 
 /** Runs a docker line on a manager if the console is at another node. */

@@ -62,6 +62,15 @@ const colours = HighlightStyle.define([
   { tag: [tags.punctuation, tags.separator], color: "var(--muted)" },
 ]);
 
+/** Left to itself, Chromium gives what is typed over a selection an inline style, which the page's policy forbids. */
+const overtyping = EditorView.domEventHandlers({
+  beforeinput({ inputType, data }, view) {
+    if (inputType !== "insertText" || data === null || view.state.selection.main.empty) return false;
+    view.dispatch(view.state.replaceSelection(data), { userEvent: "input.type", scrollIntoView: true });
+    return true;
+  },
+});
+
 const lint = (found: Diagnostic[], length: number): Lint[] =>
   found.map((one) => ({
     from: Math.min(one.span.start, length),
@@ -95,6 +104,7 @@ export function create(host: HTMLElement, options: Options): Handle {
         syntaxHighlighting(colours),
         look,
         EditorView.lineWrapping,
+        overtyping,
         ...(check
           ? [
               lintGutter(),

@@ -25,8 +25,19 @@ export function isInspected(text: string): boolean {
   );
 }
 
+/** Whether a text is prose with fenced code, and not a command or a file that holds such a text. */
+export function isMarkdown(text: string): boolean {
+  const before = text.slice(0, Math.max(0, text.search(/^[ \t]*(```|~~~)/m)));
+  const hasFrontMatter = /^---\r?\n[^]*?\n---\r?\n/.test(before);
+  return (
+    before.trim() !== "" &&
+    !/<<|^(echo|printf) /.test(before) &&
+    (hasFrontMatter || !/^(services|cluster|version):/m.test(before.split("<!--")[0] ?? ""))
+  );
+}
+
 /** Whether a pasted text is a file of its own, and not lines for the console. */
-export const isFile = (text: string) => isStack(text) || isScenario(text) || isInspected(text);
+export const isFile = (text: string) => isMarkdown(text) || isStack(text) || isScenario(text) || isInspected(text);
 
 /** A name that none of some files has. */
 export function freeName(wanted: string, files: Named[]): string {

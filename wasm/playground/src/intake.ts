@@ -5,7 +5,7 @@
 import { alert, withdraw } from "./alerts.svelte";
 import { importCluster } from "./cluster/import";
 import { offerPlan, runningStack } from "./cluster/plan";
-import { deployLine, freeName, isFile, isInspected, isScenario, isStack, type Named } from "./files";
+import { deployLine, freeName, isFile, isInspected, isMarkdown, isScenario, isStack, type Named } from "./files";
 import type { Player } from "./player.svelte";
 import { texts } from "./texts";
 
@@ -15,6 +15,8 @@ export type Brought = (File | FileSystemEntry)[] | string;
 export interface Page {
   /** Called before another scenario is opened. */
   leave: () => Promise<void>;
+  /** Opens a Markdown page. */
+  read: (markdown: string) => Promise<boolean>;
   /** Shows a scenario with its mistakes. */
   edit(yaml: string): Promise<void>;
   prefill: (line: string, select: string) => void;
@@ -102,17 +104,25 @@ export const open = (player: Player, yaml: string, leave: () => Promise<void>, a
   });
 
 const pastedName = (text: string) =>
-  isStack(text) ? "compose.yml" : isScenario(text) ? "scenario.yaml" : "pasted.json";
+  isMarkdown(text) ? "page.md" : isStack(text) ? "compose.yml" : isScenario(text) ? "scenario.yaml" : "pasted.json";
 
 export async function take(player: Player, brought: Brought, page: Page) {
   const isText = typeof brought === "string";
   if (isText && !isFile(brought)) return page.paste(brought);
   withdraw("files");
   withdraw("plan");
+  withdraw("page");
   const refused: string[] = [];
-  const all = isText
+  const given = isText
     ? [{ name: freeName(pastedName(brought), player.active.files), text: brought }]
     : await read(brought, refused);
+  // Among the files of a project, a README is only a file.
+  const markdown = given.find(
+    ({ name, text }) =>
+      /^[^/]*\.(md|markdown)$/i.test(name) && (given.length === 1 || (isMarkdown(text) && !/^readme/i.test(name))),
+  );
+  if (markdown) await page.read(markdown.text);
+  const all = given.filter((one) => one !== markdown);
   const inspected = all.filter(({ text }) => !isStack(text) && !isScenario(text) && isInspected(text));
   const files = all.filter((one) => !inspected.includes(one));
   /** Shows the mistakes of a scenario that does not open. */
@@ -128,7 +138,7 @@ export async function take(player: Player, brought: Brought, page: Page) {
     else refused.push(texts.notWritten(file.name));
   }
   const stacks = written.filter((one) => loose.includes(one) && isStack(one.text));
-  if (stacks.length > 0 && !scenario) {
+  if (stacks.length > 0 && !scenario && !markdown) {
     const running = await runningStack(player.active, stacks);
     const line = deployLine(stacks, running);
     if (line) page.prefill(line.text, line.select);

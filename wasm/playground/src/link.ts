@@ -1,6 +1,7 @@
 /** The link to what is open, and the values in it that its maker may not want to pass on. */
+import type { Reader } from "./pages/reader.svelte";
 import type { Player } from "./player.svelte";
-import { load, OWN } from "./scenarios";
+import { load, OWN, PAGE } from "./scenarios";
 import { pack } from "./share";
 
 export interface Link {
@@ -10,11 +11,16 @@ export interface Link {
 }
 
 /** It names a lesson or a scenario of the project, and contains a scenario that was changed. */
-export async function link(player: Player, name: string): Promise<Link> {
+export async function link(player: Player, name: string, reader: Reader | null): Promise<Link> {
   if (player.isLesson) return { fragment: location.hash.slice(1), values: [] };
+  const page = reader?.reading;
+  if (page && "name" in page.source && page.log.length === 0) return { fragment: PAGE + page.source.name, values: [] };
   const [yaml, at] = [await player.file(), Math.round(player.now)];
   if (!name.startsWith(OWN) && yaml === (await load(name))) return { fragment: `${name}@${at / 1e9}`, values: [] };
-  return { fragment: await pack({ yaml, at }), values: valuesIn(yaml) };
+  // The log also has the lines that were undone.
+  const typed = page?.log.map(({ line, text }) => text ?? line) ?? [];
+  const markdown = page && "markdown" in page.source ? page.source.markdown : "";
+  return { fragment: await pack({ yaml, at, page }), values: valuesIn([yaml, markdown, ...typed].join("\n")) };
 }
 
 /** The address of the page with a fragment, as a page of its own or as a part of another. */

@@ -56,7 +56,16 @@ export const t: Messages = korean ? korean[0].ko : en;
 const say = korean ? korean[1].say : (message: Message) => message.text;
 
 /** What a node is to the managers, or what it lacks where that is more. */
-export const nodeState = (node: NodeView) => (node.is_up ? node.state : node.has_power ? t.noEngine : t.power);
+export const nodeState = (node: NodeView) =>
+  node.is_up
+    ? node.state
+    : node.has_left
+      ? t.left
+      : node.is_booting
+        ? t.booting
+        : node.has_power
+          ? t.noEngine
+          : t.power;
 
 /** A text of the core, which is also given as data. */
 export const words = (english: string, message: Message | null | undefined) =>

@@ -1,13 +1,13 @@
 /** What the menu of a node offers, and the command lines that do it. */
-import { availability, cutOff, type Action } from "./actions";
-import { NODE_FAULTS, type CutView, type NodeView } from "./core";
+import { availability, cutOff, operand, rejoin, type Action } from "./actions";
+import { NODE_FAULTS, type CutView, type NodeView, type View } from "./core";
 import { texts } from "./messages/selection";
 
 type Fault = (typeof NODE_FAULTS)[number];
 
 /** Whether something about a node needs to be reverted, by the word that does it. */
 const NEEDED: Record<Fault["undone_by"], (node: NodeView, cuts: CutView[]) => boolean> = {
-  recover: (node) => !node.is_up,
+  recover: (node) => !node.is_up && !node.is_booting,
   thaw: (node) => node.is_up && node.is_frozen,
   heal: (node, cuts) => node.is_data_blocked || cutOff(cuts, node.id) !== null,
 };
@@ -30,15 +30,21 @@ function faults(node: NodeView, cuts: CutView[]): Action[] {
   ];
 }
 
-export function nodeActions(node: NodeView, cuts: CutView[] = []): Action[] {
-  const actions: Action[] = [];
-  if (node.availability !== "active") actions.push({ label: texts.activateShort, line: availability(node, "active") });
-  if (node.availability !== "drain") actions.push({ label: texts.drainShort, line: availability(node, "drain") });
-  if (node.availability !== "pause") actions.push({ label: texts.pauseNode, line: availability(node, "pause") });
-  actions.push(
-    node.role === "manager"
-      ? { label: texts.demote, line: `docker node demote ${node.name}` }
-      : { label: texts.promote, line: `docker node promote ${node.name}` },
-  );
-  return [...actions, ...faults(node, cuts)];
+/** SwarmKit keeps a manager if the others that it reaches would be no majority, and demotes only members of Raft. */
+function isSpare(node: NodeView, { nodes, cuts }: View): boolean {
+  const others = nodes.filter((one) => one.manager && one !== node);
+  const reached = others.filter((one) => one.is_up && one.manager !== "unreachable" && !cutOff(cuts, one.id));
+  return node.manager !== null && 2 * reached.length > others.length;
+}
+
+/** `canChange` if the managers take commands; faults need none. */
+export function nodeActions(node: NodeView, view: View, canChange: boolean): Action[] {
+  if (node.has_left) return canChange ? [rejoin(node, view)] : [];
+  const labels = { active: texts.activateShort, drain: texts.drainShort, pause: texts.pauseNode };
+  const actions = Object.entries(labels)
+    .filter(([word]) => word !== node.availability)
+    .map(([word, label]): Action => ({ label, line: availability(node, word) }));
+  if (node.role !== "manager") actions.push({ label: texts.promote, line: `docker node promote ${operand(node)}` });
+  else if (isSpare(node, view)) actions.push({ label: texts.demote, line: `docker node demote ${operand(node)}` });
+  return [...(canChange ? actions : []), ...faults(node, view.cuts)];
 }

@@ -3,8 +3,11 @@
  * address and the browser's history follow it.
  */
 import type { Course } from "./lessons/course.svelte";
+import { isReading, openPage, unread } from "./pages/open";
+import { TOUR, type Reader, type Reading } from "./pages/reader.svelte";
+import type { Shared } from "./share";
 import type { Player } from "./player.svelte";
-import { address, first, load, OWN, wanted } from "./scenarios";
+import { address, first, load, OWN, PAGE, wanted } from "./scenarios";
 import { settled } from "./sim";
 import { t } from "./messages";
 import { keepMoment, takeMoment, works, type Work } from "./works";
@@ -14,6 +17,19 @@ const SAVE_MS = 400;
 
 /** Whether the page is a part of another one, and shows only what its address names. */
 export const isEmbedded = new URLSearchParams(location.search).has("embed");
+
+/** Set once the user has asked for all panes. */
+const LAYOUT = "swarmlab.layout";
+
+/** What is opened if nothing else is asked for. */
+function front(): string {
+  try {
+    if (isEmbedded || localStorage.getItem(LAYOUT)) return first.name;
+  } catch {
+    // With a closed store, every visit is the first.
+  }
+  return PAGE + TOUR;
+}
 
 /** What an entry of the browser's history stores. */
 interface Entry {
@@ -39,6 +55,7 @@ export class Opened {
   course = $state.raw<Course | null>(null);
 
   #player: Player;
+  #reader = $state.raw<Reader | null>(null);
   /** The work that is being changed; null before the first change. */
   #work: number | null = null;
   /** What the store held of it when this tab last read or wrote it. */
@@ -49,6 +66,57 @@ export class Opened {
 
   constructor(player: Player) {
     this.#player = player;
+  }
+
+  /** The page that is read. It ends when its cluster is replaced. */
+  get reader(): Reader | null {
+    const { experiment, yaml } = this.#player;
+    return !experiment && !this.course?.isMaking && this.#reader?.yaml === yaml ? this.#reader : null;
+  }
+
+  get title(): string {
+    return this.reader?.page.title || (this.#player.title ?? "");
+  }
+
+  /** Opens a page of the user as a new work. False if it has mistakes. */
+  read(markdown: string): Promise<boolean> {
+    return this.#player.change(async () => {
+      await this.save();
+      if (!(await this.#read(unread({ markdown })))) return false;
+      this.course?.leave();
+      this.#work = null;
+      this.name = OWN;
+      this.#player.changes += 1;
+      return true;
+    });
+  }
+
+  async #read(reading: Reading, at?: number): Promise<boolean> {
+    const reader = await openPage(this.#player, reading, at);
+    this.#reader = reader ?? this.#reader;
+    return reader !== null;
+  }
+
+  /** Opens a link or a work, with its page if it has one. */
+  async #unfold({ yaml, page }: Shared, at: number): Promise<boolean> {
+    this.#reader = null;
+    return (isReading(page) && (await this.#read(page, at))) || this.#player.open(yaml, at);
+  }
+
+  /** Closes the page, and keeps its cluster. After the first minute, that is remembered. */
+  closePage() {
+    const reader = this.reader;
+    this.#reader = null;
+    if (this.#work !== null) this.#player.changes += 1;
+    else {
+      this.name = reader?.page.example ?? OWN;
+      history.replaceState({}, "", address(OWN));
+    }
+    try {
+      if (reader?.isTour) localStorage.setItem(LAYOUT, "all");
+    } catch {
+      // It lasts for this visit.
+    }
   }
 
   /** Opens what the address or the history names, now and whenever the user goes back or forward. */
@@ -80,15 +148,15 @@ export class Opened {
     const named = wanted(location.hash || `#${opened.name ?? ""}`);
     const last = isEmbedded ? undefined : this.mine[0];
     if (own && (await this.#restore(own, opened.at))) this.before = null;
-    else if (link && (await this.#player.open(link.yaml, opened.at ?? link.at))) {
+    else if (link && (await this.#unfold(link, opened.at ?? link.at))) {
       this.#work = null;
       this.name = OWN;
       this.before = last && last.yaml !== link.yaml ? last.id : null;
     } else if (named && (await this.#choose(named.name, opened.at ?? named.at))) this.before = null;
-    else if (!last || !(await this.#restore(last, opened.at))) await this.#choose(first.name, opened.at);
+    else if (!last || !(await this.#restore(last, opened.at))) await this.#choose(front(), opened.at);
     // Back leads here, even after later changes.
     if (location.hash === "") {
-      history.replaceState(this.#work === null ? { name: first.name } : { work: this.#work }, "");
+      history.replaceState(this.#work === null ? { name: this.name } : { work: this.#work }, "");
     }
     this.isReady = true;
   }
@@ -126,7 +194,7 @@ export class Opened {
     if (isList === undefined && !isOwn) return false;
     const course = await this.#attend();
     if (isOwn ? await course.openText(yaml) : !isList && (await course.open(name))) {
-      this.#work = null;
+      this.#work = this.#reader = null;
       this.before = null;
       this.name = OWN;
       return true;
@@ -158,12 +226,18 @@ export class Opened {
     this.course?.leave();
     const own = this.mine.find((one) => OWN + one.id === name);
     if (own) return this.#restore(own, at);
+    if (name.startsWith(PAGE)) {
+      if (!(await this.#read(unread({ name: name.slice(PAGE.length) }), at))) return false;
+      this.#work = null;
+      this.name = name;
+      return true;
+    }
     const yaml = await load(name);
     if (yaml === null) return false;
     const player = this.#player;
     player.isPlaying = false;
     if (!(await player.open(yaml, at ?? (name === first.name ? first.at : 0)))) return false;
-    this.#work = null;
+    this.#work = this.#reader = null;
     this.name = name;
     if (at === undefined) player.begin();
     return true;
@@ -171,7 +245,7 @@ export class Opened {
 
   async #restore(own: Work, at = own.at): Promise<boolean> {
     this.#player.isPlaying = false;
-    if (!(await this.#player.open(own.yaml, at))) return false;
+    if (!(await this.#unfold(own, at))) return false;
     this.#work = own.id;
     this.#stored = own.yaml;
     this.name = OWN + own.id;
@@ -201,8 +275,8 @@ export class Opened {
     const id = (this.#work ??= Date.now());
     // Writing a scenario needs the second half of the core.
     const [{ keep }] = await Promise.all([import("./keep"), settled]);
-    const [title, at] = [this.#player.title ?? t.untitled, this.#player.now];
-    keep({ id, title, at, yaml: await this.#player.file() }, this.#stored, (kept) => {
+    const [title, at, page] = [this.title || t.untitled, this.#player.now, this.reader?.reading];
+    keep({ id, title, at, page, yaml: await this.#player.file() }, this.#stored, (kept) => {
       this.mine = works();
       if (this.#work !== id) return;
       this.#work = kept.id;
@@ -219,6 +293,7 @@ export class Opened {
   async part(isNew: boolean) {
     await this.save();
     this.course?.leave();
+    this.#reader = null;
     if (isNew) this.#work = null;
   }
 }

@@ -1,8 +1,9 @@
 /** The state of the page: a swarm, the present moment, and the timeline of the run. */
 import { settled, Sim } from "./sim";
+import { leading, takesChanges } from "./actions";
 import { Clock } from "./clock.svelte";
 import type { Experiment } from "./experiment/experiment.svelte";
-import type { Line, Pulse, Requests, View } from "./core";
+import type { Line, Mechanism, Pulse, Requests, View } from "./core";
 import type { Ahead, Answer, Diagnostic, Frame, Questions, Series } from "./protocol";
 import type { Named } from "./files";
 import { t } from "./messages";
@@ -53,6 +54,11 @@ export interface Entered {
   now: number;
 }
 
+export const hasVariants = (yaml: string) => /\bvariants["']?\s*:/.test(yaml);
+
+const speedFor = (ns: number, seconds: number) =>
+  SPEEDS.find((speed) => speed >= 1 && ns / SECOND / speed <= seconds) ?? Math.max(...SPEEDS);
+
 const firstWord = (line: string) => line.split(/\s/)[0] ?? "";
 const isMove = (line: string) => ["undo", "redo", "goto", "tick", "run", "seed"].includes(firstWord(line));
 
@@ -69,6 +75,16 @@ export class Player {
   /** The last of these moments so far. It gives the same picture as the clock, but does not change in every frame. */
   fadeMs = $state(0);
   frame = $state.raw<Frame | null>(null);
+  /** The mechanism of a frame that was made before the whole core was there. */
+  lateMechanism = $state<string | null>(null);
+  /** Most frames bring the same text, and then nothing is computed again. */
+  #mechanismText = $derived(this.frame?.mechanism ?? this.lateMechanism);
+  /** What updaters and managers are doing; null until the whole core is there. */
+  mechanism = $derived(JSON.parse(this.#mechanismText ?? "null") as Mechanism | null);
+  /** Whether the managers take commands. */
+  canChange = $derived(takesChanges(this.view, this.mechanism?.quorum));
+  /** What the browser pane is asked for; null while it is closed. */
+  visit = $state.raw<{ address: string } | null>(null);
   ahead = $state.raw<Ahead | null>(null);
   /** By their numbers, with services that were removed: their tasks take a while to stop. */
   serviceNames = $derived(
@@ -113,6 +129,8 @@ export class Player {
   #isStale = false;
   #wantsJump = true;
   #last = 0;
+  /** Until when it plays faster than the user has chosen, and what that was. */
+  #haste: { until: number; speed: number } | null = null;
   #id = 0;
   #isClosed = false;
   #filesTimer: ReturnType<typeof setTimeout> | undefined;
@@ -208,10 +226,12 @@ export class Player {
 
   /** A manager that answers, the leader if there is one: where lines about the swarm are typed. */
   get manager(): string | null {
-    const managers = this.view?.nodes.filter((node) => node.role === "manager") ?? [];
-    const best =
-      managers.find((node) => node.manager === "leader") ?? managers.find((node) => node.is_up) ?? managers[0];
-    return best?.name ?? null;
+    return leading(this.view)?.name ?? null;
+  }
+
+  /** The machine of the console; empty inside a container. */
+  get machine(): string {
+    return /(\S+)\$\s*$/.exec(this.frame?.prompt ?? "")?.[1] ?? "";
   }
 
   /** Opens another scenario: lines that are typed meanwhile wait for it. */
@@ -229,7 +249,7 @@ export class Player {
 
   /** Opens a scenario or an experiment. False if it has errors. */
   async open(yaml: string, at = 0): Promise<boolean> {
-    const isPlain = !this.experiment && !/\bvariants["']?\s*:/.test(yaml);
+    const isPlain = !this.experiment && !hasVariants(yaml);
     return isPlain ? this.load(yaml, at) : (await import("./experiment")).open(this, yaml, at);
   }
 
@@ -246,7 +266,8 @@ export class Player {
     if (!frame) return false;
     this.yaml = yaml;
     this.said = [];
-    this.selected = null;
+    this.selected = this.visit = null;
+    this.#slowDown();
     this.ahead = null;
     this.files = [];
     this.dropped = [];
@@ -319,10 +340,23 @@ export class Player {
 
   /** Plays up to a moment, as fast as that takes at most so many seconds. */
   playUntil(at: number, seconds: number) {
-    const speed = SPEEDS.find((speed) => speed >= 1 && (at - this.now) / SECOND / speed <= seconds);
-    this.speed = speed ?? SPEEDS[SPEEDS.length - 1] ?? 1;
+    this.speed = speedFor(at - this.now, seconds);
     this.stopAt = at;
     this.isPlaying = at > this.now;
+  }
+
+  /** Plays a period in at most so many seconds, and goes on as before. */
+  hurry(from: number, until: number, seconds: number) {
+    this.#slowDown();
+    const { speed } = this;
+    this.playFrom(from);
+    this.speed = Math.max(speed, speedFor(until - from, seconds));
+    if (this.speed > speed) this.#haste = { until, speed };
+  }
+
+  #slowDown() {
+    if (this.#haste) this.speed = this.#haste.speed;
+    this.#haste = null;
   }
 
   /** Puts a line among those that the arrow keys bring back. */
@@ -415,14 +449,16 @@ export class Player {
     return frame.isWritten;
   }
 
-  /** Types again what was typed in this run before. */
-  async repeat(log: Typed[]) {
-    for (const { at, line, text } of log) {
-      if (text === undefined) await this.#sim.ask("type", line, at);
+  /** Types again what was typed in this run before. Returns the answers by their places in the log. */
+  async repeat(log: Typed[]): Promise<Answer[]> {
+    const answers: Answer[] = [];
+    for (const [place, { at, line, text }] of log.entries()) {
+      if (text === undefined) answers[place] = (await this.#sim.ask("type", line, at)).answer;
       else this.#show(await this.#sim.ask("write", line, text, at), "jump");
     }
     this.log = log;
     this.typed = log.filter((one) => one.text === undefined).map((one) => one.line);
+    return answers;
   }
 
   async #askFiles() {
@@ -477,6 +513,7 @@ export class Player {
         this.stopAt = Infinity;
         this.isPlaying = false;
       }
+      if (!this.isPlaying || now >= (this.#haste?.until ?? 0)) this.#slowDown();
       if (now !== this.now) {
         this.now = now;
         this.#isStale = true;

@@ -1,6 +1,8 @@
 /** What the page and the worker with the simulation say to each other. */
 import type {
   CauseView,
+  CheckRemedy,
+  ClientRemedy,
   DocumentView,
   ExperimentEdit,
   ExperimentResult,
@@ -9,9 +11,12 @@ import type {
   PossibleGoal,
   Goal,
   LessonView,
+  MarkdownPage,
   Message,
   Line,
   News,
+  PlaceholderChoice,
+  PlaceholderKind,
   Prediction,
   Pulse,
   RemedyView,
@@ -81,6 +86,8 @@ export interface Ahead {
 export interface Answer {
   text: string;
   exitCode: number;
+  /** As a reader sees it: a log that is followed and left has not failed. */
+  hasFailed: boolean;
   from: number;
   to: number;
   request: string | null;
@@ -150,6 +157,10 @@ export interface Questions {
   searchOn(): number;
   /** What has been found when all have been played, and its causes, the worst first. */
   found(): [Sheet, CauseView[]];
+  /** Tests a more careful client against a broken promise; null unless that helps. */
+  clientRemedy(promise: number): ClientRemedy | null;
+  /** Tests changes of the swarm against the worst of them. */
+  remedies(): CheckRemedy[];
   foundStories(): StoriesView;
   /** The run of a story, as a scenario. */
   storyRun(index: number): string;
@@ -171,6 +182,10 @@ export interface Questions {
   experiment(yaml: string): number;
   /** What they have shown so far. Each variant must have been played once. */
   outcomes(): ExperimentResult;
+  /** Reads a Markdown page. */
+  page(markdown: string): MarkdownPage;
+  /** What a placeholder can stand for at a machine and a moment. */
+  choices(kind: PlaceholderKind, machine: string, at: number): PlaceholderChoice[];
   /** The texts of a lesson. */
   lesson(yaml: string, language: string): LessonView;
   /** The run that answers the question of a lesson, if it has one. */

@@ -60,8 +60,8 @@ export function toTask({ cards, fontSize }: Places, entry: number, host: number,
   ];
 }
 
-/** A short path beside a client, for timeouts: only the client knows of them. */
+/** A path along the upper edge of a client, for timeouts: only the client knows of them. */
 export function besideClient({ clients }: Places, index: number): Point[] {
   const client = clients[index];
-  return client ? [6, 52].map((right) => ({ x: client.left + client.width + right, y: client.top + 8 })) : [];
+  return client ? [0.2, 0.8].map((part) => ({ x: client.left + client.width * part, y: client.top })) : [];
 }

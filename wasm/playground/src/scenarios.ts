@@ -5,6 +5,9 @@ import start from "../../../scenarios/playground.yaml?raw";
 /** Marks what is no scenario of the project: a link, or with a number the user's own work. */
 export const OWN = "own:";
 
+/** Stands before the name of a page of the project. */
+export const PAGE = "page=";
+
 /** The first paint is a running cluster: this is the moment at which it runs. */
 export const first = { name: "playground", yaml: start, at: 5_500_000_000 };
 
@@ -37,7 +40,7 @@ export const address = (name: string) => location.pathname + location.search + (
 
 /** The scenario that a fragment names, and the moment in it: `#node-lost@20`. */
 export function wanted(fragment: string): { name: string; at?: number } | null {
-  const found = /^#([a-z][\w-]*)(?:@(\d+(?:\.\d+)?))?$/.exec(fragment);
+  const found = /^#((?:page=)?[a-z][\w-]*)(?:@(\d+(?:\.\d+)?))?$/.exec(fragment);
   const name = found?.[1];
   if (!name) return null;
   return found[2] === undefined ? { name } : { name, at: Number(found[2]) * 1e9 };

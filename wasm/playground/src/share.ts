@@ -6,6 +6,8 @@ export interface Shared {
   yaml: string;
   /** Nanoseconds. */
   at: number;
+  /** The page that is read beside it: a `Reading`. Older releases open the scenario without it. */
+  page?: unknown;
 }
 
 /** Raised when older pages could not read it. */
@@ -37,7 +39,9 @@ async function through(bytes: Uint8Array<ArrayBuffer>, stream: GenericTransformS
 }
 
 export async function pack(shared: Shared): Promise<string> {
-  const bytes = new TextEncoder().encode(JSON.stringify([shared.yaml, shared.at]));
+  const bytes = new TextEncoder().encode(
+    JSON.stringify([shared.yaml, shared.at, ...(shared.page ? [shared.page] : [])]),
+  );
   const packed = await through(bytes, new CompressionStream("deflate-raw"));
   let text = "";
   for (const byte of packed) text += String.fromCharCode(byte);
@@ -51,8 +55,8 @@ export async function unpack(fragment: string): Promise<Shared | null> {
     const text = atob(fragment.slice(1).replaceAll("-", "+").replaceAll("_", "/"));
     const packed = Uint8Array.from(text, (one) => one.charCodeAt(0));
     const bytes = await through(packed, new DecompressionStream("deflate-raw"));
-    const [yaml, at] = JSON.parse(new TextDecoder().decode(bytes)) as unknown[];
-    return typeof yaml === "string" && typeof at === "number" ? { yaml, at } : null;
+    const [yaml, at, page] = JSON.parse(new TextDecoder().decode(bytes)) as unknown[];
+    return typeof yaml === "string" && typeof at === "number" ? { yaml, at, page } : null;
   } catch {
     return null;
   }

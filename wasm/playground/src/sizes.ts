@@ -1,9 +1,12 @@
-/** How large cards are: as large as the room for the cluster allows, so that all of them are seen. */
+/**
+ * Where cards stand, and how large their letters are. Columns and widths follow from the room and the number of nodes
+ * alone, so tasks that come and go move no node aside. The letters are as large as lets everything be seen.
+ */
 
 interface Size {
   /** Of the letters; everything else on a card is measured in them. */
   scale: number;
-  /** Of a card, in letters; 0 for as wide as its row allows. */
+  /** What a card needs, in letters. */
   width: number;
   /** Whether each task has a row with its state, only its name, or only its sign. */
   tasks: "rows" | "names" | "signs";
@@ -12,19 +15,22 @@ interface Size {
 const sizes = (scales: number[], width: number, tasks: Size["tasks"]) =>
   scales.map((scale) => ({ scale, width, tasks }));
 
+/** Only the whole screen has these. */
+const HUGE = sizes([3.2, 2.9, 2.6, 2.35, 2.1, 1.92, 1.75], 19.5, "rows");
 /** From the largest on. */
 const SIZES: Size[] = [
-  ...sizes([2.1, 1.92, 1.75, 1.6, 1.46, 1.34, 1.23, 1.13], 19.5, "rows"),
+  ...HUGE,
+  ...sizes([1.6, 1.46, 1.34, 1.23, 1.13], 19.5, "rows"),
   ...sizes([1.04, 0.96, 0.9], 17.5, "rows"),
-  ...sizes([1.04, 0.96, 0.88], 0, "names"),
+  ...sizes([1.04, 0.96, 0.88], 14.5, "names"),
   ...sizes([1.1, 1, 0.9], 14.5, "signs"),
   ...sizes([0.95, 0.88], 11.5, "signs"),
 ];
-/** The limits of a card that is as wide as its row allows. */
-const [WIDTH_MIN, WIDTH_MAX] = [17.5, 38];
 /** Narrower cards show the state of their node by sign and colour alone. */
 const WORDS_WIDTH_MIN = 14;
-const PLAIN = 8;
+const PLAIN = SIZES.findIndex(({ scale }) => scale < 1.1);
+/** A name that is cut is better than none. */
+const LAST_NAMED = SIZES.findLastIndex(({ tasks }) => tasks === "names");
 const SMALLEST = SIZES.length - 1;
 /** The size of letters at scale 1, in pixels. */
 const LETTER = 12.5;
@@ -33,13 +39,31 @@ const ROW = 1.75 * LETTER;
 /** More nodes than this are small where the page scrolls. */
 const PLAIN_COUNT_MAX = 10;
 
+/** In pixels: beside the map, between cards, and a column that is comfortable or only possible. */
+const [PADDING, GAP, COLUMN, COLUMN_MIN] = [20, 20, 195, 140];
+/** With more rows, columns are as narrow as possible. */
+const ROW_COUNT_MAX = 2;
+/** The share of the width for the clients, and for the waiting tasks beside a single manager. */
+const SIDE = 0.24;
+
+/** Managers often have no tasks, so their cards may be this much narrower than letters need. */
+const MANAGER_EASE = 1.3;
+
 /** So many sizes make a difference. */
 const WORTH = 2;
 /** They make the cards about this much higher, at least. */
 const GROWTH_MIN = 1.1;
 
+/** The width of so many cards in rows of about the same length. */
+function cardWidth(count: number, room: number, column: number, gap: number): number {
+  const rows = Math.ceil(count / Math.max(1, Math.floor((room + gap) / column)));
+  return Math.floor((room + gap) / (Math.ceil(count / rows) || 1) - gap);
+}
+
 export class Sizes {
   #size = PLAIN;
+  /** Of a card, in pixels; 0 in groups, whose cards are as wide as their letters need. */
+  #width = 0;
   /** On narrow pages the cluster is as high as it likes. */
   #isNarrow = matchMedia("(max-width: 1000px)");
 
@@ -49,10 +73,17 @@ export class Sizes {
     private content: HTMLElement,
   ) {}
 
+  get #largest() {
+    return document.documentElement.classList.contains("whole") ? 0 : HUGE.length;
+  }
+
   /** Takes the largest size at which everything is seen, with room for so many more tasks on a card. */
   fit(nodeCount: number, spareRows: number, smallest = SMALLEST) {
+    this.#arrange();
     if (this.#isNarrow.matches) return this.#take(nodeCount > PLAIN_COUNT_MAX ? SMALLEST : PLAIN);
-    let [low, high] = [0, smallest];
+    // Large signs can need more room than small names, so the two are searched apart.
+    const hasNames = smallest <= LAST_NAMED || this.#fits(LAST_NAMED, 0);
+    let [low, high] = hasNames ? [this.#largest, Math.min(smallest, LAST_NAMED)] : [LAST_NAMED + 1, smallest];
     while (low < high) {
       const middle = (low + high) >> 1;
       if (this.#fits(middle, spareRows)) high = middle;
@@ -71,40 +102,53 @@ export class Sizes {
     return true;
   }
 
-  /** Takes a larger size if that has become possible, and is worth the change. */
+  /** Takes a larger size if that has become possible, and is worth the change. Names always are. */
   grow(nodeCount: number, spareRows: number) {
     const before = this.#size;
+    if (this.#isNarrow.matches) return;
+    if (before > LAST_NAMED) return this.fit(nodeCount, spareRows, before);
     const hasRoom = this.content.offsetHeight * GROWTH_MIN <= this.stage.clientHeight;
-    if (this.#isNarrow.matches || before < WORTH || !hasRoom) return;
+    if (before < this.#largest + WORTH || !hasRoom) return;
     if (this.#fits(before - WORTH, spareRows)) this.fit(nodeCount, spareRows, before - WORTH);
     else this.#take(before);
   }
 
   #fits(size: number, spareRows: number): boolean {
-    const { tasks, scale } = this.#take(size);
-    return this.content.offsetHeight + (tasks === "rows" ? spareRows * ROW * scale : 0) <= this.stage.clientHeight;
+    const { tasks, scale, width } = this.#take(size);
+    const isCut = (part: Element) => part.scrollWidth > part.clientWidth;
+    return (
+      (this.#width === 0 || size === LAST_NAMED || width * scale * LETTER <= this.#width) &&
+      this.content.offsetHeight + (tasks === "rows" ? spareRows * ROW * scale : 0) <= this.stage.clientHeight &&
+      (size >= LAST_NAMED || this.#width === 0 || ![...this.content.querySelectorAll("[data-cut]")].some(isCut))
+    );
   }
 
-  /** How wide cards can be, in letters, without one more row of them. */
-  #widest(scale: number): number {
+  #arrange() {
     const count = (selector: string) => this.content.querySelectorAll(selector).length;
-    // Clients and waiting tasks stand beside the managers.
-    const beside = count("[data-client], .tray > *") > 0 ? 1 : 0;
-    const columns = Math.max(count(".top .row > *") + beside, count(":scope > .row > *, .members > *"));
-    // The padding of the map and the gaps between the cards.
-    const width = (this.stage.clientWidth / (LETTER * scale) - 4) / columns - 2;
-    return Math.max(WIDTH_MIN, Math.min(WIDTH_MAX, width));
+    const [managers, workers] = [count(".top .row > *"), count(":scope > .row > *")];
+    // A scroll bar takes its room from the padding.
+    const room = this.stage.offsetWidth - 2 * PADDING;
+    const isTight = workers > ROW_COUNT_MAX * Math.floor((room + GAP) / COLUMN);
+    const gap = isTight ? GAP / 2 : GAP;
+    const worker = cardWidth(Math.max(2, workers), room, isTight ? COLUMN_MIN : COLUMN, gap);
+    const sides = managers > 1 ? Math.sign(count("[data-client]")) : 2;
+    const manager = Math.min(worker, cardWidth(managers, room * (1 - sides * SIDE), COLUMN_MIN + gap, gap));
+    this.#width = count(".members") > 0 ? 0 : Math.min(worker, manager * MANAGER_EASE);
+    for (const [name, pixels] of Object.entries({ worker, manager, gap, room })) {
+      this.map.style.setProperty(`--${name}`, `${pixels}px`);
+    }
   }
 
   #take(size: number): Size {
     this.#size = size;
     const it = SIZES[size] ?? { scale: 1, width: 17.5, tasks: "rows" };
-    const width = it.width || this.#widest(it.scale);
     this.map.style.setProperty("--scale", String(it.scale));
-    this.map.style.setProperty("--card", `${width}em`);
+    this.map.style.setProperty("--card", `${it.width}em`);
+    // Where the width limits the letters, the rows spread over the height.
+    this.map.style.setProperty("--air", `${Math.max(0, HUGE.length - size) / 4}em`);
     this.map.dataset["signs"] = String(it.tasks === "signs");
     this.map.dataset["rows"] = String(it.tasks === "rows");
-    this.map.dataset["small"] = String(width < WORDS_WIDTH_MIN);
+    this.map.dataset["small"] = String((this.#width / (it.scale * LETTER) || it.width) < WORDS_WIDTH_MIN);
     return it;
   }
 }

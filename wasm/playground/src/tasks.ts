@@ -66,6 +66,9 @@ export const isOver = (task: Task) => task.state > RUNNING;
 /** Whether its desired state is to run. */
 export const isWanted = (task: Task) => task.desired <= RUNNING;
 
+/** The scheduler sees a task only once the allocator has given it its addresses. */
+export const lacksAddress = (task: Task) => task.state < PENDING && isWanted(task);
+
 export function look(task: Task): Look {
   const state = stateName(task);
   if (!isOver(task) && task.desired > COMPLETE) return "leaving";

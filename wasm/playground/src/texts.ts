@@ -8,7 +8,16 @@ const some = (names: string[]) => [...names].slice(0, NAMED_MAX).join(", ") + (n
 const en = {
   placeholder: (word: string) => `Replace \`${word}\` and press Enter.`,
   skipped: (line: string) => `The lines from \`${line}\` on did not run; ↑ brings them back.`,
-  demoRemoved: (service: string) => `The demo had a service \`${service}\`. It was removed to make room for yours.`,
+  demoRemoved: (service: string) =>
+    `The demo had a service \`${service}\`. It was removed to make room for yours, with its client.`,
+  unsaved: (file: string) =>
+    `Your edit of \`${file}\` is not saved, so commands do not see it. Open its tab and press “Save the file”.`,
+  takesTurns: (client: string) =>
+    `The client \`${client}\` uses this port too, so your own requests may not alternate.`,
+  pageRefused: (why: string) => `The page was not opened: ${why}`,
+  noExample: (name: string) => `there is no example called ${name}`,
+  hasVariants: "its cluster has `variants`; give it one without",
+  noCluster: "its cluster cannot be simulated; `swarmlab run` says why",
   onlyInLessons: "No lesson is open. “Lessons” at the top of the page lists them.",
 
   tooLarge: (file: string, size: number, limit: number) =>
@@ -58,6 +67,13 @@ const en = {
 export const ko: typeof en = {
   placeholder: (word) => `\`${word}\` 부분을 바꾸고 Enter를 누르세요.`,
   skipped: (line) => `\`${line}\` 줄부터는 실행하지 않았습니다. ↑ 키로 다시 불러올 수 있습니다.`,
+  unsaved: (file) =>
+    `\`${file}\`의 수정 내용이 저장되지 않아 명령에 반영되지 않습니다. 그 탭을 열고 파일을 저장하세요.`,
+  takesTurns: (client) => `클라이언트 \`${client}\`도 이 포트를 쓰므로, 직접 보낸 요청은 번갈아 가지 않을 수 있습니다.`,
+  pageRefused: (why) => `문서를 열지 못했습니다: ${why}`,
+  noExample: (name) => `${name} 예제가 없습니다`,
+  hasVariants: "클러스터에 `variants`가 있습니다. 없는 것을 쓰세요",
+  noCluster: "클러스터를 시뮬레이션할 수 없습니다. 이유는 `swarmlab run`이 알려 줍니다",
   demoRemoved: (service) => `데모에 있던 \`${service}\` 서비스는 새 서비스와 겹쳐서 삭제했습니다.`,
   onlyInLessons: "열려 있는 레슨이 없습니다. 페이지 위쪽의 ‘레슨’에서 고르세요.",
 

@@ -3,3 +3,8 @@ declare module "virtual:titles" {
   const titles: Record<string, string>;
   export default titles;
 }
+
+declare module "*.md?page" {
+  const page: import("./core").MarkdownPage;
+  export default page;
+}

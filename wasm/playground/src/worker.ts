@@ -13,9 +13,11 @@ import {
   Stories,
   check,
   editExperiment,
+  hasFailed,
   importCluster,
   lesson,
   prediction,
+  readPage,
   variants,
 } from "../../pkg/swarmlab_wasm_bg.js";
 import type { Line, Mechanism, Message, News, Pulse, Requests } from "./core";
@@ -140,9 +142,9 @@ const pause = () =>
     channel.port2.postMessage(null);
   });
 
-/** Computes the rest of the run, or more of it. */
+/** Computes the rest of the run, or more of it. The timeline is in the second half of the core. */
 async function lookAhead() {
-  if (isLooking) return;
+  if (isLooking || !isWhole || !swarm) return;
   isLooking = true;
   try {
     let tellAt = performance.now() + TELL_INTERVAL_MS;
@@ -226,6 +228,7 @@ const questions: { [M in Method]: (...args: Parameters<Questions[M]>) => ReturnT
     const answer = {
       text: said.text,
       exitCode: said.exitCode,
+      hasFailed: isWhole ? hasFailed(said.exitCode, said.text) : said.exitCode !== 0,
       from: Number(said.fromNs),
       to: Number(said.toNs),
       request: said.request ?? null,
@@ -324,6 +327,8 @@ const questions: { [M in Method]: (...args: Parameters<Questions[M]>) => ReturnT
     yaml: runs.scenario(promise, way) ?? "",
     at: Number(runs.beginsNs(promise, way) ?? 0),
   }),
+  clientRemedy: (promise) => JSON.parse(runs.clientRemedy(promise)),
+  remedies: () => JSON.parse(runs.remedies()),
   foundStories: () => JSON.parse(stories.finish()),
   storyRun: (index) => stories.scenario(index) ?? "",
   remedy: (index) => JSON.parse(stories.remedy(index)),
@@ -338,6 +343,8 @@ const questions: { [M in Method]: (...args: Parameters<Questions[M]>) => ReturnT
     return (experiment = next).runCount;
   },
   outcomes: () => JSON.parse(experiment?.result() ?? ""),
+  page: (markdown) => JSON.parse(readPage(markdown)),
+  choices: (kind, machine, at) => JSON.parse(standing(at).choices(JSON.stringify(kind), machine)),
   lesson: (yaml, language) => JSON.parse(lesson(yaml, language)),
   prediction: (yaml) => JSON.parse(prediction(yaml)),
   goals: (language, at) => JSON.parse(standing(at).goals(language)),
@@ -350,6 +357,11 @@ const questions: { [M in Method]: (...args: Parameters<Questions[M]>) => ReturnT
 /** What the page sends besides requests: the compiled core. */
 type Core = { first: WebAssembly.Module } | { rest: WebAssembly.Module };
 
+function becomeWhole() {
+  if (!isWhole) void pause().then(lookAhead);
+  isWhole = true;
+}
+
 /** Fetches the second half of the core when it is needed before the page has sent it. */
 function fetchRest(): WebAssembly.Module {
   const request = new XMLHttpRequest();
@@ -357,7 +369,7 @@ function fetchRest(): WebAssembly.Module {
   request.responseType = "arraybuffer";
   try {
     request.send();
-    isWhole = true;
+    becomeWhole();
     return new WebAssembly.Module(request.response as ArrayBuffer);
   } catch (why) {
     reportError(why);
@@ -376,7 +388,7 @@ self.onmessage = async (event: MessageEvent<Request | Core>) => {
   }
   if ("rest" in event.data) {
     (await ready).add(event.data.rest);
-    isWhole = true;
+    becomeWhole();
     return;
   }
   const { id, method, args } = event.data;

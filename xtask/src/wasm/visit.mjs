@@ -39,12 +39,8 @@ function look(moment) {
   swarm.fingerprint();
 }
 
-/** Runs the simulation up to a point in time, and moves the time slider back and forth. */
+/** Goes back and forth up to a point in time. The timeline waits for the rest of the core. */
 function watch(until) {
-  while (swarm.lookAheadNs(until, 500) === "more");
-  swarm.lines();
-  swarm.availability();
-  swarm.pulse();
   for (let moment = until; moment > 0n; moment -= SECOND_NS) look(moment);
   for (let moment = 0n; moment < until; moment += SECOND_NS / 4n) look(moment);
 }

@@ -1,28 +1,25 @@
 /** Runs the lines of the console. A few belong to the page: editors, `save`, and the words of a lesson. */
+import { drafts } from "../drafts.svelte";
 import { fileName } from "../paths";
 import type { Player } from "../player.svelte";
 import type { Answer } from "../protocol";
 import { saveText } from "../save";
-import { first } from "../scenarios";
 import { texts } from "../texts";
+import { DEMO, dismissClient, isDemoInTheWay } from "./demo";
 
 export interface Page {
   edit(name: string): void;
   note(text: string): void;
 }
 
-/** The service of the first page. It is that of a course, whose readers create it themselves. */
-const DEMO = "web-alb";
-
-function isDemoInTheWay(player: Player, line: string): boolean {
-  const { view, series } = player;
-  return (
-    new RegExp(`^(sudo )?docker service create\\s[^]*--name[ =]${DEMO}(\\s|$)`).test(line.trim()) &&
-    first.yaml.includes(`\ntitle: ${view?.title}\n`) &&
-    !player.isLesson &&
-    !player.log.some((one) => one.line.includes(`service rm ${DEMO}`)) &&
-    (view?.services ?? []).some(({ id, name }) => name === DEMO && id === series[0]?.id)
-  );
+/** What would surprise in the outcome of a line. */
+function caveat({ requests }: Player, line: string): string | undefined {
+  const words = line.split(/[\s=<"']+/).map((word) => `/${word.replace(/^\.\//, "")}`);
+  const unsaved = Object.keys(drafts).find((key) => key.startsWith("/") && words.some((word) => key.endsWith(word)));
+  if (unsaved) return texts.unsaved(unsaved.slice(1));
+  const port = /\bcurl\s.*:(\d+)/.exec(line)?.[1];
+  const rival = requests.find(({ to, ways }) => to === port && ways.length > 0);
+  return rival && texts.takesTurns(rival.client);
 }
 
 /** Answers a line that is not for the swarm. False for any other. */
@@ -49,9 +46,15 @@ export async function run(player: Player, lines: string[], isPasted: boolean, pa
   for (const line of lines) {
     if (await answerHere(player, line.trim(), page)) continue;
     if (isDemoInTheWay(player, line)) {
-      await type(`docker service rm ${DEMO}`, true);
+      const isThere = player.view?.services.some(({ id, name }) => name === DEMO && id === player.series[0]?.id);
+      const isRemoved = player.log.some((one) => one.line.includes(`service rm ${DEMO}`));
+      // The file of a column belongs to its experiment.
+      if (!("lead" in player)) await dismissClient(player);
+      if (isThere && !isRemoved) await type(`docker service rm ${DEMO}`, true);
       page.note(texts.demoRemoved(DEMO));
     }
+    const note = caveat(player, line);
+    if (note) page.note(note);
     await type(line, isPasted);
   }
   const [start, end] = [answers[0], answers.at(-1)];

@@ -2,6 +2,7 @@
   /** A node in a column: only what can be read from afar. Nothing on it is ever cut off. */
   import { at, cutOff } from "../actions";
   import type { NodeView } from "../core";
+  import { isLost } from "../standing";
   import { nodeState, t } from "../messages";
   import { colour } from "../palette";
   import Glyph from "../parts/Glyph.svelte";
@@ -56,10 +57,10 @@
       {@const name = taskName(task, column.serviceNames)}
       {@const mark = column.sight.marks.get(task.id)}
       {@const how = mark?.how ?? t.looks[look(task)]}
-      {@const label = `${name} ${node.is_up ? how : t.lastSeen(how)} ${mark?.tag ?? ""}`.trim()}
+      {@const label = `${name} ${isLost(task, node) ? t.lastSeen(how) : how} ${mark?.tag ?? ""}`.trim()}
       <button
         class="task {mark?.kinds ?? ''}"
-        class:faded={isOver(task) || !node.has_power}
+        class:faded={isOver(task) || isLost(task, node)}
         aria-label={label}
         title={label}
         aria-pressed={column.selected === task.id}

@@ -234,7 +234,17 @@ export class Experiment {
   /** Gives a line to the chosen column, or to all at the same moment. It has returned when it has in all. */
   async enter(line: string, at: number): Promise<Entered> {
     for (const column of this.columns) column.remember(line);
-    const answer = { text: "", exitCode: 0, from: at, to: at, request: null, path: null, content: null, tips: [] };
+    const answer = {
+      text: "",
+      exitCode: 0,
+      hasFailed: false,
+      from: at,
+      to: at,
+      request: null,
+      path: null,
+      content: null,
+      tips: [],
+    };
     if (line === "undo" || line === "redo") {
       await this.#turn(line);
       return { answer, isStep: false, now: this.lead.now };

@@ -4,10 +4,12 @@
  */
 import type { Goal, LessonView, Prediction } from "../core";
 import { language } from "../messages";
+import { Reader } from "../pages/reader.svelte";
 import type { Player } from "../player.svelte";
 import { saveText } from "../save";
 import { digest, store } from "../storage";
 import { texts as common } from "../texts";
+import { demonstration } from "./demonstration";
 import { files } from "./files";
 import { KEEP, kept, merge, type Attempt, type Progress } from "./progress";
 import { texts } from "./texts";
@@ -45,8 +47,8 @@ export class Course {
   current = $state.raw<Lesson | null>(null);
   /** Whether the question before the lesson has to be answered first. */
   isAsking = $state(false);
-  /** Whether the demonstration is shown. Nothing of it is judged or kept. */
-  isShowing = $state(false);
+  /** The demonstration, while it is shown. Nothing of it is judged or kept. */
+  demo = $state.raw<Reader | null>(null);
   guess = $state.raw<Guess | null>(null);
   /** As things are; null before the first line. */
   goals = $state.raw<Goal[] | null>(null);
@@ -155,7 +157,8 @@ export class Course {
     this.current = lesson;
     this.guess = null;
     this.goals = null;
-    this.isSolved = this.isAstray = this.isShowing = false;
+    this.isSolved = this.isAstray = false;
+    this.demo = null;
     this.hintCount = 0;
     this.race = "off";
     this.#hopeAt = this.#judgedAt = lesson.begins_ns;
@@ -192,22 +195,23 @@ export class Course {
     this.#player().isLesson = false;
     this.current = null;
     this.race = "off";
-    this.isAsking = this.isShowing = false;
+    this.isAsking = false;
+    this.demo = null;
   }
 
-  /** Types the demonstration, each line when the one before it has returned, and plays it. */
+  get isShowing(): boolean {
+    return this.demo !== null;
+  }
+
+  /** Opens the demonstration, and runs its first step. */
   async show() {
     const [lesson, player] = [this.current, this.#player()];
     if (!lesson) return;
-    this.isShowing = true;
-    let at = lesson.begins_ns;
-    for (const line of lesson.demo) {
-      if (!this.isShowing) return;
-      at = (await player.type(line, at))?.to ?? at;
-    }
-    if (!this.isShowing) return;
-    player.playFrom(lesson.begins_ns);
-    player.playUntil(at + REST_NS, SHOW_SECONDS);
+    const markdown = demonstration(lesson.demo, language);
+    const page = await player.inTurn(() => player.sim.ask("page", markdown));
+    if (this.current !== lesson || this.demo) return;
+    this.demo = new Reader(player, page, { markdown });
+    await this.demo.run(0, null, lesson.demo.slice(0, 1));
   }
 
   /** From the beginning of the newest revision, without what was typed. */

@@ -3,7 +3,7 @@ import { language } from "../messages";
 
 const en = {
   intro:
-    "Each lesson has a swarm and a task. After each docker command you read whether the task is solved. Every way that works counts.",
+    "Each lesson gives you a swarm and an exercise. Your work is checked after every command. Every way that works counts.",
   chapters: {
     1: "First services",
     2: "Where tasks run",
@@ -29,7 +29,7 @@ const en = {
   noProgress: "This file holds no progress.",
   noMoreHints: "There are no more hints. `solution` shows a solution.",
   show: "Show me",
-  showing: "The commands run in the console. Afterwards the cluster starts over.",
+  showing: "Run the steps one by one. Afterwards the cluster starts over.",
   shown: "Back to the lesson",
   astray: "The solution no longer works from here. You can undo your last command or start over.",
   question: "First a question. What do you think?",
@@ -40,7 +40,7 @@ const en = {
   isTrue: "came true",
   isYours: "your answer",
   begin: "Begin the lesson",
-  task: "Task",
+  task: "Exercise",
   clock: "Type your commands into the console. Time stands still while you read and think.",
   goalList: "Goals",
   goalStates: { reached: "reached", open: "not reached yet", lost: "lost" },
@@ -82,7 +82,7 @@ const en = {
   makeGoals: "Choose the goals",
   cancel: "Cancel",
   makeTitle: "Title",
-  makeTask: "Task: what has to be achieved",
+  makeTask: "Exercise: what has to be achieved",
   makeHints: "Hints: one in each line, the gentlest first",
   makeDifferences: "What has changed. Which of it is the goal?",
   makeWhy: "What a learner reads while this is not reached",
@@ -119,7 +119,7 @@ export const ko: typeof en = {
   noProgress: "진도가 들어 있지 않은 파일입니다.",
   noMoreHints: "힌트가 더 없습니다. `solution`을 입력하면 풀이가 나옵니다.",
   show: "시연 보기",
-  showing: "콘솔에서 명령이 실행됩니다. 끝나면 클러스터가 처음 상태로 돌아갑니다.",
+  showing: "한 단계씩 실행해 보세요. 끝나면 클러스터가 처음으로 돌아갑니다.",
   shown: "레슨으로 돌아가기",
   astray: "지금 상태에서는 풀이대로 해도 해결되지 않습니다. 마지막 명령을 취소하거나 처음부터 다시 할 수 있습니다.",
   question: "먼저 질문입니다. 어떻게 될까요?",

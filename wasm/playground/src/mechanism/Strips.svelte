@@ -1,5 +1,5 @@
 <script lang="ts">
-  /** A line above the picture for each thing that is going on. */
+  /** A line beside the picture for each thing that is going on. */
   import Quorum from "./Quorum.svelte";
   import Request from "./Request.svelte";
   import type { Sight } from "./sight.svelte";
@@ -17,7 +17,7 @@
   $effect(() => {
     const { player } = sight;
     if (player.frame?.mechanism !== null) return;
-    void player.sim.ask("mechanism", player.frame.now).then((text) => (sight.late = text));
+    void player.sim.ask("mechanism", player.frame.now).then((text) => (player.lateMechanism = text));
   });
 </script>
 

@@ -3,6 +3,7 @@
   import type { UpdateSight, UpdateWait } from "../core";
   import { colour } from "../palette";
   import type { Player } from "../player.svelte";
+  import { lacksAddress, taskName } from "../tasks";
   import { versionOf } from "./marks";
   import { left, texts } from "./texts";
 
@@ -12,7 +13,11 @@
   const NAME_COUNT_MAX = 3;
 
   let name = $derived(player.serviceNames.get(update.service) ?? "?");
-  let kinds = $derived([...new Set(update.waits.map((one) => one.kind))]);
+  let unallocated = $derived(
+    new Set(player.tasks.filter(lacksAddress).map((one) => taskName(one, player.serviceNames))),
+  );
+  const kindOf = ({ kind, task }: UpdateWait) => (kind === "node" && unallocated.has(task ?? "") ? "address" : kind);
+  let kinds = $derived([...new Set(update.waits.map(kindOf))]);
 
   function subject(waits: UpdateWait[]): string {
     const until = waits[0]?.until_ns ?? null;
@@ -41,7 +46,7 @@
   </span>
   {#if update.is_paused}<strong class="paused">{texts.paused}</strong>{/if}
   <span class="waits">
-    {kinds.map((kind) => texts.waits[kind](subject(update.waits.filter((one) => one.kind === kind)))).join(" · ")}
+    {kinds.map((kind) => texts.waits[kind](subject(update.waits.filter((one) => kindOf(one) === kind)))).join(" · ")}
   </span>
 </p>
 
@@ -64,6 +69,10 @@
     min-height: 1lh;
     font-weight: 600;
     color: var(--accent);
+  }
+  /* Several updates need the room more. */
+  :global(.strips:has(.update + .update)) .waits {
+    flex: 1 1 auto;
   }
   .paused + .waits {
     display: none;

@@ -22,7 +22,9 @@ export function versions(images: string[]): (image: string) => string {
   const all = [...new Set(images.map(plain))];
   const name = (image: string) => image.replace(/:[^:/]*$/, "");
   if (all.length < 2) return () => "";
-  if (new Set(all.map(name)).size > 1) return (image) => plain(image).replace(/^.*\//, "");
+  // A tag that is only a number would read as a count.
+  if (new Set(all.map(name)).size > 1 || all.some((image) => /:\d+$/.test(image)))
+    return (image) => plain(image).replace(/^.*\//, "");
   return (image) => plain(image).slice(name(plain(image)).length + 1) || "latest";
 }
 

@@ -22,8 +22,6 @@ const NOTHING: Mechanism = {
 };
 
 export class Sight {
-  /** The facts of a frame that was made before the whole core was there. */
-  late = $state<string | null>(null);
   /** Whether addresses and resources are shown without an occasion. */
   hasDetails = $state(false);
   /** The name of the network whose tasks are marked. */
@@ -37,9 +35,7 @@ export class Sight {
   readonly hasReservations: boolean;
 
   constructor(readonly player: Player) {
-    // Most frames bring the same text, and then nothing below is computed again.
-    const text = $derived(player.frame?.mechanism ?? this.late);
-    this.facts = $derived(text ? (JSON.parse(text) as Mechanism) : NOTHING);
+    this.facts = $derived(player.mechanism ?? NOTHING);
     this.request = $derived.by(() => {
       const it = this.facts.request;
       if (!it || it.began_ns === this.closedAt) return null;

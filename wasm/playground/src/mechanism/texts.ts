@@ -22,12 +22,13 @@ const en = {
   paused: "Paused: it goes no further",
   waits: {
     node: (tasks: string) => `Waits for a node for ${tasks}`,
+    address: (tasks: string) => `Waits for a network address for ${tasks}`,
     stop: (tasks: string) => `Waits for the old ${tasks} to stop`,
     start: (tasks: string) => `Waits for ${tasks} to start`,
     health: (tasks: string) => `Waits for the health check of ${tasks}`,
-    delay: (left: string) => `Waits out the delay: ${left}`,
+    delay: (left: string) => `Next batch in ${left}`,
     monitor: (left: string) => `Monitors the new tasks: ${left}`,
-  } satisfies Record<UpdateWaitKind, unknown>,
+  } satisfies Record<UpdateWaitKind | "address", unknown>,
   seconds: (count: number) => `${count} s`,
 
   held: "Quorum",
@@ -103,6 +104,7 @@ export const ko: typeof en = {
   paused: "일시 중지됨: 더 진행하지 않습니다",
   waits: {
     node: (tasks) => `${tasks}의 노드 배정을 기다리는 중`,
+    address: (tasks) => `${tasks}의 네트워크 주소를 기다리는 중`,
     stop: (tasks) => `이전 ${tasks}의 중지를 기다리는 중`,
     start: (tasks) => `${tasks}의 시작을 기다리는 중`,
     health: (tasks) => `${tasks}의 헬스 체크를 기다리는 중`,

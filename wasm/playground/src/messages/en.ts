@@ -4,6 +4,7 @@ import type { Look } from "../tasks";
 
 export const en = {
   name: "swarmlab",
+  kind: "Docker Swarm simulator",
   loading: "Starting the swarm…",
   crashed: "The simulation has stopped. Load the page again; your work is kept.",
 
@@ -34,7 +35,7 @@ export const en = {
   theme: "Light or dark",
   help: "Keys and signs",
   panels: "Console, scenario and files",
-  dropHere: "Drop a scenario, a stack file, or the files it needs",
+  dropHere: "Drop a Markdown page, a scenario, or a stack file with the files it needs",
   language: "한국어",
   languageLabel: "한국어로 보기",
   restored: "You opened a shared link. Your own work is saved.",
@@ -58,9 +59,18 @@ export const en = {
   nodes: (count: number) => (count === 1 ? "1 node" : `${count} nodes`),
   tasks: (count: number) => (count === 1 ? "1 task" : `${count} tasks`),
   waitingTray: "Waiting for a node",
+  waitingForAddress: "Waiting for an address",
   joins: "not in the swarm",
   power: "no power",
   noEngine: "no engine",
+  booting: "starting",
+  isStopped: "removed, and still down",
+  left: "left",
+  leftAbout: "It has left the swarm. The managers list it until it is removed.",
+  runsOn: "still runs",
+  rejoin: (node: string) => `Let ${node} join again`,
+  forget: (node: string) => `Remove the old entry of ${node}`,
+  noChanges: "No manager takes commands now",
   free: (cpu: string, memory: string) => `${cpu} CPU and ${memory} free`,
   manager: "manager",
   ranks: { leader: "leader", reachable: "manager", unreachable: "unreachable" } as Record<string, string>,
@@ -102,6 +112,8 @@ export const en = {
   removeService: (service: string) => `Remove ${service}`,
   runningOf: (running: number, wanted: number) => `${running} of ${wanted} running`,
   update: (how: string) => (how === "paused" ? "update paused" : how),
+  stillStopping: (count: number) => `and ${count} told to stop`,
+  browse: (address: string) => `Open ${address} in the browser pane`,
   unnoticed: (count: number) => `docker still reports ${count}`,
   fewest: (running: number, when: string) => `low point: ${running}, at ${when}`,
   fewestAbout: "When its users had the fewest tasks. Go there.",
@@ -163,6 +175,17 @@ export const en = {
     note: "note",
     fails: "expectation fails",
     holds: "expectation holds",
+  },
+
+  pages: { "first-minute": "The first minute", "course-day": "A day with Docker Swarm" },
+  tour: {
+    group: "Guided pages",
+    showAll: "Show everything",
+    back: "Back",
+    step: (number: number, all: number) => `Step ${number} of ${all}`,
+    lessons: "Start the lessons",
+    experiments: "Try an experiment",
+    own: "Open your stack or page",
   },
 
   course: {

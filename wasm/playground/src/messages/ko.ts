@@ -3,6 +3,7 @@ import type { Messages } from "../messages";
 
 export const ko: Messages = {
   name: "swarmlab",
+  kind: "Docker Swarm 시뮬레이터",
   loading: "스웜을 시작하는 중…",
   crashed: "시뮬레이션이 멈췄습니다. 페이지를 다시 불러오세요. 작업은 저장되어 있습니다.",
 
@@ -106,7 +107,7 @@ export const ko: Messages = {
   theme: "밝게 또는 어둡게",
   help: "단축키와 기호",
   panels: "콘솔, 시나리오, 파일",
-  dropHere: "시나리오나 스택 파일, 그리고 필요한 파일을 여기에 놓으세요",
+  dropHere: "마크다운 문서나 시나리오, 스택 파일, 그리고 필요한 파일을 여기에 놓으세요",
   language: "English",
   languageLabel: "Show in English",
   restored: "공유 링크를 열었습니다. 내 작업은 저장되어 있습니다.",
@@ -130,9 +131,18 @@ export const ko: Messages = {
   nodes: (count) => `노드 ${count}개`,
   tasks: (count) => `태스크 ${count}개`,
   waitingTray: "노드를 기다리는 중",
+  waitingForAddress: "주소를 기다리는 중",
   joins: "스웜 미참여",
   power: "꺼짐",
   noEngine: "엔진 꺼짐",
+  booting: "시작 중",
+  isStopped: "삭제되었고 아직 꺼져 있음",
+  left: "탈퇴함",
+  leftAbout: "스웜에서 나갔습니다. 삭제할 때까지 매니저의 목록에 남습니다.",
+  runsOn: "계속 실행 중",
+  rejoin: (node) => `${node} 다시 참여시키기`,
+  forget: (node) => `${node}의 이전 항목 삭제`,
+  noChanges: "지금은 명령을 받는 매니저가 없습니다",
   free: (cpu, memory) => `CPU ${cpu}, 메모리 ${memory} 남음`,
   manager: "매니저",
   ranks: { leader: "리더", reachable: "매니저", unreachable: "연결 안 됨" },
@@ -173,7 +183,16 @@ export const ko: Messages = {
   updateService: (service) => `${service} 업데이트`,
   removeService: (service) => `${service} 삭제`,
   runningOf: (running, wanted) => `${running}/${wanted} 실행 중`,
-  update: (how) => `업데이트 ${how}`,
+  update: (how) =>
+    ({
+      updating: "업데이트 중",
+      paused: "업데이트 일시 중지됨",
+      "rollback started": "롤백 중",
+      "rollback paused": "롤백 일시 중지됨",
+      "rollback completed": "롤백 완료",
+    })[how] ?? `업데이트: ${how}`,
+  stillStopping: (count) => `그 밖에 ${count}개는 중지 요청됨`,
+  browse: (address) => `브라우저 창에서 ${address} 열기`,
   unnoticed: (count) => `docker에는 아직 ${count}개로 표시됩니다`,
   fewest: (running, when) => `최소 ${running}개 (${when})`,
   fewestAbout: "태스크가 가장 적었던 때입니다. 그 시점으로 갑니다.",
@@ -234,6 +253,17 @@ export const ko: Messages = {
     note: "설명",
     fails: "기대와 다름",
     holds: "기대대로",
+  },
+
+  pages: { "first-minute": "첫 1분", "course-day": "Docker Swarm 하루 실습" },
+  tour: {
+    group: "따라 하기",
+    showAll: "모두 보기",
+    back: "뒤로",
+    step: (number, all) => `${all}단계 중 ${number}단계`,
+    lessons: "레슨 시작하기",
+    experiments: "실험해 보기",
+    own: "내 스택이나 문서 열기",
   },
 
   course: {

@@ -8,11 +8,23 @@ const PLAINER: Partial<Record<Message["code"], string>> = {
   "tip.swarm_exists": "This swarm exists from the start.",
 };
 
+const AVAILABILITIES: Record<string, string> = {
+  drain: "is set to drain",
+  pause: "is paused",
+  active: "is active again",
+};
+
+function reworded({ code, args }: Message): string | undefined {
+  if (code === "check.answered") return `no request from the client “${args.client}” may fail`;
+  if (code === "event.node_availability") return `node ${args.node} ${AVAILABILITIES[args.availability]}`;
+  return PLAINER[code];
+}
+
 const isMessage = (value: unknown): value is Message => typeof value === "object" && value !== null && "code" in value;
 
 /** Rewords the parts of an English text that come from such messages. */
 export function plainly(text: string, message: Message): string {
-  const plain = PLAINER[message.code];
-  if (plain) return text.replace(message.text, plain);
+  const plain = reworded(message);
+  if (plain) return text.replace(message.text, () => plain);
   return Object.values<unknown>(message.args).flat().filter(isMessage).reduce(plainly, text);
 }

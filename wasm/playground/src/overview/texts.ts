@@ -26,7 +26,7 @@ const en = {
   freeAbout: "Resources minus reservations, on nodes that are ready and active. What tasks really use is not counted.",
   most: (amounts: string) => `most on one node: ${amounts}`,
   closed: "takes no tasks",
-  notCounted: (count: number) => `without ${count === 1 ? "a node that takes" : `${count} that take`} no tasks`,
+  notCounted: (count: number) => `${count === 1 ? "1 unavailable node" : `${count} unavailable nodes`} not counted`,
   noneOpen: "nothing, no node takes tasks",
   unreserved: "nothing is reserved",
   unknown: "not known without a leader",

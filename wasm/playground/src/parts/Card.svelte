@@ -6,6 +6,7 @@
   import { nodeState, t } from "../messages";
   import type { Shown } from "../overview";
   import { colour } from "../palette";
+  import { isLost } from "../standing";
   import { isOver, look, RUNNING, stateName, type Task } from "../tasks";
   import Glyph from "./Glyph.svelte";
   import Name from "./Name.svelte";
@@ -17,6 +18,10 @@
     /** Whether there are several managers. */
     hasOthers: boolean;
     nameOf: (task: Task) => string;
+    /** How much of the name of each node and service another one has, too. */
+    shared: Map<string, number>;
+    /** The nodes and services that a page points out. */
+    lit: string[];
     more: Shown | null;
     /** Whether the map has too many tasks to name all. */
     isCrowded: boolean;
@@ -26,7 +31,8 @@
     isOpen: boolean;
     onmenu: () => void;
   }
-  let { player, node, tasks, hasOthers, nameOf, more, isCrowded, rates, run, isOpen, onmenu }: Props = $props();
+  let { player, node, tasks, hasOthers, nameOf, shared, lit, more, isCrowded, rates, run, isOpen, onmenu }: Props =
+    $props();
 
   /** More tasks than this stand side by side, without the words for their states. */
   const ROW_COUNT_MAX = 8;
@@ -37,13 +43,16 @@
     drain: "M8 2.6v10.2M3.8 8.8 8 13l4.2-4.2",
     pause: "M5.4 3.6v8.8M10.6 3.6v8.8",
     unsure: "M5.4 5.6a2.7 2.7 0 1 1 3.9 2.5c-.9.4-1.3.9-1.3 1.7M8 12.9v.1",
+    left: "M2.6 8h10.2M8.8 3.8 13 8l-4.2 4.2",
     down: "M3.8 3.8l8.4 8.4M12.2 3.8l-8.4 8.4",
   } as const;
 
-  let isLost = $derived(!node.is_up);
-  /** Of a lost node only the last reported state is known. */
-  const how = (task: Task) =>
-    isLost ? t.lastSeen(stateName(task)) : look(task) === "leaving" ? t.stopping : stateName(task);
+  function how(task: Task): string {
+    if (isLost(task, node)) return t.lastSeen(stateName(task));
+    // It hears no order to stop.
+    if (task.state === RUNNING && (!node.is_up || node.state === "down")) return t.runsOn;
+    return look(task) === "leaving" ? t.stopping : stateName(task);
+  }
 
   let isTight = $derived(tasks.length > ROW_COUNT_MAX);
   let hasNames = $derived(!isTight || !isCrowded);
@@ -56,18 +65,17 @@
     ...(cut === "whole" ? [t.isCut] : cut === "mute" ? [t.isMute] : []),
     ...(node.is_data_blocked ? [t.isDataBlocked] : []),
   ]);
-  /** The accessible name keeps the words of earlier releases; the badge tells a lost engine from lost power. */
   let words = $derived(
-    [
-      node.is_up ? node.state : t.power,
-      ...(!node.is_up || node.availability === "active" ? [] : [node.availability]),
-      ...faults,
-    ].join(", "),
+    [nodeState(node), ...(!node.is_up || node.availability === "active" ? [] : [node.availability]), ...faults].join(
+      ", ",
+    ),
   );
   /** A single manager always leads, so its rank says nothing. */
   let rank = $derived(node.manager && hasOthers ? (t.ranks[node.manager] ?? node.manager) : t.manager);
   let isTroubled = $derived(!node.is_up || node.state !== "ready" || faults.length > 0);
   let kind = $derived.by((): keyof typeof SIGNS => {
+    if (node.has_left) return "left";
+    if (node.is_booting) return "unsure";
     // After an election the managers do not know yet.
     if (isTroubled) return node.is_up && node.state !== "down" && faults.length === 0 ? "unsure" : "down";
     return node.availability === "drain" || node.availability === "pause" ? node.availability : "ready";
@@ -88,12 +96,13 @@
 
 <article
   class="card {kind}"
+  class:lit={lit.includes(node.name)}
   data-node={node.id}
   bind:this={card}
   aria-label="{node.name}, {node.role === 'manager' ? rank : node.role}, {words}"
 >
   <header>
-    <strong><Name text={node.name} /></strong>
+    <strong><Name text={node.name} shared={shared.get(node.name)} /></strong>
     <span
       class="badge"
       title="{[nodeState(node), ...faults].join(', ')}. {node.message ? `${node.message}. ` : ''}{t.free(
@@ -126,28 +135,32 @@
       {more?.sight.rank(node.id) ?? rank}
     </p>
   {/if}
-  {#if node.message && isTroubled}<p class="message">{node.message}</p>{/if}
+  {#if node.has_left}<p class="message">{t.leftAbout}</p>{:else if node.message && isTroubled}<p class="message">
+      {node.message}
+    </p>{/if}
   {#if labels}<p class="labels">{labels}</p>{/if}
   <ul class:tight={isTight}>
     {#each tasks as task (task.id)}
       {@const it = look(task)}
       {@const name = nameOf(task)}
+      {@const service = player.serviceNames.get(task.service ?? -1) ?? ""}
       {@const mark = more?.sight.marks.get(task.id)}
-      {@const state = mark?.how ?? how(task)}
+      {@const state = (node.is_up && mark?.how) || how(task)}
       <li>
         <button
           class="task {it} {mark?.kinds ?? ''} {more?.overview.emphasis(task.service)}"
           class:over={isOver(task)}
-          class:lost={isLost}
+          class:lost={isLost(task, node)}
+          class:lit={lit.includes(service)}
           data-task={task.id}
           aria-pressed={player.selected === task.id}
           onclick={() => (player.selected = player.selected === task.id ? null : task.id)}
-          title="{name} {mark?.how ?? t.looks[it]}"
+          title="{name} {state}"
           aria-label="{name} {state}{mark?.tag ? ` ${mark.tag}` : ''}"
         >
           <Glyph look={it} colour={colour(task.service)} />
           {#if hasNames}
-            <span class="name"><Name text={name} isCramped={mark !== undefined} /></span>
+            <span class="name"><Name text={name} shared={shared.get(service)} /></span>
             {#if rates.has(task.id) && task.state === RUNNING}
               <span class="rate" data-rate={t.perSecond(rates.get(task.id) ?? 0)}></span>
             {/if}
@@ -190,6 +203,15 @@
     background: var(--pause-wash);
     border-color: var(--pause-line);
   }
+  .card.lit {
+    outline: 2px solid var(--accent);
+    outline-offset: 2px;
+  }
+  .task.lit {
+    background: color-mix(in srgb, var(--accent) 7%, transparent);
+    font-weight: 600;
+  }
+  .card.left,
   .card.unsure {
     background: var(--wash);
     border: 1px dashed var(--faint);
@@ -250,6 +272,7 @@
   }
   .drain .badge,
   .pause .badge,
+  .left .badge,
   .unsure .badge,
   .down .badge {
     padding: 0.05em 0.4em;
@@ -260,6 +283,7 @@
   .pause .badge {
     background: var(--pause);
   }
+  .left .badge,
   .unsure .badge {
     background: var(--muted);
   }
@@ -316,7 +340,7 @@
     min-height: 1.75em;
   }
   :global(.animated) .task {
-    transition: opacity 0.6s;
+    transition: color 0.6s;
   }
   .tight .task,
   :global([data-rows="false"]) .task {
@@ -324,6 +348,7 @@
     padding: 0 0.2em;
     margin: 0;
     width: auto;
+    max-width: 100%;
   }
   .tight :is(.rate, .how),
   :global([data-rows="false"]) :is(.rate, .how),
@@ -333,11 +358,12 @@
   li {
     min-width: 0;
   }
-  .task.over {
-    opacity: 0.72;
+  /* Only the sign fades, so that the words stay readable. */
+  .task:is(.over, .lost) {
+    color: var(--muted);
   }
-  .task.lost {
-    opacity: 0.6;
+  .task.lost > :global(i) {
+    filter: grayscale(1) opacity(0.5);
   }
   .task[aria-pressed="true"] {
     background: color-mix(in srgb, var(--accent) 14%, transparent);

@@ -1,6 +1,8 @@
 <script lang="ts">
   import type { NodeView } from "../core";
   import type { Player } from "../player.svelte";
+  import { joinLine } from "../actions";
+  import { sharedLengths } from "../names";
   import { t } from "../messages";
   import type { Shown } from "../overview";
   import { places, type Places } from "../places";
@@ -11,7 +13,14 @@
   import Clients from "./Clients.svelte";
   import Waiting from "./Waiting.svelte";
 
-  let { player, run, more }: { player: Player; run: (line: string) => void; more: Shown | null } = $props();
+  interface Props {
+    player: Player;
+    run: (line: string) => void;
+    more: Shown | null;
+    /** The nodes and services that a page points out. */
+    lit: string[];
+  }
+  let { player, run, more, lit }: Props = $props();
 
   type Point = { x: number; y: number };
 
@@ -25,6 +34,9 @@
   const NAME_COUNT_MAX = 60;
   /** With more tasks on the cards, their icons are not animated. */
   const ANIMATED_COUNT_MAX = 32;
+
+  /** So many waiting tasks have room beside a manager. */
+  const TRAY_COUNT = 6;
 
   /** Requests begin to move when the first picture is there. */
   const requestsPart = settled.then(() => import("./Requests.svelte"));
@@ -49,8 +61,21 @@
   let managers = $derived(nodes.filter((node) => node.role === "manager"));
   /** Where the links come from: the manager that leads, or the first while none does. */
   let hubNode = $derived(managers.find((node) => node.manager === "leader") ?? managers[0]);
-  let workers = $derived(nodes.filter((node) => node.role !== "manager"));
+  /** The machines in the order in which they were first seen: one that leaves and joins again keeps its place. */
+  let seats = $derived.by(() => (void player.yaml, new Map<string, number>()));
+  /** The workers, and the machines outside of the swarm. */
+  let others = $derived.by(() => {
+    const workers = groups ? [] : nodes.filter((node) => node.role !== "manager");
+    const all = [...workers, ...(player.view?.machines ?? []).map((name) => ({ name, id: null }))];
+    for (const { name } of all) if (!seats.has(name)) seats.set(name, seats.size);
+    return all.sort((a, b) => (seats.get(a.name) ?? 0) - (seats.get(b.name) ?? 0));
+  });
+  /** Several managers need their row, so waiting tasks stand below the workers. */
+  let isTopFull = $derived(managers.length > 1 && !groups);
   let services = $derived(player.serviceNames);
+  let shared = $derived(
+    new Map([...sharedLengths(services.values()), ...sharedLengths(nodes.map(({ name }) => name))]),
+  );
   let drawn: Task[] = [];
   let tasks = $derived((drawn = renewed(player.tasks, drawn)));
   let byNode = $derived.by(() => {
@@ -179,6 +204,8 @@
     tasks={byNode.get(node.id) ?? []}
     hasOthers={managers.length > 1}
     {nameOf}
+    {shared}
+    {lit}
     {more}
     isCrowded={placed.size > NAME_COUNT_MAX}
     {rates}
@@ -202,28 +229,35 @@
     {/each}
   </svg>
   <div class="content" bind:this={content}>
-    <div class="top">
+    <div class="top" class:full={isTopFull} class:alone={clientCount === 0}>
       <div class="clients"><Clients {player} {worth} /></div>
       <div class="row">
         {#each groups ? [] : managers as node (node.id)}
           {@render card(node)}
         {/each}
       </div>
-      <div class="tray"><Waiting {player} /></div>
+      {#if !isTopFull}<div class="tray"><Waiting {player} count={groups ? 24 : TRAY_COUNT} /></div>{/if}
     </div>
     {#if more && groups}<more.Groups overview={more.overview} {card} />{/if}
     <div class="row">
-      {#each groups ? [] : workers as node (node.id)}
-        {@render card(node)}
-      {/each}
-      {#each player.view?.machines ?? [] as machine (machine)}
-        <div class="machine">
-          <strong>{machine}</strong>
-          <span class="muted">{t.joins}</span>
-          <button class="outlined" onclick={() => run(`join ${machine}`)} title="join {machine}">{t.join}</button>
-        </div>
+      {#each others as one (one.id ?? one.name)}
+        {#if one.id !== null}{@render card(one)}{:else}
+          {@const isStopped = player.view?.stopped_machines.includes(one.name)}
+          <div class="machine">
+            <strong>{one.name}</strong>
+            <span class="muted">{isStopped ? t.isStopped : t.joins}</span>
+            {#if player.canChange && !isStopped}<button
+                class="outlined"
+                onclick={() => run(joinLine(one.name))}
+                title="join {one.name}"
+              >
+                {t.join}
+              </button>{/if}
+          </div>
+        {/if}
       {/each}
     </div>
+    {#if isTopFull}<div class="tray"><Waiting {player} /></div>{/if}
   </div>
   {#if player.requests.length > 0}
     {#await requestsPart then { default: Requests }}
@@ -243,7 +277,9 @@
     font-size: calc(12.5px * var(--scale, 1));
   }
   .content {
-    padding: 1em 1.4em 0.7em;
+    width: var(--room);
+    margin-inline: auto;
+    padding-block: calc(14px + 1.6 * var(--air, 0em)) 0.7em;
   }
   /* As large as the map, and never the reason for a scroll bar. */
   .links {
@@ -267,26 +303,45 @@
     flex-wrap: wrap;
     justify-content: center;
     align-items: flex-start;
-    gap: 1.1em 2em;
+    gap: min(1.1em, var(--gap)) var(--gap);
+    --card: var(--worker);
+  }
+  .top .row {
+    --card: var(--manager);
   }
   .top {
     display: grid;
-    grid-template-columns: minmax(min-content, 1fr) auto minmax(min-content, 1fr);
-    gap: 1.4em;
-    margin-bottom: 1.9em;
+    grid-template-columns: 24% 52% 24%;
+    margin-bottom: calc(1.9em + var(--air, 0em));
+  }
+  .full {
+    grid-template-columns: 24% 76%;
+  }
+  .full.alone {
+    grid-template-columns: 0 100%;
   }
   .clients {
     display: grid;
     gap: 0.5em;
     align-content: start;
     justify-items: start;
+    grid-template-columns: minmax(0, 1fr);
+    padding-right: 10px;
+    font-size: min(1em, max(15px, var(--room) / 70));
+  }
+  /* The lines about failures grow into the gap, and push no card down. */
+  @media (min-width: 760.1px) {
+    .top:not(:has(+ :global(.groups))) .clients {
+      margin-bottom: -1.4em;
+    }
   }
   .tray {
     display: flex;
-    flex-direction: column;
     flex-wrap: wrap;
-    align-items: flex-start;
-    max-height: 9em;
+    align-items: center;
+    align-content: start;
+    overflow-wrap: anywhere;
+    font-size: min(1em, 14px);
     position: relative;
   }
   .machine {
@@ -295,10 +350,14 @@
     padding: 0.6em 0.8em;
     display: grid;
     gap: 0.3em;
-    min-width: 13em;
+    width: var(--card);
   }
   @media (max-width: 760px) {
-    .top {
+    .top .row {
+      --card: var(--worker);
+    }
+    .top,
+    .full.alone {
       grid-template-columns: minmax(0, 1fr);
       gap: 1.3em;
       margin-bottom: 1.6em;

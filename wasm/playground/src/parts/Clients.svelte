@@ -33,15 +33,16 @@
 
 <style>
   .client {
-    display: grid;
-    grid-template-columns: auto 1fr;
+    display: flex;
+    flex-wrap: wrap;
+    overflow-wrap: anywhere;
     gap: 0 0.5em;
     align-items: baseline;
     padding: 0.45em 0.8em;
     border: 1px solid var(--line-strong);
     border-radius: 1.3em;
     background: var(--paper);
-    width: max-content;
+    width: 13.5em;
     max-width: 100%;
   }
   .mono {
@@ -52,7 +53,7 @@
     padding-left: 2.4em;
   }
   .counts {
-    grid-column: 1 / -1;
+    flex: 1 0 100%;
     display: flex;
     flex-wrap: wrap;
     gap: 0 0.6em;

@@ -1,12 +1,14 @@
 <script lang="ts">
   import type { Player } from "../player.svelte";
-  import { ask, at, create, proposal, remove, scale, update } from "../actions";
+  import { at, create, entrance, proposal, remove, scale, update } from "../actions";
   import type { ServiceView } from "../core";
   import { clock } from "../format";
   import { t } from "../messages";
   import type { Shown } from "../overview";
+  import type { Reader } from "../pages/reader.svelte";
   import { colour } from "../palette";
   import { settled } from "../sim";
+  import { tally } from "../standing";
   import { isShown, isWanted } from "../tasks";
   import Cards from "./Cards.svelte";
   import Clients from "./Clients.svelte";
@@ -18,8 +20,10 @@
     prefill: (line: string, select?: string) => void;
     /** Looks for what breaks the swarm. */
     onsearch: () => void;
+    /** The page that is read beside it, which says what to do. */
+    reader: Reader | null;
   }
-  let { player, isTable = $bindable(), prefill, onsearch }: Props = $props();
+  let { player, isTable = $bindable(), prefill, onsearch, reader }: Props = $props();
 
   /** More nodes than this are drawn as cells. */
   const CARD_COUNT_MAX = 20;
@@ -32,7 +36,7 @@
   let overview = $derived(more?.overview);
   let services = $derived(overview?.found ?? player.view?.services ?? []);
   let isDense = $derived(nodes.length > CARD_COUNT_MAX);
-  let here = $derived((player.frame?.prompt ?? "").replace(/^\[[^\]]*\]\s*/, "").replace(/\$\s*$/, ""));
+  let here = $derived(player.machine);
   let now = $derived(player.fadeMs);
   let shown = $derived.by(() => {
     let count = 0;
@@ -49,7 +53,10 @@
     ),
   );
 
-  let attempt = $derived(player.isLesson ? null : proposal(player));
+  let tallies = $derived(tally(player.view, player.tasks));
+  let { view, canChange } = $derived(player);
+  let isEmpty = $derived(player.ahead?.complete === true && player.series.length === 0);
+  let attempt = $derived(player.isLesson || reader || !view ? null : proposal(view, canChange, isEmpty));
   /** A service that was removed by click, as long as nothing was done after that. */
   let removed = $state.raw<{ name: string; after: number } | null>(null);
 
@@ -77,7 +84,7 @@
       <code class="mono muted">{attempt.line}</code>
       <button class="primary" onclick={() => attempt && run(attempt.line)}>{attempt.label}</button>
     {/if}
-    {#if !player.isLesson}<button class="outlined" onclick={onsearch} title={t.searchAbout}>
+    {#if !player.isLesson && !reader}<button class="outlined" onclick={onsearch} title={t.searchAbout}>
         {t.search}
       </button>{/if}
     <button class="muted" aria-pressed={isTable} onclick={() => (isTable = !isTable)} aria-keyshortcuts="t">
@@ -96,7 +103,7 @@
     {:else if isDense}
       {#await import("./Cells.svelte") then { default: Cells }}<Cells {player} {overview} />{/await}
     {:else}
-      <Cards {player} {run} {more} />
+      <Cards {player} {run} {more} lit={reader?.last?.highlight ?? []} />
     {/if}
   </div>
   <div class="legend">
@@ -109,6 +116,8 @@
       {#each services as service (service.id)}
         {@const isSelected = overview?.selected?.id === service.id}
         {@const wanted = service.replicas ?? service.wanted}
+        {@const { listed = 0, stopping = 0 } = tallies.get(service.id) ?? {}}
+        {@const address = entrance(service, view, player.tasks)}
         <li class:selected={isSelected}>
           <button
             class="pick"
@@ -122,14 +131,14 @@
             <strong title="{service.name}: {service.constraints.join(', ') || service.mode}">{service.name}</strong>
           </button>
           <span class="muted mono image">{service.image.replace(/@.*$/, "")}</span>
-          <span class:short={service.alive < wanted} class="count" data-short="{service.alive}/{wanted}">
-            {t.runningOf(service.alive, wanted)}
+          <span class:short={service.alive + stopping < wanted} class="count" data-short="{service.alive}/{wanted}">
+            {t.runningOf(service.alive, wanted)}{stopping > 0 ? ` ${t.stillStopping(stopping)}` : ""}
           </span>
           <span class="acts">
             {#if service.replicas !== null}
               {@const replicas = service.replicas}
               <button
-                disabled={replicas === 0}
+                disabled={replicas === 0 || !canChange}
                 onclick={() => run(scale(service, replicas - 1))}
                 aria-label={t.fewerReplicas(service.name)}
                 title={scale(service, Math.max(0, replicas - 1))}
@@ -137,6 +146,7 @@
                 −
               </button>
               <button
+                disabled={!canChange}
                 onclick={() => run(scale(service, replicas + 1))}
                 aria-label={t.moreReplicas(service.name)}
                 title={scale(service, replicas + 1)}
@@ -144,8 +154,8 @@
                 +
               </button>
             {/if}
-            {#if ask(service, player.view)}
-              {@const line = ask(service, player.view)}
+            {#if address}
+              {@const line = `curl ${address}`}
               <button onclick={() => run(line)} aria-label={t.askService(service.name)} title={line}>{t.ask}</button>
             {/if}
             <button
@@ -153,6 +163,7 @@
                 const it = update(service);
                 edit(it.line, it.select);
               }}
+              disabled={!canChange}
               aria-label={t.updateService(service.name)}
               title={update(service).line}
             >
@@ -160,6 +171,7 @@
             </button>
             {#if more}<more.WhatIf {player} subject={{ service }} name={service.name} />{/if}
             <button
+              disabled={!canChange}
               onclick={() => takeAway(service)}
               aria-label={t.removeService(service.name)}
               title={remove(service)}
@@ -168,14 +180,21 @@
             </button>
           </span>
           <span class="rest">
-            {#if service.alive < service.running}<span class="muted">{t.unnoticed(service.running)}</span>{/if}
+            {#if service.alive < listed}<span class="muted">{t.unnoticed(listed)}</span>{/if}
             {#if lows.has(service.id)}
               {@const low = lows.get(service.id)}
               <button class="low" onclick={() => player.seek(low?.at_ns ?? 0)} title={t.fewestAbout}>
                 {t.fewest(low?.running ?? 0, clock(low?.at_ns ?? 0, 1))}
               </button>
             {/if}
-            {#each service.ports as port, index (index)}<span class="mono muted">{port}</span>{/each}
+            {#each service.ports as port, index (index)}
+              {#if address && /^[1-9].*tcp/.test(port)}
+                {@const own = address.replace(/\d+$/, String(parseInt(port)))}
+                <button class="mono port" title={t.browse(own)} onclick={() => (player.visit = { address: own })}>
+                  {port}
+                </button>
+              {:else}<span class="mono muted">{port}</span>{/if}
+            {/each}
             {#if service.update && service.update !== "completed"}
               <span class={service.update.endsWith("paused") ? "short" : "muted"} title={service.update_message}>
                 {t.update(service.update.replaceAll("_", " "))}
@@ -192,7 +211,7 @@
         </li>
       {/if}
       <li>
-        <button class="new" onclick={() => edit(create.line, create.select)} title={create.line}>
+        <button class="new" disabled={!canChange} onclick={() => edit(create.line, create.select)} title={create.line}>
           + {t.createService}
         </button>
       </li>
@@ -296,6 +315,11 @@
   .short {
     color: var(--trouble);
   }
+  .port {
+    padding: 0.1rem 0.3rem;
+    color: var(--accent);
+    text-decoration: underline;
+  }
   .low {
     padding: 0 0.35rem;
     color: var(--muted);
@@ -314,6 +338,16 @@
     padding: 0.1rem 0.4rem;
     margin-left: -0.4rem;
     color: var(--accent);
+  }
+  /* Lines about updates and requests come and go below the cards, and move none. */
+  @media (min-width: 1000.1px) {
+    .cluster > :global(.strips) {
+      order: 1;
+      margin-bottom: 0.2rem;
+    }
+    .legend {
+      order: 2;
+    }
   }
   @media (max-width: 1000px) {
     code {

@@ -14,21 +14,21 @@
   // The column on the right is only there when it is needed.
   $effect(() => {
     const isNeeded = hasEvents || player.active.selected !== null || player.experiment?.hasEvents || player.isLesson;
-    document.documentElement.classList.toggle("aside", isNeeded);
+    document.documentElement.classList.toggle("aside", isNeeded || opened.reader !== null || player.visit !== null);
   });
 
   /** Nothing is saved here, so the whole page gets what the reader has typed. */
   async function openWhole(event: MouseEvent) {
     if (player.changes === 0) return;
     event.preventDefault();
-    open(addressOf((await link(player, OWN)).fragment), "_blank", "noopener");
+    open(addressOf((await link(player, OWN, opened.reader)).fragment), "_blank", "noopener");
   }
 </script>
 
 <header>
-  <h1>{opened.course?.current?.title ?? shownTitle((!player.experiment && player.title) || t.name)}</h1>
+  <h1>{opened.course?.current?.title ?? shownTitle((!player.experiment && opened.title) || t.name)}</h1>
   <button disabled={!player.history?.undoCount} onclick={() => player.type("undo")}>{t.undo}</button>
-  {#if !player.isLesson && !player.experiment}
+  {#if !player.isLesson && !player.experiment && !opened.reader}
     <button aria-pressed={hasEvents} onclick={() => (hasEvents = !hasEvents)}>{t.events}</button>
   {/if}
   <a href={addressOf(location.hash)} target="_blank" rel="noopener" onclick={openWhole}>{texts.openWhole}</a>
@@ -79,8 +79,12 @@
           grid-template-columns: minmax(0, 1fr) auto;
           grid-template-rows: minmax(0, 1fr) auto 26%;
         }
-        .right {
+        .page:not(.reading) .right {
           width: 31vw;
+        }
+        .reading .head,
+        .reader .bar strong {
+          display: none;
         }
         .head {
           padding-block: 0.2rem 0;

@@ -1,23 +1,26 @@
 <script lang="ts">
   import type { Player } from "../player.svelte";
   import { language, speak, t } from "../messages";
-  import { OWN, shownTitle } from "../scenarios";
+  import type { Opened } from "../opened.svelte";
+  import { OWN, PAGE, shownTitle } from "../scenarios";
   import { painted } from "../sim";
   import type { Work } from "../works";
   import { keepTheme } from "../theme";
 
   interface Props {
     player: Player;
-    scenario: string;
+    opened: Opened;
     /** What it is called. */
     title: string;
-    onlessons: () => void;
-    /** What was made here before. */
-    mine: Work[];
-    onchoose: (name: string) => void;
+    /** Whether the experiments are listed. */
+    isAsking: boolean;
     onhelp: () => void;
   }
-  let { player, scenario, title, onlessons, mine, onchoose, onhelp }: Props = $props();
+  let { player, opened, title, isAsking = $bindable(), onhelp }: Props = $props();
+
+  let { name: scenario, mine } = $derived(opened);
+  let isBrief = $derived(opened.reader?.isTour);
+  const onchoose = (name: string) => opened.open(name);
 
   /** The time of today, the day of all before. */
   function when(moment: number): string {
@@ -35,7 +38,6 @@
   void painted.then(() => import("../topics")).then((it) => (topics = it.menu));
 
   const savesPart = painted.then(() => import("./SaveMenu.svelte"));
-  let isAsking = $state(false);
   let isSaving = $state(false);
   /** Counts the clicks on Share; 0 while nothing is shared. */
   let shares = $state(0);
@@ -63,28 +65,32 @@
   {/if}
 {/snippet}
 
-<header>
+<header class:brief={isBrief}>
   <h1>{t.name}</h1>
-  <label>
-    <span class="hidden">{t.scenarios}</span>
-    <select
-      value={scenario}
-      onchange={(event) => event.currentTarget.value !== OWN && onchoose(event.currentTarget.value)}
-    >
-      {#if scenario === OWN}<option value={OWN}>{title || t.ownScenario}</option>{/if}
-      {@render works(mine.slice(0, RECENT_COUNT))}
-      {#if topics.length === 0 && !scenario.startsWith(OWN)}
-        <option value={scenario}>{title}</option>
-      {/if}
-      {#each topics as { topic, entries } (topic)}
-        <optgroup label={t.topics[topic]}>
-          {#each entries as one (one.name)}<option value={one.name}>{one.title}</option>{/each}
+  {#if !isBrief}<span class="kind muted">{t.kind}</span>
+    <label>
+      <span class="hidden">{t.scenarios}</span>
+      <select
+        value={scenario}
+        onchange={(event) => event.currentTarget.value !== OWN && onchoose(event.currentTarget.value)}
+      >
+        {#if scenario === OWN}<option value={OWN}>{title || t.ownScenario}</option>{/if}
+        {@render works(mine.slice(0, RECENT_COUNT))}
+        {#if topics.length === 0 && !scenario.startsWith(OWN) && !scenario.startsWith(PAGE)}
+          <option value={scenario}>{title}</option>
+        {/if}
+        <optgroup label={t.tour.group}>
+          {#each Object.entries(t.pages) as [name, label] (name)}<option value={PAGE + name}>{label}</option>{/each}
         </optgroup>
-      {/each}
-      {@render works(mine.slice(RECENT_COUNT))}
-    </select>
-  </label>
-  <button class="lessons" onclick={onlessons} title={t.course.about}>{t.course.name}</button>
+        {#each topics as { topic, entries } (topic)}
+          <optgroup label={t.topics[topic]}>
+            {#each entries as one (one.name)}<option value={one.name}>{one.title}</option>{/each}
+          </optgroup>
+        {/each}
+        {@render works(mine.slice(RECENT_COUNT))}
+      </select>
+    </label>{/if}
+  <button class="lessons" onclick={() => opened.list()} title={t.course.about}>{t.course.name}</button>
   <button onclick={() => (isAsking = true)} title={t.whatIfAbout}>{t.whatIf}</button>
   {#if isAsking}
     {#await import("../experiment") then { Questions }}<Questions
@@ -94,25 +100,27 @@
       />{/await}
   {/if}
   <span class="space"></span>
-  <button disabled={!player.history?.undoCount} onclick={() => player.type("undo")} aria-keyshortcuts="u">
-    {t.undo}
-  </button>
-  <button disabled={!player.history?.redoCount} onclick={() => player.type("redo")} aria-keyshortcuts="r">
-    {t.redo}
-  </button>
-  <span class="rule"></span>
-  <button onclick={() => (shares += 1)}>{t.share}</button>
-  {#if shares > 0}
-    {#await import("./Share.svelte") then { default: Share }}
-      {#key shares}<Share {player} {scenario} onclose={() => (shares = 0)} />{/key}
-    {/await}
-  {/if}
-  <span class="menu">
-    <button aria-haspopup="menu" aria-expanded={isSaving} onclick={() => (isSaving = !isSaving)}>{t.keep}</button>
-    {#if isSaving}
-      {#await savesPart then { default: SaveMenu }}<SaveMenu {player} onclose={() => (isSaving = false)} />{/await}
+  {#if isBrief}<button class="outlined" onclick={() => opened.closePage()}>{t.tour.showAll}</button>{:else}
+    <button disabled={!player.history?.undoCount} onclick={() => player.type("undo")} aria-keyshortcuts="u">
+      {t.undo}
+    </button>
+    <button disabled={!player.history?.redoCount} onclick={() => player.type("redo")} aria-keyshortcuts="r">
+      {t.redo}
+    </button>
+    <span class="rule"></span>
+    <button onclick={() => (shares += 1)}>{t.share}</button>
+    {#if shares > 0}
+      {#await import("./Share.svelte") then { default: Share }}
+        {#key shares}<Share {player} {opened} onclose={() => (shares = 0)} />{/key}
+      {/await}
     {/if}
-  </span>
+    <span class="menu">
+      <button aria-haspopup="menu" aria-expanded={isSaving} onclick={() => (isSaving = !isSaving)}>{t.keep}</button>
+      {#if isSaving}
+        {#await savesPart then { default: SaveMenu }}<SaveMenu {player} onclose={() => (isSaving = false)} />{/await}
+      {/if}
+    </span>
+  {/if}
   <button class="sign" onclick={switchTheme} aria-label={t.theme} title={t.theme}>
     <svg width="15" height="15" viewBox="0 0 16 16" aria-hidden="true">
       <circle cx="8" cy="8" r="6.4" fill="none" stroke="currentColor" stroke-width="1.4" /><path
@@ -129,7 +137,7 @@
   >
     {t.language}
   </button>
-  <button class="sign" onclick={onhelp} aria-label={t.help} title={t.help}>?</button>
+  {#if !isBrief}<button class="sign" onclick={onhelp} aria-label={t.help} title={t.help}>?</button>{/if}
 </header>
 
 <style>
@@ -147,6 +155,14 @@
     font-size: 15px;
     font-weight: 650;
     letter-spacing: -0.01em;
+  }
+  .kind {
+    margin: 0 1rem 0 -0.5rem;
+  }
+  @media (max-width: 1150px) {
+    .kind {
+      display: none;
+    }
   }
   select {
     color: var(--muted);
@@ -201,6 +217,12 @@
     }
     .space {
       flex: 0 0 100%;
+    }
+    .brief h1 {
+      flex: 1;
+    }
+    .brief .outlined {
+      margin-left: auto;
     }
     .rule {
       display: none;

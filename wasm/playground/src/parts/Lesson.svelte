@@ -5,6 +5,7 @@
   import type { Course } from "../lessons/course.svelte";
   import { t } from "../messages";
   import type { Player } from "../player.svelte";
+  import Article from "../pages/Article.svelte";
   import Commands from "./Commands.svelte";
   import Countdown from "./Countdown.svelte";
   import Goals from "./Goals.svelte";
@@ -68,9 +69,10 @@
       {#if lesson.demo.length > 0 && player.log.length === 0 && !course.isShowing && !course.guess && course.race === "off"}
         <button class="outlined" onclick={() => course.show()}>{texts.show}</button>
       {/if}
-      {#if course.isShowing}
+      {#if course.demo}
         <p class="muted">{texts.showing}</p>
-        <button class="primary" onclick={() => course.restart()}>{texts.shown}</button>
+        <Article reader={course.demo} {prefill} />
+        <button class="outlined" onclick={() => course.restart()}>{texts.shown}</button>
       {:else if course.isAsking}
         {#if !course.guess}<p class="muted">{texts.question}</p>{/if}
         <p><Commands text={lesson.question} {prefill} /></p>

@@ -1,24 +1,27 @@
 <script lang="ts">
-  /** A name that is cut in the middle where there is no room: its end tells tasks apart. */
-  let { text, isCramped = false }: { text: string; isCramped?: boolean } = $props();
-  /** Shorter names are only cut where something else takes their room. */
-  const LENGTH_MAX = 18;
-  const END = 7;
-  let cut = $derived(Math.max(0, text.length - END));
+  /** Without room, a name first loses the beginning that it shares with others, then its end, and never its number. */
+  let { text, shared = 0 }: { text: string; shared?: number | undefined } = $props();
+
+  /** So many letters of the beginning stay, with the ellipsis. */
+  const HEAD = 3;
+  let number = $derived(/\.?\d{0,5}$/.exec(text.slice(shared))?.[0] ?? "");
+  let kept = $derived(shared > 0 ? HEAD : 0);
 </script>
 
-{#if text.length <= (isCramped ? END : LENGTH_MAX)}{text}{:else}<span class="name" title={text}>
-    <span class="head">{text.slice(0, cut)}</span><span>{text.slice(cut)}</span>
-  </span>{/if}
+<!-- prettier-ignore -->
+<span class="parts" title={text}><span data-cut style:min-width="{kept}ch">{text.slice(0, shared)}</span><span
+  data-cut class="own" style:max-width="calc(100% + 1px - {kept + number.length}ch)">{text.slice(shared, text.length - number.length)}</span>{number}</span>
 
 <style>
-  .name {
+  .parts {
     display: flex;
-    min-width: 0;
     white-space: pre;
   }
-  .head {
+  [data-cut] {
     overflow: hidden;
     text-overflow: ellipsis;
+  }
+  .own {
+    flex: none;
   }
 </style>

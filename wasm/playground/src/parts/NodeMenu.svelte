@@ -18,8 +18,9 @@
 </script>
 
 <Popup anchor={card} label={t.actions(node.name)} {onclose}>
+  {#if !player.canChange}<button role="menuitem" class="muted" aria-disabled="true">{t.noChanges}</button>{/if}
   <div class="acts">
-    {#each nodeActions(node, player.view?.cuts) as action (action.line)}
+    {#each player.view ? nodeActions(node, player.view, player.canChange) : [] as action (action.line)}
       <button
         role="menuitem"
         onclick={() => {
@@ -31,7 +32,7 @@
       </button>
     {/each}
   </div>
-  {#if !player.isLesson}<Offers {player} subject={{ node }} {onclose} />{/if}
+  {#if !player.isLesson && !node.has_left}<Offers {player} subject={{ node }} {onclose} />{/if}
 </Popup>
 
 <style>

@@ -2,7 +2,8 @@
   /** The two edges at which the picture is made larger or smaller. Their places are remembered. */
   import { texts } from "../mechanism/texts";
 
-  let { main }: { main: HTMLElement } = $props();
+  /** Beside a page, the console has no edge. */
+  let { main, hasWork }: { main: HTMLElement; hasWork: boolean } = $props();
 
   type Pane = "side" | "work";
   const KEEP = "swarmlab.panes";
@@ -63,7 +64,7 @@
   });
 </script>
 
-{#each ["side", "work"] as const as pane (pane)}
+{#each (["side", "work"] as const).slice(0, hasWork ? 2 : 1) as pane (pane)}
   <!-- A separator that can be focused is a widget in ARIA. -->
   <!-- svelte-ignore a11y_no_noninteractive_tabindex, a11y_no_noninteractive_element_interactions -->
   <div

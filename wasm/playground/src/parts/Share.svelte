@@ -3,10 +3,11 @@
   import { onMount } from "svelte";
   import { addressOf, iframe, link, type Link } from "../link";
   import { t } from "../messages";
+  import type { Opened } from "../opened.svelte";
   import type { Player } from "../player.svelte";
   import { texts } from "../texts";
 
-  let { player, scenario, onclose }: { player: Player; scenario: string; onclose: () => void } = $props();
+  let { player, opened, onclose }: { player: Player; opened: Opened; onclose: () => void } = $props();
 
   /** Some programs cut longer links off. */
   const LENGTH_MAX = 8_000;
@@ -18,7 +19,7 @@
   const opener = document.activeElement as HTMLElement | null;
 
   onMount(async () => {
-    made = await link(player, scenario);
+    made = await link(player, opened.name, opened.reader);
     if (made.values.length === 0) await copyLink(made);
   });
 

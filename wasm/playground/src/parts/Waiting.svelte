@@ -2,31 +2,35 @@
   import type { Player } from "../player.svelte";
   import { t } from "../messages";
   import { colour } from "../palette";
-  import { isWanted, look, PENDING, taskName } from "../tasks";
+  import { isWanted, lacksAddress, look, PENDING, taskName } from "../tasks";
   import Glyph from "./Glyph.svelte";
   /** Tasks without a node, each of which can be asked why. */
   let { player, count = 24 }: { player: Player; count?: number } = $props();
 
   let waiting = $derived(player.tasks.filter((task) => task.node === null && task.state <= PENDING && isWanted(task)));
+  let trays = $derived([
+    { title: t.waitingForAddress, tasks: waiting.filter(lacksAddress) },
+    { title: t.waitingTray, tasks: waiting.filter((task) => !lacksAddress(task)) },
+  ]);
   let services = $derived(player.serviceNames);
 </script>
 
-{#if waiting.length > 0}
-  <span class="muted">{t.waitingTray}</span>
-  {#each waiting.slice(0, count) as task (task.id)}
+{#each trays.filter(({ tasks }) => tasks.length > 0) as { title, tasks } (title)}
+  <span class="muted">{title}</span>
+  {#each tasks.slice(0, count) as task (task.id)}
     {@const name = taskName(task, services)}
     <button
       class="mono"
       data-task={task.id}
       aria-pressed={player.selected === task.id}
       onclick={() => (player.selected = task.id)}
-      title="{name} {t.looks[look(task)]}"
+      title="{name}: {title}"
     >
       <Glyph look={look(task)} colour={colour(task.service)} />{name}
     </button>
   {/each}
-  {#if waiting.length > count}<span class="muted">+{waiting.length - count}</span>{/if}
-{/if}
+  {#if tasks.length > count}<span class="muted">+{tasks.length - count}</span>{/if}
+{/each}
 
 <style>
   span {

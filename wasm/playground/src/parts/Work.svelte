@@ -22,8 +22,12 @@
     isLesson: boolean;
     /** Another text is about to be played; `isNew` if it is no other state of what was there. */
     onplay: (isNew: boolean) => Promise<void>;
+    /** Opens a Markdown page. */
+    onread: (markdown: string) => Promise<boolean>;
+    /** It is about to be used, and must be seen. */
+    onneeded: () => void;
   }
-  let { player, tab = $bindable(), isNarrow, isLesson, onplay }: Props = $props();
+  let { player, tab = $bindable(), isNarrow, isLesson, onplay, onread, onneeded }: Props = $props();
 
   let { active } = $derived(player);
   let panel = $derived((tab === "events" && !isNarrow) || (tab === "scenario" && isLesson) ? "console" : tab);
@@ -43,12 +47,14 @@
   );
 
   export function focus() {
+    onneeded();
     tab = "console";
     terminal?.focus();
   }
 
   /** Fills in a line of the console to be edited. */
   export function prefill(line: string, select?: string) {
+    onneeded();
     tab = "console";
     void tick().then(() => terminal?.prefill(line, select));
   }
@@ -60,12 +66,14 @@
         await import("../intake")
       ).take(player, brought, {
         leave: () => onplay(true),
+        read: onread,
         prefill,
         paste(text) {
           focus();
           terminal?.paste(text);
         },
         async edit(yaml) {
+          onneeded();
           tab = "scenario";
           await editorPart;
           await tick();

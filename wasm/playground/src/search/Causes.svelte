@@ -20,7 +20,7 @@
   let opened = $state<boolean[]>([]);
 </script>
 
-<p>{texts.worstFirst(sheet.promises.filter((one) => one.rows.length > 0).length, sheet.promises.length)}</p>
+<p>{texts.worstFirst}</p>
 <ol class="causes">
   {#each isWhole ? causes : causes.slice(0, CAUSE_COUNT) as { what, effects }, index (index)}
     <li>

@@ -15,6 +15,7 @@
   import Causes from "./Causes.svelte";
   import Gaps from "./Gaps.svelte";
   import { Job } from "./job.svelte";
+  import Remedies from "./Remedies.svelte";
   import Requirements from "./Requirements.svelte";
   import Stories from "./Stories.svelte";
   import { texts } from "./texts";
@@ -27,6 +28,9 @@
     leave: () => Promise<void>;
   }
   let { player, isOpen = $bindable(), leave }: Props = $props();
+
+  /** Testing remedies repeats the search several times, and nothing can be watched meanwhile. */
+  const SMALL_COUNT = 40;
 
   const isRemedied = untrack(() => player.yaml === remedied);
   const yaml = untrack(() => player.file());
@@ -57,6 +61,13 @@
     return true;
   }
 
+  /** A client has its change from the start. */
+  async function applyToClient(changed: string) {
+    const isOpened = await open(player, changed, leave, player.now);
+    isOpen = !isOpened;
+    return isOpened;
+  }
+
   let dialog: HTMLDialogElement | undefined = $state();
   $effect(() => {
     if (isOpen) dialog?.showModal();
@@ -84,12 +95,14 @@
     {/if}
     {#if !isTested}<p>{texts.nothing}</p>
     {:else if sheet.verdict.passes}<p>{texts.allHolds}</p>{/if}
-    {#if causes.length > 0}<Causes {sheet} {causes} {watch} />{/if}
+    {#if causes.length > 0}<Causes {sheet} {causes} {watch} />
+      <Remedies {sheet} {causes} sim={job.sim} isSmall={job.count <= SMALL_COUNT} apply={applyToClient} />
+    {/if}
     {#if isTested}<Requirements {sheet} isOpen={causes.length === 0} {watch} />{/if}
     <p class="muted">{words(sheet.tried, sheet.message)}</p>
     <Gaps verdict={sheet.verdict} />
     {#if isTested}
-      {#await yaml then text}<Stories yaml={text} told={sheet.verdict} {play} {apply} />{/await}
+      {#await yaml then text}<Stories yaml={text} {sheet} {play} {apply} />{/await}
     {/if}
   {/if}
   <footer><button class="outlined" onclick={() => (isOpen = false)}>{t.dismiss}</button></footer>

@@ -1,6 +1,6 @@
 <script lang="ts">
   /** The shortest sequences of operations that break something. */
-  import type { StoryView, Verdict } from "../core";
+  import type { Sheet, StoryView } from "../core";
   import Gaps from "./Gaps.svelte";
   import { Job } from "./job.svelte";
   import Story from "./Story.svelte";
@@ -8,12 +8,12 @@
 
   interface Props {
     yaml: string;
-    /** The verdict on single failures. */
-    told: Verdict;
+    /** What single failures break. */
+    sheet: Sheet;
     play: (yaml: string, at: number, story: StoryView) => void;
     apply: (yaml: string, at: number) => Promise<boolean>;
   }
-  let { yaml, told, play, apply }: Props = $props();
+  let { yaml, sheet, play, apply }: Props = $props();
 
   /** The depth and the runs of the first search, and of each further one. */
   const LEVELS = [
@@ -31,6 +31,12 @@
       (sim) => sim.ask("foundStories"),
     );
   }
+
+  /** One outage is a single failure, and those stand above. */
+  const isTold = ({ steps, promise }: StoryView) =>
+    steps.length === 2 &&
+    steps[1]?.kind === "outage" &&
+    sheet.promises.some((one) => one.promise === promise.text && one.rows.length > 0);
 
   let level = $state(0);
   let job = $state.raw(search(0));
@@ -50,7 +56,8 @@
     {#if job.count === 0}<progress aria-label={texts.sequences}></progress>
     {:else}<progress max={job.count} value={job.played} aria-label={texts.sequences}></progress>{/if}
   {:else}
-    {@const { stories, coverage, verdict } = job.result}
+    {@const { coverage, verdict } = job.result}
+    {@const stories = job.result.stories.filter((story) => !isTold(story))}
     <ul>
       {#each isWhole ? stories : stories.slice(0, STORY_COUNT) as story (story.index)}
         <Story {story} sim={job.sim} {play} {apply} />
@@ -63,12 +70,12 @@
         </button>
       {/if}
       {texts.covered(coverage.covered, coverage.sequences, coverage.depth)}
-      {stories.length === 0 ? texts.noStory : ""}
+      {stories.length > 0 ? "" : job.result.stories.length > 0 ? texts.nothingNew : texts.noStory}
       {#if level + 1 < LEVELS.length}
         <button class="outlined" onclick={() => (job = search((level += 1)))}>{texts.deeper}</button>
       {/if}
     </p>
-    <Gaps {verdict} {told} />
+    <Gaps {verdict} told={sheet.verdict} />
   {/if}
 </section>
 

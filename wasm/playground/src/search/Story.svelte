@@ -4,6 +4,7 @@
   import { words } from "../messages";
   import Prose from "../parts/Prose.svelte";
   import type { Sim } from "../sim";
+  import Change from "./Change.svelte";
   import { operation, placement } from "./stories";
   import { texts } from "./texts";
 
@@ -50,13 +51,8 @@
         <p class="muted">{texts.trying}</p>
       {:then view}
         {#if view?.trial.found}
-          {@const { what, command, stack_line: stackLine, coverage, costs, assumes } = view.trial.found}
-          <p>→ <strong lang="en">{what}</strong></p>
-          {#if command}<p><code class="mono">{command}</code></p>{/if}
-          {#if stackLine}<p>{texts.inStackFile} <code class="mono">{stackLine}</code></p>{/if}
-          <p class="muted">{texts.thenHolds} {texts.covered(coverage.covered, coverage.sequences, coverage.depth)}</p>
-          {#if costs.length > 0}<p>{texts.costs} <span lang="en">{costs.join("; ")}</span></p>{/if}
-          {#if assumes}<p>{texts.assumes} <span lang="en">{assumes}</span></p>{/if}
+          {@const { covered, sequences, depth } = view.trial.found.coverage}
+          <Change trial={view.trial} proof="{texts.thenHolds} {texts.covered(covered, sequences, depth)}" />
           {#if view.yaml}
             {@const yaml = view.yaml}
             <button class="primary" onclick={async () => (isRefused = !(await apply(yaml, view.at_ns)))}>
@@ -65,10 +61,7 @@
             {#if isRefused}<span class="trouble">{texts.notApplied}</span>{/if}
           {:else}<p class="muted">{texts.repeat}</p>{/if}
         {:else}
-          <p>{texts.noRemedy}</p>
-          {#each [[texts.rejected, view?.trial.rejected], [texts.untried, view?.trial.untried]] as const as [title, changes] (title)}
-            {#if changes?.length}<p class="muted">{title} <span lang="en">{changes.join("; ")}</span></p>{/if}
-          {/each}
+          <Change trial={view?.trial} proof="" />
         {/if}
       {:catch why}
         <p class="trouble">{String(why)}</p>

@@ -89,7 +89,7 @@ test("a teacher makes a lesson from a swarm", async ({ page }) => {
   await type(page, "docker service scale web-alb=6");
   await page.getByRole("button", { name: "Choose the goals" }).click();
   await page.getByLabel("Title").fill("Two more");
-  await page.getByLabel("Task: what has to be achieved").fill("Run six replicas of `web-alb`.");
+  await page.getByLabel("Exercise: what has to be achieved").fill("Run six replicas of `web-alb`.");
   await page.getByLabel("What a learner reads").fill("There are not six.");
   await page.getByRole("button", { name: "Try it" }).click();
   await expect(page).toHaveTitle(/Two more/);
@@ -120,6 +120,8 @@ test("a lesson shows its concept first, offers a way back, and explains the resu
   await begin(page, "first-service");
   await expect(page.locator(".lesson")).toContainText("desired state");
   await page.getByRole("button", { name: "Show me" }).click();
+  await expect(terminal(page)).toContainText("Leader");
+  await page.getByRole("button", { name: "Run", exact: true }).first().click();
   await expect(terminal(page)).toContainText("--name hello httpd");
   await page.getByRole("button", { name: "Back to the lesson" }).click();
   await expect(terminal(page)).not.toContainText("hello");

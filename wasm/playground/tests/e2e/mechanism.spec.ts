@@ -39,7 +39,7 @@ test("an update shows old and new tasks, its batch, and what it waits for", asyn
   await stand(page, "rolling-update", 22);
   await expect(doing(page)).toContainText(/old\s+6\.0-alpine →\s+new\s+6\.2\.5-alpine/);
   await expect(doing(page)).toContainText("1 of 3 new · 1 at a time, stop first");
-  await expect(doing(page)).toContainText("Waits out the delay: 5 s");
+  await expect(doing(page)).toContainText("Next batch in 5 s");
   await expect(task(page, "my-database.1 running new")).toBeVisible();
   await expect(task(page, /running old$/)).toHaveCount(2);
   await seek(page, 28);

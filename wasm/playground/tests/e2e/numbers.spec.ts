@@ -2,6 +2,7 @@
 import { expect, test, type Page } from "@playwright/test";
 import { readFileSync } from "node:fs";
 import { all, isShown, isWanted } from "../../src/tasks";
+import { dice } from "../dice";
 import { viewAt } from "./core";
 import { open, pause, seek, state, type, watch } from "./page";
 
@@ -59,15 +60,6 @@ test("the tasks of a removed service keep their names while they stop", async ({
   await seek(page, 11);
   await expect(page.locator(".task.leaving .name")).toHaveText(Array(4).fill(/^web-alb\.\d$/));
 });
-
-/** Numbers that are the same in every run. */
-function dice(seed: number) {
-  let state = seed;
-  return (sides: number) => {
-    state = (Math.imul(state, 1_103_515_245) + 12_345) >>> 0;
-    return (state >>> 8) % sides;
-  };
-}
 
 const NAMES = ["web-alb", "a", "b"];
 const NODES = ["swarm-manager", "swarm-worker1", "swarm-worker2"];

@@ -47,19 +47,6 @@ test("a drained node gives away what it has, and undo gives it back", async ({ p
   await expect(worker2).toHaveCount(0);
 });
 
-test("half of the core is enough to drain a node", async ({ page }) => {
-  // The second half never arrives, and nothing here may ask for it.
-  const needed: string[] = [];
-  await page.route(/rest-.*\.wasm$/, (_, request) => {
-    if (request.resourceType() === "xhr") needed.push(request.url());
-  });
-  await open(page);
-  await page.getByRole("button", { name: "Drain swarm-worker2" }).first().click();
-  await expect(page.getByRole("article", { name: /swarm-worker2.*drain/ })).toBeVisible();
-  await expect(state(page)).toHaveAttribute("data-known", "true");
-  expect(needed).toEqual([]);
-});
-
 test("people are served while a node is drained", async ({ page }) => {
   await open(page);
   const people = page.getByRole("group", { name: "Requests from people to 8081" });

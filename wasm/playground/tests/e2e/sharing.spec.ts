@@ -98,7 +98,7 @@ test("a teacher gives a lesson hints, and a goal about a label", async ({ page }
   await page.getByRole("button", { name: "Choose the goals" }).click();
   await page.getByLabel("swarm-worker1 has the label disk=ssd").check();
   await page.getByLabel("Title").fill("Two more");
-  await page.getByLabel("Task: what has to be achieved").fill("Run six replicas.");
+  await page.getByLabel("Exercise: what has to be achieved").fill("Run six replicas.");
   await page.getByLabel("Hints").fill('Think: "more".\n\nUse `docker service scale`.');
   await page.getByRole("button", { name: "Try it" }).click();
   await page.getByRole("button", { name: "Show a hint" }).click();

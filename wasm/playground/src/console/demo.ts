@@ -1,0 +1,26 @@
+/** The first page has the service of a course, whose readers create it themselves. */
+import type { Player } from "../player.svelte";
+import { first } from "../scenarios";
+
+export const DEMO = "web-alb";
+
+/** The client of the demo and what is expected of it, in the file as it is written or saved. */
+const CLIENT = /^(traffic|expect):\n([ -].*\n)*/gm;
+
+/** Whether a line creates that service while the demo is still there. */
+export const isDemoInTheWay = ({ view, yaml, isLesson, requests }: Player, line: string) =>
+  new RegExp(`^(sudo )?docker service create\\s[^]*--name[ =]${DEMO}(\\s|$)`).test(line.trim()) &&
+  first.yaml.includes(`\ntitle: ${view?.title}\n`) &&
+  !isLesson &&
+  requests.map(({ client }) => client).join() === "people" &&
+  yaml.search(CLIENT) >= 0;
+
+/** Plays the same lines without the client, which would take turns at the load balancer with the reader's requests. */
+export const dismissClient = (player: Player) =>
+  player.inTurn(async () => {
+    const { log, said, typed, isPlaying } = player;
+    const at = Math.max(player.now, player.clock.queuedUntil);
+    player.isPlaying = false;
+    if (await player.load(player.yaml.replace(CLIENT, ""), at)) await player.repeat(log);
+    Object.assign(player, { said, typed, isPlaying });
+  });

@@ -1,0 +1,166 @@
+<script lang="ts">
+  /** Commands or a file: where it runs, the values of its placeholders, and what it has printed. */
+  import type { CommandPiece, PageBlock } from "../core";
+  import type { Named } from "../files";
+  import { texts as common } from "../texts";
+  import Output from "./Output.svelte";
+  import Picker from "./Picker.svelte";
+  import { linesOf, type Reader } from "./reader.svelte";
+  import { texts } from "./texts";
+
+  let { reader, index, block }: { reader: Reader; index: number; block: PageBlock } = $props();
+
+  /** So many runs of a block stay, so that answers can be compared. */
+  const RUN_COUNT = 4;
+
+  let { player } = $derived(reader);
+  let machines = $derived(
+    new Set([...(player.view?.nodes ?? []).map(({ name }) => name), ...(player.view?.machines ?? [])]),
+  );
+  let chosen = $state<string | null>(null);
+  let machine = $derived(chosen ?? block.node ?? player.machine);
+  let name = $derived(block.file);
+  let edited = $state<string | null>(null);
+  /** The values of this run. IDs change, so each run asks again. */
+  let values: Record<string, string> = {};
+  /** How many commands of this run have been typed. */
+  let typedCount = 0;
+  let asked = $state.raw<CommandPiece>();
+  let runs = $derived(reader.runs.filter((run) => run.block === index));
+  let failure = $state("");
+  let button: HTMLElement | undefined = $state();
+
+  async function start(lines: string[], file?: Named) {
+    failure = (await reader.run(index, machine, lines, file)) ? "" : common.notWritten(file?.name ?? "");
+  }
+
+  async function begin() {
+    [asked, values, typedCount] = [undefined, {}, 0];
+    if (name !== null) return start([], { name, text: edited ?? block.text });
+    if (edited === null) return proceed(block.values);
+    const { commands, rest } = await player.sim.ask("paste", edited);
+    return start([...commands, rest].filter(Boolean));
+  }
+
+  function rewind() {
+    asked = undefined;
+    button?.focus();
+    void reader.rewind(index);
+  }
+
+  /** Runs up to the next placeholder: the commands before it may create what it stands for. */
+  function proceed(more: Record<string, string>) {
+    values = { ...values, ...more };
+    const isOpen = ({ placeholder, text }: CommandPiece) => placeholder && !values[text];
+    const waiting = block.commands.findIndex((pieces) => pieces.some(isOpen));
+    const lines = linesOf(block, values).slice(typedCount, waiting < 0 ? undefined : waiting);
+    [typedCount, asked] = [waiting, block.commands[waiting]?.find(isOpen)];
+    button?.focus({ preventScroll: true });
+    if (lines.length > 0) void start(lines);
+  }
+</script>
+
+<div class="block" class:next={reader.next === index} role="group" aria-label={texts.block(index + 1)}>
+  {#if edited === null}
+    <pre>{block.text.trimEnd()}</pre>
+  {:else}
+    <textarea bind:value={edited} rows={edited.split("\n").length} aria-label={texts.edit} spellcheck="false"
+    ></textarea>
+  {/if}
+  <div class="tools">
+    <button class="go outlined" class:primary={reader.next === index} bind:this={button} onclick={begin}>
+      {name !== null ? texts.save : runs.length > 0 ? texts.runAgain : (block.label ?? texts.run)}
+    </button>
+    {#if name !== null}<input
+        bind:value={name}
+        size={name.length + 1}
+        aria-label={texts.fileName}
+        spellcheck="false"
+      />{/if}
+    <span>
+      <span class="muted">{texts.on}</span>
+      <select value={machine} aria-label={texts.machine} onchange={(event) => (chosen = event.currentTarget.value)}>
+        {#each machines as one (one)}<option>{one}</option>{/each}
+      </select>
+    </span>
+    {#if block.is_node_guessed && chosen === null && runs.length === 0}<span class="muted">{texts.guessed}</span>{/if}
+    <span class="rest muted">
+      <button aria-pressed={edited !== null} onclick={() => (edited = edited === null ? block.text : null)}>
+        {texts.edit}
+      </button>
+      {#if runs.length > 0}
+        <button title={texts.rewindAbout} onclick={() => rewind()}>
+          {texts.rewind}
+        </button>
+      {/if}
+    </span>
+  </div>
+  {#if failure}<p role="alert">{failure}</p>{/if}
+  <div aria-live="polite">
+    {#each runs.slice(-RUN_COUNT) as run (run)}<Output {reader} {block} {run} retry={start} />{/each}
+  </div>
+  {#if asked}
+    {@const piece = asked}
+    {#key piece.text + machine}
+      <Picker {reader} {piece} {machine} onpick={(value) => proceed({ [piece.text]: value })} />
+    {/key}
+  {/if}
+</div>
+
+<style>
+  .block {
+    margin: 0.7em 0 1em;
+    border: 1px solid var(--line-strong);
+    border-radius: 8px;
+    overflow: hidden;
+    font-size: 14px;
+  }
+  .next {
+    border-color: var(--accent);
+  }
+  pre,
+  textarea {
+    display: block;
+    width: 100%;
+    margin: 0;
+    padding: 0.6em 0.8em;
+    border: 0;
+    background: var(--wash);
+    font: 13px/1.5 var(--mono);
+    white-space: pre-wrap;
+    outline-offset: -2px;
+    field-sizing: content;
+  }
+  .tools {
+    display: flex;
+    flex-wrap: wrap;
+    align-items: center;
+    gap: 0.2em 0.5em;
+    padding: 0.4em 0.3em 0.4em 0.7em;
+  }
+  .go {
+    padding: 0.2em 0.9em;
+    font-weight: 600;
+    scroll-margin-top: 40vh;
+  }
+  .primary {
+    border-color: var(--accent);
+  }
+  input {
+    max-width: 100%;
+    border: 0;
+    border-bottom: 1px solid var(--line-strong);
+    background: none;
+    font-family: var(--mono);
+  }
+  .rest {
+    margin-left: auto;
+  }
+  [aria-pressed="true"] {
+    color: var(--accent);
+  }
+  p {
+    margin-inline: 0.8em;
+    color: var(--trouble);
+  }
+</style>

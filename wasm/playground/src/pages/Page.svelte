@@ -1,0 +1,95 @@
+<script lang="ts">
+  /** The column with a page: how far it is read, and the way back into the swarm for a machine that has left. */
+  import { joinable, joinLine, rejoin } from "../actions";
+  import { t } from "../messages";
+  import Article from "./Article.svelte";
+  import type { Reader } from "./reader.svelte";
+  import { texts } from "./texts";
+
+  let { reader, prefill, onclose }: { reader: Reader; prefill: (line: string) => void; onclose: () => void } = $props();
+
+  let { page, player } = $derived(reader);
+  let outsider = $derived.by(() => {
+    const { view, canChange } = player;
+    // A page that lets a machine join must find it outside.
+    if (!view || !canChange || page.blocks.slice(reader.next).some(({ text }) => /swarm join\s/.test(text)))
+      return null;
+    const [left, name] = [view.nodes.find((node) => node.has_left), joinable(view)[0]];
+    if (left) return { name: left.name, ...rejoin(left, view) };
+    return name ? { name, label: t.rejoin(name), line: joinLine(name) } : null;
+  });
+</script>
+
+<section class="reader" aria-label={texts.page}>
+  <div class="bar">
+    <strong>{page.title}</strong>
+    <span class="muted">{texts.progress(new Set(reader.runs.map(({ block }) => block)).size, page.blocks.length)}</span>
+    <button aria-pressed={reader.shows("console")} onclick={() => (reader.panes.console = !reader.shows("console"))}>
+      {t.console}
+    </button>
+    <button onclick={onclose} aria-label={texts.close} title={texts.close}>×</button>
+  </div>
+  <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
+  <div class="scroll" tabindex="0">
+    {#if page.blocks.length === 0}<p class="muted">{texts.noBlocks}</p>{/if}
+    {#if page.left_out_count > 0}<p class="muted">{texts.leftOut(page.left_out_count)}</p>{/if}
+    <Article {reader} {prefill} />
+  </div>
+  {#if outsider}
+    {@const { name, label, line } = outsider}
+    <p class="outside" role="status">
+      {texts.hasLeft(name)}
+      <button class="outlined" title={line} onclick={() => player.type(line, reader.moment)}>{label}</button>
+    </p>
+  {/if}
+</section>
+
+<style>
+  .reader {
+    flex: 2 1 0;
+    min-height: 0;
+    display: flex;
+    flex-direction: column;
+    background: var(--raised);
+  }
+  .bar {
+    display: flex;
+    align-items: center;
+    gap: 0.5rem;
+    padding: 0.3rem 0.7rem 0.3rem 1.4rem;
+    border-bottom: 1px solid var(--line);
+    white-space: nowrap;
+  }
+  strong {
+    flex: 1;
+    overflow: hidden;
+    text-overflow: ellipsis;
+  }
+  [aria-pressed="true"] {
+    color: var(--accent);
+  }
+  .scroll {
+    flex: 1;
+    position: relative;
+    overflow: auto;
+    padding: 0 1.4rem 4rem;
+    outline-offset: -2px;
+  }
+  .outside {
+    position: sticky;
+    bottom: 0;
+    margin: 0;
+    padding: 0.5rem 1.4rem;
+    border-top: 1px solid var(--drain-line);
+    background: var(--drain-wash);
+  }
+  .outside button {
+    background: var(--raised);
+  }
+  @media (max-width: 1000px) {
+    .reader {
+      flex: none;
+      order: 3;
+    }
+  }
+</style>

@@ -1,0 +1,60 @@
+/** Finds a page and its cluster. */
+import tour from "../../../../pages/first-minute.md?page";
+import type { MarkdownPage } from "../core";
+import { language } from "../messages";
+import { hasVariants, type Player } from "../player.svelte";
+import { load } from "../scenarios";
+import { Reader, TOUR, type Reading, type Source } from "./reader.svelte";
+
+/** The pages of the project are parsed when the playground is built, so the first minute needs no parser. */
+const BUNDLED = import.meta.glob<MarkdownPage>(["../../../../pages/*.md", "!**/first-minute.md"], {
+  query: "?page",
+  import: "default",
+});
+
+async function find(player: Player, source: Source): Promise<MarkdownPage | undefined> {
+  if ("markdown" in source) return player.sim.ask("page", source.markdown);
+  const file = language === "en" ? source.name : `${source.name}.${language}`;
+  return file === TOUR ? tour : BUNDLED[`../../../../pages/${file}.md`]?.();
+}
+
+/** Opens the cluster of a page, as far as it was read. Null if it cannot be opened; the user is told why. */
+export async function openPage(player: Player, reading: Reading, at?: number): Promise<Reader | null> {
+  const texts = async () => (await import("../texts")).texts;
+  try {
+    const page = await find(player, reading.source);
+    if (!page) return null;
+    const yaml = page.example === null ? page.scenario : await load(page.example);
+    if (yaml === null) throw new Error((await texts()).noExample(page.example ?? ""));
+    if (hasVariants(yaml)) throw new Error((await texts()).hasVariants);
+    player.isPlaying = false;
+    if (!(await player.open(yaml, at ?? page.begins_ns))) throw new Error((await texts()).noCluster);
+    const reader = new Reader(player, page, reading.source);
+    if (reading.log.length > 0) await reader.resume(reading, player.now);
+    if (at === undefined || reader.isTour) player.begin();
+    return reader;
+  } catch (why) {
+    const { alert } = await import("../alerts.svelte");
+    alert("page", (await texts()).pageRefused(why instanceof Error ? why.message : String(why)));
+    return null;
+  }
+}
+
+export const unread = (source: Source): Reading => ({ source, log: [], runs: [] });
+
+/** Links and the browser's store can hold anything. */
+export function isReading(it: unknown): it is Reading {
+  const { source, log, runs } = (it ?? {}) as Partial<Reading>;
+  const { name, markdown } = (source ?? {}) as Record<string, unknown>;
+  return (
+    typeof (markdown ?? name) === "string" &&
+    Array.isArray(log) &&
+    Array.isArray(runs) &&
+    log.every(
+      (one) =>
+        [one?.at, one?.to].every(Number.isFinite) &&
+        [one.line, one.text ?? ""].every((text) => typeof text === "string"),
+    ) &&
+    runs.every((one) => [one?.block, one?.start, one?.end].every(Number.isInteger))
+  );
+}

@@ -1,0 +1,144 @@
+/** A Markdown page beside a swarm: which blocks have run, what they have printed, and the way back. */
+import type { MarkdownPage, PageBlock, PagePane } from "../core";
+import type { Player, Typed } from "../player.svelte";
+import type { Answer } from "../protocol";
+
+/** How long a block may take on the screen. */
+const SHOW_SECONDS = 13;
+
+/** A page of the project by its name, or any other by its text. */
+export type Source = { name: string } | { markdown: string };
+
+/** A block that has run: its index, and its part of the player's log. */
+export interface Run {
+  block: number;
+  start: number;
+  end: number;
+}
+
+/** What a link or the browser's store keeps of a page. */
+export interface Reading {
+  source: Source;
+  log: Typed[];
+  runs: Run[];
+}
+
+/** The name of the page that is shown step by step, with only the panes that it needs. */
+export const TOUR = "first-minute";
+
+/** The commands of a block, with values for its placeholders. */
+export const linesOf = (block: PageBlock, values = block.values) =>
+  block.commands.map((pieces) => pieces.map(({ text, placeholder }) => (placeholder && values[text]) || text).join(""));
+
+export class Reader {
+  /** The panes that the user has asked for or put away. */
+  panes = $state<Partial<Record<PagePane, boolean>>>({});
+  /** The answers to its commands, by their places in the log. */
+  answers = $state<(Answer | undefined)[]>([]);
+  isBusy = $state(false);
+  /** Those that were not undone, in their order. */
+  readonly runs: Run[];
+  /** The scenario that it is read on. */
+  readonly yaml: string;
+  readonly isTour: boolean;
+
+  #runs = $state.raw<Run[]>([]);
+
+  constructor(
+    readonly player: Player,
+    readonly page: MarkdownPage,
+    readonly source: Source,
+  ) {
+    this.yaml = player.yaml;
+    this.isTour = "name" in source && source.name === TOUR;
+    this.runs = $derived(
+      this.#runs.filter(
+        ({ end }) => (player.log[end - 1]?.undoCount ?? Infinity) <= (player.log.at(-1)?.undoCount ?? 0),
+      ),
+    );
+  }
+
+  /** The index of the block that is to run next. */
+  get next(): number {
+    return (this.runs.at(-1)?.block ?? -1) + 1;
+  }
+
+  get last(): PageBlock | undefined {
+    return this.page.blocks[this.next - 1];
+  }
+
+  /** When the last block and its pause are over. */
+  get #restsAt(): number {
+    return (this.player.log[(this.runs.at(-1)?.end ?? 0) - 1]?.to ?? 0) + (this.last?.pause_ns ?? 0);
+  }
+
+  /** When the next block would run. A reader who is faster than the clock skips ahead. */
+  get moment(): number {
+    return Math.max(this.player.now, this.#restsAt, this.player.log.at(-1)?.to ?? 0);
+  }
+
+  get reading(): Reading {
+    return { source: this.source, log: this.player.log, runs: this.runs };
+  }
+
+  shows(pane: PagePane): boolean {
+    const isNeeded = this.runs.some(({ block }) => this.page.blocks[block]?.show.includes(pane));
+    return this.panes[pane] ?? (isNeeded || (!this.isTour && pane !== "console"));
+  }
+
+  /** Runs commands for a block, after writing a file. False if that cannot be written. */
+  async run(block: number, machine: string | null, lines: string[], file?: { name: string; text: string }) {
+    if (this.isBusy) return true;
+    const { player, runs, moment } = this;
+    const [start, home] = [player.log.length, player.machine];
+    const isAway = !!machine && machine !== home;
+    const now = () => Math.max(moment, player.log.at(-1)?.to ?? 0);
+    this.isBusy = true;
+    return player.inTurn(async () => {
+      try {
+        player.pause();
+        if (isAway) await player.enter(`on ${machine}`, now());
+        const isWritten = !file || (await player.put(file, now()));
+        for (const line of isWritten ? lines : []) {
+          const { answer } = await player.enter(line, now());
+          this.answers[player.log.length - 1] = answer;
+          player.remember(line);
+        }
+        if (isAway && home) await player.enter(`on ${home}`, now());
+        if (isWritten) this.#runs = [...runs, { block, start, end: player.log.length }];
+        // A line that is typed meanwhile must not cut the block short.
+        player.clock.queuedUntil = now();
+        player.hurry(moment, this.#restsAt, SHOW_SECONDS);
+        // In a lesson, time stands still while the learner reads.
+        if (player.isLesson) player.stopAt = this.#restsAt;
+        return isWritten;
+      } finally {
+        this.isBusy = false;
+      }
+    });
+  }
+
+  /** Takes back a block and all that came after it. */
+  rewind(block: number) {
+    const { player } = this;
+    return player.inTurn(async () => {
+      const { log } = player;
+      const start = this.runs.find((run) => run.block === block)?.start;
+      if (start === undefined) return;
+      const [runs, at] = [this.runs.filter((run) => run.start < start), log[start]?.at ?? 0];
+      player.pause();
+      await player.load(this.yaml, at);
+      await this.resume({ log: log.slice(0, start), runs }, at);
+      player.changes += 1;
+      player.isPlaying = this.isTour;
+    });
+  }
+
+  /** Types again what was typed, in a swarm that has just been opened. */
+  async resume({ log, runs }: Omit<Reading, "source">, at: number) {
+    const answers = this.player.repeat(log);
+    this.#runs = runs;
+    this.answers = await answers;
+    this.player.seek(at);
+  }
+}

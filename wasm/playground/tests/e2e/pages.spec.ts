@@ -1,0 +1,189 @@
+/** The first minute, and Markdown pages beside the cluster. */
+import { expect, test, type Page } from "@playwright/test";
+import { drop, paste } from "./bring";
+import { open, pause, state, violations, watch } from "./page";
+
+watch(test);
+test.use({
+  viewport: { width: 1280, height: 720 },
+  storageState: { cookies: [], origins: [] },
+  permissions: ["clipboard-read", "clipboard-write"],
+});
+
+const block = (page: Page, number: number) => page.getByRole("group", { name: `Block ${number}`, exact: true });
+const idle = (page: Page) => expect(state(page)).toHaveAttribute("data-busy", "false");
+
+async function press(page: Page, name: string | RegExp, number?: number) {
+  await (number ? block(page, number) : page).getByRole("button", { name, exact: true }).click();
+  await idle(page);
+}
+
+/** Runs a block, with a value for its placeholder. */
+async function run(page: Page, number: number, value?: RegExp) {
+  await press(page, /^(Run|Save)/, number);
+  if (value) await press(page, value, number);
+}
+
+for (const [width, height, colorScheme] of [
+  [1280, 720, "light"],
+  [390, 844, "dark"],
+] as const) {
+  test(`the first minute leads through a drain, a crash and an update (${width})`, async ({ page }) => {
+    await page.setViewportSize({ width, height });
+    await page.emulateMedia({ colorScheme });
+    await open(page);
+    await expect(page.getByText("Docker Swarm simulator")).toBeVisible();
+    expect(
+      await page.locator(":is(button, a, select, input, textarea, [tabindex]):visible").count(),
+    ).toBeLessThanOrEqual(15);
+    const sizes = await page
+      .locator(".tour :is(p, code, button), .card, .page > header button")
+      .evaluateAll((all) => all.map((one) => parseFloat(getComputedStyle(one).fontSize)));
+    expect(Math.min(...sizes)).toBeGreaterThanOrEqual(14);
+    await expect(page.getByRole("article").last()).toBeInViewport({ ratio: 1 });
+    expect(await violations(page)).toEqual([]);
+
+    await press(page, "Drain swarm-worker2");
+    await press(page, "Bring swarm-worker2 back");
+    await expect(page.getByRole("slider")).toBeHidden();
+    await press(page, "Cut the power of swarm-worker1");
+    await expect(page.getByRole("slider")).toBeVisible();
+    await expect(page.getByRole("button", { name: /was running/ })).toHaveCount(4);
+    expect(await violations(page)).toEqual([]);
+    await press(page, "Switch swarm-worker1 on");
+    await press(page, "Update to nginx 1.27");
+    await expect(page.getByText("Update of web-alb", { exact: true })).toBeVisible();
+    expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBeLessThanOrEqual(width);
+    await press(page, "A day with Docker Swarm");
+    await run(page, 1);
+    await expect(block(page, 1)).toContainText("Leader");
+    expect(await violations(page)).toEqual([]);
+  });
+}
+
+test("half of the core is enough for the first step", async ({ page }) => {
+  // The second half never arrives, and nothing here may ask for it.
+  const needed: string[] = [];
+  await page.route(/rest-.*\.wasm$/, (_, request) => {
+    if (request.resourceType() === "xhr") needed.push(request.url());
+  });
+  await page.goto("./");
+  await press(page, "Drain swarm-worker2");
+  await expect(page.getByRole("article", { name: /swarm-worker2.*drain/ })).toBeVisible();
+  await expect(page.getByRole("article", { name: /swarm-worker1/ }).locator(".task")).toHaveCount(4);
+  expect(needed).toEqual([]);
+});
+
+test("an experiment is two clicks away, and one click shows everything for good", async ({ page }) => {
+  await open(page);
+  await press(page, "What if…");
+  await press(page, /worker dies during the update/);
+  await expect(page.locator(".column").first()).toBeVisible();
+  await page.goBack();
+  await press(page, "Show everything");
+  await expect(page.getByRole("log")).toBeVisible();
+  await page.reload();
+  await expect(page.getByRole("log")).toBeVisible();
+  await expect(page.getByText("Docker Swarm simulator")).toBeVisible();
+});
+
+const sh = (code: string) => `\n\`\`\`sh\n${code}\n\`\`\`\n`;
+const copy = (name: string) =>
+  sh(`echo '<h1>${name}</h1>' > a.html\ndocker cp a.html <container ID>:/usr/share/nginx/html/index.html`);
+const NOTES = `# My notes
+${sh("docker node rm <worker>")}
+On a worker:${sh("docker swarm leave")}
+${sh("docker service create --name web --replicas 2 --constraint node.role==worker -p 81:80 nginx")}
+On worker1:${copy("One")}
+On the other:${copy("Two")}
+See \`http://<IP>:81\`.${sh("curl -s 192.168.56.10:81")}
+${sh("docker stack deploy -d -c absent.yml a")}
+Write b.yml:
+\`\`\`yaml
+services: { db: { image: redis } }
+\`\`\`
+${sh("docker stack deploy -d -c b.yml b")}`;
+
+test("a page without marks is followed by clicks, rewound, kept, shared and embedded", async ({ page }) => {
+  await open(page);
+  await drop(page, { "notes.md": NOTES });
+  await run(page, 1, /^swarm-worker2/);
+  await expect(block(page, 1)).toContainText("is not down");
+  await run(page, 2);
+  await expect(page.getByRole("article", { name: "swarm-worker2, worker, left" })).toBeVisible();
+  await press(page, "Let swarm-worker2 join again");
+  await run(page, 3);
+  await run(page, 4, /web\.\d/);
+  await block(page, 5).getByLabel("Machine").selectOption("swarm-worker2");
+  await run(page, 5, /web\.\d/);
+  for (let count = 0; count < 4; count += 1) await run(page, 6);
+  await expect(block(page, 6)).toContainText(/(One.*Two.*){2}|(Two.*One.*){2}/s);
+
+  await press(page, "http://<IP>:81");
+  const shown = page.getByRole("region", { name: "Browser" }).getByText(/^\s*(One|Two)\s*$/);
+  const before = await shown.innerText();
+  await press(page, "Reload");
+  await expect(shown).toHaveText(before === "One" ? "Two" : "One");
+  await run(page, 7);
+  await press(page, "Use an example stack");
+  await run(page, 8);
+  await run(page, 9);
+  const services = page.locator(".services strong");
+  await expect(services).toHaveText(["web", "a_cache", "a_web", "b_db"]);
+  await pause(page);
+  expect(await violations(page)).toEqual([]);
+
+  await press(page, "Back to here", 7);
+  await expect(services).toHaveText(["web"]);
+  await expect(block(page, 9)).not.toContainText("Creating");
+  const fingerprint = (await state(page).getAttribute("data-fingerprint")) ?? "";
+  await expect.poll(() => page.evaluate(() => localStorage.getItem("swarmlab.works"))).not.toContain("cache");
+  await press(page, "Share");
+  await expect(page.getByText("The link is in your clipboard.")).toBeVisible();
+  for (const address of [`?embed${new URL(page.url()).hash}`, ""]) {
+    await open(page, address);
+    await expect(block(page, 6)).toContainText("Two");
+    await expect(state(page)).toHaveAttribute("data-fingerprint", fingerprint);
+  }
+});
+
+test("a foreign page and a served one stay text", async ({ page }) => {
+  const html = `<style>*{color:red}</style><script>console.error(1)</script><img src="/x.png" onerror="console.error(2)"><p style="top:0">Hi</p>`;
+  await open(page);
+  await paste(
+    page,
+    `# A\n\n${html}\n\nA <b>tag</b>, ![a cat](/x.png) and [a link](javascript:console.error(3)).
+${sh(`echo '${html}' | docker config create c -
+docker service create -d -p 80:80 --config src=c,target=/usr/share/nginx/html/index.html nginx
+docker service create -d --name viz -p 70:8080 --constraint node.role==manager \\
+  --mount type=bind,src=/var/run/docker.sock,dst=/var/run/docker.sock dockersamples/visualizer`)}${sh("true")}`,
+  );
+  await expect(page.locator(".article")).toContainText("A <b>tag</b>, [Image, not loaded: a cat] and a link.");
+  await run(page, 1);
+  await run(page, 2);
+  await press(page, "80→80/tcp");
+  await expect(page.locator(".window")).toHaveText("Hi");
+  await expect(page.locator(":is(.reader, .window) :is(a, img, script, style, b, [style])")).toHaveCount(0);
+  await press(page, "70→8080/tcp");
+  await expect(page.locator(".window").getByRole("listitem").filter({ hasText: "viz.1" })).toBeVisible();
+
+  await drop(page, { "b.md": `<!-- swarmlab on=worker1 -->${sh("true")}` });
+  await expect(page.getByText(/line 2: .* on=swarm-worker1/)).toBeVisible();
+  await expect(block(page, 2)).toBeVisible();
+});
+
+test("a tutorial founds its own swarm, with this cluster's token and address", async ({ page }) => {
+  await open(page);
+  await drop(page, {
+    "a.md": `${sh("docker swarm init --advertise-addr 10.0.0.5")}On worker1:${sh("docker swarm join --token SWMTKN-1-a 10.0.0.5:2377")}
+${sh("docker service create -d --name <service name> nginx\ndocker service ps <ID>")}`,
+  });
+  await run(page, 1, /swarm-manager/);
+  await press(page, /^Dissolve/);
+  await run(page, 2, /worker$/);
+  await press(page, /swarm-manager/, 2);
+  await expect(block(page, 2)).toContainText("joined a swarm as a worker");
+  await run(page, 3, /^service-name$/);
+  await press(page, /^service-name \w+/, 3);
+  await expect(block(page, 3)).toContainText("service-name.1");
+});

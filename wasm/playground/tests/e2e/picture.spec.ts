@@ -1,0 +1,131 @@
+/** The picture says what is so, and stands still. `unit/truth.test.ts` has the law. */
+import { expect, test, type Page } from "@playwright/test";
+import { drop, finish, paste } from "./bring";
+import { open, pause, seek, type, violations, watch } from "./page";
+
+watch(test);
+test.use({ viewport: { width: 1280, height: 720 } });
+
+const columns = (page: Page) =>
+  page
+    .getByRole("article")
+    .evaluateAll((all) =>
+      all.map((one) => `${one.ariaLabel?.split(",")[0]} ${one.getBoundingClientRect().left} ${one.clientWidth}`),
+    );
+const cutNames = (page: Page) =>
+  page
+    .locator("[data-cut]")
+    .evaluateAll((all) => all.filter((one) => one.scrollWidth > one.clientWidth).map((one) => one.textContent));
+
+async function typeAndGo(page: Page, line: string, seconds: number) {
+  await type(page, line);
+  await pause(page);
+  await seek(page, seconds);
+}
+
+test("tasks that stop are counted, and a node that has left joins again in its place", async ({ page }) => {
+  await open(page, "#playground@10");
+  const before = await columns(page);
+  await typeAndGo(page, "docker node update --availability drain swarm-worker1", 11.5);
+  await expect(page.locator(".count:not(.short)")).toHaveText("2 of 4 running and 2 told to stop");
+  await expect(page.getByText("docker still reports 4")).toBeVisible();
+  await expect(page.getByRole("region", { name: "Events" })).toContainText("swarm-worker1 is set to drain");
+  await typeAndGo(page, "@swarm-worker1 docker swarm leave", 30);
+  await expect(page.getByRole("article", { name: "swarm-worker1, worker, left" })).toBeVisible();
+  await page.getByRole("button", { name: "Let swarm-worker1 join again" }).click();
+  await expect(page.getByRole("article", { name: "swarm-worker1, worker, ready", exact: true })).toBeVisible();
+  expect(await columns(page)).toEqual(before);
+});
+
+test("containers outlive their engine, and tasks keep their names while there is room", async ({ page }) => {
+  await open(page, "#engine-lost@40");
+  await expect(
+    page
+      .getByRole("article", { name: /no engine/ })
+      .locator(".task")
+      .first(),
+  ).toHaveAccessibleName(/still runs/);
+  await open(page, "#bad-image@40");
+  await expect(page).toHaveTitle(/image/i);
+  await expect(page.locator(".update")).toHaveCount(3);
+  await expect.poll(() => page.locator(".stage").evaluate((it) => it.scrollHeight <= it.clientHeight)).toBe(true);
+  await expect(page.locator(".task .name").first()).toBeVisible();
+});
+
+test("the first lesson is a tree from the start, and its demonstration has steps", async ({ page }) => {
+  await open(page, "#lesson=first-service");
+  const before = await columns(page);
+  expect(new Set(before.map((one) => one.split(" ")[1])).size).toBe(3);
+  await page.getByRole("button", { name: "Show me" }).click();
+  await expect(page.locator(".lesson")).toContainText(/1\. Ask the manager.*Leader.*2\. Create the service hello/s);
+  await page.getByRole("button", { name: "Run", exact: true }).first().click();
+  await expect(page.locator(".task")).toHaveCount(1);
+  expect(await columns(page)).toEqual(before);
+});
+
+test("on the first page, the course's requests alternate and its update cuts no name", async ({ page }) => {
+  await open(page, "#playground@10");
+  const copy = (node: number) =>
+    `on swarm-worker${node}\necho Page${node} > a\ndocker cp a $(docker ps -q):/usr/share/nginx/html/index.html\n`;
+  await paste(
+    page,
+    `docker service create --name web-alb --replicas 2 --constraint node.role==worker -p 8081:80 nginx\n${copy(1)}${copy(2)}`,
+  );
+  for (let count = 0; count < 6; count += 1) await type(page, `sleep 0.${count}; curl -s 192.168.56.10:8081`);
+  await finish(page);
+  await expect(page.getByRole("log").getByText(/^Page\d$/)).toHaveCount(6);
+  expect(
+    (
+      await page
+        .getByRole("log")
+        .getByText(/^Page\d$/)
+        .allInnerTexts()
+    ).join(""),
+  ).toMatch(/(Page1Page2){3}|(Page2Page1){3}/);
+  await paste(
+    page,
+    "on swarm-manager\ndocker service create -d --name my-database --replicas 3 redis:6.0-alpine\ndocker service update -d --update-delay 1m --image redis:6.2.5-alpine my-database\n",
+  );
+  await expect(page.locator(".task .tag").first()).toBeVisible();
+  await expect.poll(() => cutNames(page)).toEqual([]);
+});
+
+test("long names lose what they share, and a task that lacks an address says so", async ({ page }) => {
+  const create = (name: string) =>
+    `- run: docker service create -d --name production_europe_west_shop_${name}_gateway nginx\n`;
+  await open(page);
+  await drop(page, {
+    "a.yaml": `cluster: {managers: 1, workers: 4}\nsteps:\n${create("auth")}${create("mail")}- run: docker network create -d overlay --subnet 10.9.0.0/29 small
+- run: docker service create -d --name web --network small --constraint node.role==manager --replicas 3 nginx
+- {at: 5s, run: docker service update -d --force --update-order start-first web}\n`,
+  });
+  await finish(page);
+  await expect(page.getByText(/Waits for a network address for web\.\d/)).toBeVisible();
+  await expect(page.getByText("Waiting for an address")).toBeVisible();
+  await expect.poll(() => cutNames(page)).toEqual(Array(2).fill("production_europe_west_shop_"));
+});
+
+test("a file is typed over, and a command says that it is not saved", async ({ page }) => {
+  await open(page, "#playground@10");
+  await type(page, "nano my-stack.yml");
+  const editor = page.getByRole("textbox", { name: "my-stack.yml" });
+  await editor.pressSequentially("a: 1\nb: 2");
+  await editor.press("Control+a");
+  await editor.press("x");
+  await expect(editor).toHaveText("x");
+  await type(page, "docker stack deploy -c my-stack.yml a");
+  await expect(page.getByText("Your edit of my-stack.yml is not saved")).toBeVisible();
+});
+
+test("Break it names each finding once, with its cause and a remedy that holds", async ({ page }) => {
+  await open(page, "#playground@10");
+  await page.getByRole("button", { name: "Break it" }).click();
+  await expect(page.locator(".causes .effect")).toHaveText(Array(3).fill(/no request from the client “people”/));
+  const helps = page.getByRole("region", { name: "What helps" });
+  await expect(helps).toContainText("keeps sending requests to the lost node");
+  await expect(page.locator(".story")).toHaveText([/web-alb is served/], { timeout: 120_000 });
+  expect(await violations(page)).toEqual([]);
+  await helps.getByRole("button", { name: "Apply" }).click();
+  await page.getByRole("button", { name: "Break it" }).click();
+  await expect(page.getByText("All of this survives every single failure")).toBeVisible();
+});

@@ -1,0 +1,36 @@
+// Takes the pictures of the manual from the built page: node tests/pictures.mjs
+import { chromium } from "@playwright/test";
+import { preview } from "vite";
+
+const server = await preview({ preview: { host: "127.0.0.1", port: 0 } });
+const browser = await chromium.launch({ executablePath: process.env.CHROMIUM });
+
+async function take(name, fragment, prepare) {
+  const page = await browser.newPage({ viewport: { width: 1280, height: 720 }, serviceWorkers: "block" });
+  await page.goto(server.resolvedUrls.local[0] + fragment);
+  await page.locator(".page[data-known=true]").waitFor();
+  await prepare(page);
+  // Cards take their size once nothing has changed for a while.
+  await page.waitForTimeout(2_500);
+  await page.screenshot({ path: `../../docs/images/${name}.png` });
+  await page.close();
+}
+
+async function press(page, button) {
+  await button.click();
+  await page.locator(".page[data-busy=false]").waitFor();
+}
+
+await take("playground", "#page=course-day", async (page) => {
+  const next = page.locator(".block.next");
+  while (!(await next.innerText()).includes("service ps cache")) await press(page, next.locator(".go"));
+  await page.getByText(/Waits for cache\.2 to start/).waitFor();
+  await page.getByRole("button", { name: "Pause", exact: true }).click();
+  await page.getByRole("heading", { name: "A rolling update" }).evaluate((it) => it.scrollIntoView());
+});
+await take("experiment", "#what-if-two-managers-fail@60", (page) =>
+  page.locator(".answers[aria-busy=false]").waitFor(),
+);
+
+await browser.close();
+await server.close();
