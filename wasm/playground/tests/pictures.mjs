@@ -24,8 +24,10 @@ async function press(page, button) {
 await take("playground", "#page=course-day", async (page) => {
   const next = page.locator(".block.next");
   while (!(await next.innerText()).includes("service ps cache")) await press(page, next.locator(".go"));
-  await page.getByText(/Waits for cache\.2 to start/).waitFor();
   await page.getByRole("button", { name: "Pause", exact: true }).click();
+  while (!(await page.locator(".in-batch.is-new").isVisible())) {
+    await press(page, page.getByRole("button", { name: "Next event" }));
+  }
   await page.getByRole("heading", { name: "A rolling update" }).evaluate((it) => it.scrollIntoView());
 });
 await take("experiment", "#what-if-two-managers-fail@60", (page) =>

@@ -94,7 +94,10 @@ for (const seed of SEEDS) {
       } else await type(page, line());
       await pause(page);
       const at = Number(await state(page).getAttribute("data-at")) / 1e9;
-      await seek(page, Math.round(Math.max(0, at + roll(14) - 2)));
+      const next = Math.round(Math.max(0, at + roll(14) - 2));
+      // A new web-alb ends the demo's client. The slider then reaches only as far as something happens.
+      if ((await page.locator("[data-client]").count()) > 0) await seek(page, next);
+      else await type(page, `goto ${next}s`);
       if (step % 3 === 2) await compare(page);
     }
     await compare(page);
