@@ -2,6 +2,7 @@
 import { expect, test, type Page } from "@playwright/test";
 import { readFileSync } from "node:fs";
 import { all, isShown, isWanted } from "../../src/tasks";
+import { dice } from "../dice";
 import { viewAt } from "./core";
 import { open, pause, seek, state, type, watch } from "./page";
 
@@ -60,15 +61,6 @@ test("the tasks of a removed service keep their names while they stop", async ({
   await expect(page.locator(".task.leaving .name")).toHaveText(Array(4).fill(/^web-alb\.\d$/));
 });
 
-/** Numbers that are the same in every run. */
-function dice(seed: number) {
-  let state = seed;
-  return (sides: number) => {
-    state = (Math.imul(state, 1_103_515_245) + 12_345) >>> 0;
-    return (state >>> 8) % sides;
-  };
-}
-
 const NAMES = ["web-alb", "a", "b"];
 const NODES = ["swarm-manager", "swarm-worker1", "swarm-worker2"];
 
@@ -102,7 +94,10 @@ for (const seed of SEEDS) {
       } else await type(page, line());
       await pause(page);
       const at = Number(await state(page).getAttribute("data-at")) / 1e9;
-      await seek(page, Math.round(Math.max(0, at + roll(14) - 2)));
+      const next = Math.round(Math.max(0, at + roll(14) - 2));
+      // A new web-alb ends the demo's client. The slider then reaches only as far as something happens.
+      if ((await page.locator("[data-client]").count()) > 0) await seek(page, next);
+      else await type(page, `goto ${next}s`);
       if (step % 3 === 2) await compare(page);
     }
     await compare(page);
