@@ -114,7 +114,7 @@ impl StackReader {
                     io::Error::other(format!(
                         "--name is for one stack, and there are {count}: write NAME=FILE for each"
                     ))
-                })?
+                })?;
             }
             None if plain != PlainFiles::OneStack => self.project.add_files(loose),
             name => {

@@ -308,7 +308,7 @@ impl CheckReport<'_> {
         let mut out = output::stdout(self.color);
         match arguments.format {
             CheckFormat::Report(format) => {
-                report::print(&mut out, report.printed(format), findings, format)?
+                report::print(&mut out, report.printed(format), findings, format)?;
             }
             CheckFormat::Prometheus => {
                 let mut verdict = verdict.clone();

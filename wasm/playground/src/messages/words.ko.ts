@@ -614,8 +614,7 @@ export const ko: Wording = {
   "finding.nothing_reserved": () => "예약이 없어서 스케줄러가 한 노드에 태스크를 얼마든지 놓습니다",
   "finding.add_start_period": () =>
     `5초마다 검사하는 ${code("start_period")}를 추가하거나 ${code("interval")}을 줄이세요`,
-  "finding.set_variable": ({ variable }) =>
-    `${code("environment")}에 ${variable} 또는 ${variable}_FILE을 설정하세요`,
+  "finding.set_variable": ({ variable }) => `${code("environment")}에 ${variable} 또는 ${variable}_FILE을 설정하세요`,
   "finding.retry_at_start": () => "프로그램이 기다리거나 재시도하게 하고, 재시작 횟수를 제한하지 마세요",
   "finding.own_volume": () => "데이터베이스마다 레플리카 하나와 전용 볼륨을 주세요",
   "finding.keep_volume": () => "이름 있는 볼륨의 이름을 유지하거나, 배포 전에 데이터를 복사하세요",
