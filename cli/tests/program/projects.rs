@@ -456,3 +456,13 @@ fn a_health_check_without_its_program_fails() {
         );
     }
 }
+
+#[test]
+fn a_stack_file_comes_through_standard_input() {
+    let saved_on_windows = format!("\u{feff}{}", DB.replace('\n', "\r\n"));
+    let (out, err, code) = run(&["maintain", "-", "--no-remedies"], &saved_on_windows);
+    assert!(
+        code == Some(1) && out.contains("stack_db.1 finds an empty volume"),
+        "{out}{err}"
+    );
+}

@@ -88,7 +88,11 @@ fn a_plan_fails_if_the_deployment_is_rolled_back() {
     let stack = "services: {web: {image: nginx, stop_signal: X, \
         deploy: {update_config: {failure_action: rollback}}}}";
     let folder = directory("rolled-back", &[("c.yaml", cluster), ("s.yml", stack)]);
-    let (output, _, code) = run_in(&folder, &["plan", "s.yml", "--against", "c.yaml"], &[]);
+    let (output, _, code) = run_in(
+        &folder,
+        &["plan", "s.yml", "--against", "c.yaml", "--all"],
+        &[],
+    );
     assert!(
         code == Some(1) && output.contains("1 of 1 run: invalid signal: X"),
         "{output}"

@@ -229,6 +229,8 @@ proptest! {
         // A risk is about what has not happened yet.
         let is_risk = |message: &swarmlab_core::message::Message| plan.risks.iter().any(|it| message.to_string().ends_with(&it.text));
         let (mut observed, expected) = (plan.verdict.clone(), beyond(&calm, found([&played.verdict])));
+        // So are the remarks about the specs.
+        observed.findings.retain(|it| !["nothing-reserved", "no-restart-window"].contains(&it.kind.as_str()));
         observed.findings.retain(|it| {
             it.id.split('/').nth(2) != Some("one-node") && (!is_risk(&it.message) || expected.contains_key(&(it.kind, it.subject.name.clone())))
         });

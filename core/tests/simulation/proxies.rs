@@ -351,33 +351,47 @@ fn a_plan_compares_the_routes() {
     }
     expect![[r#"
         passes: team: sales
+          shop_db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set
         passes: traefik.enable: 'false'
           shop.example.com is out: port 80 no longer leads to shop_web
+          shop_db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set
         fails: traefik.http.routers.web.entrypoints: http
           shop.example.com is out: the router web needs the entry point http, which Traefik lacks
+          shop_db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set
         fails: traefik.http.routers.web.middlewares: auth
           shop.example.com is out: the router web needs the middleware auth, which Traefik lacks
+          shop_db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set
         fails: traefik.http.routers.web.entrypoint: web
           shop.example.com is out: Traefik skips shop_web because of the unknown label traefik.http.routers.web.entrypoint
+          shop_db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set
         passes: traefik.http.services.web.loadbalancer.server.scheme: h2c
+          shop_db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set
           ? shop_traefik (the label traefik.http.services.web.loadbalancer.server.scheme of shop_web)
         passes: store.example.com
           shop.example.com is out: port 80 no longer leads to shop_web
+          shop_db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set
         passes: HostRegexp(`shop`)
+          shop_db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set
           ? shop_traefik (the rule HostRegexp(`shop`) of shop_web)
         fails:     labels:
           shop.example.com is out: the labels of shop_web are on its containers, and Traefik reads those under `deploy`
+          shop_db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set
         passes: address=:81
           shop.example.com is out: port 80 no longer leads to shop_web
+          shop_db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set
         passes: '81:80'
           shop.example.com is out: port 80 no longer leads to shop_web
+          shop_db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set
         fails: role==worker
           shop.example.com is out: Traefik finds no routes through the socket of worker2, which is not a manager
+          shop_db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set
         fails: swarm.exposedbydefault=false,
           shop.example.com is out: no Traefik reads the labels of shop_web; see `traefik.enable`, and the provider with its constraints
+          shop_db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set
         fails: v2.11
           shop_traefik: 0 of 1 task running; its tasks keep exiting and restarting; task: non-zero exit (1); Traefik 2 has no option providers.swarm.network
           shop_traefik: task: non-zero exit (1); Traefik 2 has no option providers.swarm.network; its update is paused, and every task is replaced
+          shop_db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set
         fails: a, deploy: {labels: [traefik.http.routers.web.priority=1, traefik.http.services.a.loadbalancer.server.port=1]},
           shop.example.com is out: shop_web and shop_db define the router web differently
     "#]].assert_eq(&told);

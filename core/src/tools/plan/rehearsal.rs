@@ -39,7 +39,8 @@ pub(crate) fn rehearsal_of(
     let (mut scenario, used) = (cluster.clone(), super::variables::used(cluster, stacks));
     let inside = |name: &str| {
         let name = name.strip_prefix(directory)?.strip_prefix('/')?;
-        Some(name.to_owned())
+        // Docker would read `-` from a terminal that the scenario does not have.
+        Some(if name == "-" { "stdin.yml" } else { name }.to_owned())
     };
     // A new version of a stack file often has the same name as the deployed one.
     let is_taken =

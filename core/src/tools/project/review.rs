@@ -12,7 +12,7 @@ use crate::run::report::verdict::Verdict;
 use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::{RunOptions, Simulation};
 use crate::shell::quoted;
-use crate::state::model::{Service, ServiceMode, UpdateOrder};
+use crate::state::model::{RestartCondition, Service, ServiceMode, UpdateOrder};
 use crate::swarm::Entrance;
 use crate::swarm::local_data::has_local_data;
 use crate::tools::plan::{self, DeploymentPlan};
@@ -162,8 +162,10 @@ impl<'p> StackReview<'p> {
                 file: finding.place.as_ref().map(|it| it.file.clone()),
                 line: finding.place.as_ref().and_then(|it| it.line),
                 is_obvious: single.is_some_and(|it| self.follows_from_one_node(finding, it)),
-                is_intended: finding.kind == FindingKind::NeverRestarts
-                    && single.is_some_and(|it| is_one_off(it)),
+                is_intended: matches!(
+                    finding.kind,
+                    FindingKind::NeverRestarts | FindingKind::RestartsUsedUp
+                ) && single.is_some_and(|it| is_one_off(it)),
                 ..FindingReview::default()
             }));
         }
@@ -293,7 +295,7 @@ impl<'p> StackReview<'p> {
     }
 }
 
-/// Whether a service looks like a migration: it has a command of its own and no port.
+/// Whether a service looks like a migration: it has a command of its own, no port and no restarts.
 fn is_one_off(service: &Service) -> bool {
     let container = &service.spec.task.container;
     let has_ports = service
@@ -301,7 +303,10 @@ fn is_one_off(service: &Service) -> bool {
         .endpoint
         .as_ref()
         .is_some_and(|it| !it.ports.is_empty());
-    !has_ports && container.command.len() + container.args.len() > 0
+    let restart = service.spec.task.restart.unwrap_or_default();
+    restart.condition == RestartCondition::None
+        && !has_ports
+        && container.command.len() + container.args.len() > 0
 }
 
 /// The keys of a service that a kind of finding is about.
