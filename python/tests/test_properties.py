@@ -122,5 +122,8 @@ def test_questions_equal_those_of_the_program(lab: Lab, program: Program) -> Non
         (size(lab, ["new/shop.yml"]), "size new/shop.yml --against scenario.yaml"),
     ]:
         printed = json.loads(program(f"{line} --format json"))
+        # Only the program relates findings to the lines of files.
+        for finding in printed["verdict"].get("findings", []):
+            finding.pop("review", None)
         assert answer.data() == printed, line
         assert bool(answer) == printed["verdict"]["passes"]
