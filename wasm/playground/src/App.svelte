@@ -52,7 +52,7 @@
     document.title = title ? `${title} · ${t.name}` : t.name;
   });
 
-  /** Whoever brings something of their own has finished the first minute. */
+  /** Opening your own content ends the first minute. */
   async function take(brought: Brought) {
     if (reader?.isTour) opened.closePage();
     if (!work) await workPart.then(tick);

@@ -2121,10 +2121,10 @@ export interface MessageArgs {
   /** A router without a valid entry point.
    * @example the router {router} needs the entry point {name}, which Traefik lacks */
   "proxy.no_entry_point": { router: string; name: string };
-  /** A router whose middleware nobody defines.
+  /** A router that names an undefined middleware.
    * @example the router {router} needs the middleware {name}, which Traefik lacks */
   "proxy.no_middleware": { router: string; name: string };
-  /** A router whose service nobody defines.
+  /** A router that names an undefined service.
    * @example the router {router} needs the service {name}, which Traefik lacks */
   "proxy.no_service": { router: string; name: string };
   /** A router that has to choose.

@@ -245,7 +245,7 @@ fn run_sequences(
 fn sequence_search(arguments: &args::Check, depth: u8, is_made_up: bool) -> SequenceSearch {
     let mut search = SequenceSearch::new(depth.into());
     search.lasting_ns = arguments.lasting;
-    // Every placement on a cluster that nobody has is not worth minutes.
+    // A full search takes minutes, and a sample is enough for a made-up cluster.
     search.run_count_max = arguments
         .runs
         .unwrap_or(if is_made_up { 10_000 } else { 100_000 }) as usize;

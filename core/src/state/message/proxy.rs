@@ -17,9 +17,9 @@ messages! {
     bad_rule(router: &str, version: &str) = "Traefik {version} cannot read the rule of the router {router}";
     /// A router without a valid entry point.
     no_entry_point(router: &str, name: &str) = "the router {router} needs the entry point {name}, which Traefik lacks";
-    /// A router whose middleware nobody defines.
+    /// A router that names an undefined middleware.
     no_middleware(router: &str, name: &str) = "the router {router} needs the middleware {name}, which Traefik lacks";
-    /// A router whose service nobody defines.
+    /// A router that names an undefined service.
     no_service(router: &str, name: &str) = "the router {router} needs the service {name}, which Traefik lacks";
     /// A router that has to choose.
     several_services(router: &str) = "the router {router} does not say which of several services it uses";

@@ -172,7 +172,7 @@ pub(super) fn compare(plan: &mut DeploymentPlan, [before, after]: [&Swarm; 2]) {
         .filter(|it| is_gone([before, after], it, &entrances))
     {
         let service = old.upstream.as_deref().unwrap_or_default();
-        // Whoever removes a label may mean it.
+        // The label may have been removed on purpose, so this does not fail the plan.
         add(
             &old.name,
             message::gone(&old.port.published_port.to_string(), service),
