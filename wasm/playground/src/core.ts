@@ -2909,7 +2909,7 @@ export interface VariantOutcome {
   answer: Message;
   /** What it takes for granted. */
   assumed: Assumption[];
-  /** What it changes in the shared story. */
+  /** What it changes in the scenario. */
   changes: string[];
   /** What the run has not reached. */
   cut_short: string[];
@@ -2929,7 +2929,7 @@ export interface VariantOutcome {
 
 /** One of them. */
 export interface VariantView {
-  /** What it changes in the shared story. */
+  /** What it changes in the scenario. */
   changes: string[];
   /** Its name. */
   name: string;

@@ -260,7 +260,10 @@ fn unreached(scenario: &Scenario, end: SimTime) -> Option<String> {
         .iter()
         .filter(|step| step.at > end)
         .map(|step| step.span.line);
-    let expectations = scenario.expectations.iter().filter(|it| matches!(it.when, When::At(at) | When::Always { from: at, .. } | When::Within { from: at, .. } if at > end));
+    let expectations = scenario.expectations.iter().filter(|it| {
+        matches!(it.when, When::At(at) | When::Always { from: at, .. } | When::Within { from: at, .. }
+            if at > end)
+    });
     let lines: Vec<String> = steps
         .chain(expectations.map(|it| it.span.line))
         .map(|line| format!("line {line}"))

@@ -1,4 +1,4 @@
-//! The key `variants`, which makes a scenario an experiment: each is a few changes to the shared story.
+//! The key `variants`, which makes a scenario an experiment: each is a few changes to the rest of it.
 
 use serde::{Deserialize, Serialize};
 

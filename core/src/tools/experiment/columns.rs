@@ -69,7 +69,15 @@ impl ExperimentColumn {
         let lost = imported
             .iter()
             .filter(|it| !nodes.contains(&it.node) && has_data(&it.service));
-        let lost: FlatSet<String> = lost.map(|it| format!("what becomes of the data of {} on {}: that node is gone; `down={1}` lets it fail instead", it.service, it.node)).collect();
+        let lost: FlatSet<String> = lost
+            .map(|it| {
+                format!(
+                    "what becomes of the data of {} on {}: that node is gone; \
+                     `down={1}` lets it fail instead",
+                    it.service, it.node
+                )
+            })
+            .collect();
         self.unknown.extend(lost);
         if end.overrides.start_delay_ns > 0
             && end.store.tasks().all(|it| end.start_delay_ns(it.id) == 0)

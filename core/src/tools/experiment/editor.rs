@@ -33,7 +33,7 @@ pub struct ExperimentView {
 pub struct VariantView {
     /// Its name.
     pub name: String,
-    /// What it changes in the shared story.
+    /// What it changes in the scenario.
     pub changes: Vec<String>,
     /// Its plain scenario.
     pub yaml: String,
@@ -66,7 +66,7 @@ pub enum ExperimentEdit {
     Question(String),
     /// Sets `hide_outcomes`.
     Hide(bool),
-    /// Makes changes to the shared story.
+    /// Makes changes to the scenario.
     Share(Vec<String>),
 }
 

@@ -411,7 +411,7 @@ impl Check {
         let mishaps: Vec<String> = mishaps.collect();
         let broken = promise.title();
         scenario.title = Some(mishaps.join(", ")).filter(|title| !title.is_empty());
-        // It is one run of the shared story.
+        // It is one run of the scenario without its variants.
         scenario.variants.clear();
         scenario.description = Some(format!("What this breaks: {broken}"));
         scenario

@@ -199,7 +199,9 @@ impl Findings {
         // The run without any fault has told of these.
         let is_told = |problem: &Problem| {
             promises.iter().any(|it| {
-                matches!((&it.promise, problem), (Requirement::Expected { line, .. }, Problem::Expectation(failed)) if *line == failed.line)
+                matches!((&it.promise, problem),
+                    (Requirement::Expected { line, .. }, Problem::Expectation(failed))
+                    if *line == failed.line)
                     && it.ways.iter().any(|way| way.mishaps.is_empty())
             })
         };

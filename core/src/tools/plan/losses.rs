@@ -45,7 +45,12 @@ pub(super) fn losses(simulation: &Simulation) -> (Vec<Loss>, Vec<String>) {
     let mut nodes: Vec<&Arc<Node>> = ready.filter(|node| running_on(node) > 0).collect();
     let (mut losses, mut unknown) = (Vec::new(), Vec::new());
     if nodes.len() > NODES_TRIED_MAX {
-        unknown.push(format!("what the loss of {} of {} nodes does: only the {NODES_TRIED_MAX} with the most tasks were tried", nodes.len() - NODES_TRIED_MAX, nodes.len()));
+        unknown.push(format!(
+            "what the loss of {} of {} nodes does: \
+             only the {NODES_TRIED_MAX} with the most tasks were tried",
+            nodes.len() - NODES_TRIED_MAX,
+            nodes.len()
+        ));
         nodes.order_by_key(|node| std::cmp::Reverse(running_on(node)));
         nodes.truncate(NODES_TRIED_MAX);
     }

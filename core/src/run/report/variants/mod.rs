@@ -27,7 +27,7 @@ use crate::state::message::{Message, experiment as message};
 pub struct VariantOutcome {
     /// Its name.
     pub name: String,
-    /// What it changes in the shared story.
+    /// What it changes in the scenario.
     pub changes: Vec<String>,
     /// The machines that it has, or lacks, unlike the first variant: `+manager4 (zone=a)`, `-worker3`.
     pub machines: Vec<String>,

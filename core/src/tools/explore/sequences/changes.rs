@@ -160,7 +160,9 @@ impl RemedyChange {
 
     /// Whether a built-in requirement no longer applies with it.
     pub(in crate::tools::explore) fn makes_void(&self, promise: &Requirement) -> bool {
-        matches!((self, promise), (Self::Spec(own, SpecEdit::Replicas(..) | SpecEdit::Order(_)), Requirement::Alone { service }) if own == service)
+        matches!((self, promise),
+            (Self::Spec(own, SpecEdit::Replicas(..) | SpecEdit::Order(_)), Requirement::Alone { service })
+            if own == service)
     }
 
     /// What it takes, whatever happens.
