@@ -6,6 +6,7 @@
 
 use serde::{Serialize, Serializer};
 
+use crate::base::collections::CollectTree as _;
 use crate::run::scenario::{NodeSetup, ParsedScenario, Scenario};
 use crate::state::context::Settings;
 use crate::state::engine::Image;
@@ -24,7 +25,7 @@ impl From<Scenario> for ParsedScenario {
             Some((node.name.clone(), version))
         });
         Self {
-            engine_versions: versions.collect(),
+            engine_versions: versions.collect_tree(),
             scenario,
             uses_well_known_images,
             ..Self::default()

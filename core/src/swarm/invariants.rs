@@ -11,7 +11,7 @@ use std::fmt;
 use std::sync::Arc;
 
 use super::Swarm;
-use crate::base::collections::{BTreeMap, BTreeSet};
+use crate::base::collections::{BTreeMap, BTreeSet, FlatMap};
 use crate::base::ids::{NetworkId, NodeId, ServiceId, TaskId};
 use crate::base::time::SimTime;
 use crate::state::context::{Components, Context};
@@ -304,7 +304,7 @@ type DescribeOwner<'s> = Box<dyn Fn() -> String + 's>;
 /// An object that an index of the store misses or misplaces.
 fn wrong_index(store: &Store) -> Option<String> {
     let mut by_service = BTreeSet::new();
-    let mut by_node: BTreeMap<NodeId, usize> = BTreeMap::new();
+    let mut by_node: FlatMap<NodeId, usize> = FlatMap::new();
     for task in store.tasks() {
         if let Some(service) = task.service_id {
             by_service.insert(service);

@@ -8,7 +8,7 @@
 //! Not modelled: a worker that was away while all managers it knew were replaced never finds the
 //! new ones.
 
-use crate::base::collections::{BTreeMap, BTreeSet, CopyOnWrite};
+use crate::base::collections::{BTreeSet, CopyOnWrite, FlatMap};
 use crate::base::ids::NodeId;
 use crate::base::rng::Stream;
 
@@ -20,7 +20,7 @@ const PARTS: u64 = 1_000;
 /// A worker's managers, with their weights.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Remotes {
-    weights: CopyOnWrite<BTreeMap<NodeId, i64>>,
+    weights: CopyOnWrite<FlatMap<NodeId, i64>>,
 }
 
 impl Remotes {

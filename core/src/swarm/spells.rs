@@ -10,7 +10,7 @@ use std::sync::Arc;
 use super::Swarm;
 use super::local_data::shared_storage;
 use super::quorum::Quorum;
-use crate::base::collections::{BTreeMap, BTreeSet, StableSort as _};
+use crate::base::collections::{BTreeSet, FlatMap, StableSort as _};
 use crate::base::ids::{ServiceId, TaskId};
 use crate::base::time::SimTime;
 use crate::node::agent::{Container, HealthState, TouchedContainers};
@@ -109,7 +109,7 @@ pub(crate) struct Spells {
     /// When the container of a task changes by itself.
     due: BTreeSet<(SimTime, TaskId)>,
     /// Shared, so that a fork only copies those that it changes.
-    services: BTreeMap<ServiceId, Arc<ServiceSpells>>,
+    services: FlatMap<ServiceId, Arc<ServiceSpells>>,
     quorum: SpellList,
 }
 

@@ -1,6 +1,6 @@
 //! A map for keys that are small numbers, with constant time per operation: a sparse set.
 
-use super::StableSort as _;
+use super::order_hot;
 
 /// A map from indices to values. It takes four bytes for each index up to the largest one, so use
 /// it for IDs, which count from zero, and only once per component.
@@ -79,7 +79,7 @@ impl<V> DenseMap<V> {
         }
         // Sorting the entries themselves would move large values many times.
         let mut indices: Vec<u32> = self.entries.iter().map(|&(index, _)| index).collect();
-        indices.order();
+        order_hot(&mut indices);
         for index in indices {
             if let Some(value) = self.remove(index) {
                 take(index, value);

@@ -168,6 +168,7 @@ impl<K: Ord, V> FlatMap<K, V> {
     }
 
     /// Inserts a value and returns the previous one.
+    #[inline(never)]
     pub fn insert(&mut self, key: K, value: V) -> Option<V> {
         match self.place(&key) {
             Ok(place) => Some(std::mem::replace(&mut self.list[place].1, value)),

@@ -3,7 +3,7 @@
 //! - [`BTreeMap`] and [`BTreeSet`] are the default. Natively, they are the standard library's.
 //! - [`FlatMap`] and [`FlatSet`] are sorted lists. Use them for what is small and touched by every
 //!   event: creating, iterating and dropping a tree is slow even if it is empty. They also suit what has
-//!   at most an entry per node or service: each kind of tree is some 7,000 lines for LLVM to optimise.
+//!   at most an entry per node or service, or grows at its end: each kind of tree is some 7,000 lines for LLVM to optimise.
 //! - [`SortedList`] and [`DenseMap`] hold the largest sets of tasks.
 //! - `CopyOnWrite` lets forks share any of them.
 //!
@@ -26,6 +26,7 @@ pub use dense_map::DenseMap;
 pub use map::FlatMap;
 pub use set::FlatSet;
 pub use sort::StableSort;
+pub(crate) use sort::order_hot;
 pub use sorted_list::SortedList;
 #[cfg(not(target_family = "wasm"))]
 pub use std::collections::{BTreeMap, BTreeSet};

@@ -1,7 +1,7 @@
 //! Stable sorting, with one implementation for all types and comparisons.
 //!
 //! The standard library's sort is compiled anew for each closure, which costs build time and, in
-//! WebAssembly, bytes. Only `order` uses it, natively: the scheduler sorts its long lists that way.
+//! WebAssembly, bytes. Only `order_hot` uses it directly, and only natively.
 //!
 //! Results only depend on the input, because all sorts are stable.
 
@@ -26,11 +26,7 @@ impl<T> StableSort<T> for [T] {
     where
         T: Ord,
     {
-        if cfg!(target_family = "wasm") {
-            order_by(self, T::cmp);
-        } else {
-            self.sort();
-        }
+        order_by(self, T::cmp);
     }
 
     fn order_by(&mut self, compare: impl FnMut(&T, &T) -> Ordering) {
@@ -42,31 +38,48 @@ impl<T> StableSort<T> for [T] {
     }
 }
 
-/// Sorts indices instead of elements, so that the code is shared by all types.
-pub(super) fn order_by<T>(list: &mut [T], mut compare: impl FnMut(&T, &T) -> Ordering) {
-    if list.is_sorted_by(|a, b| compare(a, b).is_le()) {
-        return;
-    }
-    let mut from = places(list.len(), &mut |a, b| {
-        compare(&list[a as usize], &list[b as usize])
-    });
-    // Applies the permutation in place, cycle by cycle.
-    for first in 0..u32::try_from(from.len()).unwrap_or(u32::MAX) {
-        let mut place = first;
-        loop {
-            let next = std::mem::replace(&mut from[place as usize], place);
-            if next == first {
-                break;
-            }
-            list.swap(place as usize, next as usize);
-            place = next;
-        }
+/// Like `order`, for lists that are sorted in every event or scheduler pass.
+pub(crate) fn order_hot<T: Ord>(list: &mut [T]) {
+    if cfg!(target_family = "wasm") {
+        list.order();
+    } else {
+        list.sort();
     }
 }
 
-/// The indices of the list in sorted order.
-fn places(count: usize, compare: &mut dyn FnMut(u32, u32) -> Ordering) -> Vec<u32> {
-    let mut places: Vec<u32> = (0..u32::try_from(count).unwrap_or(u32::MAX)).collect();
-    places.sort_by(|&a, &b| compare(a, b));
-    places
+/// Sorts indices instead of elements, so that the code is shared by all types.
+pub(super) fn order_by<T>(list: &mut [T], mut compare: impl FnMut(&T, &T) -> Ordering) {
+    let swaps = swaps(list.len(), &mut |a, b| compare(&list[a], &list[b]));
+    apply(swaps, list);
+}
+
+#[inline(never)]
+fn apply<T>(swaps: Vec<(usize, usize)>, list: &mut [T]) {
+    for (a, b) in swaps {
+        list.swap(a, b);
+    }
+}
+
+/// The swaps that sort a list.
+#[inline(never)]
+fn swaps(count: usize, compare: &mut dyn FnMut(usize, usize) -> Ordering) -> Vec<(usize, usize)> {
+    if (1..count).all(|index| compare(index - 1, index).is_le()) {
+        return Vec::new();
+    }
+    let mut from: Vec<usize> = (0..count).collect();
+    from.sort_by(|&a, &b| compare(a, b));
+    // Follows the permutation cycle by cycle.
+    let mut swaps = Vec::with_capacity(count);
+    for first in 0..count {
+        let mut place = first;
+        loop {
+            let next = std::mem::replace(&mut from[place], place);
+            if next == first {
+                break;
+            }
+            swaps.push((place, next));
+            place = next;
+        }
+    }
+    swaps
 }

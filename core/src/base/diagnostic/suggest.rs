@@ -2,6 +2,10 @@
 
 /// The candidate that is most similar to `word`, if any is similar enough. Among equals, the first.
 pub fn nearest<'a>(word: &str, candidates: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
+    nearest_of(word, &mut candidates.into_iter())
+}
+
+fn nearest_of<'a>(word: &str, candidates: &mut dyn Iterator<Item = &'a str>) -> Option<&'a str> {
     // Longer than any name. The comparison of longer words would only take time.
     const LENGTH_MAX: usize = 64;
     if word.len() > LENGTH_MAX {
@@ -25,8 +29,11 @@ pub fn nearest<'a>(word: &str, candidates: impl IntoIterator<Item = &'a str>) ->
 
 /// `a`, `b` or `c`: the words to choose from. If there are many, the last ones are only counted.
 pub fn quoted_list<'a>(words: impl IntoIterator<Item = &'a str>) -> String {
+    quote_all(&words.into_iter().collect::<Vec<_>>())
+}
+
+fn quote_all(words: &[&str]) -> String {
     const SHOWN_MAX: usize = 16;
-    let words: Vec<&str> = words.into_iter().collect();
     let shown: Vec<String> = words
         .iter()
         // The last word is no longer than "and 1 more".

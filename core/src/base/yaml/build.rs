@@ -7,7 +7,7 @@ use saphyr_parser::{Event, Parser, ScalarStyle as EventStyle, Span as EventSpan,
 
 use super::place::ScalarStyle;
 use super::tree::{MapEntry, NodeId, YamlDocument, YamlKind, YamlNode};
-use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _};
+use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _, FlatMap};
 use crate::base::diagnostic::{Code, Diagnostic, Diagnostics, SourceText};
 
 /// Limits on the size of a document.
@@ -54,7 +54,7 @@ impl<'a> YamlDocument<'a> {
             limits,
             nodes: Vec::new(),
             open: Vec::new(),
-            anchors: BTreeMap::new(),
+            anchors: FlatMap::new(),
             merged: 0,
             root: None,
             diagnostics: Diagnostics::new(),
@@ -87,7 +87,7 @@ struct TreeBuilder<'a> {
     nodes: Vec<YamlNode>,
     /// Lists and mappings that are not closed yet.
     open: Vec<OpenCollection>,
-    anchors: BTreeMap<usize, NodeId>,
+    anchors: FlatMap<usize, NodeId>,
     /// Number of entries visited for merge keys.
     merged: u32,
     root: Option<NodeId>,

@@ -1,4 +1,7 @@
 //! A serde deserializer for the document tree.
+//!
+//! Its generic methods are compiled for every type that is read. So they leave the work to functions that
+//! are neither generic nor inlined.
 
 use std::cell::RefCell;
 use std::fmt;
@@ -53,11 +56,7 @@ impl<'a> NodeDeserializer<'a> {
     }
 
     fn list<V: Visitor<'a>>(self, visitor: V) -> Result<V::Value, Error> {
-        let mut elements = Elements {
-            from: self,
-            all: Box::new(self.node.numbered_elements()),
-        };
-        self.locate(visitor.visit_seq(&mut elements))
+        self.locate(visitor.visit_seq(&mut Elements::of(self)))
     }
 
     fn map<V: Visitor<'a>>(
@@ -65,13 +64,32 @@ impl<'a> NodeDeserializer<'a> {
         visitor: V,
         fields: Option<&'static [&'static str]>,
     ) -> Result<V::Value, Error> {
-        let mut entries = Entries {
-            from: self,
-            all: Box::new(self.node.entries()),
-            fields,
-            current: None,
+        self.locate(visitor.visit_map(&mut Entries::of(self, fields)))
+    }
+
+    /// Reads text as written, even if it looks like a number.
+    #[inline(never)]
+    fn text(self, expected: &dyn Expected) -> Result<&'a str, Error> {
+        match (self.node.scalar(), self.node.text()) {
+            (Some(Scalar::Null), _) | (_, None) => self.expected(&words_of(expected)),
+            (_, Some(text)) => Ok(text),
+        }
+    }
+
+    /// Reads one of the known words.
+    #[inline(never)]
+    fn word(self, known: &'static [&'static str]) -> Result<&'a str, Error> {
+        let word = match (self.node.scalar(), self.node.text()) {
+            (Some(Scalar::Null), _) | (_, None) => {
+                let words = crate::base::diagnostic::quoted_list(known.iter().copied());
+                return self.expected(&words);
+            }
+            (_, Some(word)) => word,
         };
-        self.locate(visitor.visit_map(&mut entries))
+        if !known.contains(&word) {
+            return Err(Error::unknown_variant(word, known).at(self.node.id));
+        }
+        Ok(word)
     }
 
     /// Collects keys that the struct does not have.
@@ -136,12 +154,9 @@ impl<'a> Deserializer<'a> for NodeDeserializer<'a> {
         }
     }
 
-    /// Text is taken as written, even if it looks like a number.
     fn deserialize_str<V: Visitor<'a>>(self, visitor: V) -> Result<V::Value, Error> {
-        match (self.node.scalar(), self.node.text()) {
-            (Some(Scalar::Null), _) | (_, None) => self.expected(&words_of(&visitor)),
-            (_, Some(text)) => self.locate(visitor.visit_borrowed_str(text)),
-        }
+        let text = self.text(&visitor)?;
+        self.locate(visitor.visit_borrowed_str(text))
     }
 
     fn deserialize_string<V: Visitor<'a>>(self, visitor: V) -> Result<V::Value, Error> {
@@ -235,16 +250,7 @@ impl<'a> Deserializer<'a> for NodeDeserializer<'a> {
         known: &'static [&'static str],
         visitor: V,
     ) -> Result<V::Value, Error> {
-        let word = match (self.node.scalar(), self.node.text()) {
-            (Some(Scalar::Null), _) | (_, None) => {
-                let words = crate::base::diagnostic::quoted_list(known.iter().copied());
-                return self.expected(&words);
-            }
-            (_, Some(word)) => word,
-        };
-        if !known.contains(&word) {
-            return Err(Error::unknown_variant(word, known).at(self.node.id));
-        }
+        let word = self.word(known)?;
         self.locate(visitor.visit_enum(VariantName(word)))
     }
 
@@ -256,8 +262,8 @@ impl<'a> Deserializer<'a> for NodeDeserializer<'a> {
 }
 
 /// The expected value, as described by a visitor.
-fn words_of<'a, V: Visitor<'a>>(visitor: &V) -> String {
-    let words = (visitor as &dyn Expected).to_string();
+fn words_of(visitor: &dyn Expected) -> String {
+    let words = visitor.to_string();
     // The description of serde's own visitor for `String`.
     if words == "a string" {
         "text".to_owned()
@@ -272,9 +278,18 @@ struct Elements<'a> {
     all: Box<dyn Iterator<Item = (u32, NodeRef<'a>)> + 'a>,
 }
 
+impl<'a> Elements<'a> {
+    #[inline(never)]
+    fn of(from: NodeDeserializer<'a>) -> Self {
+        let all = Box::new(from.node.numbered_elements());
+        Self { from, all }
+    }
+}
+
 impl<'a> SeqAccess<'a> for Elements<'a> {
     type Error = Error;
 
+    #[inline(never)]
     fn next_element_seed<T: DeserializeSeed<'a>>(
         &mut self,
         seed: T,
@@ -299,6 +314,47 @@ struct Entries<'a> {
     current: Option<(NodeRef<'a>, NodeRef<'a>)>,
 }
 
+impl<'a> Entries<'a> {
+    #[inline(never)]
+    fn of(from: NodeDeserializer<'a>, fields: Option<&'static [&'static str]>) -> Self {
+        Self {
+            from,
+            all: Box::new(from.node.entries()),
+            fields,
+            current: None,
+        }
+    }
+
+    /// Goes to the next entry. A struct skips unknown keys and empty values.
+    #[inline(never)]
+    fn advance(&mut self) {
+        let fields = self.fields;
+        let counts = |(key, value): &(NodeRef<'a>, NodeRef<'a>)| {
+            let name = key.text().unwrap_or("");
+            fields.is_none_or(|fields| fields.contains(&name) && !value.is_null())
+        };
+        self.current = self.all.find(counts);
+    }
+
+    #[inline(never)]
+    fn value(&self) -> Result<NodeDeserializer<'a>, Error> {
+        match self.current {
+            Some((_, value)) => Ok(self.from.child(value)),
+            None => Err(Error::custom("a value was asked for before its key")),
+        }
+    }
+
+    /// Locates an error in the current value.
+    #[inline(never)]
+    fn below_key(&self, error: Error) -> Error {
+        let Some((key, value)) = self.current else {
+            return error;
+        };
+        let key = key.text().unwrap_or("").to_owned();
+        error.at(value.id).below(Segment::Key(key))
+    }
+}
+
 impl<'a> MapAccess<'a> for Entries<'a> {
     type Error = Error;
 
@@ -306,12 +362,7 @@ impl<'a> MapAccess<'a> for Entries<'a> {
         &mut self,
         seed: K,
     ) -> Result<Option<K::Value>, Error> {
-        let fields = self.fields;
-        let counts = |(key, value): &(NodeRef<'a>, NodeRef<'a>)| {
-            let name = key.text().unwrap_or("");
-            fields.is_none_or(|fields| fields.contains(&name) && !value.is_null())
-        };
-        self.current = self.all.find(counts);
+        self.advance();
         let Some((key, value)) = self.current else {
             return Ok(None);
         };
@@ -326,15 +377,10 @@ impl<'a> MapAccess<'a> for Entries<'a> {
         }
     }
 
+    #[inline(never)]
     fn next_value_seed<T: DeserializeSeed<'a>>(&mut self, seed: T) -> Result<T::Value, Error> {
-        let Some((key, value)) = self.current else {
-            return Err(Error::custom("a value was asked for before its key"));
-        };
-        let inner = self.from.child(value);
-        inner.locate(seed.deserialize(inner)).map_err(|error| {
-            let key = key.text().unwrap_or("").to_owned();
-            error.below(Segment::Key(key))
-        })
+        seed.deserialize(self.value()?)
+            .map_err(|error| self.below_key(error))
     }
 }
 

@@ -70,17 +70,20 @@ impl Error {
         }))
     }
 
+    #[inline(never)]
     pub(super) fn expected(what: &dyn fmt::Display) -> Self {
         Self::new(DecodeProblem::Expected(what.to_string()))
     }
 
     /// Sets the node, unless an inner one is already known.
+    #[inline(never)]
     pub(super) fn at(mut self, node: NodeId) -> Self {
         self.0.shown.get_or_insert(node);
         self.0.culprit.get_or_insert(node);
         self
     }
 
+    #[inline(never)]
     pub(super) fn below(mut self, segment: Segment) -> Self {
         self.0.path.push(segment);
         self

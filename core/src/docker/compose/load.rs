@@ -18,7 +18,7 @@ use super::types::{ServiceConfig, StackConfig, is_external};
 use super::value::{ComposeEntry, ComposeNode, ComposeValue};
 use super::volume;
 use crate::base::budget::TEXT_BYTES_MAX;
-use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _, StableSort as _};
+use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _, FlatMap, StableSort as _};
 use crate::base::diagnostic::Span;
 use crate::manager::control::is_image_reference;
 use crate::shell::{HostShells, absolute, directory};
@@ -148,7 +148,7 @@ pub(crate) fn referred_files(client: &HostShells, names: &[String]) -> BTreeMap<
 }
 
 /// The same, each with what it is for.
-pub(crate) fn file_uses(client: &HostShells, names: &[String]) -> BTreeMap<String, FileUse> {
+pub(crate) fn file_uses(client: &HostShells, names: &[String]) -> FlatMap<String, FileUse> {
     let all = referred(client, names, &named_files).into_iter();
     all.map(|(path, _, usage)| (path, usage)).collect_tree()
 }
@@ -414,7 +414,7 @@ fn minor_version(text: &str, span: Span) -> Result<u8, StackError> {
 }
 
 fn forbidden(root: &ComposeNode, purpose: Purpose) -> Result<(), StackError> {
-    let mut found = BTreeMap::new();
+    let mut found = FlatMap::new();
     let mut place = None;
     for service in section(root, "services") {
         for (key, why) in FORBIDDEN {
@@ -439,7 +439,7 @@ fn forbidden(root: &ComposeNode, purpose: Purpose) -> Result<(), StackError> {
 /// Docker's warnings about keys without effect.
 fn warnings(roots: &[&ComposeNode]) -> String {
     let mut unsupported = BTreeSet::new();
-    let mut deprecated = BTreeMap::new();
+    let mut deprecated = FlatMap::new();
     for service in roots.iter().flat_map(|root| section(root, "services")) {
         for key in SERVICE.keys {
             match key.effect {
@@ -462,7 +462,7 @@ fn warnings(roots: &[&ComposeNode]) -> String {
     text
 }
 
-fn explained(keys: &BTreeMap<&str, &str>) -> String {
+fn explained(keys: &FlatMap<&str, &str>) -> String {
     let lines = keys.iter().map(|(key, why)| format!("{key}: {why}"));
     lines.collect::<Vec<_>>().join("\n\n")
 }

@@ -21,7 +21,7 @@ use addresses::Addresses;
 use ports::Ports;
 use waiting::{AllocationObstacle, Waiting, WaitingKey};
 
-use crate::base::collections::{BTreeMap, BTreeSet, CopyOnWrite, FlatSet, StableSort as _};
+use crate::base::collections::{BTreeSet, CopyOnWrite, FlatMap, FlatSet, StableSort as _};
 use crate::base::ids::{NetworkId, NodeId, ServiceId, TaskId};
 use crate::base::time::{MINUTE, SimTime};
 use crate::state::context::Context;
@@ -43,15 +43,15 @@ pub struct Allocator {
     /// The ingress network.
     ingress: Option<NetworkId>,
     /// Networks by ID text, which specs may use instead of names.
-    networks_by_text: CopyOnWrite<BTreeMap<String, NetworkId>>,
+    networks_by_text: CopyOnWrite<FlatMap<String, NetworkId>>,
     /// Changes since the last commit.
     work: Vec<Work>,
     /// Tasks waiting for allocation.
     waiting: Waiting,
     /// Tasks with addresses that have to be freed later.
     holders: BTreeSet<TaskId>,
-    unallocated_networks: BTreeSet<NetworkId>,
-    unallocated_services: BTreeSet<ServiceId>,
+    unallocated_networks: FlatSet<NetworkId>,
+    unallocated_services: FlatSet<ServiceId>,
     /// Something was freed, so failed allocations may now succeed.
     is_freed: bool,
     /// Something was allocated that tasks may be waiting for.
@@ -81,8 +81,8 @@ impl Allocator {
             work: Vec::new(),
             waiting: Waiting::default(),
             holders: BTreeSet::new(),
-            unallocated_networks: BTreeSet::new(),
-            unallocated_services: BTreeSet::new(),
+            unallocated_networks: FlatSet::new(),
+            unallocated_services: FlatSet::new(),
             is_freed: false,
             is_ready: true,
             last_retry: context.now,

@@ -1,12 +1,12 @@
 //! A set of numbers, stored as ranges, so that gaps are found without iterating over the numbers.
 
-use crate::base::collections::BTreeMap;
+use crate::base::collections::FlatMap;
 
 /// A set of numbers. Adjacent ones share a range.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Ranges {
     /// The last number of each range, by its first.
-    last_by_first: BTreeMap<u32, u32>,
+    last_by_first: FlatMap<u32, u32>,
 }
 
 impl Ranges {

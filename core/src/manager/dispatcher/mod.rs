@@ -14,7 +14,7 @@ mod heartbeat;
 
 use heartbeat::Heartbeat;
 
-use crate::base::collections::{BTreeMap, DenseMap, SortedList};
+use crate::base::collections::{BTreeMap, DenseMap, FlatMap, SortedList};
 use crate::base::ids::{NodeId, TaskId};
 use crate::base::kernel::Timer;
 use crate::base::time::{HOUR, MILLISECOND, SECOND, SimTime};
@@ -49,7 +49,7 @@ pub struct Dispatcher {
     is_armed: bool,
     outgoing: BTreeMap<NodeId, Outgoing>,
     /// The timers of silent nodes: first until the node is DOWN, then until its tasks are ORPHANED.
-    silent: BTreeMap<NodeId, Timer>,
+    silent: FlatMap<NodeId, Timer>,
     heartbeat: Heartbeat,
 }
 

@@ -12,7 +12,7 @@ use super::slot::{self, Slot};
 use super::task::{is_invalid_node, is_on_invalid_node, new_task};
 use super::task_init::check_tasks;
 use super::update::{SlotOrder, UpdateSupervisor};
-use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _, FlatSet, StableSort as _};
+use crate::base::collections::{BTreeMap, BTreeSet, FlatSet, StableSort as _};
 use crate::base::ids::{NodeId, ServiceId, TaskId};
 use crate::state::context::Context;
 use crate::state::facts::{HasFuture, StateFacts};
@@ -169,7 +169,7 @@ impl ReplicatedOrchestrator {
             self.update(context, service, live, SlotOrder::Given);
             return;
         }
-        let used: BTreeSet<SlotKey> = live.iter().map(|slot| slot.key).collect_tree();
+        let used: FlatSet<SlotKey> = live.iter().map(|slot| slot.key).collect();
         let missing_count = wanted_count - live.len();
         let Context { store, now, .. } = context;
         let (now, cluster) = (*now, Arc::clone(store.cluster()));

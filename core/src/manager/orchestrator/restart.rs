@@ -8,7 +8,7 @@
 use std::sync::Arc;
 
 use super::task::{new_task, restart_policy};
-use crate::base::collections::{BTreeMap, BTreeSet, DenseMap, StableSort as _, VecDeque};
+use crate::base::collections::{BTreeMap, BTreeSet, DenseMap, FlatMap, StableSort as _, VecDeque};
 use crate::base::ids::{IdTexts, ServiceId, TaskId};
 use crate::base::kernel::{EventQueue, Timer};
 use crate::base::time::{MINUTE, SimTime};
@@ -30,13 +30,13 @@ pub struct RestartSupervisor {
     delays: DenseMap<DelayedStart>,
     /// Old tasks that have to stop first, each with the replacement that waits for it.
     awaited: BTreeSet<(TaskId, TaskId)>,
-    history: BTreeMap<ServiceId, BTreeMap<SlotKey, RestartHistory>>,
+    history: FlatMap<ServiceId, BTreeMap<SlotKey, RestartHistory>>,
     generation: u32,
     ended_starts: u64,
     /// Delayed tasks that updates wait for, with their service.
     watched: DenseMap<ServiceId>,
     /// Those whose delayed start is over.
-    ended: BTreeMap<ServiceId, Vec<TaskId>>,
+    ended: FlatMap<ServiceId, Vec<TaskId>>,
 }
 
 /// A replacement that is not allowed to run yet.

@@ -34,7 +34,7 @@ mod wishes;
 
 use std::sync::Arc;
 
-use crate::base::collections::{BTreeMap, BTreeSet, StableSort as _};
+use crate::base::collections::{BTreeSet, FlatMap, StableSort as _};
 use crate::base::ids::{IdTexts, ServiceId, TaskId};
 use crate::base::rng::Stream;
 use crate::base::time::{MILLISECOND, SECOND, SimTime};
@@ -508,7 +508,7 @@ impl Scheduler {
     /// Empties the queue. Tasks with a spec version are grouped by service and version; the others
     /// are returned by age.
     fn drain_queue(&mut self) -> (Vec<Vec<Arc<Task>>>, Vec<Arc<Task>>) {
-        let mut groups: BTreeMap<(Option<ServiceId>, u64), Vec<Arc<Task>>> = BTreeMap::new();
+        let mut groups: FlatMap<(Option<ServiceId>, u64), Vec<Arc<Task>>> = FlatMap::new();
         let mut one_offs = Vec::new();
         for id in self.queue.take() {
             let Some(task) = self.view.known_task(id) else {

@@ -13,7 +13,7 @@ use super::order::OrderKey;
 use super::tree::{Candidates, DecisionTree, SpreadPreference};
 use super::view::SchedulerView;
 use super::wishes::Wishes;
-use crate::base::collections::StableSort as _;
+use crate::base::collections::{StableSort as _, order_hot};
 use crate::base::ids::{IdTexts, NodeId, ServiceId};
 use crate::base::rng::Stream;
 use crate::base::time::SimTime;
@@ -379,12 +379,12 @@ impl<O: Observer> Descent<'_, '_, O> {
         let candidates = std::mem::take(&mut self.tree.vertices[leaf].candidates);
         match candidates {
             Candidates::Few(mut ordered) => {
-                ordered.order();
+                order_hot(&mut ordered);
                 ordered
             }
             Candidates::Heap(heap) => {
                 let mut ordered = heap.into_vec();
-                ordered.order();
+                order_hot(&mut ordered);
                 ordered
             }
             Candidates::Ordered(mut ordered) => {
@@ -398,7 +398,7 @@ impl<O: Observer> Descent<'_, '_, O> {
                         ordered.swap_remove(index);
                     }
                 }
-                ordered.order();
+                order_hot(&mut ordered);
                 ordered
             }
         }

@@ -1,6 +1,6 @@
 //! The queue of tasks waiting for a round.
 
-use crate::base::collections::StableSort as _;
+use crate::base::collections::order_hot;
 use crate::base::ids::TaskId;
 
 /// A set of tasks that is filled mostly in order of age and emptied as a whole: a list, plus a flag
@@ -39,7 +39,7 @@ impl TaskQueue {
     pub(super) fn take(&mut self) -> Vec<TaskId> {
         let mut list = std::mem::take(&mut self.list);
         if !list.is_sorted() {
-            list.order();
+            order_hot(&mut list);
         }
         // The first of two equal entries clears the flag, so the second is dropped.
         list.retain(|task| std::mem::replace(&mut self.marks[task.index()], false));
@@ -54,7 +54,7 @@ impl TaskQueue {
             .copied()
             .filter(|&task| self.contains(task))
             .collect();
-        list.order();
+        order_hot(&mut list);
         list.dedup();
         list
     }

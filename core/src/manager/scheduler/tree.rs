@@ -5,7 +5,7 @@
 //! filtered. Each leaf keeps the best ones, at most as many as there are tasks to place.
 
 use super::order::OrderKey;
-use crate::base::collections::{BTreeMap, BinaryHeap};
+use crate::base::collections::{BinaryHeap, FlatMap};
 use crate::state::constraint::{ENGINE_LABEL_PREFIX, NODE_LABEL_PREFIX, strip_prefix_fold};
 use crate::state::model::Node;
 
@@ -53,7 +53,7 @@ pub(super) struct Vertex {
     /// Active tasks of the service in this subtree when the tree was built; not updated.
     pub(super) tasks: i64,
     /// Branches by label value, in bytewise order.
-    pub(super) branches: BTreeMap<Box<str>, usize>,
+    pub(super) branches: FlatMap<Box<str>, usize>,
     /// The best candidates of a leaf.
     pub(super) candidates: Candidates,
 }

@@ -12,9 +12,7 @@ use std::sync::Arc;
 use super::counts::CountsByNode;
 use super::generic;
 use super::volumes::VolumeSet;
-use crate::base::collections::{
-    BTreeMap, BTreeSet, CopyOnWrite, FlatMap, StableSort as _, VecDeque,
-};
+use crate::base::collections::{BTreeSet, CopyOnWrite, FlatMap, StableSort as _, VecDeque};
 use crate::base::ids::{NodeId, ServiceId, TaskId};
 use crate::base::time::{MINUTE, SimTime};
 use crate::state::facts::{HasFuture, StateFacts};
@@ -37,7 +35,7 @@ pub struct SchedulerView {
     /// The number of node entries ever created, to detect tasks counted on an earlier entry.
     entries_made: u32,
     known: Vec<KnownTask>,
-    active_by_service: BTreeMap<Option<ServiceId>, CopyOnWrite<CountsByNode>>,
+    active_by_service: FlatMap<Option<ServiceId>, CopyOnWrite<CountsByNode>>,
     failures: FlatMap<FailureKey, FlatMap<NodeId, VecDeque<SimTime>>>,
     volumes: VolumeSet,
     /// Incremented by everything that can change the result of a filter.
@@ -66,7 +64,7 @@ pub struct NodeInfo {
     pub node: Arc<Node>,
     reserved_cpu_nano: i64,
     reserved_memory_bytes: i64,
-    generic_holders: BTreeMap<TaskId, Vec<GenericResource>>,
+    generic_holders: FlatMap<TaskId, Vec<GenericResource>>,
     entry: u32,
 }
 
@@ -175,7 +173,7 @@ impl SchedulerView {
                 node: Arc::clone(node),
                 reserved_cpu_nano: 0,
                 reserved_memory_bytes: 0,
-                generic_holders: BTreeMap::new(),
+                generic_holders: FlatMap::new(),
                 entry: self.entries_made,
             });
         }

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use super::container::StopRequest;
 use super::log::ContainerLog;
 use super::{Container, ContainerEvent, ContainerOf, container_id, hostname_of, timing};
-use crate::base::collections::{BTreeMap, FlatSet, VecDeque};
+use crate::base::collections::{FlatMap, FlatSet, VecDeque};
 use crate::base::ids::TaskId;
 use crate::base::time::{MILLISECOND, SECOND, SimTime};
 use crate::state::api::ContainerSettings;
@@ -31,11 +31,11 @@ const STABLE_NS: u64 = 10 * SECOND;
 /// The standalone containers of all machines.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Standalones {
-    present: BTreeMap<TaskId, Arc<Standalone>>,
+    present: FlatMap<TaskId, Arc<Standalone>>,
     /// Those by `HOST/NAME`.
-    by_name: BTreeMap<Arc<str>, TaskId>,
+    by_name: FlatMap<Arc<str>, TaskId>,
     /// Those by the ID that users see.
-    by_id: BTreeMap<Arc<str>, TaskId>,
+    by_id: FlatMap<Arc<str>, TaskId>,
     /// The containers that were changed since the supervisor last took them.
     pub(crate) touched: FlatSet<TaskId>,
     removed: VecDeque<(SimTime, Arc<Standalone>)>,

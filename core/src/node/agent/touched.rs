@@ -1,6 +1,6 @@
 //! Which containers may have changed, so that an event does not need a scan of all of them.
 
-use crate::base::collections::StableSort as _;
+use crate::base::collections::order_hot;
 use crate::base::ids::{NodeId, TaskId};
 use crate::state::store::Store;
 
@@ -26,11 +26,11 @@ impl TouchedContainers {
 
     /// Each task once, in order.
     pub(crate) fn into_tasks(mut self, store: &Store) -> Vec<TaskId> {
-        self.nodes.order();
+        order_hot(&mut self.nodes);
         self.nodes.dedup();
         let of_nodes = self.nodes.iter().flat_map(|&it| store.tasks_of_node(it));
         self.tasks.extend(of_nodes.map(|it| it.id));
-        self.tasks.order();
+        order_hot(&mut self.tasks);
         self.tasks.dedup();
         self.tasks
     }

@@ -10,7 +10,7 @@
 use std::sync::Arc;
 
 use super::MeshView;
-use crate::base::collections::{BTreeMap, StableSort as _};
+use crate::base::collections::{FlatMap, StableSort as _};
 use crate::base::ids::{NetworkId, NodeId, ServiceId, TaskId};
 use crate::base::rng::Stream;
 use crate::base::time::{MILLISECOND, SECOND, SimTime};
@@ -132,7 +132,7 @@ pub(crate) fn facts_of(
 
 /// The gossip delay of each task's changes to one node, computed on demand.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Delays(BTreeMap<TaskId, u64>);
+pub(crate) struct Delays(FlatMap<TaskId, u64>);
 
 /// A period in which a node learns nothing about the endpoints of another, or about its own.
 #[derive(Clone, Copy)]

@@ -32,7 +32,7 @@ mod setup;
 
 pub use setup::{Arrivals, ClientSetup, TrafficTarget};
 
-use crate::base::collections::{BTreeMap, CopyOnWrite, FlatMap, FlatSet};
+use crate::base::collections::{BTreeMap, CopyOnWrite, FlatMap, FlatSet, StableSort as _};
 use std::sync::Arc;
 
 use crate::base::ids::{NodeId, TaskId};
@@ -104,7 +104,7 @@ impl Traffic {
             ..Self::default()
         };
         // A rehearsal has a client for each published port, and there can be thousands.
-        let mut of_ports = BTreeMap::new();
+        let mut of_ports = FlatMap::new();
         for setup in setups {
             let (address, protocol) = (Address::of(&setup.target), setup.protocol);
             let number = match address {
@@ -437,7 +437,7 @@ fn answered(backends: &[Backend], client: u32) -> Vec<(TaskId, NodeId, u64)> {
         .map(|it| (it.task, it.node, it.answered[client as usize]))
         .filter(|(.., count)| *count > 0)
         .collect();
-    tasks.sort_unstable();
+    tasks.order();
     tasks
 }
 

@@ -13,7 +13,7 @@ use std::sync::Arc;
 
 use serde::Serialize;
 
-use crate::base::collections::{BTreeMap, BTreeSet, FlatMap};
+use crate::base::collections::{BTreeMap, FlatMap, FlatSet};
 use crate::base::ids::{NodeId, ServiceId, TaskId};
 use crate::base::time::{MILLISECOND, SimTime, format_duration};
 use crate::run::simulation::Simulation;
@@ -168,9 +168,9 @@ pub fn json(simulation: &Simulation) -> String {
 #[derive(Clone, Debug, Default)]
 pub struct AvailabilityWatch {
     now: SimTime,
-    services: BTreeMap<ServiceId, ServiceCounts>,
+    services: FlatMap<ServiceId, ServiceCounts>,
     /// Services that have changed at the current time.
-    changed: BTreeSet<ServiceId>,
+    changed: FlatSet<ServiceId>,
     /// The running tasks, with their services and nodes.
     running: BTreeMap<TaskId, (ServiceId, NodeId)>,
     /// Whether [`Availability::series`] is left empty.

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use super::check::Checker;
 use super::{Existing, NodeSetup};
-use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _};
+use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _, FlatMap};
 use crate::base::diagnostic::Code;
 use crate::base::yaml::NodeRef;
 use crate::state::model::ServiceMode;
@@ -102,7 +102,7 @@ pub(super) fn lower(
     checker: &mut Checker<'_>,
 ) -> Option<Vec<ExistingTask>> {
     let (file, tree) = (file?, tree?);
-    let services: BTreeMap<&str, ServiceMode> = existing
+    let services: FlatMap<&str, ServiceMode> = existing
         .services
         .iter()
         .map(|placed| (placed.what.name.as_str(), placed.what.mode.to_model()))
@@ -168,11 +168,11 @@ pub(super) fn lower(
 pub(super) fn raise(existing: &Existing) -> Option<TasksFile> {
     let tasks = existing.tasks.as_ref()?;
     let services = existing.services.iter();
-    let modes: BTreeMap<&str, ServiceMode> = services
+    let modes: FlatMap<&str, ServiceMode> = services
         .map(|placed| (placed.what.name.as_str(), placed.what.mode.to_model()))
         .collect_tree();
     let mut file = TasksFile::new();
-    let mut next: BTreeMap<&str, u64> = BTreeMap::new();
+    let mut next: FlatMap<&str, u64> = FlatMap::new();
     for task in tasks {
         let mode = modes.get(task.service.as_str()).copied();
         let mode = mode.unwrap_or(ServiceMode::Global);

@@ -3,7 +3,8 @@
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
-use crate::state::api::ServiceSpec;
+use crate::base::collections::CollectTree as _;
+use crate::state::api::{ServiceSpec, from_exact_value};
 
 /// The fields that differ; `null` for one that the earlier spec lacks.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -29,7 +30,7 @@ impl SpecPatch {
         }
         let mut all = fields(present);
         merge(&mut all, &self.0);
-        serde_json::from_value(Value::Object(all)).map_err(|error| error.to_string())
+        from_exact_value(Value::Object(all))
     }
 }
 
@@ -44,7 +45,7 @@ fn fields(spec: &ServiceSpec) -> Map<String, Value> {
 
 fn differences(from: &Map<String, Value>, to: &Map<String, Value>) -> Map<String, Value> {
     let gone = from.keys().filter(|key| !to.contains_key(*key));
-    let mut patch: Map<String, Value> = gone.map(|key| (key.clone(), Value::Null)).collect();
+    let mut patch: Map<String, Value> = gone.map(|key| (key.clone(), Value::Null)).collect_tree();
     for (key, value) in to {
         let changed = match (from.get(key), value) {
             (Some(old), new) if old == new => continue,

@@ -91,15 +91,25 @@ impl Simulation {
         mut condition: impl FnMut(&mut Self) -> bool,
     ) -> Halt {
         while condition(self) {
-            match self.next_at() {
-                None if self.is_over_budget() => return Halt::EventLimit,
-                None => return Halt::Idle,
-                Some(at) if at > limit.until => return Halt::TimeLimit,
-                Some(_) if self.moment().events >= limit.events => return Halt::EventLimit,
-                Some(_) => self.step(),
-            };
+            if let Some(halt) = self.step_within(limit) {
+                return halt;
+            }
         }
         Halt::Condition
+    }
+
+    /// Processes the next event, or says why not.
+    fn step_within(&mut self, limit: RunLimit) -> Option<Halt> {
+        match self.next_at() {
+            None if self.is_over_budget() => Some(Halt::EventLimit),
+            None => Some(Halt::Idle),
+            Some(at) if at > limit.until => Some(Halt::TimeLimit),
+            Some(_) if self.moment().events >= limit.events => Some(Halt::EventLimit),
+            Some(_) => {
+                self.step();
+                None
+            }
+        }
     }
 
     /// Runs to just before a moment: none of its events has happened yet.

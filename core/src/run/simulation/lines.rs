@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use serde::Serialize;
 
-use crate::base::collections::BTreeMap;
+use crate::base::collections::FlatMap;
 use crate::base::time::SimTime;
 use crate::docker::cli::{CommandOutput, Failure};
 use crate::run::scenario::Step;
@@ -66,7 +66,7 @@ struct RunningLine {
 /// The commands of a run that are still running or have failed, and faults that had no effect.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Lines {
-    open: BTreeMap<u32, RunningLine>,
+    open: FlatMap<u32, RunningLine>,
     failed: Vec<Arc<FailedLine>>,
     idle_faults: Vec<IdleFault>,
     /// A command whose whole output is wanted, with that output.

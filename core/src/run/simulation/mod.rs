@@ -82,10 +82,21 @@ pub enum End {
 }
 
 /// A running scenario.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub struct Simulation {
     history: History<Stage>,
     until: Option<SimTime>,
+}
+
+// A derived `clone` is inline: each codegen unit that forks a run would compile the whole state's.
+impl Clone for Simulation {
+    #[inline(never)]
+    fn clone(&self) -> Self {
+        Self {
+            history: self.history.clone(),
+            until: self.until,
+        }
+    }
 }
 
 impl Simulation {

@@ -6,8 +6,10 @@
 
 use std::fmt;
 
-use serde::de::value::{MapDeserializer, SeqDeserializer};
-use serde::de::{self, DeserializeOwned, Deserializer, IntoDeserializer, Unexpected, Visitor};
+use serde::de::value::SeqDeserializer;
+use serde::de::{
+    self, DeserializeOwned, DeserializeSeed, Deserializer, IntoDeserializer, Unexpected, Visitor,
+};
 use serde::forward_to_deserialize_any;
 use serde_json::{Map, Value};
 
@@ -43,16 +45,58 @@ pub fn from_body<T: DeserializeOwned>(body: &str) -> Result<T, BodyError> {
         "" => Value::Null,
         body => serde_json::from_str(body).map_err(|error| BodyError::Json(error.to_string()))?,
     };
-    T::deserialize(Go(value))
+    T::deserialize(Decoder {
+        value,
+        rules: Rules::Go,
+    })
 }
 
-/// A value that is decoded by Go's rules.
+/// Decodes an object of the API as it was serialized: keys and words are exact, and zero values count.
 ///
-/// Its methods are compiled for every type of the API. So they call each method of a visitor with one type
-/// only, and leave the work to functions that are not generic.
-struct Go(Value);
+/// `serde_json::from_value` would compile another decoder for each type in it.
+pub(crate) fn from_exact_value<T: DeserializeOwned>(value: Value) -> Result<T, String> {
+    T::deserialize(Decoder {
+        value,
+        rules: Rules::Exact,
+    })
+    .map_err(|(BodyError::Json(why) | BodyError::Word(why))| why)
+}
 
-impl IntoDeserializer<'_, BodyError> for Go {
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Rules {
+    Go,
+    Exact,
+}
+
+/// Decodes one value.
+///
+/// Its generic methods are compiled for every type of the API. So they call each method of a visitor with one
+/// type only, and leave the work to functions that are neither generic nor inlined.
+struct Decoder {
+    value: Value,
+    rules: Rules,
+}
+
+impl Decoder {
+    /// The fields of a struct.
+    #[inline(never)]
+    fn fields(
+        self,
+        name: &str,
+        known: &[&str],
+        expected: &dyn de::Expected,
+    ) -> Result<Entries, BodyError> {
+        let fields = match (self.value, self.rules) {
+            (Value::Object(given), Rules::Exact) => given,
+            (Value::Object(given), Rules::Go) => known_fields(name, known, given),
+            (Value::Null, Rules::Go) => known_fields(name, known, Map::new()),
+            (other, _) => return Err(wrong_type(&other, expected)),
+        };
+        Ok(Entries::of(fields, self.rules))
+    }
+}
+
+impl IntoDeserializer<'_, BodyError> for Decoder {
     type Deserializer = Self;
 
     fn into_deserializer(self) -> Self {
@@ -60,16 +104,13 @@ impl IntoDeserializer<'_, BodyError> for Go {
     }
 }
 
-impl<'de> Deserializer<'de> for Go {
+impl<'de> Deserializer<'de> for Decoder {
     type Error = BodyError;
 
     fn deserialize_any<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, BodyError> {
-        match self.0 {
-            Value::Array(items) => {
-                let mut items = SeqDeserializer::new(items.into_iter().map(Go));
-                visitor.visit_seq(&mut items)
-            }
-            Value::Object(fields) => visitor.visit_map(entries(fields)),
+        match self.value {
+            Value::Array(items) => visitor.visit_seq(&mut elements(items, self.rules)),
+            Value::Object(fields) => visitor.visit_map(&mut Entries::of(fields, self.rules)),
             Value::Null => visitor.visit_unit(),
             Value::Bool(value) => visitor.visit_bool(value),
             Value::String(text) => visitor.visit_string(text),
@@ -82,15 +123,15 @@ impl<'de> Deserializer<'de> for Go {
     }
 
     fn deserialize_option<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, BodyError> {
-        match self.0 {
+        match self.value {
             Value::Null => visitor.visit_none(),
             _ => visitor.visit_some(self),
         }
     }
 
     fn deserialize_string<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, BodyError> {
-        match self.0 {
-            Value::Null => visitor.visit_str(""),
+        match self.value {
+            Value::Null if self.rules == Rules::Go => visitor.visit_str(""),
             _ => self.deserialize_any(visitor),
         }
     }
@@ -101,12 +142,8 @@ impl<'de> Deserializer<'de> for Go {
         known: &'static [&'static str],
         visitor: V,
     ) -> Result<V::Value, BodyError> {
-        let given = match self.0 {
-            Value::Null => Map::new(),
-            Value::Object(given) => given,
-            other => return Err(wrong_type(&other, &visitor)),
-        };
-        visitor.visit_map(entries(known_fields(name, known, given)))
+        let mut fields = self.fields(name, known, &visitor)?;
+        visitor.visit_map(&mut fields)
     }
 
     fn deserialize_enum<V: Visitor<'de>>(
@@ -115,20 +152,15 @@ impl<'de> Deserializer<'de> for Go {
         variants: &'static [&'static str],
         visitor: V,
     ) -> Result<V::Value, BodyError> {
-        let Value::String(word) = self.0 else {
-            let read = self.0.deserialize_enum(name, variants, visitor);
-            return read.map_err(|error| BodyError::Json(error.to_string()));
-        };
-        let is_exact = matches!(name, "FailureAction" | "UpdateOrder");
-        let is_meant =
-            |variant: &&&str| **variant == word || !is_exact && variant.eq_ignore_ascii_case(&word);
-        let meant = match (variants.iter().find(is_meant), name) {
-            (Some(variant), _) => *variant,
-            // The engine treats unknown words as the first variant.
-            (None, "PortProtocol" | "PublishMode") => variants[0],
-            (None, _) => return Err(BodyError::Word(unknown_word(name, &word))),
-        };
-        visitor.visit_enum(meant.into_deserializer())
+        match (self.value, self.rules) {
+            (Value::String(word), Rules::Go) => {
+                visitor.visit_enum(meant_variant(name, variants, &word)?.into_deserializer())
+            }
+            (value, _) => {
+                let read = value.deserialize_enum(name, variants, visitor);
+                read.map_err(de::Error::custom)
+            }
+        }
     }
 
     forward_to_deserialize_any! {
@@ -137,8 +169,66 @@ impl<'de> Deserializer<'de> for Go {
     }
 }
 
-fn entries<'de>(fields: Map<String, Value>) -> impl de::MapAccess<'de, Error = BodyError> {
-    MapDeserializer::new(fields.into_iter().map(|(key, value)| (key, Go(value))))
+fn elements<'de>(items: Vec<Value>, rules: Rules) -> impl de::SeqAccess<'de, Error = BodyError> {
+    SeqDeserializer::new(items.into_iter().map(move |value| Decoder { value, rules }))
+}
+
+/// Iterates over the entries of an object.
+struct Entries {
+    rest: serde_json::map::IntoIter,
+    current: (String, Value),
+    rules: Rules,
+}
+
+impl Entries {
+    fn of(fields: Map<String, Value>, rules: Rules) -> Self {
+        Self {
+            rest: fields.into_iter(),
+            current: Default::default(),
+            rules,
+        }
+    }
+
+    /// Goes to the next entry, and returns its key.
+    #[inline(never)]
+    fn advance(&mut self) -> Option<&str> {
+        self.current = self.rest.next()?;
+        Some(&self.current.0)
+    }
+}
+
+impl<'de> de::MapAccess<'de> for Entries {
+    type Error = BodyError;
+
+    fn next_key_seed<K: DeserializeSeed<'de>>(
+        &mut self,
+        seed: K,
+    ) -> Result<Option<K::Value>, BodyError> {
+        match self.advance() {
+            Some(key) => seed.deserialize(key.into_deserializer()).map(Some),
+            None => Ok(None),
+        }
+    }
+
+    #[inline(never)]
+    fn next_value_seed<T: DeserializeSeed<'de>>(&mut self, seed: T) -> Result<T::Value, BodyError> {
+        let (value, rules) = (self.current.1.take(), self.rules);
+        seed.deserialize(Decoder { value, rules })
+    }
+}
+
+/// The variant of an enum that the engine takes a word for.
+#[inline(never)]
+fn meant_variant<'v>(name: &str, variants: &[&'v str], word: &str) -> Result<&'v str, BodyError> {
+    let is_exact = matches!(name, "FailureAction" | "UpdateOrder");
+    let is_meant =
+        |variant: &&&str| **variant == word || !is_exact && variant.eq_ignore_ascii_case(word);
+    match (variants.iter().find(is_meant), name) {
+        (Some(variant), _) => Ok(variant),
+        // The engine treats unknown words as the first variant.
+        (None, "PortProtocol" | "PublishMode") => Ok(variants[0]),
+        (None, _) => Err(BodyError::Word(unknown_word(name, word))),
+    }
 }
 
 /// The given values of the fields of a struct, under their exact names.
@@ -228,6 +318,24 @@ mod tests {
             (0, UpdateOrder::StartFirst)
         );
         assert_eq!(spec.task.restart, Some(model::RestartPolicy::default()));
+    }
+
+    #[test]
+    fn exact_values_are_read_as_serde_json_reads_them() {
+        for text in [
+            r#"{"Name": "", "Labels": {"a": ""}, "UpdateConfig": {"Monitor": 0}}"#,
+            r#"{"Mode": {"Global": {}}, "RollbackConfig": {"Order": "start-first"}}"#,
+            r#"{"EndpointSpec": {"Ports": [{"Protocol": "udp", "TargetPort": 53}]}}"#,
+            r#"{"EndpointSpec": {"Ports": [{"Protocol": "UDP"}]}}"#,
+            r#"{"name": "web"}"#,
+            r#"{"Labels": {"a": null}}"#,
+            r#"{"TaskTemplate": null}"#,
+            r#"{"Mode": {"Replicated": {"Replicas": -1}}}"#,
+        ] {
+            let value: Value = serde_json::from_str(text).expect("JSON");
+            let expected = serde_json::from_value::<ServiceSpec>(value.clone());
+            assert_eq!(from_exact_value(value).ok(), expected.ok(), "{text}");
+        }
     }
 
     #[test]

@@ -32,6 +32,7 @@ pub use container::{
     PortMap, PortSummary, parse_port_key, port_key,
 };
 pub use data::{ConfigSpec, DataSpec, SecretSpec};
+pub(crate) use go_json::from_exact_value;
 pub use go_json::{BodyError, from_body};
 pub use image::{
     AuthConfig, ImageConfig, ImageDeleted, ImageInspect, ImageSummary, ImagesPruned, LoggedIn,

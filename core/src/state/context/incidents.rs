@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::base::collections::BTreeMap;
+use crate::base::collections::FlatMap;
 use crate::base::ids::ServiceId;
 use crate::base::time::SimTime;
 use crate::state::engine::bugs::EngineBug;
@@ -25,10 +25,10 @@ pub(crate) struct LeftData {
 /// The incidents of a run, each with the last time at which it happened.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Incidents {
-    left_data: Arc<BTreeMap<LeftData, SimTime>>,
-    rollbacks: Arc<BTreeMap<ServiceId, SimTime>>,
+    left_data: Arc<FlatMap<LeftData, SimTime>>,
+    rollbacks: Arc<FlatMap<ServiceId, SimTime>>,
     /// The services that have met the conditions of a bug, with their names.
-    triggers: Arc<BTreeMap<(EngineBug, ServiceId), String>>,
+    triggers: Arc<FlatMap<(EngineBug, ServiceId), String>>,
 }
 
 impl Incidents {

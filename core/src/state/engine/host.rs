@@ -6,7 +6,7 @@
 
 use std::sync::Arc;
 
-use crate::base::collections::BTreeMap;
+use crate::base::collections::{BTreeMap, FlatMap};
 use crate::base::ids::{NodeId, TaskId};
 use crate::base::time::SimTime;
 use crate::state::model::{Cidr, NetworkSpec, NodeDescription};
@@ -26,7 +26,7 @@ pub struct Hosts {
     /// The hostname and the address of each machine, in the order of the scenario.
     pub(crate) machines: Arc<[(String, String)]>,
     /// By hostname: what the engines report that were restarted with other labels.
-    pub(crate) descriptions: BTreeMap<String, Arc<NodeDescription>>,
+    pub(crate) descriptions: FlatMap<String, Arc<NodeDescription>>,
     serial: u32,
 }
 

@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use super::Image;
-use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _};
+use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _, FlatMap};
 use crate::base::ids::engine_id;
 use crate::base::time::SimTime;
 
@@ -139,8 +139,8 @@ pub struct Images {
     /// What every machine starts with.
     common: Arc<ImageStore>,
     /// The machines that differ from that, by hostname.
-    machines: Arc<BTreeMap<Arc<str>, Arc<ImageStore>>>,
-    pushed: Arc<BTreeMap<String, Content>>,
+    machines: Arc<FlatMap<Arc<str>, Arc<ImageStore>>>,
+    pushed: Arc<FlatMap<String, Content>>,
     /// The digests of the images that machines have built, and those of their names that no registry has by itself.
     built: Arc<BTreeSet<String>>,
 }

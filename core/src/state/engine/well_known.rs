@@ -9,7 +9,7 @@ use serde::Deserialize;
 use super::bugs::EngineVersion;
 use super::tag::{repository_and_tag, tag_version};
 use super::{Behaviour, Image, OutputLine, Serving};
-use crate::base::collections::BTreeMap;
+use crate::base::collections::FlatMap;
 use crate::base::diagnostic::Diagnostics;
 use crate::base::time::SECOND;
 use crate::base::units::Duration;
@@ -67,7 +67,7 @@ struct TypicalFile {
     refusal: String,
 }
 
-static FILE: LazyLock<BTreeMap<String, WellKnownFile>> = LazyLock::new(|| {
+static FILE: LazyLock<FlatMap<String, WellKnownFile>> = LazyLock::new(|| {
     let document = YamlDocument::parse(include_str!("well_known.yaml")).ok();
     let images = document.and_then(|mut it| it.decode(&mut Diagnostics::new()));
     images.unwrap_or_default()
@@ -315,7 +315,7 @@ mod tests {
     fn the_file_is_read_whole() {
         let mut diagnostics = Diagnostics::new();
         let mut document = YamlDocument::parse(include_str!("well_known.yaml")).expect("YAML");
-        let _: Option<BTreeMap<String, WellKnownFile>> = document.decode(&mut diagnostics);
+        let _: Option<FlatMap<String, WellKnownFile>> = document.decode(&mut diagnostics);
         assert_eq!(diagnostics.to_string(), "");
         assert!(IMAGES.len() >= 30);
     }

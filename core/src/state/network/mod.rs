@@ -18,7 +18,7 @@ use std::hash::{BuildHasherDefault, DefaultHasher};
 
 use petgraph::graphmap::DiGraphMap;
 
-use crate::base::collections::{BTreeMap, BTreeSet};
+use crate::base::collections::{BTreeSet, FlatMap};
 use crate::base::ids::NodeId;
 use crate::base::time::{MICROSECOND, SimTime};
 
@@ -80,7 +80,7 @@ pub struct HostNetwork {
     latency_ns: u64,
     /// Links with a different latency.
     slow: DiGraphMap<NodeId, u64, BuildHasherDefault<DefaultHasher>>,
-    partitions: BTreeMap<String, Partition>,
+    partitions: FlatMap<String, Partition>,
     /// Hosts whose data path port (4789/udp) is closed.
     data_blocked: BTreeSet<NodeId>,
     /// The present and the past cuts of gossip. What a node knows depends on both.
@@ -101,7 +101,7 @@ impl HostNetwork {
         Self {
             latency_ns,
             slow: DiGraphMap::default(),
-            partitions: BTreeMap::new(),
+            partitions: FlatMap::new(),
             data_blocked: BTreeSet::new(),
             gossip_cuts: Vec::new(),
             changes: 0,

@@ -23,7 +23,7 @@ pub use job_tasks::CompletedTasks;
 pub use transaction::{CHANGES_PER_TRANSACTION_MAX, Transaction, WriteBatch};
 
 use crate::base::collections::{
-    BTreeMap, BTreeSet, CopyOnWrite, SortedList, StableSort as _, VecDeque,
+    BTreeSet, CopyOnWrite, FlatMap, FlatSet, SortedList, StableSort as _, VecDeque,
 };
 use crate::base::ids::{NetworkId, NodeId, ServiceId, TaskId};
 use crate::base::time::SimTime;
@@ -46,13 +46,13 @@ pub struct Store {
     secrets: ObjectTable<Secret>,
     configs: ObjectTable<Config>,
     volumes: ObjectTable<Volume>,
-    services_by_name: CopyOnWrite<BTreeMap<String, ServiceId>>,
+    services_by_name: CopyOnWrite<FlatMap<String, ServiceId>>,
     /// The same names in lower case.
     service_names: CopyOnWrite<BTreeSet<String>>,
     /// By the published ports that they ask for or were given.
-    services_by_port: BTreeSet<(u32, ServiceId)>,
+    services_by_port: FlatSet<(u32, ServiceId)>,
     /// By name in lower case.
-    networks_by_name: CopyOnWrite<BTreeSet<(String, NetworkId)>>,
+    networks_by_name: CopyOnWrite<FlatSet<(String, NetworkId)>>,
     /// Incremented by every write to a task or to the name of a service.
     write_count: u64,
     names_changed_at: u64,

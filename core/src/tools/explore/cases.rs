@@ -4,7 +4,7 @@ use super::batch::from_line;
 use super::check::{Case, Search};
 use super::fault::{Mishap, Target, TimedFault};
 use super::undisturbed;
-use crate::base::collections::{BTreeMap, BTreeSet, FlatSet, StableSort as _};
+use crate::base::collections::{BTreeSet, FlatMap, FlatSet, StableSort as _};
 use crate::base::rng::Stream;
 use crate::base::time::MINUTE;
 use crate::run::scenario::{Action, ParsedScenario, Scenario};
@@ -186,7 +186,7 @@ pub(super) fn cases(
             &mut lots,
         ));
     }
-    let mut by_subject: BTreeMap<&str, Vec<usize>> = BTreeMap::new();
+    let mut by_subject: FlatMap<&str, Vec<usize>> = FlatMap::new();
     for (index, fault) in singles.iter().enumerate() {
         by_subject
             .entry(&fault.mishap.subject)
@@ -254,7 +254,7 @@ fn in_a_row(singles: &[TimedFault], seeds: &[u64], most: usize, lots: &mut Strea
 /// Orders seeds with faults so that each fault comes once before any comes again. Zones are few and
 /// matter most, so they come first.
 fn different_first(cases: Vec<(u64, &TimedFault)>) -> Vec<(u64, &TimedFault)> {
-    let mut counts: BTreeMap<&Mishap, usize> = BTreeMap::new();
+    let mut counts: FlatMap<&Mishap, usize> = FlatMap::new();
     let mut rounds = Vec::new();
     for (seed, fault) in cases {
         let count = counts.entry(&fault.mishap).or_default();
@@ -269,7 +269,7 @@ fn different_first(cases: Vec<(u64, &TimedFault)>) -> Vec<(u64, &TimedFault)> {
 /// Faults of different nodes and tasks that overlap in time. `by_subject` has indexes of `singles`.
 fn together(
     singles: &[TimedFault],
-    by_subject: &BTreeMap<&str, Vec<usize>>,
+    by_subject: &FlatMap<&str, Vec<usize>>,
     count: usize,
     lots: &mut Stream,
 ) -> Option<Vec<TimedFault>> {

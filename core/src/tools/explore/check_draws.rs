@@ -246,8 +246,8 @@ impl Check {
     }
 
     /// The cases with the requirements that they violate, or may violate, only by chance.
-    pub(super) fn unsure(&self, results: &[CaseResult]) -> BTreeSet<(Case, usize)> {
-        let mut all = BTreeSet::new();
+    pub(super) fn unsure(&self, results: &[CaseResult]) -> FlatSet<(Case, usize)> {
+        let mut all = FlatSet::new();
         for (case, result) in self.cases.iter().zip(results) {
             let Some(draws) = &result.draws else { continue };
             let is_open =
@@ -353,7 +353,7 @@ impl Findings {
     }
 
     /// The odds of the effects that a short report shows, if they are among these.
-    pub(super) fn odds_of(&self, unsure: &BTreeSet<(Case, usize)>) -> Vec<WayOdds> {
+    pub(super) fn odds_of(&self, unsure: &FlatSet<(Case, usize)>) -> Vec<WayOdds> {
         let Some(draws) = &self.check.draws else {
             return Vec::new();
         };

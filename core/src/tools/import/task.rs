@@ -4,7 +4,7 @@ use serde::Deserialize;
 
 use super::read::{InputPart, InspectReader};
 use super::service::{self, Ids, Iteration, ServiceRead};
-use crate::base::collections::{BTreeMap, FlatMap, FlatSet, StableSort as _};
+use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::run::scenario::{Existing, ExistingTask, ImportedTask, WallTime};
 use crate::state::api::TaskSpec;
 use crate::state::model::TaskState;
@@ -150,7 +150,7 @@ pub(super) fn read(
         !a.1.id.is_empty() && (&a.1.id, a.1.slot, &a.1.node) == (&b.1.id, b.1.slot, &b.1.node)
     });
     // Most tasks share their spec, and decoding one is slow.
-    let mut specs: BTreeMap<&str, Option<TaskSpec>> = BTreeMap::new();
+    let mut specs: FlatMap<&str, Option<TaskSpec>> = FlatMap::new();
     let mut texts = Vec::new();
     for (_, (part, _)) in &heads {
         let part = reader.member(part, "Spec");

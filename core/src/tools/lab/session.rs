@@ -6,7 +6,7 @@ use std::time::Duration;
 use super::view::{ClusterSnapshot, NodeSnapshot, find_service};
 use super::{Error, Fault, Problem, ReadFile};
 use crate::base::budget::Budget;
-use crate::base::collections::{BTreeSet, StableSort as _};
+use crate::base::collections::{BTreeSet, FlatSet, StableSort as _};
 use crate::base::diagnostic::nearest;
 use crate::base::ids::TaskId;
 use crate::base::time::SimTime;
@@ -162,7 +162,7 @@ impl Session {
     pub fn tasks(&self, service: &str) -> Result<Vec<Task>, Error> {
         let service = find_service(self.simulation().swarm(), service)?;
         let store = &self.simulation().swarm().kernel.store;
-        let mut places: BTreeSet<SlotKey> = BTreeSet::new();
+        let mut places: FlatSet<SlotKey> = FlatSet::new();
         let mut tasks: Vec<_> = store.tasks_of_service(service.id).collect();
         tasks.order_by(|a, b| b.id.cmp(&a.id));
         tasks.retain(|task| {

@@ -4,7 +4,7 @@
 //! a manager, of a node that it sends to, and of a node with a task that its requests depend on. It goes on while its
 //! requests fail.
 
-use crate::base::collections::{BTreeMap, FlatSet};
+use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::base::ids::ServiceId;
 use crate::base::time::{SECOND, SimTime};
 use crate::base::units::Rate;
@@ -127,7 +127,7 @@ impl MaintenanceClients {
                 sending.push(index);
             }
         }
-        sending.sort_unstable();
+        sending.order();
         sending.dedup();
         let from = simulation.moment().time;
         let setups = sending.iter().map(|&index| ClientSetup {
@@ -225,7 +225,7 @@ fn for_entrances(
     let hosts = if is_large {
         hosts(&swarm.kernel)
     } else {
-        BTreeMap::new()
+        FlatMap::new()
     };
     // The ports share the nodes out among them, so that the work grows with the nodes, not with nodes times ports.
     let share = all.len().div_ceil(mesh_ports.len().max(1));
@@ -282,7 +282,7 @@ fn limit_rate(clients: &mut [MaintenanceClient], store: &Store, turns: &[String]
 }
 
 /// For each port in host mode, the nodes that have a task with it, or could get one. No other answers on it.
-fn hosts(context: &Context) -> BTreeMap<u32, FlatSet<String>> {
+fn hosts(context: &Context) -> FlatMap<u32, FlatSet<String>> {
     let store = &context.store;
     let ports_of = |service: &Service| -> Vec<PortConfig> {
         service
@@ -291,7 +291,7 @@ fn hosts(context: &Context) -> BTreeMap<u32, FlatSet<String>> {
             .flat_map(|it| it.ports.clone())
             .collect()
     };
-    let mut hosts: BTreeMap<u32, FlatSet<String>> = BTreeMap::new();
+    let mut hosts: FlatMap<u32, FlatSet<String>> = FlatMap::new();
     for port in store.services().flat_map(|it| ports_of(it)) {
         if port.publish_mode == PublishMode::Host {
             hosts.entry(port.published_port).or_default();

@@ -6,7 +6,7 @@ use serde::Serialize;
 use serde_json::Value;
 
 use super::belongs;
-use crate::base::collections::{BTreeMap, CollectTree as _, FlatSet, StableSort as _};
+use crate::base::collections::{CollectTree as _, FlatMap, FlatSet, StableSort as _};
 use crate::base::ids::ServiceId;
 use crate::manager::control::DataObject;
 use crate::manager::orchestrator::dirty::is_task_dirty;
@@ -73,7 +73,7 @@ pub(super) fn between(
 ) -> Vec<ObjectChange> {
     let after = &context.store;
     let mut changes = Vec::new();
-    let names = |store: &Store| -> BTreeMap<String, bool> {
+    let names = |store: &Store| -> FlatMap<String, bool> {
         let own = store.networks();
         let own = own.filter(|network| belongs(&network.spec.annotations.labels, stack));
         own.map(|network| (network.name().to_owned(), network.spec.internal))
@@ -97,7 +97,7 @@ pub(super) fn between(
 fn labels<T: DataObject>(
     store: &Store,
     stack: &str,
-) -> BTreeMap<String, crate::state::model::Labels> {
+) -> FlatMap<String, crate::state::model::Labels> {
     T::all(store)
         .map(|object| object.annotations())
         .filter(|annotations| belongs(&annotations.labels, stack))
@@ -120,8 +120,8 @@ fn simple(action: ChangeKind, kind: &'static str, name: &str) -> ObjectChange {
 fn sets<T: PartialEq>(
     changes: &mut Vec<ObjectChange>,
     kind: &'static str,
-    before: &BTreeMap<String, T>,
-    after: &BTreeMap<String, T>,
+    before: &FlatMap<String, T>,
+    after: &FlatMap<String, T>,
 ) {
     let mut names: Vec<&String> = before.keys().chain(after.keys()).collect();
     names.order();
@@ -147,7 +147,7 @@ fn services(
     stack: &str,
     renewed: &RenewedSlots,
 ) {
-    let of = |store: &Store| -> BTreeMap<String, Arc<Service>> {
+    let of = |store: &Store| -> FlatMap<String, Arc<Service>> {
         let own = store.services();
         let own = own.filter(|service| belongs(&service.spec.annotations.labels, stack));
         own.map(|service| (service.name().to_owned(), Arc::clone(service)))

@@ -1,6 +1,6 @@
 //! Failure domains: the nodes that have a label in common, and so may fail together.
 
-use crate::base::collections::{BTreeMap, FlatSet};
+use crate::base::collections::{FlatMap, FlatSet};
 use crate::run::scenario::{Claim, Scenario, is_zone_name};
 use crate::state::model::{Labels, Node, NodeState};
 use crate::swarm::Swarm;
@@ -26,7 +26,7 @@ impl FailureDomain {
 
     /// The same for any nodes with their labels.
     pub(crate) fn among<'n>(nodes: impl Iterator<Item = (&'n str, &'n Labels)>) -> Vec<Self> {
-        let (mut by_label, mut count) = (BTreeMap::<String, Self>::new(), 0);
+        let (mut by_label, mut count) = (FlatMap::<String, Self>::new(), 0);
         for (name, labels) in nodes {
             count += 1;
             for (key, value) in labels {

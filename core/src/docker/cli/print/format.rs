@@ -5,6 +5,7 @@ use std::fmt::Write;
 use serde_json::{Map, Value};
 
 use super::TextTable;
+use crate::base::collections::CollectTree as _;
 use crate::base::go_template::{TEMPLATE_ERROR, Template, check_size};
 use crate::docker::cli::CommandOutput;
 use crate::docker::cli::flags::Matches;
@@ -99,43 +100,75 @@ pub trait Row {
 
 /// Prints a list. With `quiet`, the default table becomes a list of IDs.
 pub fn list<R: Row>(rows: &[R], format: &Format, quiet: bool) -> Result<String, CommandOutput> {
+    let kind = RowKind {
+        type_name: R::TYPE_NAME,
+        template_error: R::TEMPLATE_ERROR,
+        headings: R::HEADINGS,
+        columns: R::COLUMNS,
+    };
+    let read = if matches!(format, Format::Table) && !quiet {
+        R::cells
+    } else {
+        R::fields
+    };
+    print_rows(&kind, &mut rows.iter().map(read), format, quiet)
+}
+
+/// The constants of a [`Row`], so that `print_rows` is compiled only once.
+struct RowKind {
+    type_name: &'static str,
+    template_error: &'static str,
+    headings: &'static [(&'static str, &'static str)],
+    columns: &'static [&'static str],
+}
+
+fn print_rows(
+    kind: &RowKind,
+    rows: &mut dyn Iterator<Item = RowFields>,
+    format: &Format,
+    quiet: bool,
+) -> Result<String, CommandOutput> {
     let mut filled_bytes = 0;
     let mut fill = |template: &Template, value: &Value| {
-        let filled = template.execute(value, R::TYPE_NAME).and_then(|text| {
+        let filled = template.execute(value, kind.type_name).and_then(|text| {
             filled_bytes += text.len();
             check_size(filled_bytes).map(|()| text)
         });
         filled.map_err(|why| {
-            CommandOutput::refused(why.replacen(TEMPLATE_ERROR, R::TEMPLATE_ERROR, 1))
+            CommandOutput::refused(why.replacen(TEMPLATE_ERROR, kind.template_error, 1))
         })
     };
     let mut text = String::new();
     match format {
         Format::Table if quiet => {
-            for row in rows {
-                text += &take_cell(&mut row.fields(), "ID");
+            for mut row in rows {
+                text += &take_cell(&mut row, "ID");
                 text.push('\n');
             }
         }
         Format::Table => {
             let heading = |field: &&str| {
-                R::HEADINGS
+                kind.headings
                     .iter()
                     .find(|(name, _)| name == field)
                     .map_or("", |(_, text)| *text)
             };
-            let mut table = TextTable::new(R::COLUMNS.iter().map(heading));
-            for row in rows {
-                let mut cells = row.cells();
-                table.line(R::COLUMNS.iter().map(|field| take_cell(&mut cells, field)));
+            let mut table = TextTable::new(kind.columns.iter().map(heading));
+            for mut cells in rows {
+                table.line(
+                    kind.columns
+                        .iter()
+                        .map(|field| take_cell(&mut cells, field)),
+                );
             }
             text = table.render();
         }
         Format::TableOf(template) => {
-            let headings: Map<String, Value> = R::HEADINGS
+            let headings: Map<String, Value> = kind
+                .headings
                 .iter()
                 .map(|&(field, heading)| (field.to_owned(), Value::from(heading)))
-                .collect();
+                .collect_tree();
             let mut table = TextTable::new(fill(template, &Value::Object(headings))?.split('\t'));
             for row in rows {
                 table.line(fill(template, &object(row))?.split('\t'));
@@ -167,6 +200,9 @@ fn take_cell(fields: &mut RowFields, name: &str) -> String {
 }
 
 /// A row as a JSON object.
-fn object(row: &impl Row) -> Value {
-    row.fields().into_iter().collect()
+fn object(row: RowFields) -> Value {
+    let fields = row
+        .into_iter()
+        .map(|(name, value)| (name.to_owned(), value));
+    Value::Object(fields.collect_tree())
 }

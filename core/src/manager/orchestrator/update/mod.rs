@@ -26,7 +26,7 @@ pub(crate) use updater::UpdaterWork;
 use self::updater::Updater;
 use super::restart::RestartSupervisor;
 use super::slot::Slot;
-use crate::base::collections::{BTreeMap, FlatSet};
+use crate::base::collections::{FlatMap, FlatSet};
 use crate::base::ids::{ServiceId, TaskId};
 use crate::base::kernel::EventQueue;
 use crate::state::context::{Context, Event};
@@ -37,7 +37,7 @@ use crate::state::store::{Change, Delta};
 /// Runs the updates of one orchestrator's services.
 #[derive(Clone, Debug, Default)]
 pub struct UpdateSupervisor {
-    updaters: BTreeMap<ServiceId, Updater>,
+    updaters: FlatMap<ServiceId, Updater>,
     /// Services with an update of which a worker may be able to continue.
     due: FlatSet<ServiceId>,
 }

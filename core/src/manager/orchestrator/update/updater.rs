@@ -7,7 +7,7 @@ use super::UpdaterState;
 use super::order::{SlotOrder, hand_out_order};
 use super::status::{self, Consequence};
 use super::worker::{self, Worker};
-use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _, VecDeque};
+use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _, FlatMap, VecDeque};
 use crate::base::ids::{ServiceId, TaskId};
 use crate::base::kernel::{EventQueue, Timer};
 use crate::base::time::MINUTE;
@@ -40,7 +40,7 @@ pub(super) struct Updater {
     /// The workers that wait for a task.
     waiting: BTreeMap<TaskId, usize>,
     /// Tasks created by this update.
-    created: BTreeMap<TaskId, CreatedTask>,
+    created: FlatMap<TaskId, CreatedTask>,
     failure_count: u32,
     /// Tasks that failed after the last slot was taken; they are counted when monitoring starts.
     uncounted: Vec<TaskId>,

@@ -3,7 +3,7 @@
 use serde::Serialize;
 
 use super::causes;
-use crate::base::collections::{BTreeMap, CollectTree as _, FlatSet, StableSort as _};
+use crate::base::collections::{CollectTree as _, FlatMap, FlatSet, StableSort as _};
 use crate::base::time::briefly;
 use crate::base::units::Duration;
 use crate::run::report::availability::Availability;
@@ -111,7 +111,7 @@ struct FactSource<'r> {
     scenario: &'r Scenario,
     simulation: &'r Simulation,
     /// The findings that no fact has told yet.
-    untold: BTreeMap<(FindingKind, &'r str), &'r RatedFinding>,
+    untold: FlatMap<(FindingKind, &'r str), &'r RatedFinding>,
     facts: Vec<OutcomeFact>,
 }
 
@@ -135,7 +135,7 @@ pub(super) fn of(
     source.quorum();
     source.commands();
     source.clients(&outcome.traffic);
-    let watched: BTreeMap<_, _> = outcome.services.iter().map(|it| (it.id, it)).collect_tree();
+    let watched: FlatMap<_, _> = outcome.services.iter().map(|it| (it.id, it)).collect();
     for service in simulation.swarm().kernel.store.services() {
         source.availability(service, watched.get(&service.id).copied());
         source.end(service);
@@ -207,7 +207,7 @@ impl<'r> FactSource<'r> {
     fn commands(&mut self) {
         let run = self.simulation;
         let failed = run.failed_lines().iter();
-        let failed: BTreeMap<_, _> = failed
+        let failed: FlatMap<_, _> = failed
             .map(|it| ((it.at_ns, it.command.trim()), it))
             .collect_tree();
         let waiting: FlatSet<_> = run.waiting_lines().map(|(_, line)| line.trim()).collect();
@@ -468,7 +468,7 @@ impl<'r> FactSource<'r> {
     }
 
     fn expectations(&mut self, outcome: &Outcome) {
-        let mut counts: BTreeMap<&str, u64> = BTreeMap::new();
+        let mut counts: FlatMap<&str, u64> = FlatMap::new();
         for one in &outcome.expectations {
             let title = message::expected(one.message.clone());
             let mut fact =

@@ -3,7 +3,7 @@
 use serde::Serialize;
 
 use super::{FactTopic, OutcomeFact, VariantOutcome};
-use crate::base::collections::{BTreeMap, CollectTree as _, FlatMap, FlatSet, StableSort as _};
+use crate::base::collections::{CollectTree as _, FlatMap, FlatSet, StableSort as _};
 use crate::base::time::SECOND;
 use crate::state::message::{Argument, Message, compare, experiment as message, joined};
 
@@ -73,7 +73,7 @@ pub(super) fn of(own: &[VariantOutcome], drawn: &[VariantOutcome]) -> Vec<Outcom
         own: None,
         drawn: vec![None; drawn.len().checked_div(count).unwrap_or(0)],
     };
-    let (mut places, mut all) = (BTreeMap::new(), Vec::new());
+    let (mut places, mut all) = (FlatMap::new(), Vec::new());
     for (number, run) in own.iter().chain(drawn).enumerate() {
         for fact in &run.facts {
             let place = *places
@@ -142,10 +142,7 @@ pub(super) fn of(own: &[VariantOutcome], drawn: &[VariantOutcome]) -> Vec<Outcom
 }
 
 /// Whether a row would only repeat, in other numbers, one of those that differ. These come with their causes.
-fn is_implied(
-    row: &OutcomeRow,
-    differing: &BTreeMap<(FactTopic, String), Option<Message>>,
-) -> bool {
+fn is_implied(row: &OutcomeRow, differing: &FlatMap<(FactTopic, String), Option<Message>>) -> bool {
     let differs = |topic, subject: &str| differing.contains_key(&(topic, subject.to_owned()));
     match row.topic {
         FactTopic::Fewest => {

@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use super::check::{Checker, DefinedNames};
 use super::running::TasksFile;
 use super::{NODE_COUNT_MAX, NodeSetup};
-use crate::base::collections::{BTreeMap, BTreeSet};
+use crate::base::collections::{BTreeMap, BTreeSet, FlatMap};
 use crate::base::diagnostic::{Code, Span};
 use crate::base::units::{Bytes, Cpus};
 use crate::base::yaml::NodeRef;
@@ -223,7 +223,7 @@ pub(super) fn lower(
 ) -> (Vec<NodeSetup>, BTreeMap<String, String>) {
     let mut builder = MachineList {
         checker,
-        counters: BTreeMap::new(),
+        counters: FlatMap::new(),
         nodes: Vec::new(),
         engine_versions: BTreeMap::new(),
         is_full: false,
@@ -255,7 +255,7 @@ pub(super) fn lower(
 struct MachineList<'c, 'd> {
     checker: &'c mut Checker<'d>,
     /// The last number used for each name prefix.
-    counters: BTreeMap<String, u32>,
+    counters: FlatMap<String, u32>,
     nodes: Vec<NodeSetup>,
     engine_versions: BTreeMap<String, String>,
     is_full: bool,
@@ -479,7 +479,7 @@ fn hand_out_addresses(nodes: &mut [NodeSetup], checker: &mut Checker<'_>) {
 
 /// Checks that names are unique and that there is a manager.
 pub(super) fn check(nodes: &[NodeSetup], span: Span, checker: &mut Checker<'_>) -> DefinedNames {
-    let mut first: BTreeMap<&str, Span> = BTreeMap::new();
+    let mut first: FlatMap<&str, Span> = FlatMap::new();
     for node in nodes {
         match first.get(node.name.as_str()) {
             None => {

@@ -4,7 +4,7 @@ use super::{
     CPU_NANO_DEFAULT, ClusterFile, GenericFile, MEMORY_BYTES_DEFAULT, NodeFile, NodesFile,
     default_address,
 };
-use crate::base::collections::BTreeMap;
+use crate::base::collections::{BTreeMap, FlatMap};
 use crate::base::units::{Bytes, Cpus};
 use crate::run::scenario::NodeSetup;
 use crate::state::model::{Availability, GenericResource, NodeRole};
@@ -19,7 +19,7 @@ pub(in crate::run::scenario) fn raise(
         task_history_limit,
         ..ClusterFile::default()
     };
-    let mut counters: BTreeMap<String, u32> = BTreeMap::new();
+    let mut counters: FlatMap<String, u32> = FlatMap::new();
     let mut is_plain = true;
     let mut roles = Vec::new();
     for (index, node) in nodes.iter().enumerate() {
@@ -78,7 +78,7 @@ pub(in crate::run::scenario) fn raise(
 /// Replaces a group with a single node by the node's full name, unless a later group continues its
 /// numbering.
 fn name_single_nodes(nodes: &mut [NodeFile]) {
-    let mut counters: BTreeMap<String, u32> = BTreeMap::new();
+    let mut counters: FlatMap<String, u32> = FlatMap::new();
     for index in 0..nodes.len() {
         let NodeFile {
             name: Some(name),

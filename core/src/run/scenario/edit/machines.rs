@@ -1,7 +1,7 @@
 //! More machines or fewer, as if the cluster had always had that many.
 
 use super::{EditError, MachineCount};
-use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _};
+use crate::base::collections::{BTreeSet, CollectTree as _, FlatMap};
 use crate::node::traffic::TrafficTarget;
 use crate::run::scenario::{
     Action, Claim, NODE_COUNT_MAX, NodeSetup, ParsedScenario, Scenario, default_address,
@@ -118,7 +118,7 @@ impl ParsedScenario {
             node.availability = model.availability;
         }
         // A rack stays in its region, so a zone is all such labels together.
-        let mut zones: BTreeMap<Vec<(String, String)>, usize> = BTreeMap::new();
+        let mut zones: FlatMap<Vec<(String, String)>, usize> = FlatMap::new();
         for it in self.nodes.iter().filter(|it| it.joined) {
             let labels = it.labels.iter().filter(|(key, _)| is_zone_name(key));
             let zone: Vec<_> = labels
@@ -251,8 +251,8 @@ impl ParsedScenario {
     }
 
     /// The words that may be names of machines, each with a part of the scenario that has it.
-    fn named_machines(&self) -> BTreeMap<String, &'static str> {
-        let mut named = BTreeMap::new();
+    fn named_machines(&self) -> FlatMap<String, &'static str> {
+        let mut named = FlatMap::new();
         let mut note = |text: &str, part| {
             let words = text.split(|it: char| !it.is_alphanumeric() && !"._-".contains(it));
             named.extend(words.chain([text]).map(|it| (it.to_owned(), part)));

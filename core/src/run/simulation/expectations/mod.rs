@@ -11,9 +11,7 @@ use claims::look;
 pub(super) use claims::{holds, newest_task};
 
 use super::stage::Stage;
-use crate::base::collections::{
-    BTreeMap, BTreeSet, CopyOnWrite, FlatMap, FlatSet, StableSort as _,
-};
+use crate::base::collections::{CopyOnWrite, FlatMap, FlatSet, StableSort as _};
 use crate::base::ids::ServiceId;
 use crate::base::time::SimTime;
 use crate::run::scenario::{Claim, Expectation, When};
@@ -65,7 +63,7 @@ pub(super) struct Expectations {
     /// The store version for which watched expectations were last evaluated.
     seen: Option<Version>,
     /// For `always` expectations that currently do not hold: since when, by index.
-    failing: BTreeMap<usize, SimTime>,
+    failing: FlatMap<usize, SimTime>,
     /// The same for those that are still within their tolerance.
     lapses: FlatMap<usize, SimTime>,
     watched: WatchedExpectations,
@@ -78,9 +76,9 @@ struct WatchedExpectations {
     /// To be evaluated at the next change, in any order and possibly repeated.
     open: Vec<usize>,
     /// Those whose result only depends on one service, with the time until which it is known.
-    by_service: BTreeMap<ServiceId, ServiceWatch>,
+    by_service: FlatMap<ServiceId, ServiceWatch>,
     /// When a container of the service next changes its state by itself.
-    expiring: BTreeSet<(SimTime, usize)>,
+    expiring: FlatSet<(SimTime, usize)>,
     /// The names of services for which `by_service` is valid.
     names: Option<Stamp>,
     /// Services whose tasks or containers may have changed since the last evaluation.
@@ -225,7 +223,7 @@ impl Expectations {
             list: expectations.into(),
             due,
             seen: None,
-            failing: BTreeMap::new(),
+            failing: FlatMap::new(),
             lapses: FlatMap::new(),
             watched: WatchedExpectations {
                 open: (0..expectations.len()).collect(),

@@ -20,7 +20,7 @@ use super::expectations::{Expectations, Judgement};
 use super::lines::Lines;
 use super::machines::{Machine, Machines};
 use super::prepared::StagedStep;
-use crate::base::collections::{BTreeMap, BTreeSet, FlatMap};
+use crate::base::collections::{BTreeSet, FlatMap};
 use crate::base::ids::{NodeId, ServiceId, TaskId};
 use crate::base::kernel::{ReservedPositions, World};
 use crate::base::time::SimTime;
@@ -70,7 +70,7 @@ pub struct Stage {
     directories: swarm_directory::SwarmDirectories,
     pub(super) expectations: Expectations,
     /// Running commands: the shell scripts that they consist of.
-    scripts: BTreeMap<u32, RunningScript>,
+    scripts: FlatMap<u32, RunningScript>,
     /// The last shell that ended in a container.
     container_shell: Option<ContainerShell>,
     /// The scripts that wait for a program in a container. May name some that no longer do.
@@ -78,20 +78,20 @@ pub struct Stage {
     /// The commands and health checks of containers.
     pub(super) supervisor: daemon::Supervisor,
     /// Programs of these scripts that are waiting for something.
-    pub(super) terminals: BTreeMap<u32, Terminal>,
+    pub(super) terminals: FlatMap<u32, Terminal>,
     /// Waiting programs by the service that they wait for; under `None`, those that any change can
     /// end. May name programs that have ended.
-    watchers: BTreeMap<Option<ServiceId>, BTreeSet<u32>>,
+    watchers: FlatMap<Option<ServiceId>, BTreeSet<u32>>,
     /// Calls that wait for a manager.
-    pending_lines: BTreeMap<u32, PendingLine>,
+    pending_lines: FlatMap<u32, PendingLine>,
     /// Calls that were reported as failed but may still be committed.
-    lost_lines: BTreeMap<u32, (NodeId, ParsedCall)>,
+    lost_lines: FlatMap<u32, (NodeId, ParsedCall)>,
     /// Calls whose client is gone while their engine still waits.
-    abandoned: BTreeMap<u32, PendingLine>,
+    abandoned: FlatMap<u32, PendingLine>,
     /// Changes of membership that an engine completes although their command was interrupted.
-    unattended: BTreeMap<u32, JoinEnd>,
+    unattended: FlatMap<u32, JoinEnd>,
     /// The most recent API responses, by process number.
-    answers: BTreeMap<u32, Arc<Response>>,
+    answers: FlatMap<u32, Arc<Response>>,
     /// The number of commands so far.
     process_count: u32,
     /// Failed and running commands.
@@ -125,17 +125,17 @@ impl Stage {
             machines,
             directories: swarm_directory::SwarmDirectories::default(),
             expectations: Expectations::new(&scenario.expectations),
-            scripts: BTreeMap::new(),
+            scripts: FlatMap::new(),
             container_shell: None,
             execs: FlatMap::new(),
             supervisor: daemon::Supervisor::default(),
-            terminals: BTreeMap::new(),
-            watchers: BTreeMap::new(),
-            pending_lines: BTreeMap::new(),
-            lost_lines: BTreeMap::new(),
-            abandoned: BTreeMap::new(),
-            unattended: BTreeMap::new(),
-            answers: BTreeMap::new(),
+            terminals: FlatMap::new(),
+            watchers: FlatMap::new(),
+            pending_lines: FlatMap::new(),
+            lost_lines: FlatMap::new(),
+            abandoned: FlatMap::new(),
+            unattended: FlatMap::new(),
+            answers: FlatMap::new(),
             process_count: 0,
             lines: Lines::default(),
             step: None,
@@ -559,7 +559,7 @@ impl Stage {
     }
 }
 
-fn keep_answer(answers: &mut BTreeMap<u32, Arc<Response>>, process: u32, response: Response) {
+fn keep_answer(answers: &mut FlatMap<u32, Arc<Response>>, process: u32, response: Response) {
     let last = process.saturating_sub(ANSWERS_MAX);
     answers.retain(|&process, _| process > last);
     answers.insert(process, Arc::new(response));

@@ -7,7 +7,9 @@
 
 use super::reason::DivergedTask;
 use super::{Both, Parting, WhichRun};
-use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _, StableSort as _, VecDeque};
+use crate::base::collections::{
+    BTreeMap, BTreeSet, CollectTree as _, FlatMap, StableSort as _, VecDeque,
+};
 use crate::base::ids::{ID_LENGTH, TaskId};
 use crate::base::time::{MILLISECOND, SimTime};
 use crate::docker::cli::print::natural;
@@ -412,7 +414,7 @@ struct Seen {
     tasks: BTreeMap<TaskId, TaskHistory>,
     slots: BTreeMap<String, NewestTask>,
     /// Running commands by process, each with its last error output.
-    lines: BTreeMap<u32, (String, String)>,
+    lines: FlatMap<u32, (String, String)>,
     /// The number of events so far.
     count: u64,
 }

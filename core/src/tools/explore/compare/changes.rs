@@ -8,7 +8,7 @@ use std::fmt::{self, Write as _};
 use serde::Serialize;
 use serde_json::{Map, Value};
 
-use crate::base::collections::FlatSet;
+use crate::base::collections::{CollectTree as _, FlatSet};
 use crate::base::collections::{FlatMap, StableSort as _, VecDeque};
 use crate::base::time::{SimTime, format_duration};
 use crate::base::units::Cpus;
@@ -117,7 +117,7 @@ pub(super) fn between(a: &ParsedScenario, b: &ParsedScenario) -> Vec<ScenarioCha
             let name = client.get("name")?.as_str()?;
             Some((name.to_owned(), client.clone()))
         });
-        clients.collect()
+        clients.collect_tree()
     };
     found.field("overrides", from, to, "none");
     found.entries("client", &clients(from), &clients(to));

@@ -4,6 +4,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
 use super::{Summary, Sweep, Variation};
+use crate::base::collections::CollectTree as _;
 use crate::run::report::outcome::Outcome;
 use crate::run::report::variants::VariantOutcome;
 use crate::run::scenario::ParsedScenario;
@@ -147,7 +148,7 @@ impl Batch for SweepBatch {
             records.push_str(&to_line(&SweepRecord {
                 header: Header::of(self, number),
                 job: self.job_id(),
-                values: values.collect(),
+                values: values.collect_tree(),
                 seed,
                 outcome: &outcome,
                 variant: &variant,

@@ -8,7 +8,7 @@ mod known;
 mod service;
 mod snapshot;
 
-use crate::base::collections::{FlatMap, StableSort as _};
+use crate::base::collections::{CollectTree as _, FlatMap, StableSort as _};
 use crate::docker::cli::stack::LABEL_NAMESPACE;
 use crate::docker::compose::LABEL_IMAGE;
 use crate::run::scenario::ParsedScenario;
@@ -85,7 +85,7 @@ pub(super) fn redact(scenario: &ParsedScenario) -> ParsedScenario {
         });
     ParsedScenario {
         scenario: redacted,
-        engine_versions: versions.collect(),
+        engine_versions: versions.collect_tree(),
         ..ParsedScenario::default()
     }
 }
