@@ -185,6 +185,14 @@ fn every_refusal_names_the_key_and_not_the_value() {
 }
 
 #[test]
+fn a_new_tag_is_shown_where_the_cluster_has_set_the_old_one() {
+    let folder = deployed(&[("image", r#""web:@@""#)], &[], "TAG", "former");
+    let line = "plan app.yml --against cluster.yaml";
+    let text = said(folder.path(), line, &[("TAG", "present")]);
+    assert!(text.contains("web:former → web:present"), "{text}");
+}
+
+#[test]
 fn show_values_works_everywhere() {
     let folder = deployed(&[PLACES[0], PLACES[3]], &[], "WORD", "zqformer");
     let showing = COMMANDS.iter().filter(|line| {

@@ -67,7 +67,10 @@ pub(super) fn hide_values(
 ) {
     let mut values = KnownValues::default();
     values.add_swarm(context);
-    let words = values.read_stack(&context.client, &question.files, &question.stack);
+    // The client still has the variables of its last program, which lack a later `export`.
+    let mut client = context.client.clone();
+    client.stand_at(scenario.first_manager());
+    let words = values.read_stack(&client, &question.files, &question.stack);
     values.add_used_by(scenario);
     let hidden = HiddenValues {
         mask: values.mask(),
