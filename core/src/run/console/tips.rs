@@ -174,8 +174,10 @@ impl Console {
                 before.files_at(&machine.name),
                 after.files_at(&machine.name),
             );
-            // A machine gets its first files with its first command.
-            let is_given = |path: &str| path == "/etc/hostname" && before.read(path).is_none();
+            // A machine gets its first files with its first command, which a line may lack or undo.
+            let is_given = |path: &str| {
+                path == "/etc/hostname" && before.read(path).and(after.read(path)).is_none()
+            };
             if before.is_same(after) {
                 return None;
             }

@@ -185,3 +185,20 @@ fn a_setting_that_is_not_simulated_stays_in_the_verdict() {
         "{text}"
     );
 }
+
+#[test]
+fn a_machine_without_a_command_has_no_changed_file() {
+    for lines in [
+        "tick 1s",
+        "help",
+        "f() { f; }",
+        "touch a\nundo",
+        "on worker1\nstatus",
+    ] {
+        let mut console = console();
+        for line in lines.lines() {
+            console.type_line(line);
+            assert_eq!(console.take_tips(), [], "{lines}");
+        }
+    }
+}
