@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use super::Swarm;
+use crate::base::collections::Outlined;
 use crate::base::ids::{NodeId, TaskId};
 use crate::base::time::SimTime;
 use crate::node::agent::{Agent, ContainerOf, Standalone, Standalones};
@@ -72,7 +73,7 @@ impl Swarm {
     pub(crate) fn containers(&self, at: NodeId) -> impl Iterator<Item = ContainerOf<'_>> {
         let host = &self.kernel.machine(at).hostname;
         let others = self.standalones().iter().filter(move |it| it.host == *host);
-        self.task_containers(at).chain(others.map(Standalone::view))
+        Outlined(self.task_containers(at).chain(others.map(Standalone::view)))
     }
 
     /// The containers of an engine that belong to tasks.
@@ -82,7 +83,7 @@ impl Swarm {
             .into_iter()
             .flat_map(|it| it.containers().chain(it.lingering(self.kernel.now)));
         // A task's container becomes a standalone one when a command starts it again.
-        of_tasks.filter(|of| self.standalones().get(of.task).is_none())
+        Outlined(of_tasks.filter(|of| self.standalones().get(of.task).is_none()))
     }
 
     /// The most recently removed containers of an engine, with the time.

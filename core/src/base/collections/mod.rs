@@ -6,6 +6,7 @@
 //!   at most an entry per node or service, or grows at its end: each kind of tree is some 7,000 lines for LLVM to optimise.
 //! - [`SortedList`] and [`DenseMap`] hold the largest sets of tasks.
 //! - `CopyOnWrite` lets forks share any of them.
+//! - `Outlined` wraps an iterator that has many callers, so that it is compiled once.
 //!
 //! In WebAssembly, the trees are flat too, and all types share one sort function: the copies of the
 //! standard library's code for each type would be more than a third of the download.
@@ -15,6 +16,7 @@
 mod copy_on_write;
 mod dense_map;
 mod map;
+mod outlined;
 mod set;
 mod sort;
 mod sorted_list;
@@ -24,6 +26,7 @@ mod tests;
 pub(crate) use copy_on_write::CopyOnWrite;
 pub use dense_map::DenseMap;
 pub use map::FlatMap;
+pub(crate) use outlined::Outlined;
 pub use set::FlatSet;
 pub use sort::StableSort;
 pub(crate) use sort::order_hot;

@@ -3,6 +3,7 @@
 use std::ops::Range;
 
 use super::place::{ScalarPlace, ScalarStyle};
+use crate::base::collections::Outlined;
 use crate::base::diagnostic::{SourceText, Span};
 
 /// The index of a node in the arena.
@@ -125,10 +126,11 @@ impl<'a> NodeRef<'a> {
             YamlKind::List(ids) => ids.as_slice(),
             _ => &[],
         };
-        (0..)
+        let all = (0..)
             .zip(ids)
             .map(move |(index, &id)| (index, self.document.node(id)))
-            .filter(|(_, node)| !node.is_dropped())
+            .filter(|(_, node)| !node.is_dropped());
+        Outlined(all)
     }
 
     /// The valid entries of a mapping, in order.
@@ -137,7 +139,7 @@ impl<'a> NodeRef<'a> {
             YamlKind::Map(entries) => entries.as_slice(),
             _ => &[],
         };
-        entries
+        let all = entries
             .iter()
             .map(move |entry| {
                 (
@@ -145,7 +147,8 @@ impl<'a> NodeRef<'a> {
                     self.document.node(entry.value),
                 )
             })
-            .filter(|(_, value)| !value.is_dropped())
+            .filter(|(_, value)| !value.is_dropped());
+        Outlined(all)
     }
 
     /// Whether an entry of this mapping was dropped as invalid.

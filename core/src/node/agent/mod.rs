@@ -55,7 +55,7 @@ pub(crate) use touched::TouchedContainers;
 pub use volume::LOCAL;
 pub(crate) use volume::{adopt_volumes, check_path, stays_on_node};
 
-use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _};
+use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _, Outlined};
 use crate::state::chance::{ChoiceSubject, race};
 pub use crate::state::engine::BoundPort;
 use crate::state::engine::{StatusReport, signal};
@@ -331,7 +331,7 @@ impl Agent {
     /// All containers, in task order.
     pub fn containers(&self) -> impl Iterator<Item = ContainerOf<'_>> {
         let tasks = self.tasks.values();
-        tasks.filter_map(|manager| manager.controller.container_of())
+        Outlined(tasks.filter_map(|manager| manager.controller.container_of()))
     }
 
     /// The containers of deleted tasks that are still being removed.

@@ -10,7 +10,7 @@
 use std::sync::Arc;
 
 use super::MeshView;
-use crate::base::collections::{FlatMap, StableSort as _};
+use crate::base::collections::{FlatMap, Outlined, StableSort as _};
 use crate::base::ids::{NetworkId, NodeId, ServiceId, TaskId};
 use crate::base::rng::Stream;
 use crate::base::time::{MILLISECOND, SECOND, SimTime};
@@ -127,7 +127,7 @@ pub(crate) fn facts_of(
 ) -> impl Iterator<Item = BackendCandidate> {
     let endpoints = cluster.context.endpoints.of(service).into_iter();
     let rows = endpoints.flat_map(|it| it.rows.values());
-    rows.filter_map(move |row| BackendCandidate::of(cluster, service, row))
+    Outlined(rows.filter_map(move |row| BackendCandidate::of(cluster, service, row)))
 }
 
 /// The gossip delay of each task's changes to one node, computed on demand.

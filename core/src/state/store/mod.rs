@@ -23,7 +23,7 @@ pub use job_tasks::CompletedTasks;
 pub use transaction::{CHANGES_PER_TRANSACTION_MAX, Transaction, WriteBatch};
 
 use crate::base::collections::{
-    BTreeSet, CopyOnWrite, FlatMap, FlatSet, SortedList, StableSort as _, VecDeque,
+    BTreeSet, CopyOnWrite, FlatMap, FlatSet, Outlined, SortedList, StableSort as _, VecDeque,
 };
 use crate::base::ids::{NetworkId, NodeId, ServiceId, TaskId};
 use crate::base::time::SimTime;
@@ -217,11 +217,13 @@ impl Store {
 
     /// The tasks of a service, by slot, then by age.
     pub fn tasks_of_service(&self, id: ServiceId) -> impl Iterator<Item = &Arc<Task>> {
-        self.tasks_by_service
+        let all = self
+            .tasks_by_service
             .get(id.index())
             .into_iter()
             .flat_map(|tasks| tasks.by_slot.iter())
-            .filter_map(|&(_, task)| self.task(task))
+            .filter_map(|&(_, task)| self.task(task));
+        Outlined(all)
     }
 
     /// The tasks of a job that should run or have to be replaced, by slot, then by age.
@@ -257,12 +259,14 @@ impl Store {
 
     /// The tasks in one slot of a service, oldest first.
     pub fn tasks_of_slot(&self, id: ServiceId, slot: SlotKey) -> impl Iterator<Item = &Arc<Task>> {
-        self.tasks_by_service
+        let all = self
+            .tasks_by_service
             .get(id.index())
             .into_iter()
             .flat_map(move |tasks| tasks.by_slot.iter_from(&(slot, TaskId(0))))
             .take_while(move |(own, _)| *own == slot)
-            .filter_map(|&(_, task)| self.task(task))
+            .filter_map(|&(_, task)| self.task(task));
+        Outlined(all)
     }
 
     /// Whether a slot has more than `count` tasks.
@@ -275,11 +279,13 @@ impl Store {
 
     /// The tasks assigned to a node, oldest first.
     pub fn tasks_of_node(&self, id: NodeId) -> impl Iterator<Item = &Arc<Task>> {
-        self.tasks_by_node
+        let all = self
+            .tasks_by_node
             .get(id.index())
             .into_iter()
             .flat_map(SortedList::iter)
-            .filter_map(|&task| self.task(task))
+            .filter_map(|&task| self.task(task));
+        Outlined(all)
     }
 
     /// Runs `write` as one transaction. On an error all changes are rolled back; otherwise they are

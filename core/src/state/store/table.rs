@@ -33,7 +33,8 @@ impl<T> ObjectTable<T> {
     }
 
     pub(super) fn iter(&self) -> impl DoubleEndedIterator<Item = &Arc<T>> {
-        self.rows.iter().flatten()
+        // `flatten` is several times as much code for each caller.
+        self.rows.iter().filter_map(Option::as_ref)
     }
 
     /// Stores or removes the object in a row and returns the previous one.

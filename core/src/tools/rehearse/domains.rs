@@ -1,6 +1,6 @@
 //! Failure domains: the nodes that have a label in common, and so may fail together.
 
-use crate::base::collections::{FlatMap, FlatSet};
+use crate::base::collections::{FlatMap, FlatSet, Outlined};
 use crate::run::scenario::{Claim, Scenario, is_zone_name};
 use crate::state::model::{Labels, Node, NodeState};
 use crate::swarm::Swarm;
@@ -51,7 +51,7 @@ impl FailureDomain {
 /// The nodes that are ready and up.
 pub(crate) fn live_nodes(swarm: &Swarm) -> impl Iterator<Item = &Node> {
     let nodes = swarm.kernel.store.nodes().map(|it| &**it);
-    nodes.filter(|it| it.status.state == NodeState::Ready && swarm.is_up(it.id))
+    Outlined(nodes.filter(|it| it.status.state == NodeState::Ready && swarm.is_up(it.id)))
 }
 
 /// The live nodes with a name, or with a label such as `zone=a`.
