@@ -4,7 +4,7 @@ use std::fmt;
 use std::sync::Arc;
 
 use super::ChoiceKind;
-use crate::base::collections::{CollectTree as _, FlatMap};
+use crate::base::collections::{BTreeMap, CollectTree as _};
 use crate::base::diagnostic::Span;
 use crate::base::time::format_duration;
 
@@ -45,7 +45,7 @@ pub enum ChoiceValue {
 pub struct ChoiceList {
     entries: Arc<[Choice]>,
     /// By kind, subject and `nth`; empty and 0 for all.
-    index: Arc<FlatMap<(ChoiceKind, String, u32), usize>>,
+    index: Arc<BTreeMap<(ChoiceKind, String, u32), usize>>,
 }
 
 impl Choice {
