@@ -137,6 +137,11 @@ impl Swarm {
                     TaskState::Assigned
                 };
                 task.status.message = message(task.status.state);
+                // The allocator has given it the present endpoint, but an update compares the one that it was made for.
+                let earlier = old.spec.as_ref().and_then(|it| it.endpoint.as_ref());
+                if let Some((endpoint, earlier)) = task.endpoint.as_mut().zip(earlier) {
+                    Arc::make_mut(endpoint).spec.clone_from(earlier);
+                }
                 task
             })
         });

@@ -118,17 +118,42 @@ fn answer(plan: &DeploymentPlan, of_import: &DeploymentPlan) -> String {
     text
 }
 
+fn check_agreement(history: String, next: &str) -> Result<(), TestCaseError> {
+    let files = format!("files: {{next.yml: {next:?}}}\n");
+    let (scenario, swarm) = play(&(history + &files));
+    let (copy, said) = imported(&printed_by(&scenario, &swarm, &INSPECT), false);
+    let text = copy.expect(&said).to_yaml();
+    let (copy, import) = play(&format!("{text}{files}"));
+    let (of_import, of_swarm) = (planned(&copy, &import), planned(&scenario, &swarm));
+    prop_assert_eq!(
+        answer(&of_import, &of_import),
+        answer(&of_swarm, &of_import),
+        "{}",
+        text
+    );
+    Ok(())
+}
+
+#[test]
+fn a_task_from_before_a_change_of_ports_stays_if_they_change_back() -> Result<(), TestCaseError> {
+    let [old, new] = [VERSIONS[1], VERSIONS[11]].map(|it| format!("{{services: {{a: {it}}}}}"));
+    let history = format!(
+        "until: 6m
+cluster: {{managers: 1, workers: 2}}
+environment: {{OLD: {old:?}, NEW: {new:?}}}
+steps:
+- {{at: 0m, run: echo \"$OLD\" | docker stack deploy -d -c - shop}}
+- {{at: 3m, run: echo \"$NEW\" | docker stack deploy -d -c - shop}}
+"
+    );
+    check_agreement(history, &old)
+}
+
 proptest! {
     #![proptest_config(ProptestConfig { cases: 32, max_shrink_iters: 40, failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
     fn a_plan_against_the_import_agrees_with_one_against_the_swarm(history in history(), next in stack()) {
-        let files = format!("files: {{next.yml: {next:?}}}\n");
-        let (scenario, swarm) = play(&(history + &files));
-        let (copy, said) = imported(&printed_by(&scenario, &swarm, &INSPECT), false);
-        let text = copy.expect(&said).to_yaml();
-        let (copy, import) = play(&format!("{text}{files}"));
-        let (of_import, of_swarm) = (planned(&copy, &import), planned(&scenario, &swarm));
-        prop_assert_eq!(answer(&of_import, &of_import), answer(&of_swarm, &of_import), "{}", text);
+        check_agreement(history, &next)?;
     }
 }
