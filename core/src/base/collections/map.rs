@@ -168,6 +168,7 @@ impl<K: Ord, V> FlatMap<K, V> {
     }
 
     /// Inserts a value and returns the previous one.
+    // One copy for each type, not for each caller, keeps the build short.
     #[inline(never)]
     pub fn insert(&mut self, key: K, value: V) -> Option<V> {
         match self.place(&key) {

@@ -53,6 +53,7 @@ pub(super) fn order_by<T>(list: &mut [T], mut compare: impl FnMut(&T, &T) -> Ord
     apply(swaps, list);
 }
 
+/// Compiled once for each type, not for each comparison.
 #[inline(never)]
 fn apply<T>(swaps: Vec<(usize, usize)>, list: &mut [T]) {
     for (a, b) in swaps {

@@ -5,6 +5,7 @@ pub fn nearest<'a>(word: &str, candidates: impl IntoIterator<Item = &'a str>) ->
     nearest_of(word, &mut candidates.into_iter())
 }
 
+/// Not generic, so that it is compiled once.
 fn nearest_of<'a>(word: &str, candidates: &mut dyn Iterator<Item = &'a str>) -> Option<&'a str> {
     // Longer than any name. The comparison of longer words would only take time.
     const LENGTH_MAX: usize = 64;
@@ -32,6 +33,7 @@ pub fn quoted_list<'a>(words: impl IntoIterator<Item = &'a str>) -> String {
     quote_all(&words.into_iter().collect::<Vec<_>>())
 }
 
+/// Not generic, so that it is compiled once.
 fn quote_all(words: &[&str]) -> String {
     const SHOWN_MAX: usize = 16;
     let shown: Vec<String> = words
