@@ -50,7 +50,7 @@ pub fn main(arguments: &Arguments) -> anyhow::Result<ExitCode> {
 /// Fails if the core breaks a program that was written for a release.
 pub fn check() -> anyhow::Result<String> {
     let core = document_core()?;
-    let upgrading = std::fs::read_to_string(process::root().join("docs/reference/upgrading.md"))?;
+
     let files = std::fs::read_dir(process::root().join(RELEASES))?;
     let mut files: Vec<PathBuf> = files
         .map(|file| Ok(file?.path()))
@@ -58,13 +58,16 @@ pub fn check() -> anyhow::Result<String> {
     files.sort();
     anyhow::ensure!(!files.is_empty(), "{RELEASES} has no listing");
     let mut notes = Vec::new();
-    for file in files {
+    let releases = files
+        .iter()
+        .map(|file| Listing::parse(&std::fs::read_to_string(file)?));
+    let releases = releases.collect::<anyhow::Result<Vec<_>>>()?;
+    for (file, released) in files.iter().zip(&releases) {
         let release = file.file_stem().unwrap_or_default().display();
-        let released = Listing::parse(&std::fs::read_to_string(&file)?)?;
-        let current = rustdoc::listing(&core, &released)?;
-        let mut breaks = compare::breaks(&released, &current, &upgrading);
+        let current = rustdoc::listing(&core, released)?;
+        let mut breaks = compare::breaks(released, &current, &releases);
         if file.ends_with(COMPLETE) {
-            breaks.extend(compare::closed_types(&released, &current));
+            breaks.extend(compare::closed_types(released, &current));
         }
         anyhow::ensure!(
             breaks.is_empty(),

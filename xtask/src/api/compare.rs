@@ -2,8 +2,8 @@
 
 use super::listing::{Item, Listing};
 
-/// Types that callers build, besides the documented structs with a `Default`: the arguments of the
-/// entry points, and what the manual and the examples write as a literal.
+/// Types that callers build even where they are hidden: the arguments of the entry points, and what the manual and
+/// the examples write as a literal.
 const BUILT_BY_CALLERS: [&str; 11] = [
     "context::Settings",
     "course::author::Draft",
@@ -18,15 +18,12 @@ const BUILT_BY_CALLERS: [&str; 11] = [
     "terminal::Request",
 ];
 
-/// Results that have a `Default` only because another type needs it. No page or example writes one as a literal.
-const NOT_BUILT_BY_CALLERS: [&str; 1] = ["scenario::Existing"];
-
-/// What would break a program that was written for `released`, one line each.
-pub(super) fn breaks(released: &Listing, current: &Listing, upgrading: &str) -> Vec<String> {
+/// What would break a program that was written for `released`, one line each. `releases` has the listings of all releases.
+pub(super) fn breaks(released: &Listing, current: &Listing, releases: &[Listing]) -> Vec<String> {
     let mut breaks = Vec::new();
     for (path, before) in &released.items {
         let found = match current.items.get(path) {
-            Some(after) => changes(path, before, after, upgrading),
+            Some(after) => changes(path, before, after, releases),
             None => vec!["is gone".to_owned()],
         };
         breaks.extend(found.iter().map(|what| format!("`{path}` {what}")));
@@ -49,7 +46,7 @@ pub(super) fn closed_types(released: &Listing, current: &Listing) -> Vec<String>
     breaks
 }
 
-fn changes(path: &str, before: &Item, after: &Item, upgrading: &str) -> Vec<String> {
+fn changes(path: &str, before: &Item, after: &Item, releases: &[Listing]) -> Vec<String> {
     // A constant of the enum's type stands in for a renamed variant, in patterns too.
     let has_alias = |fact: &str| {
         let variant = fact.strip_prefix("variant ");
@@ -68,10 +65,12 @@ fn changes(path: &str, before: &Item, after: &Item, upgrading: &str) -> Vec<Stri
         found.push("can no longer be built or matched exhaustively".to_owned());
         return found;
     };
-    let has_default = is(before, "struct") && before.traits.contains("Default");
-    let is_built = BUILT_BY_CALLERS.contains(&path)
-        || (has_default && !before.is_hidden && !NOT_BUILT_BY_CALLERS.contains(&path));
-    let type_name = path.rsplit("::").next().unwrap_or(path);
+    // Some types grew between releases, and taking that back would break the programs of the later one. The type may
+    // have another path there, so it is found by its members.
+    let mut released = releases.iter().flat_map(|it| it.items.values());
+    if now == names || released.any(|it| it.exhaustive.as_ref() == Some(now)) {
+        return found;
+    }
     for name in now.difference(names) {
         // The fields of a new variant need no entry of their own.
         if name
@@ -80,13 +79,11 @@ fn changes(path: &str, before: &Item, after: &Item, upgrading: &str) -> Vec<Stri
         {
             continue;
         }
-        let entry = format!("{type_name}::{name}`");
+
         if is(before, "trait") {
             found.push(format!("requires `{name}`, which implementations lack"));
-        } else if is_built {
-            found.push(format!("is built by callers, whose literals lack `{name}`"));
-        } else if !before.is_hidden && !upgrading.contains(&entry) {
-            found.push(format!("has grown: name `{entry} on the page on upgrading"));
+        } else if !before.is_hidden || BUILT_BY_CALLERS.contains(&path) {
+            found.push(format!("has grown, so literals and matches lack `{name}`"));
         }
     }
     found

@@ -29,14 +29,14 @@ fn listing(source: &str, released: &Listing) -> Listing {
     rustdoc::listing(&json, released).unwrap()
 }
 
-/// Each case replaces a text of the released source, and gives the expected message.
-fn check(upgrading: &str, cases: &[(&str, &str, &str)]) {
+/// Each case replaces a text of the released source, and gives the expected message. `later` has later releases.
+fn check(later: &[Listing], cases: &[(&str, &str, &str)]) {
     let text = listing(RELEASED, &Listing::default()).to_string();
     let released = Listing::parse(&text).unwrap();
     for (from, to, expected) in cases {
         assert!(RELEASED.contains(from), "{from}");
         let current = listing(&RELEASED.replace(from, to), &released);
-        let mut breaks = compare::breaks(&released, &current, upgrading);
+        let mut breaks = compare::breaks(&released, &current, later);
         breaks.extend(compare::closed_types(&released, &current));
         let breaks = breaks.join("\n");
         assert_eq!(breaks.is_empty(), expected.is_empty(), "{to}: {breaks}");
@@ -47,7 +47,7 @@ fn check(upgrading: &str, cases: &[(&str, &str, &str)]) {
 #[test]
 fn breaks_are_found() {
     check(
-        "`Options::ties`",
+        &[],
         &[
             ("pub fn log", "fn log", "`agent::log` is gone"),
             ("u16", "u8", "`_::Log` no longer has `field lines: u16`"),
@@ -58,15 +58,12 @@ fn breaks_are_found() {
             ("Until(u64)", "Until(u8)", "no longer has `field Until::0"),
             ("#[derive(Clone)]", "", "no longer implements `Clone`"),
             ("Run(u8)", "Run(std::rc::Rc<u8>)", "implements `Send`"),
-            ("pub seed", "pub ties: u8, pub seed", "literals lack `ties`"),
+            ("pub seed", "pub ties: u8, pub seed", "matches lack `ties`"),
             ("pub seed", "ties: u8, pub seed", "can no longer be built"),
             ("pub enum", "#[non_exhaustive] pub enum", "or matched"),
             ("fn step", "fn now(); fn step", "requires `now`"),
-            (
-                "Quiet, ",
-                "Quiet, Cut, ",
-                "name `End::Cut` on the page on upgrading",
-            ),
+            ("Quiet, ", "Quiet, Cut, ", "matches lack `Cut`"),
+            ("pub count", "pub notes: u8, pub count", "lack `notes`"),
             ("pub enum", "pub enum New {} pub enum", "New` is new"),
         ],
     );
@@ -75,21 +72,14 @@ fn breaks_are_found() {
 #[test]
 fn compatible_changes_pass() {
     check(
-        "`Report::notes`, `End::Idle`",
+        &[],
         &[
-            ("pub count", "pub notes: u8, pub count", ""),
             ("pub fn finish", "pub const fn finish", ""),
-            ("Quiet, ", "Quiet, Idle { since: u64 }, ", ""),
             ("fn step", "fn now() {} fn step", ""),
             ("pub enum", "#[non_exhaustive] pub enum New {} pub enum", ""),
             (
                 "pub struct Options { pub seed: u64 }",
                 "pub use moved::Flags as Options; pub mod moved { pub struct Flags { pub seed: u64 } }",
-                "",
-            ),
-            (
-                "Quiet, Until(u64) }",
-                "Idle, Until(u64) } impl End { pub const Quiet: Self = Self::Idle; }",
                 "",
             ),
         ],
@@ -107,5 +97,23 @@ fn a_later_release_freezes_only_what_is_documented() {
             .documented()
             .to_string(),
         "agent::Log (hidden)\nrun\n  mod\nrun::start\n  fn(agent::Log)\n"
+    );
+}
+
+#[test]
+fn a_type_keeps_what_a_later_release_has_added_and_gets_no_more() {
+    let later = ["Quiet, Cut, ", "Idle, "]
+        .map(|it| listing(&RELEASED.replace("Quiet, ", it), &Listing::default()));
+    check(
+        &later,
+        &[
+            ("Quiet, ", "Quiet, Cut, ", ""),
+            ("Quiet, ", "Quiet, Cut, Late, ", "lack `Late`"),
+            (
+                "Quiet, Until(u64) }",
+                "Idle, Until(u64) } impl End { pub const Quiet: Self = Self::Idle; }",
+                "",
+            ),
+        ],
     );
 }
