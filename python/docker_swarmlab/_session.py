@@ -1,12 +1,14 @@
 """A running cluster."""
 
 import json
+import warnings
 from collections.abc import Callable
 from datetime import timedelta
 
 from . import _native
 from ._frames import Rows, decode, decode_rows
 from ._source import Duration, written
+from .errors import ViolationError
 from .results import ClusterSnapshot, Event, NodeSnapshot, Output, Task, Verdict
 
 
@@ -44,19 +46,19 @@ class Session:
 
     def tasks(self, service: str) -> Rows[Task]:
         """The newest task of each slot of a service, and older ones that are still to run."""
-        return decode_rows(Task, json.loads(self._checked().tasks(service)))
+        return decode_rows(Task, json.loads(self._core.tasks(service)))
 
     def running(self, service: str) -> int:
         """The number of running tasks of a service, as the managers see it."""
-        return self._checked().running(service)
+        return self._core.running(service)
 
     def serving(self, service: str) -> int:
         """The number of tasks of a service that really run and are healthy."""
-        return self._checked().serving(service)
+        return self._core.serving(service)
 
     def nodes(self) -> Rows[NodeSnapshot]:
         """The nodes with their labels, free resources and serving tasks."""
-        return decode_rows(NodeSnapshot, json.loads(self._checked().nodes()))
+        return decode_rows(NodeSnapshot, json.loads(self._core.nodes()))
 
     def apply(self, operation: str) -> None:
         """Do an operation such as `maintain w1` from beginning to end.
@@ -68,11 +70,14 @@ class Session:
     def invariant(self, name: str, holds: Callable[[ClusterSnapshot], object]) -> None:
         """Check a condition now and after every event. It must not use this session.
 
-        Once it is false or raises an exception, `apply`, `settle` and `verdict` fail. Any other
-        call that breaks it raises `ViolationError`. If it is false at once, or that call has an
-        error of its own, the next call that runs, forks or counts does.
+        Once it is false or raises an exception, `apply`, `settle` and `verdict` fail. Other calls
+        go on. A session that ends before a call has reported it gives a `RuntimeWarning`.
         """
         self._core.invariant(name, lambda text: holds(decode(ClusterSnapshot, json.loads(text))))
+
+    def check_invariants(self) -> None:
+        """Raise `ViolationError` if an invariant is broken that no call has reported yet."""
+        self._core.check_invariants()
 
     def verdict(self) -> Verdict:
         """The verdict if the session ended now: on invariants, commands and expectations."""
@@ -84,7 +89,7 @@ class Session:
 
     def fork(self) -> "Session":
         """A copy that continues on its own."""
-        return Session(self._checked().fork())
+        return Session(self._core.fork())
 
     @property
     def now(self) -> timedelta:
@@ -103,13 +108,12 @@ class Session:
         """The nodes and their tasks as SVG."""
         return self._core.picture()
 
-    def _checked(self) -> _native.Session:
-        self._core.check_invariants()
-        return self._core
-
     def __del__(self) -> None:
-        # Python prints an exception from here, and pytest makes a warning of it.
-        self._core.check_invariants()
+        try:
+            self.check_invariants()
+        except ViolationError as error:
+            text = f"a session has ended with a broken invariant that no call has reported: {error}"
+            warnings.warn(text, RuntimeWarning, stacklevel=2)
 
     def _repr_svg_(self) -> str:
         return self.picture()

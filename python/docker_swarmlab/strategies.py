@@ -8,6 +8,7 @@ from . import _native
 from ._cluster import Machines, Node
 from ._frames import require
 from ._lab import Lab
+from ._pickles import stored
 from ._session import Session
 from .errors import NotFoundError, ViolationError
 
@@ -89,6 +90,7 @@ def clusters(min_workers: int = 2, max_workers: int = 5) -> st.SearchStrategy[Ma
     return st.tuples(st.sampled_from((1, 3)), workers).map(lambda drawn: machines(*drawn))
 
 
+@stored
 @dataclass(frozen=True)
 class Story:
     """A lab, and operations that are valid on it."""
@@ -195,4 +197,4 @@ class LabMachine(stateful.RuleBasedStateMachine):
             note(f"# The run as a scenario file:\n{self._swarm.scenario()}")
             # One can only be left if a rule has raised an error, which it must not hide.
             with suppress(ViolationError):
-                self._swarm._checked()
+                self._swarm.check_invariants()

@@ -46,7 +46,7 @@ impl Session {
         let duration = Duration::from_nanos(error::duration_ns(duration)?);
         self.with(py, |session| {
             session.advance(duration);
-            session.check_invariants()
+            Ok(())
         })
     }
 

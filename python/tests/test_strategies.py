@@ -2,7 +2,6 @@
 
 import pickle
 import re
-import sys
 from collections.abc import Callable
 from pathlib import Path
 from random import Random
@@ -159,30 +158,27 @@ def watched() -> Session:
         ("docker service scale -d db=2", Session.converge),
     ],
 )
-def test_the_call_that_breaks_an_invariant_raises(
+def test_a_session_goes_on_after_a_broken_invariant(
     before: str, call: Callable[[Session], object]
 ) -> None:
     swarm = watched()
     swarm.docker(before)
+    call(swarm)
+    assert swarm.serving("db") != 1
     with pytest.raises(ViolationError, match='"one serves" is false'):
-        call(swarm)
+        swarm.check_invariants()
     swarm.advance("1s")
     assert not swarm.verdict()
 
 
-def test_an_invariant_that_is_false_at_once_is_never_silent(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
+def test_a_session_warns_of_a_broken_invariant_that_no_call_has_reported() -> None:
     swarm = watched()
-    swarm.invariant("never", lambda _: False)
-    with pytest.raises(ViolationError, match="never"):
-        swarm.serving("db")
-
-    printed: list[str] = []
-    monkeypatch.setattr(sys, "unraisablehook", lambda it: printed.append(str(it.exc_value)))
-    watched().invariant("unseen", lambda _: False)
-    [text] = printed
-    assert "unseen" in text
+    swarm.invariant("seen", lambda _: False)
+    assert not swarm.verdict()
+    with pytest.warns(RuntimeWarning, match="unseen") as caught:
+        del swarm
+        watched().invariant("unseen", lambda _: False)
+    assert len(caught) == 1
 
 
 def report(machine: type[LabMachine], kind: type[Exception] = ViolationError) -> tuple[str, Lab]:

@@ -196,14 +196,14 @@ fn broken() -> Result<Session, Error> {
 }
 
 #[test]
-fn a_broken_invariant_fails_the_next_call_that_can() -> Result<(), Error> {
-    let mut scaled = watched()?;
-    scaled.docker("docker service scale -d db=2")?;
+fn a_session_goes_on_after_a_broken_invariant() -> Result<(), Error> {
+    let (mut scaled, mut crashed) = (watched()?, watched()?);
+    scaled.docker("docker service scale db=2")?;
+    scaled.converge()?;
+    crashed.inject(Fault::crash("w1"))?;
     for result in [
-        watched()?.docker("docker service scale db=2").map(drop),
-        watched()?.inject(Fault::crash("w1")),
-        scaled.converge(),
-        broken()?.docker("docker node ls").map(drop),
+        scaled.check_invariants(),
+        crashed.check_invariants(),
         broken()?.check_invariants(),
         broken()?.settle(),
     ] {

@@ -36,8 +36,7 @@ impl SwarmOperator for Session {
 
 impl Session {
     /// Adds a condition that is checked now and after every event. Once it is false or an error,
-    /// [`apply`](Self::apply), [`settle`](Self::settle) and [`verdict`](Self::verdict) fail. Until one of these has told
-    /// of it, the next `docker`, `inject` or `converge` that has no error of its own returns [`Error::Violated`].
+    /// [`apply`](Self::apply), [`settle`](Self::settle) and [`verdict`](Self::verdict) fail. Other calls go on.
     ///
     /// # Panics
     ///
@@ -59,7 +58,7 @@ impl Session {
         state.invariants.check(state.simulation.swarm());
     }
 
-    /// Fails if an invariant is broken of which no call has told yet, as after [`advance`](Self::advance).
+    /// Fails if an invariant is broken of which no call has told yet.
     pub fn check_invariants(&self) -> Result<(), Error> {
         let invariants = self.console.invariants();
         if invariants.has_untold() {

@@ -104,14 +104,14 @@ impl Session {
                 hint: None,
                 missing_files: Vec::new(),
             }))),
-            None => self.check_invariants().map(|()| Output {
+            None => Ok(Output {
                 stdout: typed.stdout,
                 stderr: typed.stderr,
             }),
         }
     }
 
-    /// Advances the simulated time. An [invariant](Self::invariant) that breaks meanwhile fails a later call.
+    /// Advances the simulated time.
     pub fn advance(&mut self, duration: Duration) {
         let moment = SimTime(self.now_ns().saturating_add(nanoseconds(duration)));
         self.console.state_mut().go_to_moment(moment);
@@ -133,7 +133,7 @@ impl Session {
             }
         }
         if has_converged && problems::of_containers(self.simulation()).is_empty() {
-            return self.check_invariants();
+            return Ok(());
         }
         Err(Error::NotConverged(problems::of_unconverged(
             self.simulation(),
@@ -153,7 +153,7 @@ impl Session {
         self.console.state_mut().act(fault.0);
         match self.simulation().idle_faults().get(idle_count) {
             Some(idle) => Err(Error::Fault(idle.why.clone())),
-            None => self.check_invariants(),
+            None => Ok(()),
         }
     }
 
