@@ -4,8 +4,10 @@ from dataclasses import dataclass, field
 from typing import Literal
 
 from ._frames import Rows
+from ._pickles import stored
 
 
+@stored
 @dataclass(frozen=True, slots=True)
 class Output:
     """What a command printed."""
@@ -14,6 +16,7 @@ class Output:
     stderr: str
 
 
+@stored
 @dataclass(frozen=True, slots=True)
 class Task:
     """A task as the managers see it. It has no node while it is pending."""
@@ -24,6 +27,7 @@ class Task:
     error: str
 
 
+@stored
 @dataclass(frozen=True, slots=True)
 class Event:
     """A line of the timeline."""
@@ -33,6 +37,7 @@ class Event:
     text: str
 
 
+@stored
 @dataclass(frozen=True, slots=True)
 class Problem:
     """Something that went wrong in a run."""
@@ -42,6 +47,7 @@ class Problem:
     text: str
 
 
+@stored
 @dataclass(frozen=True, slots=True)
 class Expectation:
     """An expectation of the scenario, and its result."""
@@ -55,6 +61,7 @@ class Expectation:
     failing_ns: int
 
 
+@stored
 @dataclass(frozen=True, slots=True)
 class Point:
     """The numbers of tasks from a moment on."""
@@ -64,6 +71,7 @@ class Point:
     desired: int
 
 
+@stored
 @dataclass(frozen=True, slots=True)
 class Lowest:
     """The worst moment of a service."""
@@ -74,6 +82,7 @@ class Lowest:
     for_ns: int
 
 
+@stored
 @dataclass(frozen=True, slots=True)
 class Availability:
     """How long and how often a service was short of tasks."""
@@ -88,6 +97,7 @@ class Availability:
     series: Rows[Point]
 
 
+@stored
 @dataclass(frozen=True, slots=True)
 class Counts:
     """Numbers of requests."""
@@ -108,6 +118,7 @@ class Counts:
         return self.refused + self.reset + self.timed_out + self.unresolved + self.errors
 
 
+@stored
 @dataclass(frozen=True, slots=True)
 class Latency:
     """Percentiles of the response time."""
@@ -118,6 +129,7 @@ class Latency:
     max_ns: int
 
 
+@stored
 @dataclass(frozen=True, slots=True)
 class Failure:
     """Requests that failed for one reason."""
@@ -126,6 +138,7 @@ class Failure:
     count: int
 
 
+@stored
 @dataclass(frozen=True, slots=True)
 class Share:
     """The requests that a task or a node received."""
@@ -135,6 +148,7 @@ class Share:
     count: int
 
 
+@stored
 @dataclass(frozen=True, slots=True)
 class Traffic:
     """The requests of a client."""
@@ -147,6 +161,7 @@ class Traffic:
     nodes: Rows[Share]
 
 
+@stored
 @dataclass(frozen=True, slots=True)
 class Update:
     """The last update of a service. `took_ns` is `None` if it has not ended."""
@@ -156,6 +171,7 @@ class Update:
     took_ns: int | None
 
 
+@stored
 @dataclass(frozen=True, slots=True)
 class Unplaced:
     """Tasks that fit on no node."""
@@ -164,6 +180,7 @@ class Unplaced:
     count: int
 
 
+@stored
 @dataclass(frozen=True, slots=True)
 class Stall:
     """Something that waits forever."""
@@ -174,6 +191,7 @@ class Stall:
     way_out: str
 
 
+@stored
 @dataclass(frozen=True, slots=True)
 class Assumption:
     """Something that the simulation took for granted, and the key that replaces it by a fact."""
@@ -184,6 +202,7 @@ class Assumption:
     remedy: str
 
 
+@stored
 @dataclass(frozen=True, slots=True)
 class Subject:
     """What a finding is about: a `service`, a `node` or the `swarm`, for example."""
@@ -192,6 +211,7 @@ class Subject:
     name: str
 
 
+@stored
 @dataclass(frozen=True, slots=True)
 class Finding:
     """Something that is wrong with the swarm. Its kind is the same for every question."""
@@ -204,6 +224,7 @@ class Finding:
     fails: bool
 
 
+@stored
 @dataclass(frozen=True, slots=True)
 class Race:
     """A race that a result hangs on. `percent` is the probability of the outcome that it had."""
@@ -216,6 +237,7 @@ class Race:
     otherwise: str
 
 
+@stored
 @dataclass(frozen=True, slots=True)
 class Certainty:
     """For which choices of ties and timing a search knows that its requirements hold."""
@@ -224,6 +246,7 @@ class Certainty:
     runs: int
 
 
+@stored
 @dataclass(frozen=True, slots=True)
 class Verdict:
     """Whether a result is good, and what that rests on. It is true if it passes."""
@@ -233,8 +256,8 @@ class Verdict:
     not_simulated: list[str]
     cut_short: list[str]
     assumed: Rows[Assumption]
-    findings: Rows[Finding] = field(default_factory=Rows)
-    races: Rows[Race] = field(default_factory=Rows)
+    findings: Rows[Finding] = field(default_factory=lambda: Rows(kind=Finding))
+    races: Rows[Race] = field(default_factory=lambda: Rows(kind=Race))
     unfollowed: list[str] = field(default_factory=list)
     certainty: Certainty | None = None
 
@@ -242,6 +265,7 @@ class Verdict:
         return self.passes
 
 
+@stored
 @dataclass(frozen=True, slots=True)
 class Outcome:
     """The result of a run. Equal fingerprints mean equal runs."""
@@ -261,6 +285,7 @@ class Outcome:
     stalls: Rows[Stall]
 
 
+@stored
 @dataclass(frozen=True, slots=True)
 class Fault:
     """A fault that `check` injected into a node, a zone or a task."""
@@ -271,6 +296,7 @@ class Fault:
     until_ns: int
 
 
+@stored
 @dataclass(frozen=True, slots=True)
 class Violation:
     """Faults that violate a requirement, in `broken` of the `tried` runs that had them."""
@@ -288,6 +314,7 @@ class Violation:
     faults: Rows[Fault]
 
 
+@stored
 @dataclass(frozen=True, slots=True)
 class NodeSnapshot:
     """A node, with the resources that no task reserves."""
@@ -303,6 +330,7 @@ class NodeSnapshot:
     """The service of each task that serves on it."""
 
 
+@stored
 @dataclass(frozen=True, slots=True)
 class ClusterSnapshot:
     """The cluster at one moment, as an invariant sees it."""
@@ -317,6 +345,7 @@ class ClusterSnapshot:
         return sum(node.serving.count(service) for node in self.nodes)
 
 
+@stored
 @dataclass(frozen=True, slots=True)
 class Coverage:
     """How many of all `sequences` of up to `depth` operations a search has `covered`."""
@@ -327,6 +356,7 @@ class Coverage:
     runs: int
 
 
+@stored
 @dataclass(frozen=True, slots=True)
 class Counterexample:
     """Operations that break a requirement."""
