@@ -264,3 +264,21 @@ fn own_colors_removed(text: &str) -> String {
     }
     plain
 }
+
+#[test]
+fn the_path_of_a_count_sets_that_count_and_is_a_total_elsewhere() {
+    for (counts, setting, total) in [
+        ("workers: 3", "cluster.workers=3", 6),
+        ("workers: 3", "cluster.workers=1", 4),
+        ("workers: 3", "workers=3", 4),
+        ("managers: 2", "cluster.managers=2", 5),
+        ("managers: 2", "cluster.workers=3", 6),
+    ] {
+        let text = format!(
+            "cluster: {{nodes: [{{name: m, role: manager}}, {{name: db, count: 2}}], {counts}}}
+expect: [{{at: 1s, output_of: docker node ls -q | wc -l, equals: '{total}'}}]"
+        );
+        let (out, err, code) = run(&["run", "-", "--set", setting], &text);
+        assert_eq!(code, Some(0), "{counts} with {setting}: {out}{err}");
+    }
+}

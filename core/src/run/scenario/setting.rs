@@ -95,11 +95,16 @@ impl Setting {
             return Ok(());
         }
         if let Some(edit) = ScenarioEdit::parse(self).map_err(|it| it.at(end))? {
-            // The text is changed where that gives the total, so its steps may name the new machines.
-            if let Some(role) = edit
-                .total_of()
-                .filter(|&it| later.edits.is_empty() && is_only_counted(document, it))
-            {
+            // The text is changed where the path names a count in it, or where that gives the total. So its steps may
+            // name the new machines.
+            let is_path = name.starts_with("cluster.");
+            if let Some(role) = edit.total_of().filter(|&it| {
+                if is_only_counted(document, it) {
+                    later.edits.is_empty()
+                } else {
+                    is_path && has_count(document, it)
+                }
+            }) {
                 return document
                     .put(&format!("cluster.{role}s"), &self.value, false)
                     .map_err(refusal);
@@ -146,6 +151,13 @@ impl Setting {
         };
         (message, help)
     }
+}
+
+/// Whether a cluster has a number for a role, as in `workers: 3`.
+fn has_count(document: &YamlDocument<'_>, role: NodeRole) -> bool {
+    let cluster = document.root().get("cluster");
+    let count = cluster.and_then(|it| it.get(&format!("{role}s"))?.text());
+    count.is_some_and(|it| !it.is_empty())
 }
 
 /// Whether a cluster lists no machine with a role.
