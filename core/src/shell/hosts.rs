@@ -151,6 +151,13 @@ impl HostShells {
         &self.here().files
     }
 
+    /// Returns the paths that differ from the initial state, once for each host.
+    pub(crate) fn changed_paths(&self) -> impl Iterator<Item = &str> {
+        self.machines
+            .values()
+            .flat_map(|it| super::differing(&self.first.files, &it.files))
+    }
+
     /// The files of a host.
     pub fn files_at(&self, hostname: &str) -> &Files {
         &self.machines.get(hostname).unwrap_or(&self.first).files

@@ -42,7 +42,7 @@ pub(crate) use programs::{
 };
 pub use programs::{Outside, PROGRAMS, Program, find, not_found};
 pub use state::Shell;
-pub(crate) use system::{PathChange, check_writes};
+pub(crate) use system::{PathChange, check_writes, is_inert_system_file};
 pub use words::{is_script, quoted, split};
 
 pub use crate::compat::in_shell::*;

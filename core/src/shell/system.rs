@@ -1,12 +1,14 @@
 //! The files that a real machine or its engine acts on, and a simulated one does not read.
 //!
-//! A change of one would do nothing, so it is refused. Other paths, such as `/etc/nginx`, hold data for mounts.
+//! A change of one does nothing here. It is refused if the file decides something that is simulated, such as storage,
+//! names, ports or the engine. The rest are written, and a verdict lists them as an assumption.
+//! Other paths, such as `/etc/nginx`, hold data for mounts.
 
 use super::programs::{find, name_of};
 use super::{Files, below, differing};
 
-/// The beginnings of their paths, and what to do instead.
-const SYSTEM_PATHS: [(&str, &str); 8] = [
+/// The beginnings of the paths that are refused, and what to do instead.
+const SYSTEM_PATHS: [(&str, &str); 7] = [
     (
         "/etc/fstab /etc/exports /etc/auto. /etc/crypttab /dev/sd /dev/vd /dev/xvd /dev/nvme",
         "to share data, use a volume with `type=nfs`",
@@ -20,28 +22,27 @@ const SYSTEM_PATHS: [(&str, &str); 8] = [
         "/etc/ufw/ /etc/firewalld/ /etc/iptables/ /etc/nftables /etc/hosts.",
         "all ports are open; `partition`, `block-data` and `block-gossip` close those of the swarm",
     ),
-    (
-        "/etc/systemd/ /lib/systemd/ /usr/lib/systemd/ /run/systemd/ /etc/init /etc/rc. /etc/default/ /etc/sysconfig/ \
-         /etc/containerd/",
-        "the engine is the only service of a machine, and reads /etc/docker/daemon.json",
-    ),
+    ("/etc/containerd/", ONLY_SERVICE),
     (
         "/var/lib/docker/ /var/lib/containerd/ /var/run/docker /run/docker /run/containerd/ /root/.docker/config.json \
          /root/.docker/contexts/ /root/.docker/cli-plugins/",
         "use docker commands",
     ),
-    (
-        "/etc/cron /var/spool/cron/",
-        "the steps of a scenario run commands at set times",
-    ),
+    ("/proc/sysrq-trigger", "use `reboot`, or `crash NODE`"),
     ("/etc/environment", "`export` sets a variable"),
-    (
-        "/boot/ /proc/ /sys/ /lib/modules/ /etc/sysctl /etc/modules /etc/modprobe /etc/udev/ /etc/security/ /etc/selinux/ \
-         /etc/apparmor /etc/pam. /etc/passwd /etc/shadow /etc/group /etc/subuid /etc/subgid /etc/sudoers /etc/ssh/ssh_config \
-         /etc/ssh/sshd_config /etc/apt/ /etc/yum /etc/dnf/ /etc/apk/ /etc/logrotate /etc/chrony /etc/ntp /etc/machine-id",
-        "skip this step",
-    ),
 ];
+const ONLY_SERVICE: &str =
+    "the engine is the only service of a machine, and reads /etc/docker/daemon.json";
+/// The beginnings of the paths that set up the services of a machine.
+const SERVICE_PATHS: &str = "/etc/systemd/ /lib/systemd/ /usr/lib/systemd/ /run/systemd/ /etc/init /etc/rc. /etc/default/ \
+    /etc/sysconfig/";
+/// Such a path is refused if it has one of these words.
+const SIMULATED_SERVICES: &str = "docker containerd network resolved ufw firewall tables mount";
+/// The beginnings of the other paths that only a real machine acts on.
+const INERT_PATHS: &str = "/boot/ /proc/ /sys/ /lib/modules/ /etc/sysctl /etc/modules /etc/modprobe /etc/udev/ /etc/security/ \
+    /etc/selinux/ /etc/apparmor /etc/pam. /etc/passwd /etc/shadow /etc/group /etc/subuid /etc/subgid /etc/sudoers \
+    /etc/ssh/ssh_config /etc/ssh/sshd_config /etc/apt/ /etc/yum /etc/dnf/ /etc/apk/ /etc/logrotate /etc/chrony /etc/ntp \
+    /etc/machine-id /etc/cron /var/spool/cron/";
 const ENGINE_DIRECTORY: &str = "/var/lib/docker";
 /// What is simulated of it.
 const ENGINE_PARTS: [&str; 3] = ["/image", "/swarm", "/volumes"];
@@ -87,15 +88,32 @@ impl PathChange {
         if let Some((_, instead)) = starts().find(|it| path.starts_with(it.0)) {
             return Some(instead);
         }
+        if SERVICE_PATHS.split(' ').any(|it| path.starts_with(it))
+            && SIMULATED_SERVICES.split(' ').any(|it| path.contains(it))
+        {
+            return Some(ONLY_SERVICE);
+        }
         // A machine has the files of a home directory, and its own programs, only if a user writes them.
-        let mut given = (starts().map(|it| it.0).chain(PROGRAM_DIRECTORIES))
-            .filter(|it| !it.starts_with("/root/") && !it.starts_with("/usr/local/"));
+        let mut given = (starts()
+            .map(|it| it.0)
+            .chain(inert_starts())
+            .chain(PROGRAM_DIRECTORIES))
+        .filter(|it| !it.starts_with("/root/") && !it.starts_with("/usr/local/"));
         (self == Self::Removal && given.any(|it| below(it, path.trim_end_matches('/')).is_some()))
             .then_some("it holds files of the system")
     }
 }
 
-/// The same for all files that were written between two states.
+fn inert_starts() -> impl Iterator<Item = &'static str> {
+    INERT_PATHS.split(' ').chain(SERVICE_PATHS.split(' '))
+}
+
+/// Whether a path is that of a system file which has no effect once it is written.
+pub(crate) fn is_inert_system_file(path: &str) -> bool {
+    !path.ends_with('/') && inert_starts().any(|it| path.starts_with(it))
+}
+
+/// Checks all files that were written between two states.
 pub(crate) fn check_writes(before: &Files, after: &Files) -> Result<(), String> {
     differing(before, after).try_for_each(|path| PathChange::Write.check(path))
 }

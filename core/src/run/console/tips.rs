@@ -7,7 +7,7 @@ use super::Console;
 use crate::base::collections::FlatSet;
 use crate::base::time::{SECOND, SimTime};
 use crate::run::simulation::{ConvergenceWatch, Simulation};
-use crate::shell::{HostShells, PathChange, differing};
+use crate::shell::{HostShells, PathChange, differing, is_inert_system_file};
 use crate::state::engine::ENGINE_CONFIG;
 use crate::state::message::{Message, tip};
 use crate::state::model::{Node, NodeRole};
@@ -188,6 +188,8 @@ impl Console {
                         (!line.contains("start")).then(tip::engine_config)
                     } else if PROFILES.iter().any(|it| path.starts_with(it)) {
                         after.read(path).map(|_| tip::unread_profile(path))
+                    } else if is_inert_system_file(path) {
+                        after.read(path).map(|_| tip::unread_file(path))
                     } else {
                         // Only a task gets this far, through a mount.
                         PathChange::Write

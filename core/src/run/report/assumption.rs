@@ -127,6 +127,12 @@ assumptions! {
     ImageVersion "image-version",
         "images without a version in their tag are old enough for their mounts",
         "write the version into the tag";
+    SystemFile "system-file",
+        "the changes to these system files have no effect on the swarm",
+        "try them on a real machine";
+    Unsearched "unsearched",
+        "these links and unreadable folders lead to no further stack file",
+        "name them on the command line";
 }
 
 impl AssumptionKind {

@@ -18,6 +18,7 @@ use crate::node::agent::is_well_known;
 use crate::run::scenario::written_override;
 use crate::run::scenario::{Expectation, ParsedScenario};
 use crate::run::simulation::Simulation;
+use crate::shell::is_inert_system_file;
 use crate::state::context::{Context, GapKind};
 use crate::state::observed::INFO;
 use crate::state::registry::{assumed_version, doubts, image_of, uses_well_known};
@@ -184,6 +185,11 @@ impl Verdict {
             AssumptionKind::Variants,
             context.unplayed_variants.iter().cloned(),
         );
+        let written = context
+            .client
+            .changed_paths()
+            .filter(|it| is_inert_system_file(it));
+        verdict.assume(AssumptionKind::SystemFile, written.map(str::to_owned));
         let specs = context.store.services().map(|service| &service.spec.task);
         let unknown = specs.filter(|spec| {
             spec.container.command.is_empty()

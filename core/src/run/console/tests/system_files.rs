@@ -1,4 +1,4 @@
-//! What a line changes on a machine has its effect or is refused.
+//! What a line changes on a machine has its effect, is refused, or is listed as an assumption.
 
 use expect_test::expect;
 
@@ -23,7 +23,7 @@ const WAYS: [&str; 14] = [
 ];
 
 #[test]
-fn no_way_changes_a_file_of_the_system_and_all_change_others() {
+fn no_way_changes_a_file_that_the_swarm_depends_on_and_all_change_others() {
     let mut first = console();
     first.type_line("echo x > own; docker run -d --name web -p 80:80 nginx; sleep 1");
     for (path, is_refused) in [
@@ -31,6 +31,8 @@ fn no_way_changes_a_file_of_the_system_and_all_change_others() {
         ("/etc/systemd/system/docker.service.d/override.conf", true),
         ("/var/lib/docker/network/files/local-kv.db", true),
         ("/usr/bin/docker", true),
+        ("/etc/sysctl.conf", false),
+        ("/etc/systemd/system/backup.timer", false),
         ("/etc/nginx/nginx.conf", false),
         ("/root/.docker/stack.yml", false),
         ("/var/lib/docker/volumes/data/_data/a", false),
@@ -56,6 +58,20 @@ fn no_way_changes_a_file_of_the_system_and_all_change_others() {
             );
         }
     }
+}
+
+#[test]
+fn a_written_system_file_is_an_assumption() {
+    let text = "cluster: {managers: 1, workers: 1}
+steps:
+- {on: worker1, run: echo vm.swappiness=10 >> /etc/sysctl.conf}
+- run: mkdir -p /etc/apt/keyrings; touch /etc/cron.d/backup /etc/motd";
+    let report = crate::tools::lab::Lab::new(text).run().expect("it passes");
+    let [assumed] = &report.outcome.verdict.assumed[..] else {
+        panic!("one assumption is expected")
+    };
+    assert_eq!(assumed.kind, "system-file");
+    assert_eq!(assumed.subjects, ["/etc/cron.d/backup", "/etc/sysctl.conf"]);
 }
 
 #[test]
