@@ -80,6 +80,15 @@ pub fn cell(text: &str) -> Cow<'_, str> {
     }
 }
 
+/// Writes one value for a flag that docker splits at commas, such as `--compose-file` or `--mount`.
+pub(crate) fn flag_field(text: &str) -> Cow<'_, str> {
+    if text.contains([',', '"', '\n']) {
+        format!("\"{}\"", text.replace('"', "\"\"")).into()
+    } else {
+        text.into()
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use proptest::prelude::*;

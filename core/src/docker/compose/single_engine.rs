@@ -5,14 +5,15 @@
 
 use super::types::ServiceConfig;
 use super::{Purpose, load};
+use crate::base::escape::flag_field;
 use crate::docker::cli::compose::{ComposeCommand, ComposeVerb};
 use crate::shell::{HostShells, Shell, directory};
 
 const DEFAULT_FILES: [&str; 4] = [
     "compose.yaml",
     "compose.yml",
-    "docker-compose.yaml",
     "docker-compose.yml",
+    "docker-compose.yaml",
 ];
 /// The first of these is merged into a default file.
 const OVERRIDE_FILES: [&str; 4] = [
@@ -136,6 +137,7 @@ pub(crate) fn commands_for(
                 .collect());
         }
         ComposeVerb::Config { .. } => {
+            let files: Vec<_> = files.iter().map(|it| flag_field(it)).collect();
             let flags = files.iter().flat_map(|it| ["--compose-file", it]);
             vec![docker(
                 &["stack", "config"]

@@ -4,6 +4,7 @@ use serde_json::json;
 
 use super::spec_edit::EditForms;
 use super::{Mount, MountType, RestartCondition, ServiceMode, TaskSpec};
+use crate::base::escape::flag_field;
 use crate::shell::quoted;
 
 /// The value of a variable that only the user knows.
@@ -94,7 +95,10 @@ impl SpecRepair {
                 } else {
                     "volume"
                 };
-                let add = quoted(&format!("type={kind},source={source},target={target}"));
+                let fields = [("type", kind), ("source", source), ("target", target)];
+                let fields =
+                    fields.map(|(key, it)| flag_field(&format!("{key}={it}")).into_owned());
+                let add = quoted(&fields.join(","));
                 // Docker removes mounts after it has added the new ones.
                 let remove = if old_target == target {
                     String::new()

@@ -8,6 +8,7 @@ use super::words::say;
 use super::world::LessonWorld;
 use super::{Exercise, Goal, GoalState};
 use crate::base::collections::StableSort as _;
+use crate::base::escape::flag_field;
 use crate::base::time::{HOUR, MILLISECOND, SECOND, SimTime};
 use crate::run::console::Console;
 use crate::run::scenario::{Action, Claim, Scenario, Step, Verb, When};
@@ -211,7 +212,7 @@ impl<'e> Judge<'e> {
         let deployed = lesson.teaching.stacks.iter().map(|(stack, file)| {
             format!(
                 "docker stack deploy --detach -c {} {}",
-                shell::quoted(file),
+                shell::quoted(&flag_field(file)),
                 shell::quoted(stack)
             )
         });

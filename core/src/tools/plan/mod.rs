@@ -49,6 +49,7 @@ pub(crate) use variables::export_line;
 pub use variables::{override_variables, share_variables};
 
 use crate::base::collections::FlatMap;
+use crate::base::escape::flag_field;
 use crate::base::time::MINUTE;
 use crate::docker::compose::{self, Purpose};
 use crate::run::report::availability::Availability;
@@ -135,7 +136,7 @@ impl Deployment {
                 .map(|it| format!("--resolve-image {}", quoted(it))),
         );
         for file in &self.files {
-            words.push(format!("-c {}", quoted(file)));
+            words.push(format!("-c {}", quoted(&flag_field(file))));
         }
         words.push(quoted(&self.stack));
         words.join(" ")
