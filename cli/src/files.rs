@@ -23,11 +23,7 @@ pub(crate) fn read(path: &Path) -> io::Result<String> {
 /// The same, or `None` if the file is larger.
 pub(crate) fn read_at_most(path: &Path, bytes_max: u64) -> io::Result<Option<String>> {
     claims::input(path)?;
-    peek(path, bytes_max)
-}
 
-/// The same for a file that may turn out to be no input, and so may be written.
-pub(crate) fn peek(path: &Path, bytes_max: u64) -> io::Result<Option<String>> {
     let read = |input: &mut dyn io::Read| {
         let mut bytes = Vec::new();
         let length = input

@@ -15,6 +15,7 @@ mod complete;
 mod docker;
 mod exit_code;
 mod files;
+mod folders;
 mod gate;
 mod input;
 mod lessons;

@@ -9,16 +9,10 @@ use swarmlab_core::shell::file_text;
 
 use crate::args::Inputs;
 use crate::cluster::ClusterText;
+use crate::folders::{DEPTH_MAX, FolderSearch};
 use crate::loader::Loader;
 use crate::output::complain;
 use crate::{claims, files, input};
-
-/// How far below a folder stack files are looked for, and among how many YAML files of what size.
-const DEPTH_MAX: usize = 3;
-const FILE_COUNT_MAX: usize = 1_000;
-const FILE_BYTES_MAX: u64 = 1 << 20;
-/// These folders have other people's files.
-const FOREIGN: [&str; 3] = ["node_modules", "target", "vendor"];
 
 /// What a command takes its plain files for. Each keeps the meaning that it was released with.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -147,74 +141,35 @@ impl StackReader {
 
     fn folder(&mut self, path: &Path) -> io::Result<()> {
         let count = self.project.all_stacks().count();
+        let refusal_count = self.project.refusals().count();
         self.loader.add_own(path);
-        self.search(path, 0)?;
-        if self.project.all_stacks().count() == count {
-            return Err(io::Error::other(format!(
-                "{}: this directory has no stack file: expected a .yml or .yaml file with `services`, at most {DEPTH_MAX} folders down",
-                path.display()
-            )));
+        let found = FolderSearch::run(path, &mut self.yaml_count)?;
+        for files in found.folders {
+            let files = files.into_iter().map(|(path, text)| {
+                claims::input(&path)?;
+                Ok(self.trusted(&path, text))
+            });
+            let files = files.collect::<io::Result<_>>()?;
+            self.project.add_folder(files);
         }
-        Ok(())
-    }
-
-    /// Hidden files and links are skipped: a link may lead out of the project.
-    fn search(&mut self, folder: &Path, depth: usize) -> io::Result<()> {
-        let entries = std::fs::read_dir(folder).and_then(Iterator::collect::<io::Result<Vec<_>>>);
-        let mut entries = match entries {
-            Ok(entries) => entries,
-            Err(error) if depth == 0 => return Err(files::explained(folder, &error)),
-            // The data of a container often belongs to another user.
-            Err(error) => {
-                skip(folder, &error);
-                Vec::new()
-            }
-        };
-        entries.sort_by_key(std::fs::DirEntry::file_name);
-        let mut found = Vec::new();
-        for entry in entries
-            .iter()
-            .filter(|it| !it.file_name().as_encoded_bytes().starts_with(b"."))
-        {
-            let (path, kind) = (entry.path(), entry.file_type()?);
-            if kind.is_dir()
-                && depth < DEPTH_MAX
-                && !FOREIGN.iter().any(|it| entry.file_name() == *it)
-            {
-                self.search(&path, depth + 1)?;
-            } else if !kind.is_dir()
-                && path
-                    .extension()
-                    .is_some_and(|it| it == "yml" || it == "yaml")
-            {
-                self.yaml_count += 1;
-                if self.yaml_count > FILE_COUNT_MAX {
-                    return Err(io::Error::other(format!(
-                        "{}: the folders have more than {FILE_COUNT_MAX} YAML files: name the stack files",
-                        folder.display()
-                    )));
-                } else if !kind.is_file() {
-                    skip(&path, &"it is not a regular file");
-                    continue;
-                }
-                match files::peek(&path, FILE_BYTES_MAX) {
-                    Ok(Some(text)) if is_stack_file(&text) == Some(true) => {
-                        claims::input(&path)?;
-                        found.push(self.trusted(&path, text));
-                    }
-                    Ok(Some(_)) => {}
-                    Ok(None) => skip(&path, &"it is over 1 MiB"),
-                    Err(error) => skip(&path, &error.kind()),
-                }
-            }
+        for (path, why) in found.unreadable {
+            self.project.add_unreadable(&path.to_string_lossy(), &why);
         }
-        self.project.add_folder(found);
-        Ok(())
+        for path in found.unsearched {
+            self.project.add_unsearched(&path.to_string_lossy());
+        }
+        if self.project.all_stacks().count() > count {
+            return Ok(());
+        }
+        let refusals: Vec<&str> = self.project.refusals().collect();
+        if refusals.len() > refusal_count {
+            return Err(io::Error::other(refusals.join("\n")));
+        }
+        Err(io::Error::other(format!(
+            "{}: this directory has no stack file: expected a .yml or .yaml file with `services`, at most {DEPTH_MAX} folders down",
+            path.display()
+        )))
     }
-}
-
-fn skip(path: &Path, why: &dyn std::fmt::Display) {
-    complain!("warning: {} is skipped: {why}", path.display());
 }
 
 /// The name and the files of `NAME=base.yml,override.yml`, unless a file is called that.

@@ -40,6 +40,18 @@ impl StackOutline {
         }
     }
 
+    /// Returns docker's error for a text that is not valid YAML. A text without content has none.
+    pub(crate) fn syntax_error(text: &str) -> Option<String> {
+        let has_content = text
+            .lines()
+            .map(str::trim)
+            .any(|it| !it.is_empty() && !it.starts_with('#'));
+        parse(text)
+            .err()
+            .filter(|_| has_content)
+            .map(|it| it.message)
+    }
+
     /// The names of its services, each with whether it has an image.
     pub(crate) fn services(&self) -> impl Iterator<Item = (&str, bool)> {
         let all = self.root.iter().flat_map(|it| it.at("services").entries());

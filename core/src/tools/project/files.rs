@@ -7,7 +7,9 @@ use crate::shell::{absolute, directory};
 use crate::tools::plan::{Deployment, valid_name};
 
 /// The names that say nothing about a stack. Of several in a folder, the first is for a swarm.
-const PLAIN_NAMES: [&str; 4] = ["docker-stack", "stack", "docker-compose", "compose"];
+const PLAIN_NAMES: [&str; 4] = ["docker-stack", "stack", "compose", "docker-compose"];
+/// From this index on, they are the names of Compose, in its order.
+const FIRST_COMPOSE_NAME: usize = 2;
 /// The words by which a version of a file says that it is for a swarm.
 const SWARM_WORDS: [&str; 4] = ["swarm", "stack", "prod", "production"];
 /// The longest name of a service or a network.
@@ -19,6 +21,11 @@ pub type ProjectFile = (String, String);
 /// Whether a text is a stack file or a scenario. None if it has the keys of neither.
 pub fn is_stack_file(text: &str) -> Option<bool> {
     StackOutline::is_stack_file(text)
+}
+
+/// Whether a YAML file of a folder may be a stack file, by its keys or else by its name.
+pub fn is_stack_candidate(path: &str, text: &str) -> bool {
+    is_stack_file(text).unwrap_or_else(|| plain_rank(path).is_some())
 }
 
 impl StackProject {
@@ -91,21 +98,36 @@ impl StackProject {
         }
     }
 
+    /// Adds a file of a folder that may be a stack file and cannot be read. It fails every verdict.
+    pub fn add_unreadable(&mut self, path: &str, why: &str) {
+        let path = self.relative(&absolute(&self.folder, path));
+        self.unreadable.insert(format!(
+            "{path} is left out, because it cannot be read: {why}"
+        ));
+    }
+
+    /// Adds a link or a folder in which no stack files were looked for. Every verdict names it.
+    pub fn add_unsearched(&mut self, path: &str) {
+        self.unsearched.push(absolute(&self.folder, path));
+    }
+
     /// Adds the stack files among the YAML files of one folder. Of several versions of a stack, the one for a swarm
     /// counts.
     pub fn add_folder(&mut self, mut files: Vec<ProjectFile>) {
-        files.retain(|it| is_stack_file(&it.1) == Some(true));
         for file in &mut files {
             file.0 = absolute(&self.folder, &file.0);
         }
-        files.order_by_key(|(path, _)| {
-            (
-                family(path).to_owned(),
-                plain_rank(path),
-                stem(path).len(),
-                path.clone(),
-            )
+        files.retain(|(path, text)| {
+            let is_stack = is_stack_file(text);
+            if is_stack.is_none() && plain_rank(path).is_some() {
+                match StackOutline::syntax_error(text) {
+                    Some(why) => self.add_unreadable(path, &why),
+                    None => self.left_out.push(path.clone()),
+                }
+            }
+            is_stack == Some(true)
         });
+        files.order_by_key(|(path, _)| (family(path).to_owned(), precedence(path), path.clone()));
         for versions in files.chunk_by(|a, b| family(&a.0) == family(&b.0)) {
             let (base, others) = (&versions[0], &versions[1..]);
             let says = |word: &&str| {
@@ -205,6 +227,21 @@ fn plain_rank(path: &str) -> Option<usize> {
     PLAIN_NAMES
         .iter()
         .position(|it| stem(path).strip_prefix(it).is_some_and(is_suffix))
+}
+
+/// Orders the versions of a stack. The first one counts.
+fn precedence(path: &str) -> impl Ord + use<> {
+    let (rank, stem) = (plain_rank(path), stem(path));
+    let has_suffix = !PLAIN_NAMES.contains(&stem);
+    // Compose prefers `.yaml`, except for its older name.
+    let is_last = file_name(path) == "docker-compose.yaml";
+    (
+        rank.map(|it| it.min(FIRST_COMPOSE_NAME)),
+        has_suffix,
+        rank,
+        stem.len(),
+        is_last,
+    )
 }
 
 /// What the versions of a stack in a folder have in common; empty for the plain names.

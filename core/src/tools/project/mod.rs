@@ -12,7 +12,7 @@ mod plans;
 mod refusals;
 mod review;
 
-pub use files::{ProjectFile, is_stack_file};
+pub use files::{ProjectFile, is_stack_candidate, is_stack_file};
 pub use plans::ProjectPlans;
 pub use review::{ReportSubject, StackReview};
 
@@ -46,6 +46,10 @@ pub struct StackProject {
     left_out: Vec<String>,
     /// The stacks of folders that docker refuses, and why.
     refused: Vec<(Deployment, String)>,
+    /// An error for each file of a folder that cannot be read.
+    unreadable: FlatSet<String>,
+    /// The links and folders in which no stack files were looked for.
+    unsearched: Vec<String>,
     makes_up_variables: bool,
     made_up_variables: Vec<String>,
     /// The named files that do not exist, and those of them that have a stand-in.
@@ -91,9 +95,13 @@ impl StackProject {
         self.made_up.is_some()
     }
 
-    /// Why docker refuses the stacks of folders that are left out.
+    /// Why stacks of folders are left out: docker refuses them, or their files cannot be read.
     pub fn refusals(&self) -> impl Iterator<Item = &str> {
-        self.refused.iter().map(|it| it.1.as_str())
+        self.refused
+            .iter()
+            .map(|it| &it.1)
+            .chain(&self.unreadable)
+            .map(String::as_str)
     }
 
     fn give(&mut self, path: &str, text: String) {
@@ -260,6 +268,10 @@ impl StackProject {
         verdict.assume(
             AssumptionKind::OtherFiles,
             self.left_out.iter().map(|it| self.relative(it)),
+        );
+        verdict.assume(
+            AssumptionKind::Unsearched,
+            self.unsearched.iter().map(|it| self.relative(it)),
         );
         verdict.assume(
             AssumptionKind::Existing,

@@ -290,8 +290,8 @@ impl<'p> StackReview<'p> {
             file: self.project.relative(&it.files[0]),
             line: Some(1),
         });
-        if let count @ 1.. = self.project.refused.len() {
-            let all = self.project.all_stacks().count();
+        if let count @ 1.. = self.project.refusals().count() {
+            let all = self.project.stacks.len() + count;
             document.headline = format!("Without {count} of {all} stacks: {}", document.headline);
         }
         // The lines of the scenario that deploys the files mean nothing to the user.

@@ -1,0 +1,126 @@
+//! Looks for stack files in a folder, and keeps a list of all that it could not look at.
+
+use std::fs::{self, DirEntry, File};
+use std::io::{self, Read as _};
+use std::path::{Path, PathBuf};
+
+use swarmlab_core::project::is_stack_candidate;
+
+use crate::files::{self, Encoding};
+
+/// How far below a folder stack files are looked for, and among how many YAML files of what size.
+pub(crate) const DEPTH_MAX: usize = 3;
+const FILE_COUNT_MAX: usize = 1_000;
+const FILE_BYTES_MAX: usize = 1 << 20;
+/// Up to this size, a file is read to see that it is no stack file.
+const INSPECTED_BYTES_MAX: usize = 64 << 20;
+/// These folders have other people's files.
+const FOREIGN: [&str; 3] = ["node_modules", "target", "vendor"];
+
+/// What a folder and those below it hold.
+#[derive(Default)]
+pub(crate) struct FolderSearch {
+    /// For each folder, the files that may be stack files, with their texts.
+    pub(crate) folders: Vec<Vec<(PathBuf, String)>>,
+    /// The files that may be stack files and cannot be read, each with the reason.
+    pub(crate) unreadable: Vec<(PathBuf, String)>,
+    /// The folders that were not entered, and the links to files that were found anyway.
+    pub(crate) unsearched: Vec<PathBuf>,
+    /// The links with the name of a YAML file.
+    links: Vec<PathBuf>,
+    /// The regular YAML files.
+    seen: Vec<PathBuf>,
+}
+
+impl FolderSearch {
+    /// `yaml_count` counts the YAML files of all folders of a command.
+    pub(crate) fn run(folder: &Path, yaml_count: &mut usize) -> io::Result<Self> {
+        let mut search = Self::default();
+        search.enter(folder, 0, yaml_count)?;
+        let seen: Vec<PathBuf> = search.seen.iter().flat_map(fs::canonicalize).collect();
+        // No link is read, since it may lead out of the project.
+        for link in std::mem::take(&mut search.links) {
+            if link.canonicalize().is_ok_and(|it| seen.contains(&it)) {
+                search.unsearched.push(link);
+            } else {
+                let why = "links in a folder are not followed; name the stack files instead";
+                search.unreadable.push((link, why.to_owned()));
+            }
+        }
+        Ok(search)
+    }
+
+    fn enter(&mut self, folder: &Path, depth: usize, yaml_count: &mut usize) -> io::Result<()> {
+        let entries = fs::read_dir(folder).and_then(Iterator::collect::<io::Result<Vec<_>>>);
+        let mut entries = match entries {
+            Ok(entries) => entries,
+            Err(error) if depth == 0 => return Err(files::explained(folder, &error)),
+            // The data of a container often belongs to another user.
+            Err(_) => {
+                self.unsearched.push(folder.to_owned());
+                return Ok(());
+            }
+        };
+        entries.retain(|it| {
+            let name = it.file_name();
+            !name.as_encoded_bytes().starts_with(b".") && !FOREIGN.iter().any(|it| name == *it)
+        });
+        entries.sort_by_key(DirEntry::file_name);
+        let mut found = Vec::new();
+        for entry in entries {
+            let (path, kind) = (entry.path(), entry.file_type()?);
+            if kind.is_dir() {
+                if depth < DEPTH_MAX {
+                    self.enter(&path, depth + 1, yaml_count)?;
+                }
+            } else if kind.is_symlink() && path.is_dir() {
+                self.unsearched.push(path);
+            } else if path
+                .extension()
+                .is_some_and(|it| it == "yml" || it == "yaml")
+            {
+                *yaml_count += 1;
+                if *yaml_count > FILE_COUNT_MAX {
+                    return Err(io::Error::other(format!(
+                        "{}: the folders have more than {FILE_COUNT_MAX} YAML files: name the stack files",
+                        folder.display()
+                    )));
+                } else if kind.is_symlink() {
+                    self.links.push(path);
+                    continue;
+                }
+                self.seen.push(path.clone());
+                match candidate_text(&path) {
+                    Ok(text) => found.extend(text.map(|it| (path, it))),
+                    Err(why) => self.unreadable.push((path, why.to_string())),
+                }
+            }
+        }
+        self.folders.push(found);
+        Ok(())
+    }
+}
+
+/// Reads a file that may be a stack file. Returns `None` if it shows that it is something else.
+fn candidate_text(path: &Path) -> io::Result<Option<String>> {
+    if !path.metadata()?.is_file() {
+        return Err(io::Error::other("it is not a regular file"));
+    }
+    let mut bytes = Vec::new();
+    let size = File::open(path)?
+        .take(INSPECTED_BYTES_MAX as u64)
+        .read_to_end(&mut bytes)?;
+    let is_other = |text: &str| {
+        size < INSPECTED_BYTES_MAX && !is_stack_candidate(&path.to_string_lossy(), text)
+    };
+    // The keys are ASCII, so they also show in a file that has a code page of Windows.
+    let lossy = || String::from_utf8_lossy(bytes.strip_prefix(files::UTF8_MARK).unwrap_or(&bytes));
+    match files::text_of(bytes.clone()) {
+        Ok(text) if is_other(&text) => Ok(None),
+        Err(_) if Encoding::of(&bytes) == Encoding::Utf8 && is_other(&lossy()) => Ok(None),
+        _ if size > FILE_BYTES_MAX => Err(io::Error::other(
+            "it is over 1 MiB; name the stack files instead",
+        )),
+        text => text.map(Some),
+    }
+}
