@@ -358,7 +358,9 @@ impl<'v> Dot<'v> {
 
     fn fill_block(self, block: &Block, text: &mut String) -> Result<(), String> {
         let subject = self.evaluate(&block.subject)?;
-        if !is_true(&subject) {
+        // A pointer is true unless it is nil, also one to an empty struct.
+        let is_pointer = subject.is_object() && self.type_of(&block.subject).starts_with('*');
+        if !is_pointer && !is_true(&subject) {
             return self.fill(&block.otherwise, text);
         }
         let type_name = match (block.kind, self.type_of(&block.subject)) {

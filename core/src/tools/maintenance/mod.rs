@@ -12,6 +12,7 @@ mod document;
 mod judge;
 mod order;
 mod play;
+mod rehearsed;
 mod script;
 
 use std::fmt;

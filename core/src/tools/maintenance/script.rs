@@ -3,11 +3,10 @@
 use std::fmt::Write as _;
 
 use super::Maintenance;
+use super::rehearsed::{RehearsedState, SERVICE_FORMAT, hostname};
 use crate::base::collections::FlatSet;
 use crate::shell::quoted;
-use crate::state::constraint::{self, NODE_LABEL_PREFIX, strip_prefix_fold};
-use crate::state::context::Context;
-use crate::state::model::{Availability, Node, NodeState, Service, ServiceMode};
+use crate::state::model::{Availability, Service, ServiceMode};
 use crate::swarm::local_data::is_local_volume;
 use crate::swarm::{ServiceStatus, Swarm};
 use crate::tools::plan::possible_nodes;
@@ -27,22 +26,12 @@ const HEAD: &str = r#"#!/bin/sh
 /// Raised when a line of the progress file changes its meaning.
 const PROGRESS_VERSION: u32 = 2;
 const FUNCTIONS: &str = include_str!("script.sh");
-/// The line of a service, as [`service_line`] makes it.
-const SERVICE_FORMAT: &str = "service {{.Spec.Name}}{{with .Spec.Mode.Replicated}} x{{.Replicas}}{{end}}\
-    {{with .Spec.TaskTemplate.Placement}}{{range .Constraints}} {{.}}{{end}}{{end}}\
-    {{with .Spec.TaskTemplate.ContainerSpec}}{{range .Mounts}} {{.Target}}{{end}}{{end}}";
 
 /// The script for a maintenance that began in this swarm. `restless` are the services whose tasks come and go.
 pub(super) fn script(maintenance: &Maintenance, swarm: &Swarm, restless: &[&str]) -> String {
     let context = &swarm.kernel;
-    let (store, labels) = (&context.store, labels_in_use(context));
-    let ready = store
-        .nodes()
-        .filter(|it| it.status.state == NodeState::Ready);
-    let lines = ready
-        .map(|it| node_line(context, it, &labels))
-        .chain(store.services().map(|it| service_line(it)));
-    let lines: Vec<String> = lines.map(|it| quoted(&it)).collect();
+    let (store, rehearsed) = (&context.store, RehearsedState::of(context));
+    let lines: Vec<String> = rehearsed.lines.iter().map(|it| quoted(it)).collect();
     let names = |is_meant: &dyn Fn(&Service) -> bool| {
         let meant: Vec<&str> = store
             .services()
@@ -61,19 +50,6 @@ pub(super) fn script(maintenance: &Maintenance, swarm: &Swarm, restless: &[&str]
             && possible_nodes(context, it).len() > 1
     });
     let turns = turns(maintenance, swarm, restless);
-    let of_labels: Vec<String> = labels
-        .iter()
-        .map(|key| {
-            format!(
-                " {{{{index .Spec.Labels {}}}}}",
-                serde_json::Value::from(key.as_str())
-            )
-        })
-        .collect();
-    let node_format = format!(
-        "{{{{if eq .Status.State \"ready\"}}}}node {{{{.Description.Hostname}}}} {{{{.Spec.Role}}}} {{{{.Spec.Availability}}}}{}{{{{end}}}}",
-        of_labels.concat()
-    );
     let lines = lines.join(" \\\n    ");
     // The progress of another rehearsal must not count for this one, nor that of a script with other proofs.
     let hash = blake3::hash(format!("{PROGRESS_VERSION}{lines}{turns}").as_bytes()).to_hex();
@@ -82,7 +58,7 @@ pub(super) fn script(maintenance: &Maintenance, swarm: &Swarm, restless: &[&str]
         "{HEAD}(\nrehearsal={}\nnode_format={}\nservice_format={}\nrehearsed() {{\n  printf '%s\\n' \\\n    {lines}\n}}\n\
          unwatched={unwatched}\nshort={short}\nglobal={global}\nmovable_with_data={movable}\n\n{FUNCTIONS}\n{turns}rm -f \"$PROGRESS\"\nsay \"All nodes are done.\"\n)\n",
         quoted(&hash[..8]),
-        quoted(&node_format),
+        quoted(&rehearsed.node_format),
         quoted(SERVICE_FORMAT),
     )
 }
@@ -168,58 +144,4 @@ fn turns(maintenance: &Maintenance, swarm: &Swarm, restless: &[&str]) -> String 
         lines.push('\n');
     }
     lines
-}
-
-fn hostname<'c>(context: &'c Context, node: &'c Node) -> &'c str {
-    context
-        .ids
-        .real_hostname(node.id)
-        .unwrap_or(node.hostname())
-}
-
-/// The labels of nodes that constraints ask for. Others may change, and may be secret.
-fn labels_in_use(context: &Context) -> FlatSet<String> {
-    let services = context.store.services();
-    let constraints = services.flat_map(|it| {
-        constraint::parse_all(&it.spec.task.placement.constraints).unwrap_or_default()
-    });
-    constraints
-        .filter_map(|it| Some(strip_prefix_fold(it.key(), NODE_LABEL_PREFIX)?.to_owned()))
-        .collect()
-}
-
-fn node_line(context: &Context, node: &Node, labels: &FlatSet<String>) -> String {
-    let mut line = format!(
-        "node {} {} {}",
-        hostname(context, node),
-        node.role.as_str(),
-        node.spec.availability.as_str()
-    );
-    for key in labels {
-        line.extend([
-            " ",
-            node.spec
-                .annotations
-                .labels
-                .get(key)
-                .map_or("", String::as_str),
-        ]);
-    }
-    line
-}
-
-fn service_line(service: &Service) -> String {
-    let (mut line, task) = (format!("service {}", service.name()), &service.spec.task);
-    if let ServiceMode::Replicated { replicas } = service.spec.mode {
-        let _ = write!(line, " x{replicas}");
-    }
-    let targets = task.container.mounts.iter().map(|it| &it.target);
-    line.extend(
-        task.placement
-            .constraints
-            .iter()
-            .chain(targets)
-            .flat_map(|it| [" ", it]),
-    );
-    line
 }
