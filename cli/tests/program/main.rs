@@ -23,6 +23,7 @@ mod playground;
 mod plugin;
 mod problems;
 mod projects;
+mod refusals;
 mod reliability;
 mod run;
 #[cfg(unix)]

@@ -3,9 +3,10 @@
 //!
 //! May use: nothing.
 //! Modules, each using only those before it: `budget`, `time`, `rng`, `collections`, `ids`, `units`, `escape`,
-//! `credentials`, `kernel`, `diagnostic`, `yaml`, `go_template`.
+//! `classified`, `credentials`, `kernel`, `diagnostic`, `yaml`, `go_template`.
 
 pub(crate) mod budget;
+pub(crate) mod classified;
 pub mod collections;
 pub(crate) mod credentials;
 pub mod diagnostic;

@@ -13,5 +13,6 @@ mod functions;
 mod members;
 pub(crate) mod modules;
 mod names;
+mod plain_errors;
 
 pub(crate) use names::*;

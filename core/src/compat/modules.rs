@@ -13,6 +13,7 @@ pub mod page {
 
 #[doc(hidden)]
 pub mod stack {
+
     pub use crate::docker::compose::*;
 }
 
@@ -25,10 +26,11 @@ pub mod tally {
 #[doc(hidden)]
 pub mod terminal {
     pub use crate::compat::functions::reads_input;
+    pub use crate::compat::plain_errors::set_container_files;
     pub use crate::docker::call::{
         EngineHandle as Engine, ParsedCall as Call, files_of, run_at_engine,
     };
-    pub use crate::docker::container_fs::{container_files, set_container_files};
+    pub use crate::docker::container_fs::container_files;
     pub use crate::docker::daemon::Continuation as Next;
     pub use crate::docker::daemon::*;
     pub use crate::docker::http::{

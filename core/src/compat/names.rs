@@ -392,3 +392,7 @@ pub(crate) mod in_tools_strategies {
     #[doc(hidden)]
     pub use crate::tools::strategies::{PlanStep as Step, TaskGroup as Group};
 }
+
+pub(crate) mod in_docker_compose {
+    pub use crate::compat::plain_errors::{StackError, StackService, check_images, load, service};
+}

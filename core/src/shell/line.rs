@@ -2,22 +2,23 @@
 
 use std::sync::Arc;
 
-use super::parse::{SyntaxError, parse};
+use super::parse::{SyntaxError, parse_script};
 use super::syntax::{Item, ListOperator, Part, PartKind, Script};
 use super::words::simple_words;
+use crate::base::classified::Classified;
 
 /// A command line: its text, and the parsed script or the syntax error.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Line {
     pub(super) text: Arc<str>,
-    pub(super) script: Result<Arc<Script>, SyntaxError>,
+    pub(super) script: Result<Arc<Script>, Classified<SyntaxError>>,
 }
 
 impl Line {
     /// Parses a line. A text with a syntax error is a line too: the shell reports the error when it runs.
     pub fn new(text: impl Into<Arc<str>>) -> Self {
         let text = text.into();
-        let script = parse(&text).map(Arc::new);
+        let script = parse_script(&text).map(Arc::new);
         Self { text, script }
     }
 
@@ -28,6 +29,11 @@ impl Line {
 
     /// The parsed script, or the syntax error.
     pub fn script(&self) -> Result<&Arc<Script>, &SyntaxError> {
+        self.parsed().map_err(|it| &it.error)
+    }
+
+    /// The same with the kind of the error.
+    pub(crate) fn parsed(&self) -> Result<&Arc<Script>, &Classified<SyntaxError>> {
         self.script.as_ref()
     }
 

@@ -88,7 +88,7 @@ fn first_command(block: &str) -> &str {
     match parse_line(block) {
         Ok((_, length)) => block[..length].trim_end(),
         // An incomplete command may take up the whole block; one with a syntax error ends with its line.
-        Err(error) if error.is_incomplete => block,
+        Err(why) if why.error.is_incomplete => block,
         Err(_) => block.lines().next().unwrap_or_default(),
     }
 }

@@ -67,7 +67,7 @@ pub(crate) fn files_of(context: &Context, task: &Task) -> Vec<PayloadFile> {
             .map(|(kind, file, _, text, _)| ((kind, file.target.clone()), text));
         let sources: PayloadSources = variables.chain(files).collect();
         let node = task.node_id.ok_or_else(String::new)?;
-        Template::expand_payload(text, &names(context, node, task), &sources)
+        Template::expand_payload(text, &names(context, node, task), &sources).map_err(|it| it.error)
     };
     let files = given.clone().map(|(kind, file, path, text, driver)| {
         let expanded = match driver.as_str() {

@@ -11,6 +11,7 @@ use std::sync::Arc;
 
 use serde_json::{Value, json};
 
+use crate::base::classified::Classified;
 use crate::base::go_template::Template;
 use crate::base::ids::NodeId;
 use crate::state::context::Context;
@@ -27,7 +28,8 @@ pub(crate) fn expand_templates(
     if !has_templates(&task.spec.container) && !is_on_host {
         return Ok(Arc::clone(&task.spec));
     }
-    let mut container = expand(&task.spec.container, &names(context, node, task))?;
+    let mut container =
+        expand(&task.spec.container, &names(context, node, task)).map_err(|it| it.error)?;
     if is_on_host && container.hostname.is_empty() {
         container
             .hostname
@@ -52,7 +54,7 @@ pub(crate) fn spec_on_node(context: &Context, task: &Task) -> Arc<TaskSpec> {
 /// Expands the templates of a container spec with placeholder names, to validate them.
 pub(crate) fn validate_templates(
     container: &ContainerSpec,
-) -> Result<Cow<'_, ContainerSpec>, String> {
+) -> Result<Cow<'_, ContainerSpec>, Classified> {
     if !has_templates(container) {
         return Ok(Cow::Borrowed(container));
     }
@@ -113,44 +115,47 @@ pub(super) fn names(context: &Context, node: NodeId, task: &Task) -> Value {
     })
 }
 
-fn expand(container: &ContainerSpec, names: &Value) -> Result<ContainerSpec, String> {
+fn expand(container: &ContainerSpec, names: &Value) -> Result<ContainerSpec, Classified> {
     let mut container = container.clone();
     for entry in &mut container.env {
         if let Some((name, value)) = entry.split_once('=') {
-            let value = fill(value, names)
-                .map_err(|why| format!("expanding env failed: expanding env {entry:?}: {why}"))?;
+            let value = fill(value, names).map_err(|why| {
+                why.after(format!("expanding env failed: expanding env {entry:?}"))
+            })?;
             *entry = format!("{name}={value}");
         }
     }
     for mount in &mut container.mounts {
-        expand_mount(mount, names).map_err(|why| format!("expanding mounts failed: {why}"))?;
+        expand_mount(mount, names).map_err(|why| why.after("expanding mounts failed"))?;
     }
-    container.hostname = fill(&container.hostname, names)
-        .map_err(|why| format!("expanding hostname failed: {why}"))?;
+    container.hostname =
+        fill(&container.hostname, names).map_err(|why| why.after("expanding hostname failed"))?;
     Ok(container)
 }
 
-fn expand_mount(mount: &mut Mount, names: &Value) -> Result<(), String> {
+fn expand_mount(mount: &mut Mount, names: &Value) -> Result<(), Classified> {
     let (source, target) = (&mount.source, &mount.target);
     let filled = (
-        fill(source, names).map_err(|why| format!("expanding mount source {source:?}: {why}"))?,
-        fill(target, names).map_err(|why| format!("expanding mount target {target:?}: {why}"))?,
+        fill(source, names)
+            .map_err(|why| why.after(format!("expanding mount source {source:?}")))?,
+        fill(target, names)
+            .map_err(|why| why.after(format!("expanding mount target {target:?}")))?,
     );
     (mount.source, mount.target) = filled;
     let expand_all = |labels: &mut Labels| {
         for (key, value) in labels {
             *value = fill(value, names)
-                .map_err(|why| format!("expanding map entry {key:?}={value:?}: {why}"))?;
+                .map_err(|why| why.after(format!("expanding map entry {key:?}={value:?}")))?;
         }
-        Ok::<(), String>(())
+        Ok::<(), Classified>(())
     };
     expand_all(&mut mount.options.volume_labels)
-        .map_err(|why| format!("expanding volume labels: {why}"))?;
+        .map_err(|why| why.after("expanding volume labels"))?;
     expand_all(&mut mount.options.volume_driver_opts)
-        .map_err(|why| format!("expanding volume driver config: {why}"))
+        .map_err(|why| why.after("expanding volume driver config"))
 }
 
-fn fill(text: &str, names: &Value) -> Result<String, String> {
+fn fill(text: &str, names: &Value) -> Result<String, Classified> {
     if !text.contains("{{") {
         return Ok(text.to_owned());
     }
@@ -191,7 +196,11 @@ mod tests {
             };
             let tried = validate_templates(&container);
             let tried = tried.map(|container| container.hostname.clone());
-            let _ = writeln!(text, "{hostname}\n  {}", tried.unwrap_or_else(|why| why));
+            let _ = writeln!(
+                text,
+                "{hostname}\n  {}",
+                tried.unwrap_or_else(|why| why.error)
+            );
         }
         expect![[r#"
             plain

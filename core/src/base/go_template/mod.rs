@@ -18,6 +18,7 @@ use serde_json::Value;
 use serde_json::value::RawValue;
 
 use crate::base::budget::{NESTING_MAX, TEXT_BYTES_MAX};
+use crate::base::classified::Classified;
 use crate::base::collections::FlatMap;
 use fields::{RAW, SPEC_CONTEXT, field, nil};
 
@@ -146,23 +147,23 @@ enum TemplateOperand {
 
 impl Template {
     /// Parses a template. `\t` and `\n` are escapes. The error is docker's.
-    pub fn parse(text: &str) -> Result<Self, String> {
+    pub(crate) fn parse_format(text: &str) -> Result<Self, Classified> {
         let text = text.replace("\\t", "\t").replace("\\n", "\n");
         Self::read(TemplateUse::Format, &text)
     }
 
     /// The same for `docker info` and `docker version`.
-    pub(crate) fn parse_named(name: &'static str, text: &str) -> Result<Self, String> {
+    pub(crate) fn parse_named(name: &'static str, text: &str) -> Result<Self, Classified> {
         let text = text.replace("\\t", "\t").replace("\\n", "\n");
         Self::read(TemplateUse::Engine(name), &text)
     }
 
     /// Parses a template in the spec of a service. The error is SwarmKit's.
-    pub(crate) fn parse_in_spec(text: &str) -> Result<Self, String> {
+    pub(crate) fn parse_in_spec(text: &str) -> Result<Self, Classified> {
         Self::read(TemplateUse::Spec, text)
     }
 
-    fn read(place: TemplateUse, text: &str) -> Result<Self, String> {
+    fn read(place: TemplateUse, text: &str) -> Result<Self, Classified> {
         let mut parts = Vec::new();
         let mut open_blocks: Vec<OpenBlock> = Vec::new();
         let mut rest = text;
@@ -176,7 +177,7 @@ impl Template {
                 parts.push(TemplatePart::Text(before.to_owned()));
             }
             let Some(close) = end_of_action(inside) else {
-                return Err(place.misread("unclosed action"));
+                return Err(place.misread("unclosed action").into());
             };
             let at = text.len() - inside.len();
             let mut action = &inside[..close];
@@ -195,7 +196,7 @@ impl Template {
                 (Some(_), ..) if depth >= NESTING_MAX => {
                     let what =
                         format!("blocks are over the limit of nesting, {NESTING_MAX} levels");
-                    return Err(place.misread(&what));
+                    return Err(Classified::unsupported(place.misread(&what)));
                 }
                 (Some(kind), ..) => open_blocks.push(OpenBlock {
                     block: Block {
@@ -227,13 +228,13 @@ impl Template {
                     parts.push(TemplatePart::Block(open.block));
                 }
                 (None, "else" | "end", None) if place != TemplateUse::Spec => {
-                    return Err(place.misread(&format!("unexpected {{{{{word}}}}}")));
+                    return Err(place.misread(&format!("unexpected {{{{{word}}}}}")).into());
                 }
                 _ => parts.push(TemplatePart::Action(place.parse_pipe(action, at)?)),
             }
         }
         if !open_blocks.is_empty() {
-            return Err(place.misread("unexpected EOF"));
+            return Err(place.misread("unexpected EOF").into());
         }
         if !rest.is_empty() {
             parts.push(TemplatePart::Text(rest.to_owned()));
@@ -246,7 +247,7 @@ impl Template {
         text: &str,
         names: &Value,
         sources: &PayloadSources,
-    ) -> Result<String, String> {
+    ) -> Result<String, Classified> {
         let (place, mut expanded) = (TemplateUse::Payload, String::new());
         let dot = Dot {
             place,
@@ -261,28 +262,28 @@ impl Template {
     }
 
     /// Executes a template of a spec with the fields that it may use.
-    pub(crate) fn expand_templates(&self, names: &Value) -> Result<String, String> {
+    pub(crate) fn expand_templates(&self, names: &Value) -> Result<String, Classified> {
         self.fill(names, None, SPEC_CONTEXT)
     }
 
     /// Executes the template. `type_name` is the Go type of the value, for the error about an unknown field.
-    pub fn execute(&self, value: &Value, type_name: &str) -> Result<String, String> {
+    pub(crate) fn render(&self, value: &Value, type_name: &str) -> Result<String, Classified> {
         self.fill(value, None, type_name)
     }
 
     /// The same for an object that is JSON already: the function `json` keeps the order of its fields.
-    pub fn execute_on(&self, object: &str, type_name: &str) -> Result<String, String> {
+    pub(crate) fn render_json(&self, object: &str, type_name: &str) -> Result<String, Classified> {
         let value = serde_json::from_str(object).map_err(|error| error.to_string())?;
         self.fill(&value, Some(object), type_name)
     }
 
     /// The same for an object whose JSON, `written`, has other keys than its fields have names.
-    pub(crate) fn execute_written(
+    pub(crate) fn render_written(
         &self,
         fields: &Value,
         written: &str,
         type_name: &str,
-    ) -> Result<String, String> {
+    ) -> Result<String, Classified> {
         self.fill(fields, Some(written), type_name)
     }
 
@@ -291,7 +292,7 @@ impl Template {
         value: &Value,
         ordered: Option<&str>,
         type_name: &str,
-    ) -> Result<String, String> {
+    ) -> Result<String, Classified> {
         let mut text = String::new();
         let dot = Dot {
             place: self.place,
@@ -336,7 +337,7 @@ impl<'v> Dot<'v> {
         RAW
     }
 
-    fn fill(self, parts: &[TemplatePart], text: &mut String) -> Result<(), String> {
+    fn fill(self, parts: &[TemplatePart], text: &mut String) -> Result<(), Classified> {
         for part in parts {
             match part {
                 TemplatePart::Text(literal) => *text += literal,
@@ -356,7 +357,7 @@ impl<'v> Dot<'v> {
         Ok(())
     }
 
-    fn fill_block(self, block: &Block, text: &mut String) -> Result<(), String> {
+    fn fill_block(self, block: &Block, text: &mut String) -> Result<(), Classified> {
         let subject = self.evaluate(&block.subject)?;
         // A pointer is true unless it is nil, also one to an empty struct.
         let is_pointer = subject.is_object() && self.type_of(&block.subject).starts_with('*');
@@ -388,12 +389,12 @@ impl<'v> Dot<'v> {
                     .first()
                     .map_or((0, ""), |call| (call.at, call.text.as_str()));
                 let what = format!("range can't iterate over {}", shown(other));
-                Err(self.place.stopped(at, subject, &what))
+                Err(self.place.stopped(at, subject, &what).into())
             }
         }
     }
 
-    fn evaluate(self, pipe: &[PipeStage]) -> Result<Value, String> {
+    fn evaluate(self, pipe: &[PipeStage]) -> Result<Value, Classified> {
         let mut result: Option<Value> = None;
         for call in pipe {
             result = Some(match call.ordered_json(self.ordered) {
@@ -406,7 +407,7 @@ impl<'v> Dot<'v> {
     }
 
     /// Counts a value that is made. Functions can double a text, so a short template could fill any memory.
-    fn pay(self, bytes: usize) -> Result<(), String> {
+    fn pay(self, bytes: usize) -> Result<(), Classified> {
         self.made_bytes
             .set(self.made_bytes.get().saturating_add(bytes));
         check_size(self.made_bytes.get())
@@ -414,12 +415,12 @@ impl<'v> Dot<'v> {
 }
 
 /// Refuses a text that is too long to be made by a template.
-pub(crate) fn check_size(bytes: usize) -> Result<(), String> {
+pub(crate) fn check_size(bytes: usize) -> Result<(), Classified> {
     if bytes > TEXT_BYTES_MAX {
-        return Err(format!(
+        return Err(Classified::unsupported(format!(
             "template: it is over the limit of {} MiB of text",
             TEXT_BYTES_MAX >> 20
-        ));
+        )));
     }
     Ok(())
 }
@@ -464,7 +465,7 @@ impl PipeStage {
         Some(json.to_owned())
     }
 
-    fn run(&self, dot: Dot<'_>, piped: Option<Value>) -> Result<Value, String> {
+    fn run(&self, dot: Dot<'_>, piped: Option<Value>) -> Result<Value, Classified> {
         let Dot {
             place,
             value: root,
@@ -496,7 +497,7 @@ impl PipeStage {
                             "error calling {kind}: {kind} target {} not found",
                             shown(&first)
                         );
-                        return Err(place.stopped(self.at, &self.text, &what));
+                        return Err(place.stopped(self.at, &self.text, &what).into());
                     }
                 }
             }
@@ -646,8 +647,8 @@ mod tests {
                  iterate over worker",
             ),
         ] {
-            let filled = Template::parse(template).and_then(|it| it.execute(&value, "it"));
-            assert_eq!(filled.unwrap_or_else(|error| error), expected, "{template}");
+            let filled = Template::parse_format(template).and_then(|it| it.render(&value, "it"));
+            assert_eq!(filled.unwrap_or_else(|it| it.error), expected, "{template}");
         }
     }
 }

@@ -86,8 +86,9 @@ pub fn run_at_engine(swarm: &mut Swarm, engine: &EngineHandle, call: &ParsedCall
         (_, Some(request)) if swarm.kernel.store.node(engine.node).is_none() => {
             let state = engine.swarm(&swarm.kernel);
             let known = server::ask_outside(request, &engine.description, state);
-            let answer = known.unwrap_or_else(|| server::ask(swarm, engine.node, request));
-            call.answer(answer)
+            call.answer_or_refuse(
+                known.map_or_else(|| server::ask(swarm, engine.node, request), Ok),
+            )
         }
         _ => call.run(swarm, engine.node),
     }

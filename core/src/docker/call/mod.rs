@@ -139,9 +139,9 @@ impl ParsedCall {
                 run(swarm, at, command)
             }
             Self::Request(request) | Self::Curl(request, _) => {
-                self.answer(server::ask(swarm, at, request))
+                self.answer_or_refuse(server::ask(swarm, at, request))
             }
-            Self::SocketCurl(curl) => self.answer(server::ask(swarm, at, &curl.request)),
+            Self::SocketCurl(curl) => self.answer_or_refuse(server::ask(swarm, at, &curl.request)),
             Self::Refused(outcome) => CommandOutput::clone(outcome).into(),
             Self::Program(program) => ask_network(swarm, at, None, program),
         }
@@ -166,6 +166,19 @@ impl ParsedCall {
             }
             Self::Refused(outcome) => CommandOutput::clone(outcome).into(),
             Self::Program(_) => CommandOutput::from(error).into(),
+        }
+    }
+
+    /// Answers a request. For `curl`, the output says whether a refusal is the simulator's own, which no status shows.
+    pub(crate) fn answer_or_refuse(&self, answer: Result<TimedResponse, Refusal>) -> Execution {
+        match answer {
+            Err(refusal) if refusal.is_unsupported && matches!(self, Self::SocketCurl(_)) => {
+                let response = Response::from(refusal);
+                let output = CommandOutput::not_simulated(&response.body);
+                Execution::Answered(response.into(), output)
+            }
+            Err(refusal) => self.answer(refusal),
+            Ok(answer) => self.answer(answer),
         }
     }
 

@@ -32,6 +32,7 @@ pub mod volume;
 
 pub(crate) use attended::AttendedCommand;
 pub(crate) use engine_choice::EngineChoice;
+pub(crate) use outcome::FROM_DAEMON;
 pub use outcome::{CommandOutput, Failure};
 
 use flags::Matches;
@@ -98,11 +99,10 @@ impl EngineFormat {
         Ok(match matches.text_or_empty("format").as_str() {
             "" => Self::Text,
             "json" => Self::Json,
-            text => {
-                Self::Template(Template::parse_named(name, text).map_err(|why| {
-                    CommandOutput::refused(why).with_exit_code(print::BAD_TEMPLATE)
-                })?)
-            }
+            text => Self::Template(
+                Template::parse_named(name, text)
+                    .map_err(|why| CommandOutput::from(why).with_exit_code(print::BAD_TEMPLATE))?,
+            ),
         })
     }
 }
@@ -251,7 +251,7 @@ fn read_flags(
     path: &[&str],
     words: &[String],
 ) -> Result<Matches, CommandOutput> {
-    flags::parse(&spec.flags, spec.interspersed, words).map_err(|error| {
+    let matches = flags::parse(&spec.flags, spec.interspersed, words).map_err(|error| {
         let path = path.join(" ");
         let hint = error.unknown.as_deref().and_then(|unknown| {
             let names = spec.flags().map(|flag| flag.name);
@@ -260,7 +260,13 @@ fn read_flags(
         CommandOutput::misused(&error.message, &path, spec, "Run")
             .with_exit_code(125)
             .with_hint(hint)
-    })
+    })?;
+    let names_file = |it: &values::FlagValue| matches!(it, values::FlagValue::ExternalCa(ca) if ca.options.contains_key("cacert"));
+    if matches.given().any(|(_, value)| names_file(value)) {
+        let why = "--external-ca: files with certificates (cacert=) are not simulated yet";
+        return Err(CommandOutput::not_simulated(why).with_exit_code(125));
+    }
+    Ok(matches)
 }
 
 /// The output of a group of commands without a valid subcommand.

@@ -5,7 +5,11 @@ use std::fmt::Write;
 use serde::Serialize;
 
 use super::tree::CommandSpec;
-use crate::manager::control::{ControlError, GrpcCode, Refusal};
+use crate::base::classified::Classified;
+use crate::manager::control::{ControlError, Refusal};
+
+/// What the client says before an error of the engine.
+pub(crate) const FROM_DAEMON: &str = "Error response from daemon";
 
 /// Why a command failed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -20,19 +24,6 @@ pub enum Failure {
     Mistake,
     /// Real docker supports it, the simulator does not.
     NotSimulated,
-}
-
-impl Failure {
-    /// The kind of an error, by its words. As in docker, an error is passed on as text: from the managers to the engine,
-    /// and from there to the client, which puts it into its own. So all that the simulator lacks is said in these words.
-    pub(crate) fn of(error: &str) -> Self {
-        let words = ["not simulated", "over the limit of", "nested too deeply"];
-        if words.iter().any(|it| error.contains(it)) {
-            Self::NotSimulated
-        } else {
-            Self::Refused
-        }
-    }
 }
 
 /// The output of a command and how it ended.
@@ -67,7 +58,7 @@ impl CommandOutput {
         Self {
             stderr: format!("{message}\n"),
             exit_code: 1,
-            failure: Failure::of(message),
+            failure: Failure::Refused,
             error: message.lines().next().unwrap_or_default().to_owned(),
             ..Self::default()
         }
@@ -83,7 +74,7 @@ impl CommandOutput {
 
     /// An error of the engine.
     pub fn refused_by_daemon(message: impl AsRef<str>) -> Self {
-        Self::refused(format!("Error response from daemon: {}", message.as_ref()))
+        Self::refused(format!("{FROM_DAEMON}: {}", message.as_ref()))
     }
 
     /// An error with the usage line of the command.
@@ -175,11 +166,29 @@ pub(super) fn nearest<'a>(
 impl From<Refusal> for CommandOutput {
     /// As the docker client prints it.
     fn from(refusal: Refusal) -> Self {
-        match (refusal.is_by_client, refusal.code) {
-            (true, GrpcCode::Unimplemented) => Self::not_simulated(refusal.message),
-            (true, _) => Self::refused(refusal.message),
-            (false, _) => Self::refused_by_daemon(refusal.message),
+        let is_by_client = refusal.is_by_client;
+        let error = refusal.classified();
+        if is_by_client {
+            error.into()
+        } else {
+            error.after(FROM_DAEMON).into()
         }
+    }
+}
+
+impl From<Classified> for CommandOutput {
+    fn from(why: Classified) -> Self {
+        if why.is_unsupported {
+            Self::not_simulated(why.error)
+        } else {
+            Self::refused(why.error)
+        }
+    }
+}
+
+impl From<Classified<ControlError>> for CommandOutput {
+    fn from(error: Classified<ControlError>) -> Self {
+        Refusal::from(error).into()
     }
 }
 

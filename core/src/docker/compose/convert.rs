@@ -7,10 +7,11 @@
 
 use std::sync::Arc;
 
-use super::error::{ConvertError, StackError, undefined};
+use super::error::{ComposeError, ConvertError, undefined};
 use super::normal::pairs;
 use super::types::{Objects, ServiceConfig, StackConfig, is_external};
 use super::value::{ComposeEntry, ComposeNode, ComposeValue};
+use crate::base::classified::Classified;
 use crate::base::collections::{BTreeSet, CollectTree as _, StableSort as _};
 use crate::docker::cli::stack::LABEL_NAMESPACE;
 use crate::docker::cli::values::{parse_cpus, with_default_tag};
@@ -150,30 +151,33 @@ fn files(stack: &str, objects: &Objects) -> Vec<StackFile> {
 
 /// A service with its spec.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct StackService {
+pub(crate) struct ConvertedService {
     /// Its name in the file.
-    pub key: String,
+    pub(crate) key: String,
     /// The spec, with the names of secrets, configs and networks instead of their ids.
-    pub spec: ServiceSpec,
+    pub(crate) spec: ServiceSpec,
     /// The optional parts of it that the client sends.
-    pub form: SpecForm,
+    pub(crate) form: SpecForm,
     /// The image as written.
-    pub image: String,
+    pub(crate) image: String,
     /// The error that the engine will return for an invalid value.
-    pub refusal: Option<String>,
+    pub(crate) refusal: Option<Classified>,
 }
 
 /// Converts a service of a stack.
-pub fn service(
+pub(crate) fn convert_service(
     stack: &str,
     service: &ServiceConfig,
     config: &StackConfig,
-) -> Result<StackService, StackError> {
+) -> Result<ConvertedService, ComposeError> {
     let at_service = |why: ConvertError| {
         let message = format!("service {}: {}", service.name, why.message);
         let span = why.span.unwrap_or(service.span);
-        let error = StackError::at(span, message).in_file(&service.file);
-        error.with_help(why.help)
+        let error = ComposeError::at(span, message).in_file(&service.file);
+        ComposeError {
+            is_unsupported: why.is_unsupported,
+            ..error.with_help(why.help)
+        }
     };
     let mut refusal = None;
     let spec = spec(stack, service, config, &mut refusal).map_err(at_service)?;
@@ -183,8 +187,12 @@ pub fn service(
             .fold(&service.body, ComposeNode::at)
             .is_negative_duration()
     };
-    let refusal = refusal.or_else(|| Signed::ALL.iter().find(is_negative).map(Signed::error));
-    Ok(StackService {
+    let negative = Signed::ALL.iter().find(is_negative).map(|it| Classified {
+        error: it.error(),
+        is_unsupported: !it.is_invalid(),
+    });
+    let refusal = refusal.map(Classified::from).or(negative);
+    Ok(ConvertedService {
         key: service.name.clone(),
         spec,
         form: form(service.body.at("deploy")),
@@ -369,7 +377,12 @@ fn mount(stack: &str, volume: &ComposeNode, config: &StackConfig) -> Result<Moun
     };
     let kind = match volume.at("type").text().unwrap_or_default() {
         "" => MountType::Volume,
-        "image" => return Err(refuse("mounts of images are not simulated yet".to_owned())),
+        "image" => {
+            return Err(ConvertError::unsupported(
+                volume.span,
+                "mounts of images are not simulated yet",
+            ));
+        }
         word => MountType::parse(word).ok_or_else(|| {
             refuse("volume type must be volume, bind, tmpfs, npipe, or cluster".to_owned())
         })?,
@@ -558,7 +571,7 @@ fn attachments(
     Ok(all)
 }
 
-fn credential_spec(spec: &ComposeNode) -> Result<String, String> {
+fn credential_spec(spec: &ComposeNode) -> Result<String, ConvertError> {
     let given: Vec<(&str, &str)> = [
         ("Config", "config"),
         ("File", "file"),
@@ -569,14 +582,19 @@ fn credential_spec(spec: &ComposeNode) -> Result<String, String> {
     .collect();
     match given.as_slice() {
         [] => Ok(String::new()),
-        [("Config", _)] => Err("a credential spec in a config is not simulated yet".to_owned()),
+        [("Config", _)] => Err(ConvertError::unsupported(
+            spec.span,
+            "a credential spec in a config is not simulated yet",
+        )),
         [(word, value)] => Ok(format!("{}://{value}", word.to_lowercase())),
         [(one, _), (other, _)] => Err(format!(
             "invalid credential spec: cannot specify both {one:?} and {other:?}"
-        )),
+        )
+        .into()),
         _ => Err(
             "invalid credential spec: cannot specify both \"Config\", \"File\", and \"Registry\""
-                .to_owned(),
+                .to_owned()
+                .into(),
         ),
     }
 }

@@ -5,26 +5,29 @@ use crate::base::diagnostic::Span;
 
 /// An error in a stack file, or a missing object that it refers to.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct StackError {
+pub(crate) struct ComposeError {
     /// Docker's message.
-    pub message: String,
+    pub(crate) message: String,
     /// The file, if known.
-    pub file: String,
+    pub(crate) file: String,
     /// The location in the file, if known.
-    pub span: Option<Span>,
+    pub(crate) span: Option<Span>,
     /// How to fix it.
-    pub help: Option<String>,
+    pub(crate) help: Option<String>,
     /// The output that docker logs before the error.
-    pub notices: String,
+    pub(crate) notices: String,
+    /// Whether only the simulator refuses the file.
+    pub(crate) is_unsupported: bool,
 }
 
-impl StackError {
+impl ComposeError {
     /// The error for a file that takes in more text than the simulation holds.
     pub(super) fn too_large(what: &str) -> Self {
         let mebibytes = crate::base::budget::TEXT_BYTES_MAX >> 20;
         Self::new(format!(
             "the {what} that the stack file takes in are over the limit of {mebibytes} MiB"
         ))
+        .unsupported()
     }
 
     /// An error without a location.
@@ -35,6 +38,7 @@ impl StackError {
             span: None,
             help: None,
             notices: String::new(),
+            is_unsupported: false,
         }
     }
 
@@ -44,6 +48,12 @@ impl StackError {
             span: Some(span),
             ..Self::new(message)
         }
+    }
+
+    /// The same as an error that only the simulator has.
+    pub(super) fn unsupported(mut self) -> Self {
+        self.is_unsupported = true;
+        self
     }
 
     /// The same with the file.
@@ -67,7 +77,7 @@ impl StackError {
     }
 
     /// The hint after docker's message: the location as `file:line:column`, and how to fix the error.
-    pub fn hint(&self) -> Option<String> {
+    pub(crate) fn hint(&self) -> Option<String> {
         let span = self.span.filter(|_| !self.file.is_empty());
         let place = span.map(|span| format!("{}:{}:{}", self.file, span.line, span.column));
         match (place, &self.help) {
@@ -84,6 +94,18 @@ pub(super) struct ConvertError {
     pub(super) span: Option<Span>,
     /// How to fix it.
     pub(super) help: Option<String>,
+    pub(super) is_unsupported: bool,
+}
+
+impl ConvertError {
+    /// An error that only the simulator has.
+    pub(super) fn unsupported(span: Span, message: &str) -> Self {
+        Self {
+            span: Some(span),
+            is_unsupported: true,
+            ..message.to_owned().into()
+        }
+    }
 }
 
 impl From<String> for ConvertError {
@@ -92,6 +114,7 @@ impl From<String> for ConvertError {
             message,
             span: None,
             help: None,
+            is_unsupported: false,
         }
     }
 }
@@ -111,5 +134,6 @@ pub(super) fn undefined<'k>(
         message: format!("undefined {kind} {name:?}"),
         span,
         help: Some(help),
+        is_unsupported: false,
     }
 }

@@ -6,7 +6,7 @@
 //! tag. It also refuses `[a:]`, which go-yaml accepts. So the parser gets a final line break, and a [`GUARD`]
 //! after such a `!`, `:` or `\`. Both are removed from the scalars again.
 
-use super::error::StackError;
+use super::error::ComposeError;
 use crate::base::diagnostic::SourceText;
 use crate::shell::file_bytes;
 
@@ -23,18 +23,19 @@ pub(super) struct ComposeInput {
 }
 
 impl ComposeInput {
-    pub(super) fn new(file: &str) -> Result<Self, StackError> {
+    pub(super) fn new(file: &str) -> Result<Self, ComposeError> {
         if file.len() > BYTES_MAX {
-            return Err(StackError::new(format!(
+            return Err(ComposeError::new(format!(
                 "yaml: the file has {} bytes, which is over the limit of {BYTES_MAX}",
                 file.len()
-            )));
+            ))
+            .unsupported());
         }
         let text = decode(&file_bytes(file))?;
         let is_control = |c: char| c.is_control() && !matches!(c, '\t' | '\n' | '\r' | '\u{85}');
         if let Some(at) = text.find(is_control) {
             let span = SourceText::new(&text).span(at..at);
-            return Err(StackError::at(
+            return Err(ComposeError::at(
                 span,
                 "yaml: control characters are not allowed",
             ));
@@ -98,20 +99,20 @@ impl ComposeInput {
 }
 
 /// Decodes UTF-8, or UTF-16 with a byte order mark.
-fn decode(bytes: &[u8]) -> Result<String, StackError> {
+fn decode(bytes: &[u8]) -> Result<String, ComposeError> {
     let (rest, unit): (_, fn([u8; 2]) -> u16) = match bytes {
         [0xff, 0xfe, rest @ ..] => (rest, u16::from_le_bytes),
         [0xfe, 0xff, rest @ ..] => (rest, u16::from_be_bytes),
         [0xef, 0xbb, 0xbf, rest @ ..] | rest => return decode_utf8(rest),
     };
     let (pairs, []) = rest.as_chunks() else {
-        return Err(StackError::new("yaml: incomplete UTF-16 character"));
+        return Err(ComposeError::new("yaml: incomplete UTF-16 character"));
     };
     let text: Result<String, _> = char::decode_utf16(pairs.iter().copied().map(unit)).collect();
-    text.map_err(|_| StackError::new("yaml: invalid low surrogate area"))
+    text.map_err(|_| ComposeError::new("yaml: invalid low surrogate area"))
 }
 
-fn decode_utf8(bytes: &[u8]) -> Result<String, StackError> {
+fn decode_utf8(bytes: &[u8]) -> Result<String, ComposeError> {
     let valid = bytes.utf8_chunks().next().map_or("", |chunk| chunk.valid());
     let rest = &bytes[valid.len()..];
     let Some(first) = rest.first() else {
@@ -129,5 +130,5 @@ fn decode_utf8(bytes: &[u8]) -> Result<String, StackError> {
     };
     let span = SourceText::new(valid).span(valid.len()..valid.len());
     let help = Some("save the file as UTF-8".to_owned());
-    Err(StackError::at(span, format!("yaml: {why}")).with_help(help))
+    Err(ComposeError::at(span, format!("yaml: {why}")).with_help(help))
 }

@@ -6,7 +6,7 @@
 
 use std::cell::Cell;
 
-use super::error::StackError;
+use super::error::ComposeError;
 use super::template::substitute;
 use super::value::{ComposeNode, ComposeValue};
 use crate::base::budget::TEXT_BYTES_MAX;
@@ -65,7 +65,7 @@ const CASTS: &[(&str, Cast)] = &[
 pub(super) fn interpolate<'v>(
     root: &mut ComposeNode,
     variable: &impl Fn(&str) -> Option<&'v str>,
-) -> Result<(), StackError> {
+) -> Result<(), ComposeError> {
     // A long value in many places could fill any memory.
     let bytes = Cell::new(0_usize);
     let counted = |name: &str| {
@@ -75,7 +75,7 @@ pub(super) fn interpolate<'v>(
     };
     let result = walk(root, &mut Vec::new(), &counted);
     if bytes.get() > TEXT_BYTES_MAX {
-        return Err(StackError::too_large("variables"));
+        return Err(ComposeError::too_large("variables"));
     }
     result
 }
@@ -84,7 +84,7 @@ fn walk<'v>(
     node: &mut ComposeNode,
     path: &mut Vec<String>,
     variable: &impl Fn(&str) -> Option<&'v str>,
-) -> Result<(), StackError> {
+) -> Result<(), ComposeError> {
     let span = node.span;
     match &mut node.data {
         ComposeValue::Text(text) => {
@@ -97,7 +97,7 @@ fn walk<'v>(
                      $ with another $",
                     path.join(".")
                 );
-                StackError::at(span, message)
+                ComposeError::at(span, message)
             })?;
             if changed == *text {
                 return Ok(());
@@ -107,7 +107,7 @@ fn walk<'v>(
                     "error while interpolating {}: failed to cast to expected type: {why}",
                     path.join(".")
                 );
-                StackError::at(span, message)
+                ComposeError::at(span, message)
             })?;
         }
         ComposeValue::List(items) => {

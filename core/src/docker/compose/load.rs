@@ -6,7 +6,7 @@
 use std::cell::RefCell;
 use std::fmt::Write as _;
 
-use super::error::StackError;
+use super::error::ComposeError;
 use super::interpolate::interpolate;
 use super::merge::merge;
 use super::normal::{named, normal, pairs, texts};
@@ -61,21 +61,22 @@ pub enum Purpose {
 }
 
 /// Loads and merges stack files; later ones override earlier ones.
-pub fn load(
+pub(crate) fn load_files(
     client: &HostShells,
     names: &[String],
     purpose: Purpose,
-) -> Result<StackConfig, StackError> {
+) -> Result<StackConfig, ComposeError> {
     let Some(first) = names.first() else {
-        return Err(StackError::new(
+        return Err(ComposeError::new(
             "Specify a Compose file (with --compose-file)",
         ));
     };
     let input = client.input();
     if input.is_none() && names.iter().any(|name| name == "-") {
-        return Err(StackError::new(
+        return Err(ComposeError::new(
             "a stack file that is typed at the terminal is not simulated",
-        ));
+        )
+        .unsupported());
     }
     let first = client.path(first);
     let working_directory = directory(&first);
@@ -83,7 +84,7 @@ pub fn load(
     for name in names {
         let text = match &input {
             Some(input) if name == "-" => input,
-            _ => client.read(name).map_err(StackError::new)?,
+            _ => client.read(name).map_err(ComposeError::new)?,
         };
         files.push((name, parse(text).map_err(|error| error.in_file(name))?));
     }
@@ -92,7 +93,7 @@ pub fn load(
     for (name, file) in &mut files {
         let version = version(&file.root);
         let loaded = match &whole {
-            Some(base) if base.version != version => Err(StackError::new(format!(
+            Some(base) if base.version != version => Err(ComposeError::new(format!(
                 "version mismatched between two composefiles : {} and {version}",
                 base.version
             ))),
@@ -112,7 +113,7 @@ pub fn load(
 }
 
 /// Checks that every service has a valid image. Docker does this after its warnings.
-pub fn check_images(config: &StackConfig) -> Result<(), StackError> {
+pub(crate) fn require_images(config: &StackConfig) -> Result<(), ComposeError> {
     for service in &config.services {
         let image = service.body.text_of("image");
         let why = if image.is_empty() {
@@ -125,10 +126,10 @@ pub fn check_images(config: &StackConfig) -> Result<(), StackError> {
         let name = &service.name;
         let message = format!("invalid image reference for service {name}: {why}");
         let error = match &service.unset_in_image {
-            Some((names, span)) => StackError::at(*span, message).with_help(Some(format!(
+            Some((names, span)) => ComposeError::at(*span, message).with_help(Some(format!(
                 "the image is {image:?}: export a value for {names} (docker stack does not read .env)"
             ))),
-            None => StackError::at(service.span, message),
+            None => ComposeError::at(service.span, message),
         };
         return Err(error.in_file(&service.file));
     }
@@ -236,7 +237,7 @@ fn one(
     working_directory: &str,
     purpose: Purpose,
     notices: &mut String,
-) -> Result<StackConfig, StackError> {
+) -> Result<StackConfig, ComposeError> {
     let version = version(root);
     let unset_in_images: Vec<_> = (section(root, "services").iter())
         .map(|service| unset_variables(service.value.at("image"), client))
@@ -258,7 +259,7 @@ fn one(
         .into_iter()
         .filter_map(|it| client.read(&absolute(working_directory, &it.0)).ok());
     if files.map(|text| text.len() as u64).sum::<u64>() > TEXT_BYTES_MAX as u64 {
-        return Err(StackError::too_large("files"));
+        return Err(ComposeError::too_large("files"));
     }
     let context = LoadContext {
         client,
@@ -310,13 +311,13 @@ fn service(
     node: &ComposeNode,
     context: &LoadContext<'_>,
     notices: &mut String,
-) -> Result<ComposeNode, StackError> {
+) -> Result<ComposeNode, ComposeError> {
     let mut body = normal("", node, &SERVICE, notices)?;
     if let Some(ComposeValue::List(mounts)) = body.get_mut("volumes").map(|mounts| &mut mounts.data)
     {
         for mount in mounts {
             let resolved = volume::resolve(mount, context.client, context.directory);
-            resolved.map_err(|why| StackError::at(mount.span, why))?;
+            resolved.map_err(|why| ComposeError::at(mount.span, why))?;
         }
     }
     let variables = environment(node, context)?;
@@ -334,12 +335,12 @@ fn service(
 fn environment(
     node: &ComposeNode,
     context: &LoadContext<'_>,
-) -> Result<BTreeMap<String, Option<String>>, StackError> {
+) -> Result<BTreeMap<String, Option<String>>, ComposeError> {
     let mut of_files = BTreeMap::new();
     let files = node.at("env_file");
     for file in texts(files) {
         let name = absolute(context.directory, &file);
-        let at_files = |why: String| StackError::at(files.span, why);
+        let at_files = |why: String| ComposeError::at(files.span, why);
         let content = context.client.read(&name).map_err(at_files)?;
         env_file(content, context.client, &mut of_files).map_err(at_files)?;
     }
@@ -399,7 +400,7 @@ fn version(root: &ComposeNode) -> String {
         .unwrap_or_else(|| NEWEST.to_owned())
 }
 
-fn minor_version(text: &str, span: Span) -> Result<u8, StackError> {
+fn minor_version(text: &str, span: Span) -> Result<u8, ComposeError> {
     let minor = text
         .strip_prefix("3.")
         .filter(|minor| !minor.starts_with('0') || *minor == "0");
@@ -408,12 +409,12 @@ fn minor_version(text: &str, span: Span) -> Result<u8, StackError> {
         _ => {
             let message = format!("unsupported Compose file version: {text}");
             let help = format!("3.0 to {NEWEST} are known; without `version` it is {NEWEST}");
-            Err(StackError::at(span, message).with_help(Some(help)))
+            Err(ComposeError::at(span, message).with_help(Some(help)))
         }
     }
 }
 
-fn forbidden(root: &ComposeNode, purpose: Purpose) -> Result<(), StackError> {
+fn forbidden(root: &ComposeNode, purpose: Purpose) -> Result<(), ComposeError> {
     let mut found = FlatMap::new();
     let mut place = None;
     for service in section(root, "services") {
@@ -433,7 +434,7 @@ fn forbidden(root: &ComposeNode, purpose: Purpose) -> Result<(), StackError> {
     } else {
         "Configuration contains forbidden properties".to_owned()
     };
-    Err(StackError::at(place, message))
+    Err(ComposeError::at(place, message))
 }
 
 /// Docker's warnings about keys without effect.
@@ -474,9 +475,9 @@ fn object(
     entry: &ComposeEntry,
     context: &LoadContext<'_>,
     notices: &mut String,
-) -> Result<ComposeNode, StackError> {
+) -> Result<ComposeNode, ComposeError> {
     let key = &entry.key;
-    let refuse = |why: String| StackError::at(entry.key_span, why);
+    let refuse = |why: String| ComposeError::at(entry.key_span, why);
     let mut object = normal(&format!("[{key}]"), &entry.value, map, notices)?;
     if is_external(&object) {
         let conflicts = ["driver", "driver_opts", "labels"].into_iter();

@@ -3,7 +3,7 @@
 //! Upstream: docker/cli `cli/compose/loader/merge.go` and `dario.cat/mergo`. Values that are empty, zero or
 //! false in a later file do not override; lists are concatenated.
 
-use super::error::StackError;
+use super::error::ComposeError;
 use super::normal::{Form, order};
 use super::schema::{Map, Others, Schema};
 use super::types::StackConfig;
@@ -12,7 +12,7 @@ use super::yaml::order_names;
 use crate::base::collections::{FlatMap, StableSort as _};
 
 /// Merges a file over those before it.
-pub(super) fn merge(base: &mut StackConfig, over: StackConfig) -> Result<(), StackError> {
+pub(super) fn merge(base: &mut StackConfig, over: StackConfig) -> Result<(), ComposeError> {
     for service in over.services {
         let mut services = base.services.iter_mut();
         match services.find(|known| known.name == service.name) {
@@ -30,7 +30,7 @@ pub(super) fn merge(base: &mut StackConfig, over: StackConfig) -> Result<(), Sta
                         "cannot merge services from {file}: cannot merge service {name}: cannot append \
                          two slices with different type ([]interface {{}}, {other})"
                     );
-                    return Err(StackError::at(service.span, message).in_file(file));
+                    return Err(ComposeError::at(service.span, message).in_file(file));
                 }
                 if service.body.get("image").is_some() {
                     known.unset_in_image = service.unset_in_image;

@@ -1,8 +1,8 @@
 //! Stack files: compose 3.x as `docker stack` reads it.
 //!
-//! Upstream: docker/cli `cli/compose`. All of this happens in the client: [`load`] reads the files of the
+//! Upstream: docker/cli `cli/compose`. All of this happens in the client: `load_files` reads the files of the
 //! [host](crate::shell::HostShells) into a [`StackConfig`]; [`networks`], [`secrets`], [`configs`] and
-//! [`service`] convert that to specs. [`crate::docker::daemon`] deploys them.
+//! `convert_service` convert that to specs. [`crate::docker::daemon`] deploys them.
 //!
 //! A file is decoded (`input`) and parsed (`parse`), and stays a tree of values with their locations
 //! (`value`) until specs are made. Variables are replaced
@@ -34,15 +34,19 @@ mod value;
 mod volume;
 mod yaml;
 
+pub(crate) use convert::{ConvertedService, convert_service};
 pub use convert::{
-    LABEL_IMAGE, StackFile, StackNetwork, StackNetworks, StackService, configs, networks, scoped,
-    secrets, service,
+    LABEL_IMAGE, StackFile, StackNetwork, StackNetworks, configs, networks, scoped, secrets,
 };
-pub use error::StackError;
-pub(crate) use load::{FileUse, env_file, env_files, file_uses, referred_files};
-pub use load::{Purpose, check_images, further_files, load};
+pub(crate) use error::ComposeError;
+pub(crate) use load::{
+    FileUse, env_file, env_files, file_uses, load_files, referred_files, require_images,
+};
+pub use load::{Purpose, further_files};
 pub(crate) use outline::StackOutline;
 pub(crate) use single_engine::{commands_for, files_for, shell_for};
 pub(crate) use texts::{StackText, env_file_values, stack_texts, unset_variables, variable_uses};
 pub use types::{ServiceConfig, StackConfig};
 pub use yaml::to_yaml;
+
+pub use crate::compat::in_docker_compose::*;

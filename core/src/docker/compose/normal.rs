@@ -7,7 +7,7 @@
 use std::fmt::Write as _;
 use std::net::IpAddr;
 
-use super::error::StackError;
+use super::error::ComposeError;
 use super::schema::{Map, Others, PrintRule, Schema};
 use super::value::{ComposeEntry, ComposeNode, ComposeValue, resolve, to_int};
 use super::volume;
@@ -66,7 +66,7 @@ pub(super) fn normal(
     node: &ComposeNode,
     map: &Map,
     notices: &mut String,
-) -> Result<ComposeNode, StackError> {
+) -> Result<ComposeNode, ComposeError> {
     let mut normalizer = Normalizer {
         path: path.to_owned(),
         notices,
@@ -81,7 +81,7 @@ pub(super) fn normal(
     for (_, why) in &normalizer.errors {
         let _ = write!(message, "\n{why}");
     }
-    Err(StackError::at(span, message))
+    Err(ComposeError::at(span, message))
 }
 
 struct Normalizer<'n> {

@@ -9,7 +9,7 @@ use libyaml_safer::{
 };
 
 use super::advice;
-use super::error::StackError;
+use super::error::ComposeError;
 use super::input::ComposeInput;
 use super::value::{ComposeEntry, ComposeNode, ComposeValue, resolve};
 use crate::base::collections::{BTreeMap, StableSort as _};
@@ -28,11 +28,11 @@ const STANDARD_TAG: &str = "tag:yaml.org,2002:";
 pub(super) struct ParsedFile {
     pub(super) root: ComposeNode,
     /// The first value that JSON cannot express. Docker notices it when it validates the file.
-    pub(super) not_json: Option<StackError>,
+    pub(super) not_json: Option<ComposeError>,
 }
 
 /// Parses the first document of a file.
-pub(super) fn parse(file: &str) -> Result<ParsedFile, StackError> {
+pub(super) fn parse(file: &str) -> Result<ParsedFile, ComposeError> {
     let input = ComposeInput::new(file)?;
     let mut parser = Parser::new();
     parser.set_encoding(Encoding::Utf8);
@@ -55,7 +55,7 @@ pub(super) fn parse(file: &str) -> Result<ParsedFile, StackError> {
     }
     if let Some(first) = reader.duplicates.first() {
         let lines: Vec<&str> = reader.duplicates.iter().map(|one| &*one.message).collect();
-        return Err(StackError {
+        return Err(ComposeError {
             message: format!("yaml: unmarshal errors:\n  {}", lines.join("\n  ")),
             ..first.clone()
         });
@@ -63,7 +63,7 @@ pub(super) fn parse(file: &str) -> Result<ParsedFile, StackError> {
     let not_json = reader.not_json;
     match root.data {
         ComposeValue::Map(_) => Ok(ParsedFile { root, not_json }),
-        _ => Err(StackError::new("top-level object must be a mapping")),
+        _ => Err(ComposeError::new("top-level object must be a mapping")),
     }
 }
 
@@ -78,9 +78,9 @@ struct ComposeParser<'i> {
     nodes: usize,
     text_bytes: usize,
     /// The first invalid value. Syntax errors take precedence, wherever they are.
-    invalid: Option<StackError>,
-    duplicates: Vec<StackError>,
-    not_json: Option<StackError>,
+    invalid: Option<ComposeError>,
+    duplicates: Vec<ComposeError>,
+    not_json: Option<ComposeError>,
 }
 
 impl ComposeParser<'_> {
@@ -89,7 +89,7 @@ impl ComposeParser<'_> {
         self.source.span(start..end)
     }
 
-    fn next(&mut self) -> Result<Event, StackError> {
+    fn next(&mut self) -> Result<Event, ComposeError> {
         self.parser.parse().map_err(|error| {
             let at = error
                 .problem_mark()
@@ -100,7 +100,7 @@ impl ComposeParser<'_> {
     }
 
     /// go-yaml scans two tokens ahead, so an error there hides one in the token at this place.
-    fn error_ahead(&self, at: Span) -> Option<StackError> {
+    fn error_ahead(&self, at: Span) -> Option<ComposeError> {
         let mut scanner = Scanner::new();
         scanner.set_encoding(Encoding::Utf8);
         scanner.set_input(self.input.guarded().as_bytes());
@@ -115,7 +115,7 @@ impl ComposeParser<'_> {
         (!error.problem().ends_with("expected ':'")).then(|| self.convert(&error))
     }
 
-    fn convert(&self, error: &Error) -> StackError {
+    fn convert(&self, error: &Error) -> ComposeError {
         let marks = [error.context_mark(), error.problem_mark()];
         self.syntax_error(
             error.kind(),
@@ -125,29 +125,34 @@ impl ComposeParser<'_> {
     }
 
     /// Docker names the line of the enclosing construct, often off by one. The hint has the exact place.
-    fn syntax_error(&self, kind: ErrorKind, [context, at]: [Mark; 2], problem: &str) -> StackError {
+    fn syntax_error(
+        &self,
+        kind: ErrorKind,
+        [context, at]: [Mark; 2],
+        problem: &str,
+    ) -> ComposeError {
         let line = [context.line, at.line].into_iter().find(|&line| line != 0);
         let line = line.map(|line| line + u64::from(kind == ErrorKind::Scanner));
         let line = line.map_or_else(String::new, |line| format!("line {line}: "));
         let span = self.span(at, at);
         let rest = &self.input.text()[span.start as usize..];
-        StackError::at(span, format!("yaml: {line}{problem}"))
+        ComposeError::at(span, format!("yaml: {line}{problem}"))
             .with_help(advice::of_syntax(problem, rest))
     }
 
     fn reject(&mut self, span: Span, why: &str) -> ComposeValue {
-        let error = || StackError::at(span, format!("yaml: {why}"));
+        let error = || ComposeError::at(span, format!("yaml: {why}"));
         self.invalid.get_or_insert_with(error);
         ComposeValue::Null
     }
 
     fn note_not_json(&mut self, span: Span, what: &str) {
-        let error = StackError::at(span, format!("json: unsupported {what}"));
+        let error = ComposeError::at(span, format!("json: unsupported {what}"));
         let help = Some("write it in quotes".to_owned());
         self.not_json.get_or_insert(error.with_help(help));
     }
 
-    fn document(&mut self) -> Result<ComposeNode, StackError> {
+    fn document(&mut self) -> Result<ComposeNode, ComposeError> {
         self.next()?;
         if self.next()?.data == EventData::StreamEnd {
             return Ok(ComposeNode::new(ComposeValue::Null));
@@ -165,7 +170,7 @@ impl ComposeParser<'_> {
     }
 
     /// Reads the value that starts with this event.
-    fn node(&mut self, event: Event) -> Result<ComposeNode, StackError> {
+    fn node(&mut self, event: Event) -> Result<ComposeNode, ComposeError> {
         let mut span = self.span(event.start_mark, event.end_mark);
         self.count(span, self.open.len(), 0)?;
         let (anchor, is_mapping, bracket) = match event.data {
@@ -207,7 +212,7 @@ impl ComposeParser<'_> {
         node
     }
 
-    fn alias(&mut self, name: &str, span: Span) -> Result<ComposeNode, StackError> {
+    fn alias(&mut self, name: &str, span: Span) -> Result<ComposeNode, ComposeError> {
         match self.anchors.get(name).cloned() {
             Some(Some(node)) => self.count_all(&node, span, self.open.len()).map(|()| node),
             Some(None) => {
@@ -219,12 +224,12 @@ impl ComposeParser<'_> {
                 let message = format!("yaml: unknown anchor '{name}' referenced");
                 Err(self
                     .error_ahead(span)
-                    .unwrap_or_else(|| StackError::at(span, message).with_help(help)))
+                    .unwrap_or_else(|| ComposeError::at(span, message).with_help(help)))
             }
         }
     }
 
-    fn count(&mut self, span: Span, depth: usize, text_bytes: usize) -> Result<(), StackError> {
+    fn count(&mut self, span: Span, depth: usize, text_bytes: usize) -> Result<(), ComposeError> {
         self.nodes += 1;
         self.text_bytes += text_bytes;
         let why = if depth > DEPTH_MAX {
@@ -243,7 +248,7 @@ impl ComposeParser<'_> {
             "yaml: line {}: {why}, which is over the limit of a stack file",
             span.line
         );
-        Err(StackError::at(span, message))
+        Err(ComposeError::at(span, message).unsupported())
     }
 
     fn count_all(
@@ -251,7 +256,7 @@ impl ComposeParser<'_> {
         node: &ComposeNode,
         span: Span,
         depth: usize,
-    ) -> Result<(), StackError> {
+    ) -> Result<(), ComposeError> {
         self.count(span, depth, node.text().map_or(0, str::len))?;
         for entry in node.entries() {
             self.count(span, depth, entry.key.len())?;
@@ -260,7 +265,7 @@ impl ComposeParser<'_> {
         (node.items().iter()).try_for_each(|item| self.count_all(item, span, depth + 1))
     }
 
-    fn scalar(&mut self, event: Event, span: Span) -> Result<ComposeNode, StackError> {
+    fn scalar(&mut self, event: Event, span: Span) -> Result<ComposeNode, ComposeError> {
         let EventData::Scalar {
             anchor,
             tag,
@@ -350,13 +355,16 @@ impl ComposeParser<'_> {
 }
 
 /// The offset of the first of two equal keys, and the error.
-fn duplicate(key: &str, first: Span, again: Span) -> (u32, StackError) {
+fn duplicate(key: &str, first: Span, again: Span) -> (u32, ComposeError) {
     let message = format!(
         "line {}: mapping key {key:?} already defined at line {}",
         again.line, first.line
     );
     let help = (key == "<<").then(|| "merge several mappings with `<<: [*a, *b]`".to_owned());
-    (first.start, StackError::at(again, message).with_help(help))
+    (
+        first.start,
+        ComposeError::at(again, message).with_help(help),
+    )
 }
 
 /// Resolves a scalar with a tag. With an unknown tag, such as `!reset`, it is a string.

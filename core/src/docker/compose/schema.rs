@@ -8,7 +8,7 @@
 //! formats).
 
 use super::advice;
-use super::error::StackError;
+use super::error::ComposeError;
 use super::normal::Form;
 use super::value::{ComposeNode, ComposeValue, to_int};
 use crate::base::diagnostic::Span;
@@ -164,7 +164,7 @@ struct SchemaError {
 }
 
 /// Validates a file of version 3.`minor`.
-pub(super) fn validate(root: &ComposeNode, minor: u8, schema: Schema) -> Result<(), StackError> {
+pub(super) fn validate(root: &ComposeNode, minor: u8, schema: Schema) -> Result<(), ComposeError> {
     let mut check = SchemaCheck {
         minor,
         path: Vec::new(),
@@ -199,7 +199,7 @@ pub(super) fn validate(root: &ComposeNode, minor: u8, schema: Schema) -> Result<
                 mistake.path.join(".")
             };
             let message = format!("{place} {}", mistake.message.replace("{path}", &place));
-            Err(StackError::at(mistake.span, message).with_help(mistake.help))
+            Err(ComposeError::at(mistake.span, message).with_help(mistake.help))
         }
     }
 }

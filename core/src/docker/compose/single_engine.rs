@@ -4,7 +4,7 @@
 //! only Compose has are refused.
 
 use super::types::ServiceConfig;
-use super::{Purpose, load};
+use super::{Purpose, load_files};
 use crate::base::escape::flag_field;
 use crate::docker::cli::compose::{ComposeCommand, ComposeVerb};
 use crate::shell::{HostShells, Shell, directory};
@@ -112,7 +112,7 @@ pub(crate) fn commands_for(
             .unwrap_or(folder)
             .to_lowercase(),
     );
-    let config = load(client, &files, Purpose::Deploy).map_err(|why| why.message)?;
+    let config = load_files(client, &files, Purpose::Deploy).map_err(|why| why.message)?;
     let has = |name: &&String| config.services.iter().any(|it| it.name == **name);
     if let Some(name) = wanted.iter().find(|name| !has(name)) {
         return Err(format!("no such service: {name}"));

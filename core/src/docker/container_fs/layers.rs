@@ -7,6 +7,7 @@
 use std::fmt::Write as _;
 
 use super::first_files;
+use crate::base::classified::Classified;
 use crate::base::collections::{FlatMap, StableSort as _};
 use crate::base::ids::TaskId;
 use crate::shell::{Files, PathChange, ReadOnlyPaths, absolute, below, differing, directory};
@@ -213,7 +214,11 @@ fn resolv_conf(swarm: &Swarm, id: TaskId) -> Option<String> {
 }
 
 /// Stores the files of a container after a change. What is read-only stays as it was, with an error.
-pub fn set_container_files(swarm: &mut Swarm, id: TaskId, files: &Files) -> Result<(), String> {
+pub(crate) fn set_container_files(
+    swarm: &mut Swarm,
+    id: TaskId,
+    files: &Files,
+) -> Result<(), Classified> {
     let (before, mut own) = (container_files(swarm, id), own_layer(swarm, id));
     let (mounts, read_only) = (
         mounts(swarm, id).unwrap_or_default(),
@@ -227,7 +232,7 @@ pub fn set_container_files(swarm: &mut Swarm, id: TaskId, files: &Files) -> Resu
             .find_map(|it| Some((it, below(name, &it.target)?)));
         swarm.kernel.container_news.written.push(id);
         if read_only.covers(name) {
-            result = Err(format!("{name}: Read-only file system"));
+            result = Err(format!("{name}: Read-only file system").into());
             continue;
         }
         let outside = mount.and_then(|(mount, rest)| {
@@ -241,7 +246,7 @@ pub fn set_container_files(swarm: &mut Swarm, id: TaskId, files: &Files) -> Resu
             && swarm.kernel.store.task(id).is_none()
             && let Err(why) = PathChange::Write.check(path)
         {
-            result = Err(why);
+            result = Err(Classified::unsupported(why));
             continue;
         }
         let (layer, path) = match &outside {

@@ -7,10 +7,11 @@ pub(super) mod layers;
 
 pub use layers::container_files;
 pub(crate) use layers::read_only_paths;
-pub use layers::set_container_files;
+pub(crate) use layers::set_container_files;
 
 use std::sync::Arc;
 
+use crate::base::classified::Classified;
 use crate::base::ids::TaskId;
 use crate::node::agent::hostname_of;
 use crate::shell::{Files, absolute};
@@ -62,7 +63,7 @@ pub(super) fn write(
     task: TaskId,
     name: &str,
     content: Arc<str>,
-) -> Result<(), String> {
+) -> Result<(), Classified> {
     let mut files = container_files(swarm, task);
     files.write(name, content);
     set_container_files(swarm, task, &files)

@@ -8,6 +8,7 @@ use std::sync::Arc;
 use super::container;
 use crate::base::ids::NodeId;
 use crate::docker::cli::CommandOutput;
+use crate::docker::cli::FROM_DAEMON;
 use crate::docker::cli::container::ContainerCopy;
 use crate::docker::container_fs::{container_files, set_container_files};
 use crate::manager::control::Refusal;
@@ -74,7 +75,7 @@ pub(crate) fn write_tree(
     let task = container::find(swarm, at, name)?.task;
     let mut files = container_files(swarm, task);
     unpack(tree, [source, path], absolute("/", path), &mut files)?;
-    set_container_files(swarm, task, &files).map_err(CommandOutput::refused_by_daemon)
+    set_container_files(swarm, task, &files).map_err(|why| why.after(FROM_DAEMON).into())
 }
 
 /// Reads a tree of a container.

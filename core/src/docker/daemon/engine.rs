@@ -242,9 +242,9 @@ pub(in crate::docker) fn version_of(
 fn formatted(object: &impl Serialize, format: &EngineFormat, type_name: &str) -> CommandOutput {
     let json = print::json(object);
     match format {
-        EngineFormat::Template(template) => match template.execute_on(&json, type_name) {
+        EngineFormat::Template(template) => match template.render_json(&json, type_name) {
             Ok(text) => CommandOutput::printed(format!("{text}\n")),
-            Err(message) => CommandOutput::refused(message),
+            Err(why) => why.into(),
         },
         EngineFormat::Text | EngineFormat::Json => CommandOutput::printed(json + "\n"),
     }

@@ -9,9 +9,11 @@ use super::list::print_list;
 use super::tasks::{TaskFilters, task_row};
 use super::wait::Wait;
 use super::{Execution, find, join, network};
+use crate::base::classified::Classified;
 use crate::base::collections::{BTreeMap, StableSort as _};
 use crate::base::ids::{NodeId, ServiceId};
 use crate::docker::cli::CommandOutput;
+use crate::docker::cli::FROM_DAEMON;
 use crate::docker::cli::print::{self, ServiceRow};
 use crate::docker::cli::service::{
     ServiceCreate, ServiceLs, ServicePs, ServiceRm, ServiceScale, scaled,
@@ -279,9 +281,9 @@ pub(super) fn scale(context: &mut Context, command: &ServiceScale) -> Execution 
     let mut waits = Vec::new();
     let mut errors = Vec::new();
     for (name, count) in &command.services {
-        let result = count.clone().and_then(|count| {
+        let result = count.clone().map_err(Classified::from).and_then(|count| {
             scale_one(context, name, count)
-                .map_err(|why| format!("{name}: {why}"))
+                .map_err(|why| why.after(name))
                 .map(|id| (id, count))
         });
         match result {
@@ -293,7 +295,16 @@ pub(super) fn scale(context: &mut Context, command: &ServiceScale) -> Execution 
         }
     }
     if !errors.is_empty() {
-        printed.append(&CommandOutput::refused(errors.join("\n")));
+        let is_unsupported = errors.iter().any(|it| it.is_unsupported);
+        let lines: Vec<String> = errors.into_iter().map(|it| it.error).collect();
+        let error = lines.join("\n");
+        printed.append(
+            &Classified {
+                error,
+                is_unsupported,
+            }
+            .into(),
+        );
     }
     if command.detach || waits.is_empty() {
         return printed.into();
@@ -301,12 +312,18 @@ pub(super) fn scale(context: &mut Context, command: &ServiceScale) -> Execution 
     Execution::Waits(printed, waits)
 }
 
-fn scale_one(context: &mut Context, name: &str, count: u64) -> Result<ServiceId, String> {
-    let from_engine = |refusal: Refusal| format!("Error response from daemon: {}", refusal.message);
+fn scale_one(context: &mut Context, name: &str, count: u64) -> Result<ServiceId, Classified> {
+    let from_engine = |refusal: Refusal| refusal.classified().after(FROM_DAEMON);
     let service = find::service(context, name).map_err(from_engine)?;
     let spec = scaled(&service.spec, count)?;
-    control::update_service(context, service.id, service.meta.version, spec)
-        .map_err(|error| from_engine(error.into()))?;
+    control::update_service_as(
+        context,
+        service.id,
+        service.meta.version,
+        spec,
+        service.form,
+    )
+    .map_err(|error| from_engine(error.into()))?;
     Ok(service.id)
 }
 

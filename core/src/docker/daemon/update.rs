@@ -66,7 +66,7 @@ fn back(context: &mut Context, name: &str, detach: bool, quiet: bool) -> Executi
         Err(refusal) => return refusal.into(),
     };
     let version = service.meta.version;
-    if let Err(error) = control::rollback_service(context, service.id, version) {
+    if let Err(error) = control::roll_back(context, service.id, version) {
         return CommandOutput::from(error).into();
     }
     let notice = String::new();

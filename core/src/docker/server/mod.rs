@@ -132,16 +132,17 @@ pub fn look(swarm: &Swarm, at: NodeId, request: &Request) -> Response {
 }
 
 /// Answers a request at a node.
-pub(super) fn ask(swarm: &mut Swarm, at: NodeId, request: &Request) -> TimedResponse {
-    let asked = ParsedRequest::of(swarm, at, request);
-    let answer = asked.and_then(|asked| {
-        if request.is_read_only() {
-            read::answer(swarm, &asked).map(TimedResponse::from)
-        } else {
-            write::answer(swarm, &asked, &request.method)
-        }
-    });
-    answer.unwrap_or_else(TimedResponse::from)
+pub(super) fn ask(
+    swarm: &mut Swarm,
+    at: NodeId,
+    request: &Request,
+) -> Result<TimedResponse, Refusal> {
+    let asked = ParsedRequest::of(swarm, at, request)?;
+    if request.is_read_only() {
+        read::answer(swarm, &asked).map(TimedResponse::from)
+    } else {
+        write::answer(swarm, &asked, &request.method)
+    }
 }
 
 /// Refuses unsupported versions of the API.

@@ -171,7 +171,7 @@ fn update_service(
     let seen = asked.seen("service")?;
     let id = find::service(context, name)?.id;
     if asked.target.value("rollback") == "previous" {
-        control::rollback_service(context, id, seen)?;
+        control::roll_back(context, id, seen)?;
     } else {
         let (mut spec, mut form) = service_spec(context, asked)?;
         if let Some(old) = context.store.service(id) {

@@ -2,8 +2,9 @@
 //!
 //! The orchestrator makes all tasks of a command in one event, so it would be too late afterwards.
 
-use super::{ControlError, GrpcCode};
+use super::ControlError;
 use crate::base::budget::{Expense, NESTING_MAX, OBJECT_BYTES};
+use crate::base::classified::Classified;
 use crate::state::context::Context;
 use crate::state::model::{ServiceMode, ServiceSpec};
 
@@ -12,13 +13,13 @@ pub(super) fn admit(
     context: &mut Context,
     spec: &ServiceSpec,
     before: Option<&ServiceSpec>,
-) -> Result<(), ControlError> {
+) -> Result<(), Classified<ControlError>> {
     // The scheduler makes a tree with a level for each.
     if spec.task.placement.preferences.len() > NESTING_MAX {
         let message = format!(
             "the placement preferences are over the limit of nesting, {NESTING_MAX} levels"
         );
-        return Err(ControlError::new(GrpcCode::Unimplemented, message));
+        return Err(ControlError::over_limit(message));
     }
     let wanted = |spec: &ServiceSpec| match spec.mode {
         ServiceMode::Replicated { replicas } => replicas,
@@ -46,7 +47,7 @@ pub(super) fn admit(
         .spend(Expense::memory(beyond_bytes.saturating_mul(count)));
     context.meter.admit(count.saturating_sub(present));
     match context.meter.exceeded() {
-        Some(part) => Err(ControlError::new(GrpcCode::Unimplemented, part.reason())),
+        Some(part) => Err(ControlError::over_limit(part.reason())),
         None => Ok(()),
     }
 }

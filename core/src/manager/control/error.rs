@@ -5,6 +5,8 @@
 
 use std::fmt;
 
+use crate::base::classified::Classified;
+
 /// The code of a gRPC status, as far as the control API and engines use it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[expect(missing_docs, reason = "the names are gRPC's own")]
@@ -74,6 +76,11 @@ impl ControlError {
         Self::new(GrpcCode::InvalidArgument, message)
     }
 
+    /// A request is over a limit of the simulator.
+    pub(super) fn over_limit(message: impl Into<String>) -> Classified<Self> {
+        Classified::unsupported(Self::new(GrpcCode::Unimplemented, message))
+    }
+
     /// No manager leads the swarm.
     pub fn no_leader() -> Self {
         Self::new(
@@ -118,6 +125,8 @@ pub struct Refusal {
     pub message: String,
     /// Whether the docker client reports it itself, without `Error response from daemon`.
     pub(crate) is_by_client: bool,
+    /// Whether only the simulator refuses. The code does not tell: real engines answer `Unimplemented`, too.
+    pub(crate) is_unsupported: bool,
 }
 
 impl Refusal {
@@ -127,6 +136,7 @@ impl Refusal {
             code,
             message: message.into(),
             is_by_client: false,
+            is_unsupported: false,
         }
     }
 
@@ -152,7 +162,16 @@ impl Refusal {
     pub fn not_simulated(message: impl Into<String>) -> Self {
         Self {
             code: GrpcCode::Unimplemented,
+            is_unsupported: true,
             ..Self::by_client(message)
+        }
+    }
+
+    /// Returns its message with its kind.
+    pub(crate) fn classified(self) -> Classified {
+        Classified {
+            error: self.message,
+            is_unsupported: self.is_unsupported,
         }
     }
 
@@ -171,5 +190,14 @@ impl AsRef<str> for Refusal {
 impl From<ControlError> for Refusal {
     fn from(error: ControlError) -> Self {
         Self::new(error.code, error.to_string())
+    }
+}
+
+impl From<Classified<ControlError>> for Refusal {
+    fn from(why: Classified<ControlError>) -> Self {
+        Self {
+            is_unsupported: why.is_unsupported,
+            ..why.error.into()
+        }
     }
 }

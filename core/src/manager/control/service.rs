@@ -7,6 +7,7 @@ use super::amendment::amend;
 use super::error::{ControlError, GrpcCode};
 use super::network::needs_ingress;
 use super::{data_object, validate};
+use crate::base::classified::Classified;
 use crate::base::ids::ServiceId;
 use crate::state::context::Context;
 use crate::state::engine::bugs::EngineBug;
@@ -17,7 +18,7 @@ use crate::state::model::{
 
 /// Creates a service.
 pub fn create_service(context: &mut Context, spec: ServiceSpec) -> Result<ServiceId, ControlError> {
-    create_service_as(context, spec, SpecForm::default())
+    create_service_as(context, spec, SpecForm::default()).map_err(|it| it.error)
 }
 
 /// The same for a spec that was sent in a known form.
@@ -25,7 +26,7 @@ pub(crate) fn create_service_as(
     context: &mut Context,
     mut spec: ServiceSpec,
     form: SpecForm,
-) -> Result<ServiceId, ControlError> {
+) -> Result<ServiceId, Classified<ControlError>> {
     context.override_spec(&mut spec);
     let spec = amend(context, spec);
     validate::spec(&spec)?;
@@ -40,7 +41,7 @@ pub(crate) fn create_service_as(
         if tx.store().has_service_named(name) {
             let message =
                 format!("name conflicts with an existing object: service {name} already exists");
-            return Err(ControlError::new(GrpcCode::AlreadyExists, message));
+            return Err(ControlError::new(GrpcCode::AlreadyExists, message).into());
         }
         Ok(tx.create_service(Service {
             job_status: is_job.then_some(JobStatus {
@@ -88,7 +89,7 @@ pub fn update_service(
     spec: ServiceSpec,
 ) -> Result<(), ControlError> {
     let form = context.store.service(id).map(|it| it.form);
-    update_service_as(context, id, seen, spec, form.unwrap_or_default())
+    update_service_as(context, id, seen, spec, form.unwrap_or_default()).map_err(|it| it.error)
 }
 
 /// The same for a spec that was sent in a form of its own.
@@ -98,20 +99,20 @@ pub(crate) fn update_service_as(
     seen: Version,
     spec: ServiceSpec,
     form: SpecForm,
-) -> Result<(), ControlError> {
+) -> Result<(), Classified<ControlError>> {
     let spec = amend(context, spec);
     let form = form.fitted_to(&spec);
     validate::spec(&spec)?;
     let Some(current) = context.store.service(id).cloned() else {
         let message = format!("service {} not found", context.ids.text(id));
-        return Err(ControlError::new(GrpcCode::NotFound, message));
+        return Err(ControlError::new(GrpcCode::NotFound, message).into());
     };
     networks(context, &spec)?;
     if spec.endpoint.is_some() && spec.endpoint != current.spec.endpoint {
         validate::ports(&context.store, &context.ids, &spec, Some(&current))?;
     }
     data_object::check_existence(&context.store, &spec.task)?;
-    let refuse = |message: &str| Err(ControlError::new(GrpcCode::Unimplemented, message));
+    let refuse = |message: &str| Err(ControlError::new(GrpcCode::Unimplemented, message).into());
     if discriminant(&spec.mode) != discriminant(&current.spec.mode) {
         return refuse("service mode change is not allowed");
     }
@@ -119,10 +120,7 @@ pub(crate) fn update_service_as(
         return refuse("renaming services is not supported");
     }
     if seen != current.meta.version {
-        return Err(ControlError::new(
-            GrpcCode::Unknown,
-            "update out of sequence",
-        ));
+        return Err(ControlError::new(GrpcCode::Unknown, "update out of sequence").into());
     }
     ingress(context, &spec)?;
     super::admission::admit(context, &spec, Some(&current.spec))?;
@@ -186,22 +184,28 @@ pub fn rollback_service(
     id: ServiceId,
     seen: Version,
 ) -> Result<(), ControlError> {
+    roll_back(context, id, seen).map_err(|it| it.error)
+}
+
+/// The same with the kind of its error.
+pub(crate) fn roll_back(
+    context: &mut Context,
+    id: ServiceId,
+    seen: Version,
+) -> Result<(), Classified<ControlError>> {
     let Some(current) = context.store.service(id) else {
         let message = format!("service {} not found", context.ids.text(id));
-        return Err(ControlError::new(GrpcCode::NotFound, message));
+        return Err(ControlError::new(GrpcCode::NotFound, message).into());
     };
     let Some(previous) = current.previous_spec.clone() else {
         let message = format!(
             "service {} does not have a previous spec",
             context.ids.text(id)
         );
-        return Err(ControlError::new(GrpcCode::FailedPrecondition, message));
+        return Err(ControlError::new(GrpcCode::FailedPrecondition, message).into());
     };
     if seen != current.meta.version {
-        return Err(ControlError::new(
-            GrpcCode::Unknown,
-            "update out of sequence",
-        ));
+        return Err(ControlError::new(GrpcCode::Unknown, "update out of sequence").into());
     }
     let present = Arc::clone(current);
     super::admission::admit(context, &previous, Some(&present.spec))?;

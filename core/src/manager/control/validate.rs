@@ -3,6 +3,7 @@
 use super::data_object;
 use super::error::{ControlError, GrpcCode};
 use super::image::is_reference;
+use crate::base::classified::Classified;
 use crate::base::collections::FlatSet;
 use crate::base::ids::IdTexts;
 use crate::base::time::MILLISECOND;
@@ -21,7 +22,7 @@ const NAME_BYTES_MAX: usize = 63;
 const TASKS_MAX: u64 = 100_000;
 
 /// Validates a spec without looking at the rest of the cluster.
-pub(super) fn spec(spec: &ServiceSpec) -> Result<(), ControlError> {
+pub(super) fn spec(spec: &ServiceSpec) -> Result<(), Classified<ControlError>> {
     name(&spec.annotations.name)?;
     let tasks = match spec.mode {
         ServiceMode::Replicated { replicas } => replicas,
@@ -32,17 +33,17 @@ pub(super) fn spec(spec: &ServiceSpec) -> Result<(), ControlError> {
     };
     if tasks > TASKS_MAX {
         let message = format!("services of more than {TASKS_MAX} tasks are not simulated");
-        return Err(ControlError::new(GrpcCode::Unimplemented, message));
+        return Err(ControlError::over_limit(message));
     }
     task(&spec.task)?;
     if let Some(update) = &spec.update {
         if spec.mode.is_job() {
-            return Err(ControlError::invalid("Jobs may not have an update config"));
+            return Err(ControlError::invalid("Jobs may not have an update config").into());
         }
         update_config(update)?;
     }
     match &spec.endpoint {
-        Some(spec) => endpoint(spec),
+        Some(spec) => Ok(endpoint(spec)?),
         None => Ok(()),
     }
 }
@@ -66,7 +67,7 @@ pub(super) fn name(name: &str) -> Result<(), ControlError> {
     Ok(())
 }
 
-fn task(spec: &TaskSpec) -> Result<(), ControlError> {
+fn task(spec: &TaskSpec) -> Result<(), Classified<ControlError>> {
     resources(&spec.resources.limits)?;
     resources(&spec.resources.reservations)?;
     // The plain error of the parser, without a code of its own.
@@ -110,25 +111,26 @@ fn go_float(nano: i64) -> String {
     format!("{sign}{first}{point}{rest}e-{exponent:02}")
 }
 
-fn container(spec: &TaskSpec) -> Result<(), ControlError> {
-    let container = validate_templates(&spec.container).map_err(ControlError::invalid)?;
+fn container(spec: &TaskSpec) -> Result<(), Classified<ControlError>> {
+    let container =
+        validate_templates(&spec.container).map_err(|why| why.map(ControlError::invalid))?;
     if container.image.is_empty() {
-        return Err(ControlError::invalid(
-            "ContainerSpec: image reference must be provided",
-        ));
+        return Err(
+            ControlError::invalid("ContainerSpec: image reference must be provided").into(),
+        );
     }
     if !is_reference(&container.reference()) {
         let message = format!(
             "ContainerSpec: {:?} is not a valid repository/tag",
             container.reference()
         );
-        return Err(ControlError::invalid(message));
+        return Err(ControlError::invalid(message).into());
     }
     let mut targets = FlatSet::new();
     for mount in &container.mounts {
         if !targets.insert(&mount.target) {
             let message = format!("ContainerSpec: duplicate mount point: {}", mount.target);
-            return Err(ControlError::invalid(message));
+            return Err(ControlError::invalid(message).into());
         }
     }
     if let Some(health) = &container.healthcheck {
@@ -141,7 +143,8 @@ fn container(spec: &TaskSpec) -> Result<(), ControlError> {
             if duration_ns != 0 && duration_ns < MILLISECOND {
                 return Err(ControlError::invalid(format!(
                     "ContainerSpec: {field} in HealthConfig cannot be less than 1ms"
-                )));
+                ))
+                .into());
             }
         }
     }

@@ -10,11 +10,12 @@ use super::programs::{printed, unknown};
 use super::route::refuse_at_node;
 use super::words::{Called, ConsoleCall};
 use super::{Console, Said};
-use crate::docker::cli::{CommandOutput, Failure};
+use crate::docker::cli::CommandOutput;
 use crate::run::scenario::Action;
 use crate::shell::syntax::Script;
 use crate::shell::{BuiltPipeline, Call, Line, OptionTable, Printed, WORKING_DIRECTORY, absolute};
 use crate::state::context::RecordKind;
+use crate::state::message::fault;
 
 pub(super) const SSH_OPTIONS: OptionTable =
     OptionTable("+ -n -o= ~-i= ~-l= ~-p= ~-F= ~-J= ~-A ~-C ~-4 ~-q ~-t ~-T");
@@ -317,11 +318,13 @@ impl Console {
                     return Err(refusal.why.clone());
                 }
                 let (records, first) = state.simulation.records_from(first);
+                let unknown_keys = fault::engine_config_unknown("", "").code();
                 left_out = records[first..]
                     .iter()
                     .find_map(|record| match &record.what {
-                        RecordKind::Fault { what, .. } => Some(what.to_string())
-                            .filter(|it| Failure::of(it) == Failure::NotSimulated),
+                        RecordKind::Fault { what, .. } if what.code() == unknown_keys => {
+                            Some(what.to_string())
+                        }
                         _ => None,
                     });
             }

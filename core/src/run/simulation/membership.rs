@@ -619,7 +619,7 @@ fn ended(call: &ParsedCall, done: Result<&str, Refusal>) -> Execution {
         (None, Ok(printed)) => CommandOutput::printed(printed).into(),
         (None, Err(refusal)) => refusal.into(),
         (Some(_), Ok(_)) => call.answer(Response::plain(200, "")),
-        (Some(_), Err(refusal)) => call.answer(refusal),
+        (Some(_), Err(refusal)) => call.answer_or_refuse(Err(refusal)),
     }
 }
 

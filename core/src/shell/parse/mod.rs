@@ -11,6 +11,7 @@ use std::sync::Arc;
 use super::syntax::{
     Command, CommandKind, Item, ListOperator, Part, PartKind, Redirection, Script, Target, Word,
 };
+use crate::base::classified::Classified;
 
 /// The maximum nesting of commands, quotes and substitutions.
 const DEPTH_MAX: u32 = 48;
@@ -34,7 +35,7 @@ impl fmt::Display for SyntaxError {
 
 impl std::error::Error for SyntaxError {}
 
-type ParseResult<T> = Result<T, SyntaxError>;
+type ParseResult<T> = Result<T, Classified<SyntaxError>>;
 
 /// The error for a text that ends inside a construct, which began at `at`.
 fn incomplete<T>(message: impl Into<String>, at: usize) -> ParseResult<T> {
@@ -42,11 +43,17 @@ fn incomplete<T>(message: impl Into<String>, at: usize) -> ParseResult<T> {
         message: message.into(),
         at,
         is_incomplete: true,
-    })
+    }
+    .into())
 }
 
 /// Parses a whole text.
-pub fn parse(text: &str) -> ParseResult<Script> {
+pub fn parse(text: &str) -> Result<Script, SyntaxError> {
+    parse_script(text).map_err(|it| it.error)
+}
+
+/// The same with the kind of its error.
+pub(super) fn parse_script(text: &str) -> ParseResult<Script> {
     let mut parser = Parser::new(text);
     let script = parser.list(&[])?;
     match parser.peek() {
@@ -129,11 +136,18 @@ impl<'t> Parser<'t> {
             message: message.into(),
             at: self.at,
             is_incomplete: false,
-        })
+        }
+        .into())
+    }
+
+    /// The error for syntax that a real shell would take.
+    fn unsupported<T>(&self, message: impl Into<String>) -> ParseResult<T> {
+        self.error(message)
+            .map_err(|it| Classified::unsupported(it.error))
     }
 
     /// The error for an unexpected token at the current position.
-    fn unexpected(&self) -> SyntaxError {
+    fn unexpected(&self) -> Classified<SyntaxError> {
         let rest = self.rest();
         let operators = [
             "&&", "||", ";;", "<<", ">>", "|", "&", ";", "<", ">", "(", ")",
@@ -152,6 +166,7 @@ impl<'t> Parser<'t> {
             at: self.at,
             is_incomplete: rest.is_empty(),
         }
+        .into()
     }
 
     /// Skips blanks, comments and line continuations.
@@ -213,7 +228,7 @@ impl<'t> Parser<'t> {
         let is_line = std::mem::take(&mut self.is_line);
         self.depth += 1;
         if self.depth > DEPTH_MAX {
-            return self.error("syntax error: nested too deeply");
+            return self.unsupported("syntax error: nested too deeply");
         }
         let mut items: Vec<Item> = Vec::new();
         let mut joint = ListOperator::Then;
@@ -312,13 +327,14 @@ impl<'t> Parser<'t> {
             "for" => self.for_loop()?,
             "case" => self.case()?,
             "[[" | "function" | "select" => {
-                return self.error(format!("`{word}` is not simulated: a POSIX shell has none"));
+                return self
+                    .unsupported(format!("`{word}` is not simulated: a POSIX shell has none"));
             }
             "do" | "done" | "then" | "elif" | "else" | "fi" | "esac" | "}" => {
                 return Err(self.unexpected());
             }
             _ if self.rest().starts_with("((") => {
-                return self.error("`((` is not simulated: write `$((...))` or `[ ... ]`");
+                return self.unsupported("`((` is not simulated: write `$((...))` or `[ ... ]`");
             }
             _ if self.eat("(") => {
                 let body = self.body(&[])?;
@@ -452,7 +468,7 @@ impl<'t> Parser<'t> {
             }
         }
         if words.len() == 1 && self.rest().starts_with('(') {
-            return self.error("functions are not simulated: type the commands themselves");
+            return self.unsupported("functions are not simulated: type the commands themselves");
         }
         if assignments.is_empty() && words.is_empty() && redirections.is_empty() {
             return Err(self.unexpected());
@@ -479,7 +495,7 @@ impl<'t> Parser<'t> {
             "1" => 1,
             "2" => 2,
             other => {
-                return self.error(format!(
+                return self.unsupported(format!(
                     "descriptor {other} is not simulated: 0, 1 and 2 are"
                 ));
             }

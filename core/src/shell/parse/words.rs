@@ -69,10 +69,10 @@ impl<'t> Parser<'t> {
             .parts(&mut word, WordEnd::Text, true)
             .map_err(|error| {
                 // Offsets in the inner text are not valid in the outer one.
-                SyntaxError {
+                error.map(|error| SyntaxError {
                     at: self.at,
                     ..error
-                }
+                })
             })?;
         Ok(word)
     }
@@ -91,7 +91,7 @@ impl<'t> Parser<'t> {
         let start = self.at;
         self.depth += 1;
         if self.depth > DEPTH_MAX {
-            return self.error("syntax error: nested too deeply");
+            return self.unsupported("syntax error: nested too deeply");
         }
         loop {
             let Some(byte) = self.peek() else {
@@ -281,10 +281,12 @@ impl<'t> Parser<'t> {
             None => Ok(script),
             Some(_) => Err(parser.unexpected()),
         });
-        let script = script.map_err(|error| SyntaxError {
-            at: start,
-            is_incomplete: false,
-            ..error
+        let script = script.map_err(|error| {
+            error.map(|error| SyntaxError {
+                at: start,
+                is_incomplete: false,
+                ..error
+            })
         })?;
         word.parts.push(Part {
             is_quoted,

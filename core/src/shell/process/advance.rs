@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use super::{Frame, Process, ProcessStep, Sink};
 use crate::base::budget::{Allowance, Budget, BudgetPart, Expense, Meter};
+use crate::base::classified::Classified;
 use crate::shell::syntax::{Command, CommandKind, ListOperator};
 use crate::shell::{Files, ReadOnlyPaths, find};
 
@@ -23,7 +24,7 @@ pub(crate) enum Snag {
     /// A program has refused its arguments, with this message.
     Unsupported(String),
     /// The shell has refused a script, with this message.
-    Syntax(String),
+    Syntax(Classified),
     /// A command has failed, and this path of it does not exist.
     MissingFile(String),
     /// The same for a file that was to be run.

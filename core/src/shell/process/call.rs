@@ -3,13 +3,14 @@
 use std::sync::Arc;
 
 use super::super::files::Files;
-use super::super::parse::parse;
+use super::super::parse::parse_script;
 use super::super::programs::{
     self, Io, OptionTable, ParsedOptions, Program, ProgramKind, ShellEffect,
 };
 use super::super::syntax::Script;
 use super::{Call, Frame, Process, ProcessStep, Snag, note_sought};
 use crate::base::budget::Expense;
+use crate::base::classified::Classified;
 use crate::shell::SyntaxError;
 use crate::shell::programs::InputUse;
 use std::cell::RefCell;
@@ -195,9 +196,9 @@ impl Process {
         next
     }
 
-    pub(super) fn refuse_script(&mut self, files: &mut Files, error: SyntaxError) {
-        self.fail(files, &error.message, 2);
-        self.snag = Some(Snag::Syntax(error.message));
+    pub(super) fn refuse_script(&mut self, files: &mut Files, why: Classified<SyntaxError>) {
+        self.fail(files, &why.error.message, 2);
+        self.snag = Some(Snag::Syntax(why.map(|it| it.message)));
     }
 
     /// Runs the commands of `trap ... EXIT`, if there are any.
@@ -231,12 +232,12 @@ impl Process {
     }
 
     /// Parses a script. None if the budget has no room for its tree.
-    fn parse(&mut self, text: &str) -> Option<Result<Script, SyntaxError>> {
+    fn parse(&mut self, text: &str) -> Option<Result<Script, Classified<SyntaxError>>> {
         /// A tree takes some 16 times the size of its text.
         const GROWTH: u64 = 16;
         let allowance = self.allowance();
         allowance.spend(Expense::passing(text.len() as u64 * GROWTH));
-        self.settle(&allowance).then(|| parse(text))
+        self.settle(&allowance).then(|| parse_script(text))
     }
 
     /// Ends the shell, or the subshell that runs now.

@@ -25,6 +25,7 @@ use super::programs::{self, OptionError, OptionTable, Outside, ParsedOptions};
 use super::state::{Shell, Variable};
 use super::syntax::{Command, CommandKind, Item, ListOperator, Script};
 use crate::base::budget::Expense;
+use crate::base::classified::Classified;
 use expanded::Expanded;
 
 /// What a script needs next.
@@ -483,7 +484,7 @@ impl Process {
         let why = "`&` is not simulated, but for `sleep N & wait $!`";
         self.fail(files, why, 2);
         // The command has not run, so what it would have called is unknown.
-        self.snag = Some(Snag::Syntax(why.to_owned()));
+        self.snag = Some(Snag::Syntax(Classified::unsupported(why.to_owned())));
     }
 
     fn pipe(&mut self, commands: &Arc<[Arc<Command>]>, at: usize, failed: u8) {

@@ -6,7 +6,8 @@
 use std::sync::Arc;
 
 use super::{Frame, Process, Snag};
-use crate::shell::{Files, INTERRUPTED, parse};
+use crate::shell::parse::parse_script;
+use crate::shell::{Files, INTERRUPTED};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Stdin {
@@ -80,10 +81,10 @@ impl Process {
         for line in input[from..].split_inclusive('\n') {
             end += line.len();
             let has_more = stdin.is_open || end < input.len();
-            let parsed = parse(&input[from..end]);
+            let parsed = parse_script(&input[from..end]);
             let is_incomplete = !line.ends_with('\n')
                 || line.ends_with("\\\n")
-                || parsed.as_ref().is_err_and(|it| it.is_incomplete);
+                || parsed.as_ref().is_err_and(|it| it.error.is_incomplete);
             if is_incomplete && has_more {
                 continue;
             }

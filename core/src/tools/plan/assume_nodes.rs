@@ -19,13 +19,13 @@ pub fn assume_nodes(scenario: &mut Scenario, client: &HostShells, files: &[Strin
 
 /// The services of stack files, as far as docker accepts them.
 pub(crate) fn specs_of(client: &HostShells, stack: &str, files: &[String]) -> Vec<ServiceSpec> {
-    let Ok(config) = compose::load(client, files, Purpose::Deploy) else {
+    let Ok(config) = compose::load_files(client, files, Purpose::Deploy) else {
         return Vec::new();
     };
     let services = config
         .services
         .iter()
-        .flat_map(|it| compose::service(stack, it, &config));
+        .flat_map(|it| compose::convert_service(stack, it, &config));
     services.map(|it| it.spec).collect()
 }
 

@@ -42,7 +42,7 @@ fn assume(
     created: &[String],
     is_meant: impl Fn(&str) -> bool,
 ) -> Vec<String> {
-    let Ok(config) = compose::load(client, files, Purpose::Deploy) else {
+    let Ok(config) = compose::load_files(client, files, Purpose::Deploy) else {
         return Vec::new();
     };
     let mut assumed = Vec::new();

@@ -38,7 +38,7 @@ pub(super) fn assume_unseen(
     for new in config
         .services
         .iter()
-        .flat_map(|it| compose::service(stack, it, config))
+        .flat_map(|it| compose::convert_service(stack, it, config))
     {
         let (name, container) = (&new.spec.annotations.name, &new.spec.task.container);
         let local = container

@@ -97,7 +97,7 @@ pub struct PlanOptions {
 impl Deployment {
     /// The networks that the stack creates, and those that it needs.
     pub(crate) fn networks(&self, client: &HostShells) -> (Vec<String>, Vec<String>) {
-        let Ok(config) = compose::load(client, &self.files, Purpose::Deploy) else {
+        let Ok(config) = compose::load_files(client, &self.files, Purpose::Deploy) else {
             return Default::default();
         };
         let networks = compose::networks(&self.stack, &config);

@@ -34,7 +34,7 @@ pub(super) fn play(
     options: &PlanOptions,
 ) -> (DeploymentPlan, Simulation) {
     let (stack, before) = (&question.stack, &simulation.swarm().kernel);
-    let config = compose::load(&before.client, &question.files, Purpose::Deploy);
+    let config = compose::load_files(&before.client, &question.files, Purpose::Deploy);
     let (on, line) = (scenario.first_manager(), question.line(scenario, options));
     let deploy = |run: &mut Simulation| _ = run.type_line(on, &line);
     let mut run = DeploymentRun::new(simulation);

@@ -52,7 +52,7 @@ pub fn likely_stack(console: &Console, files: &[String]) -> Option<String> {
         .iter()
         .map(|it| absolute(WORKING_DIRECTORY, it))
         .collect();
-    let config = compose::load(&console.host(), &files, Purpose::Deploy).ok()?;
+    let config = compose::load_files(&console.host(), &files, Purpose::Deploy).ok()?;
     let store = &console.simulation().swarm().kernel.store;
     let stacks = store.services().filter_map(|service| {
         let stack = service.spec.annotations.labels.get(LABEL_NAMESPACE)?;

@@ -6,6 +6,7 @@ use std::fmt::Write as _;
 
 use serde_json::json;
 
+use crate::base::classified::Classified;
 use crate::base::go_template::Template;
 use crate::base::time::{EPOCH_UNIX_SECONDS, SECOND, SimTime};
 use crate::docker::cli::CommandOutput;
@@ -67,13 +68,14 @@ impl EventFormat {
             id: String::new(),
             attributes: Labels::new(),
         };
-        let read = Template::parse(text).and_then(|template| {
+        let read = Template::parse_format(text).and_then(|template| {
             fill(&template, &nothing)?;
             Ok(template)
         });
         read.map(Self::Template).map_err(|error| {
-            let error = error.trim_start_matches("template parsing error: ");
-            CommandOutput::refused(format!("Error parsing format: {error}")).with_exit_code(64)
+            let error =
+                error.map(|it| it.trim_start_matches("template parsing error: ").to_owned());
+            CommandOutput::from(error.after("Error parsing format")).with_exit_code(64)
         })
     }
 }
@@ -100,7 +102,7 @@ pub fn event_line(event: &EngineEvent, format: &EventFormat) -> String {
     text
 }
 
-fn fill(template: &Template, event: &EngineEvent) -> Result<String, String> {
+fn fill(template: &Template, event: &EngineEvent) -> Result<String, Classified> {
     let message = message(event);
     let fields = json!({
         "Status": message.status, "ID": message.id, "From": message.from, "Type": message.kind,
@@ -108,7 +110,7 @@ fn fill(template: &Template, event: &EngineEvent) -> Result<String, String> {
         "TimeNano": message.time_nano,
         "Actor": {"ID": message.actor.id, "Attributes": message.actor.attributes},
     });
-    template.execute_written(&fields, &super::json(&message), "*events.Message")
+    template.render_written(&fields, &super::json(&message), "*events.Message")
 }
 
 /// An event as the Engine API sends it.

@@ -30,7 +30,7 @@ impl Format {
     /// Parses `--format` of a list.
     pub fn of_list(matches: &Matches) -> Result<Self, CommandOutput> {
         let text = matches.text_or_empty("format");
-        let template = |text: &str| Template::parse(text).map_err(CommandOutput::refused);
+        let template = |text: &str| Template::parse_format(text).map_err(CommandOutput::from);
         Ok(match text.as_str() {
             "" | "table" => Self::Table,
             "json" => Self::Json,
@@ -70,7 +70,7 @@ impl InspectFormat {
             "" => Self::Json,
             "pretty" => Self::Pretty,
             "json" => Self::JsonLine,
-            text => Self::Template(Template::parse(text).map_err(CommandOutput::refused)?),
+            text => Self::Template(Template::parse_format(text)?),
         })
     }
 }
@@ -130,12 +130,12 @@ fn print_rows(
 ) -> Result<String, CommandOutput> {
     let mut filled_bytes = 0;
     let mut fill = |template: &Template, value: &Value| {
-        let filled = template.execute(value, kind.type_name).and_then(|text| {
+        let filled = template.render(value, kind.type_name).and_then(|text| {
             filled_bytes += text.len();
             check_size(filled_bytes).map(|()| text)
         });
         filled.map_err(|why| {
-            CommandOutput::refused(why.replacen(TEMPLATE_ERROR, kind.template_error, 1))
+            CommandOutput::from(why.map(|it| it.replacen(TEMPLATE_ERROR, kind.template_error, 1)))
         })
     };
     let mut text = String::new();

@@ -114,7 +114,7 @@ pub fn image_ls(
         }
     }
     if options.format == Format::Table && options.digests && !options.quiet {
-        let columns = Template::parse(WITH_DIGESTS).map_err(CommandOutput::refused)?;
+        let columns = Template::parse_format(WITH_DIGESTS)?;
         return list(&rows, &Format::TableOf(columns), false);
     }
     list(&rows, &options.format, options.quiet)

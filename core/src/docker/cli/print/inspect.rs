@@ -49,10 +49,8 @@ fn print(
         }
         InspectFormat::Template(template) => {
             for object in objects {
-                text += &template
-                    .execute_on(object, type_name)
-                    .map_err(CommandOutput::refused)?;
-                check_size(text.len()).map_err(CommandOutput::refused)?;
+                text += &template.render_json(object, type_name)?;
+                check_size(text.len())?;
                 text.push('\n');
             }
         }

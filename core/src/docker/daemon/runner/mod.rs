@@ -22,6 +22,7 @@ pub(super) use wake::{Ambience, Wake};
 
 use super::{Execution, Wait, ask_network};
 use crate::base::budget::Expense;
+use crate::base::classified::Classified;
 use crate::base::time::{SECOND, SimTime};
 use crate::docker::cli::{CommandOutput, Failure};
 use crate::docker::container_fs::{container_files, read_only_paths, set_container_files};
@@ -92,7 +93,7 @@ fn advance_with(
     let step = process.advance(&mut files, swarm.kernel.now.0, &mut swarm.kernel.meter);
     if !files.is_same(before) {
         swarm.kernel.edit_count += 1;
-        if let Err(why) = set_container_files(swarm, site.id, &files) {
+        if let Err(Classified { error: why, .. }) = set_container_files(swarm, site.id, &files) {
             return Ok(process.abort(&why));
         }
     }

@@ -10,14 +10,17 @@ use super::super::image::{Lookup, pin};
 use super::super::wait::Wait;
 use super::super::{Execution, find, join, network, refuse_without_manager};
 use super::{refused, services_of};
+use crate::base::classified::Classified;
 use crate::base::collections::{BTreeSet, CollectTree as _, StableSort as _};
 use crate::base::ids::{NodeId, ServiceId};
 use crate::docker::cli::CommandOutput;
+use crate::docker::cli::FROM_DAEMON;
 use crate::docker::cli::stack::StackDeploy;
 use crate::docker::compose::{
-    self, LABEL_IMAGE, Purpose, StackConfig, StackError, StackFile, StackNetwork, StackService,
-    scoped,
+    self, ComposeError, ConvertedService, LABEL_IMAGE, Purpose, StackConfig, StackFile,
+    StackNetwork, scoped,
 };
+use crate::manager::control::Refusal;
 use crate::manager::control::{self, DataObject, GrpcCode};
 use crate::state::context::Context;
 use crate::state::engine::bugs::EngineVersion;
@@ -32,7 +35,7 @@ const DETACHED: &str = "Since --detach=false was not specified, tasks will be cr
 /// `docker stack deploy`
 #[inline(never)]
 pub(super) fn deploy(context: &mut Context, at: NodeId, command: &StackDeploy) -> Execution {
-    let config = match compose::load(&context.client, &command.files, Purpose::Deploy) {
+    let config = match compose::load_files(&context.client, &command.files, Purpose::Deploy) {
         Ok(config) => config,
         Err(error) => return refused(&error).into(),
     };
@@ -40,7 +43,7 @@ pub(super) fn deploy(context: &mut Context, at: NodeId, command: &StackDeploy) -
         stderr: format!("{}{}", config.notices, config.warnings),
         ..CommandOutput::default()
     };
-    if let Err(error) = compose::check_images(&config) {
+    if let Err(error) = compose::require_images(&config) {
         return join([printed, refused(&error)]).into();
     }
     let resolve = command.resolve_image.as_str();
@@ -112,11 +115,11 @@ impl StackDeployer<'_> {
         self.data::<Config>(&configs)?;
         let mut services = Vec::new();
         for service in &config.services {
-            let mut converted =
-                compose::service(self.stack, service, config).map_err(|error| refused(&error))?;
+            let mut converted = compose::convert_service(self.stack, service, config)
+                .map_err(|error| refused(&error))?;
             look_up_references(self.context, &mut converted.spec).map_err(|refusal| {
                 let message = format!("service {}: {}", service.name, refusal.message);
-                refused(&StackError::at(service.span, message).in_file(&service.file))
+                refused(&ComposeError::at(service.span, message).in_file(&service.file))
             })?;
             if sorts_ports_fully(self.context)
                 && let Some(endpoint) = &mut converted.spec.endpoint
@@ -266,8 +269,8 @@ impl StackDeployer<'_> {
         Ok(())
     }
 
-    fn service(&mut self, service: StackService) -> Result<ServiceId, CommandOutput> {
-        let StackService {
+    fn service(&mut self, service: ConvertedService) -> Result<ServiceId, CommandOutput> {
+        let ConvertedService {
             mut spec,
             form,
             refusal,
@@ -289,15 +292,17 @@ impl StackDeployer<'_> {
                 "create"
             }
         };
-        let failed =
-            |why: &str| CommandOutput::refused(format!("failed to {what} service {name}: {why}"));
+        let failed = |why: Classified| {
+            CommandOutput::from(
+                why.after(format!("failed to {what} service {name}: {FROM_DAEMON}")),
+            )
+        };
         if let Some(why) = refusal {
-            return Err(failed(&format!("Error response from daemon: {why}")));
+            return Err(failed(why));
         }
         let task = Arc::make_mut(&mut spec.task);
-        network::resolve(self.context, &mut task.networks).map_err(|refusal| {
-            failed(&format!("Error response from daemon: {}", refusal.message))
-        })?;
+        network::resolve(self.context, &mut task.networks)
+            .map_err(|refusal| failed(refusal.classified()))?;
         let mut resolves = self.resolve != "never";
         if let Some(service) = &known {
             let (old, new) = (&service.spec.task.container, &mut task.container);
@@ -331,7 +336,7 @@ impl StackDeployer<'_> {
             }
             None => control::create_service_as(self.context, spec, form),
         };
-        let done = done.map_err(|error| failed(&format!("Error response from daemon: {error}")))?;
+        let done = done.map_err(|error| failed(Refusal::from(error).classified()))?;
         // The client drops the warnings about new services.
         if known.is_some() {
             self.printed.stderr += &notice;

@@ -10,13 +10,14 @@ use std::sync::Arc;
 
 use super::tasks::{TaskFilters, task_row};
 use super::{Continuation, Execution, join, network, refuse_without_manager, service};
+use crate::base::classified::Classified;
 use crate::base::collections::{FlatMap, StableSort as _};
 use crate::base::ids::NodeId;
 use crate::docker::cli::CommandOutput;
 use crate::docker::cli::network::NetworkRm;
 use crate::docker::cli::print::{self, StackRow, natural};
 use crate::docker::cli::stack::{LABEL_NAMESPACE, StackCommand, StackPs, StackServices};
-use crate::docker::compose::{self, Purpose, StackError};
+use crate::docker::compose::{self, ComposeError, Purpose};
 use crate::manager::control::{self, DataObject};
 use crate::state::context::Context;
 use crate::state::model::{Config, Labels, Secret, Service};
@@ -28,7 +29,7 @@ pub(super) fn run(context: &mut Context, at: NodeId, command: &StackCommand) -> 
         let purpose = Purpose::Print {
             interpolates: !config.skips_interpolation,
         };
-        return match compose::load(&context.client, &config.files, purpose) {
+        return match compose::load_files(&context.client, &config.files, purpose) {
             Ok(loaded) => CommandOutput {
                 stdout: compose::to_yaml(&loaded),
                 stderr: loaded.notices,
@@ -71,8 +72,12 @@ pub(super) fn run(context: &mut Context, at: NodeId, command: &StackCommand) -> 
 }
 
 /// The error for an invalid stack file: docker's text, followed by a hint with the position and the fix.
-fn refused(error: &StackError) -> CommandOutput {
-    let mut outcome = CommandOutput::refused(&error.message)
+fn refused(error: &ComposeError) -> CommandOutput {
+    let why = Classified {
+        error: error.message.clone(),
+        is_unsupported: error.is_unsupported,
+    };
+    let mut outcome = CommandOutput::from(why)
         .with_hint(error.hint())
         .as_mistake();
     outcome.stderr.insert_str(0, &error.notices);

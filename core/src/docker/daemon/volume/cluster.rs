@@ -86,7 +86,7 @@ pub(super) fn all(context: &Context, at: NodeId) -> Vec<AnyVolume> {
 /// `docker volume ls --cluster`
 pub(super) fn ls(mut volumes: Vec<AnyVolume>, quiet: bool) -> CommandOutput {
     volumes.retain(|volume| matches!(volume, AnyVolume::Cluster(_)));
-    let columns = Template::parse(COLUMNS).map_err(CommandOutput::refused);
+    let columns = Template::parse_format(COLUMNS).map_err(CommandOutput::from);
     let format = match columns {
         Ok(_) if quiet => Format::Table,
         Ok(columns) => Format::TableOf(columns),

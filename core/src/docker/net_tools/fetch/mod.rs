@@ -17,6 +17,7 @@ pub(in crate::docker) mod wget;
 use std::net::Ipv4Addr;
 
 use super::pages::{Page, served};
+use crate::base::classified::Classified;
 use crate::base::collections::VecDeque;
 use crate::base::ids::TaskId;
 use crate::base::time::{MILLISECOND, SECOND, SimTime};
@@ -432,7 +433,12 @@ fn seconds(text: &str) -> Option<u64> {
 }
 
 /// Writes a file where the program runs: in its container or on its machine.
-fn write_file(swarm: &mut Swarm, asker: Asker, name: &str, content: &str) -> Result<(), String> {
+fn write_file(
+    swarm: &mut Swarm,
+    asker: Asker,
+    name: &str,
+    content: &str,
+) -> Result<(), Classified> {
     match asker.container {
         _ if name == "/dev/null" => return Ok(()),
         Some(task) => {
@@ -440,7 +446,9 @@ fn write_file(swarm: &mut Swarm, asker: Asker, name: &str, content: &str) -> Res
             container_fs::write(swarm, task, &name, content.into())?;
         }
         None => {
-            PathChange::Write.check(&swarm.kernel.client.path(name))?;
+            PathChange::Write
+                .check(&swarm.kernel.client.path(name))
+                .map_err(Classified::unsupported)?;
             swarm.kernel.client.write(name, content);
         }
     }

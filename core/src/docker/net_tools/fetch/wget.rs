@@ -156,7 +156,7 @@ impl Wget {
                 };
                 return self
                     .printed
-                    .append(&CommandOutput::refused(format!("wget: {verb}{why}")));
+                    .append(&why.map(|why| format!("wget: {verb}{why}")).into());
             }
         }
         let (bar, count) = ("*".repeat(32), page.len());

@@ -26,6 +26,7 @@ use crate::base::kernel::{ReservedPositions, World};
 use crate::base::time::SimTime;
 use crate::docker::call::ParsedCall;
 use crate::docker::cli::CommandOutput;
+use crate::docker::cli::Failure;
 use crate::docker::daemon::runner::ContainerSite;
 use crate::docker::daemon::{self, Execution, NO_NODE, Wait};
 use crate::docker::http::{Request, Response};
@@ -366,6 +367,10 @@ impl Stage {
     pub(super) fn outcome_of(&mut self, process: u32, execution: Execution) -> CommandOutput {
         match execution {
             Execution::Answered(answer, printed) => {
+                // curl exits with 0 on HTTP 501, so the step would pass although its request is not simulated.
+                if printed.failure == Failure::NotSimulated && self.lines.is_step(process) {
+                    self.lines.note_flaw(process, printed.clone());
+                }
                 let printed = self
                     .finish_curl(process, Some(&answer.response))
                     .unwrap_or(printed);

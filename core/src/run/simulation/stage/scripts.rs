@@ -25,8 +25,6 @@ use crate::state::context::{Event, RecordKind};
 
 /// The exit code of a program that ends with its container.
 const KILLED: u8 = 137;
-/// The HTTP status for what an engine does not support.
-const NOT_IMPLEMENTED: u16 = 501;
 
 /// A running script.
 #[derive(Clone, Debug)]
@@ -105,10 +103,10 @@ impl RunningScript {
 impl Stage {
     /// Runs a command in the shell of a machine.
     pub(super) fn run_line(&mut self, process: u32, machine: Machine, line: &Line) {
-        let script = match line.script() {
+        let script = match line.parsed() {
             Ok(script) => Arc::clone(script),
             Err(error) => {
-                let refusal = CommandOutput::refused(format!("sh: {error}")).with_exit_code(2);
+                let refusal = CommandOutput::from(error.clone().after("sh")).with_exit_code(2);
                 return self.end(process, &refusal.as_mistake());
             }
         };
@@ -479,13 +477,6 @@ impl Stage {
             caller.process.shell(),
         );
         let elapsed_ns = context.now.since(line.called_at);
-        // curl exits with 0 on HTTP 501, so the step would pass although its request is not simulated.
-        if let Some(refusal) = response.filter(|it| it.status == NOT_IMPLEMENTED)
-            && self.lines.is_step(process)
-            && Failure::of(&refusal.body) == Failure::NotSimulated
-        {
-            (self.lines).note_flaw(process, CommandOutput::not_simulated(&refusal.body));
-        }
         Some(curl.finish(&mut self.swarm, asker, response, elapsed_ns))
     }
 
@@ -604,7 +595,7 @@ fn flaw_of(snag: &Snag, shell: &Process, is_in_container: bool) -> Option<Comman
     let text = match snag {
         Snag::Unsupported(why) => return Some(CommandOutput::not_simulated(why)),
         Snag::Limit(why) => return Some(CommandOutput::not_simulated(why)),
-        Snag::Syntax(why) => why.clone(),
+        Snag::Syntax(why) => return Some(CommandOutput::from(why.clone()).as_mistake()),
         Snag::MissingFile(path) | Snag::MissingScript(path)
             if !is_in_container && shell.is_mistaken() && !shell.handles_failure() =>
         {

@@ -3,7 +3,8 @@
 use std::fmt::Write as _;
 
 use super::options::{CurlOptions, VARIABLES};
-use crate::docker::cli::{CommandOutput, Failure};
+use crate::base::classified::Classified;
+use crate::docker::cli::CommandOutput;
 
 /// A request that has ended.
 pub(super) struct Transfer<'t> {
@@ -23,7 +24,7 @@ pub(super) struct Received<'t> {
 }
 
 /// Writes a file, given its name and its content.
-type SaveFile<'s> = &'s mut dyn FnMut(&str, &str) -> Result<(), String>;
+type SaveFile<'s> = &'s mut dyn FnMut(&str, &str) -> Result<(), Classified>;
 
 /// The error after `--max-time` on an open connection.
 pub(super) fn timed_out(elapsed_ms: u64) -> (u8, String) {
@@ -78,9 +79,12 @@ impl CurlOptions {
         let text = format!("{head}{}", received.body);
         match self.outputs.front().map(String::as_str) {
             None | Some("-") => printed.stdout += &text,
-            Some(name) => save(name, &text).map_err(|why| match Failure::of(&why) {
-                Failure::NotSimulated => (23, why),
-                _ => (23, "Failure writing output to destination".to_owned()),
+            Some(name) => save(name, &text).map_err(|why| {
+                if why.is_unsupported {
+                    (23, why.error)
+                } else {
+                    (23, "Failure writing output to destination".to_owned())
+                }
             })?,
         }
         Ok(())
