@@ -10,6 +10,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use same_file::Handle;
 
 use crate::files::target;
+use crate::mask;
 use crate::writable::{self, Writing};
 
 /// The files of the running command.
@@ -56,6 +57,7 @@ pub(crate) fn input(path: &Path) -> io::Result<()> {
         return Err(clash(output, "reads"));
     }
     if !inputs.iter().any(|known| known == path) {
+        mask::show_path(path);
         inputs.push(path.to_owned());
     }
     Ok(())
@@ -81,6 +83,7 @@ pub(crate) fn output(path: &Path) -> io::Result<()> {
             path.display()
         )));
     }
+    mask::show_path(path);
     outputs.push(path.to_owned());
     Ok(())
 }

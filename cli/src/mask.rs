@@ -3,6 +3,7 @@
 //! Whatever loads a scenario or a stack file for a report adds its values here, and `output` and `report` hide them.
 //! So a new report is masked without doing anything. `shell`, `serve` and `learn` add none: they stand in for docker.
 
+use std::path::Path;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use swarmlab_core::explore::sweep::Variation;
@@ -11,9 +12,21 @@ use swarmlab_core::report::mask::{KnownValues, ValueMask};
 #[derive(Default)]
 struct CommandMask {
     values: KnownValues,
-    mask: Arc<ValueMask>,
+    /// Only the paths of the command's files.
+    paths: KnownValues,
+    /// It is made when it is needed.
+    mask: Option<Arc<ValueMask>>,
     /// `--show-values`
     is_off: bool,
+}
+
+impl CommandMask {
+    fn mask(&mut self) -> Arc<ValueMask> {
+        Arc::clone(
+            self.mask
+                .get_or_insert_with(|| Arc::new(self.values.mask())),
+        )
+    }
 }
 
 static MASK: Mutex<Option<CommandMask>> = Mutex::new(None);
@@ -22,12 +35,26 @@ fn lock() -> MutexGuard<'static, Option<CommandMask>> {
     MASK.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// Begins a command, or the next file of one, with no values.
+/// Begins a command with no values.
 pub(crate) fn begin(shows_values: bool) {
     *lock() = Some(CommandMask {
         is_off: shows_values,
         ..CommandMask::default()
     });
+}
+
+/// Forgets the values before the next file of a command.
+pub(crate) fn next_file() {
+    if let Some(own) = lock().as_mut() {
+        (own.values, own.mask) = (own.paths.clone(), None);
+    }
+}
+
+/// Keeps the path of one of the command's files whole.
+pub(crate) fn show_path(path: &Path) {
+    let path = path.to_string_lossy();
+    lock().get_or_insert_default().paths.show_path(&path);
+    learn(|values| values.show_path(&path));
 }
 
 /// Whether the caller has asked to see values.
@@ -40,22 +67,19 @@ pub(crate) fn learn(add: impl FnOnce(&mut KnownValues)) {
     let mut own = lock();
     let own = own.get_or_insert_default();
     add(&mut own.values);
-    own.mask = Arc::new(own.values.mask());
+    own.mask = None;
 }
 
 /// The mask for output. It is empty with `--show-values`.
 pub(crate) fn current() -> Arc<ValueMask> {
-    let own = lock();
-    let own = own.as_ref().filter(|it| !it.is_off);
-    own.map(|it| Arc::clone(&it.mask)).unwrap_or_default()
+    let mut own = lock();
+    let own = own.as_mut().filter(|it| !it.is_off);
+    own.map(CommandMask::mask).unwrap_or_default()
 }
 
 /// The mask for files that are kept with a project, whatever the caller wants to see.
 pub(crate) fn always() -> ValueMask {
-    let own = lock();
-    own.as_ref()
-        .map(|it| ValueMask::clone(&it.mask))
-        .unwrap_or_default()
+    ValueMask::clone(&lock().get_or_insert_default().mask())
 }
 
 /// The mask for output, with the values in a file that has mistakes.

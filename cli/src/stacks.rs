@@ -12,7 +12,7 @@ use crate::cluster::ClusterText;
 use crate::folders::{DEPTH_MAX, FolderSearch};
 use crate::loader::Loader;
 use crate::output::complain;
-use crate::{claims, files, input};
+use crate::{claims, files, input, mask};
 
 /// What a command takes its plain files for. Each keeps the meaning that it was released with.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -153,9 +153,11 @@ impl StackReader {
             self.project.add_folder(files);
         }
         for (path, why) in found.unreadable {
+            mask::show_path(&path);
             self.project.add_unreadable(&path.to_string_lossy(), &why);
         }
         for path in found.unsearched {
+            mask::show_path(&path);
             self.project.add_unsearched(&path.to_string_lossy());
         }
         if self.project.all_stacks().count() > count {

@@ -95,9 +95,7 @@ impl Sources {
         };
         if let Some(project) = &self.project {
             mask::learn(|values| {
-                for it in project.all_stacks() {
-                    values.add_stack(project.client(), &it.files, &it.stack);
-                }
+                project.add_values_to(values);
                 values.add_used_by(&scenario);
             });
         }

@@ -53,7 +53,7 @@ pub(crate) fn run(arguments: &Run, color: Color) -> io::Result<ExitCode> {
     let mut tally = Tally::default();
     for (index, path) in arguments.files.iter().enumerate() {
         let is_first = index == 0;
-        mask::begin(mask::is_off());
+        mask::next_file();
         tally.count(open(path, is_first, arguments, color, &mut out)?);
         out.flush()?;
     }

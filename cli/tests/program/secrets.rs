@@ -378,3 +378,97 @@ fn the_words_of_json_are_never_hidden() {
     let result: Value = serde_json::from_str(&out).expect(&error);
     assert_eq!(result["title"], text);
 }
+
+fn folder_with(name: &str, text: &str) -> tempfile::TempDir {
+    let folder = tempfile::tempdir().expect("a folder");
+    std::fs::write(folder.path().join(name), text).expect("a file");
+    folder
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig {
+        failure_persistence: None,
+        ..ProptestConfig::with_cases(crate::law_case_count(6))
+    })]
+
+    #[test]
+    fn a_value_that_is_part_of_a_path_or_a_name_changes_no_report(word in "zq[a-z]{2,10}") {
+        let stack = |value: &str| json!({"services": {
+            format!("a-b{word}"): {"image": "web", "environment": {"MODE": value, "B": format!("${{{}_URL}}", word.to_uppercase())}},
+        }});
+        let scenario = |value: &str| json!({
+            "cluster": {"managers": [{"name": format!("m{word}")}]},
+            "steps": [{"run": format!("docker service create -d --name web -p 80:80 -e MODE={value} nginx")}],
+            "traffic": [{"name": word, "to": "80", "rate": 1}],
+            "variants": [{"name": format!("{word} one")}, {"name": "two", "set": ["web.replicas=2"]}],
+            "until": "10s",
+        });
+        let name = format!("app.{word}.yml");
+        for (text, line) in [
+            (&stack as &dyn Fn(&str) -> Value, "plan --name s --format github"),
+            (&stack, "size --name s --all"),
+            (&scenario, "run --seeds 1"),
+        ] {
+            let [same, other] = [&word, "qzother"].map(|value| {
+                let folder = folder_with(&name, &text(value).to_string());
+                said(folder.path(), &format!("{line} {name}"), &[])
+            });
+            prop_assert!(other.contains(&word) && !other.contains("error["), "{}", other);
+            prop_assert_eq!(same, other);
+        }
+    }
+}
+
+#[test]
+fn a_dollar_in_a_password_is_reported_by_its_line() {
+    for key in [
+        "environment: {DB_PASSWORD: k9$zqplum}",
+        "environment: ['DB_PASSWORD=k!$ZQPLUM']",
+        "environment: {WORD: $Zq7plum}",
+        "command: serve --password k-$zqplum",
+        "labels: ['basicauth.users=a:$apr1$zqsalt$zqhash']",
+    ] {
+        let text = format!("services:\n  db:\n    {key}\n    image: db:1$SHOP_TAG\n");
+        let folder = folder_with("app.yml", &text);
+        for line in ["plan app.yml @", "check app.yml --runs 2 @"] {
+            let all = said(folder.path(), line, &[]);
+            assert!(!all.to_lowercase().contains(MARK), "{key}: {all}");
+            assert!(
+                all.contains("of the value: app.yml:3") && all.contains("SHOP_TAG"),
+                "{key}: {all}"
+            );
+        }
+    }
+}
+
+#[test]
+fn the_input_of_a_secret_is_hidden() {
+    for line in [
+        "echo zqplum | docker secret create a -",
+        "printf 'zq' | docker secret create a -",
+        "echo 'zq and zq' | docker secret create a -",
+        "echo zqplum > f; docker secret create a f",
+    ] {
+        let text = json!({"cluster": {"managers": 1}, "steps": [{"run": line}]});
+        let all = said(
+            folder_with("s.yaml", &text.to_string()).path(),
+            "run s.yaml @",
+            &[],
+        );
+        assert!(
+            all.contains("secret create a") && !all.contains(MARK),
+            "{all}"
+        );
+    }
+}
+
+#[test]
+fn a_made_up_value_leaves_the_names_of_variables_whole() {
+    let text = "services: {a: {image: 'a:${SHOP_TAG}', environment: {A: $MAILER_API_KEY}}}";
+    let all = said(
+        folder_with("app.yml", text).path(),
+        "check app.yml --runs 2 @",
+        &[],
+    );
+    assert!(all.contains("MAILER_API_KEY, SHOP_TAG"), "{all}");
+}

@@ -224,6 +224,18 @@ fn after_name(text: &str, word: &Range<usize>, kind: TextKind) -> Option<Range<u
             let length = value.find(['"', '\'', '\n', BREAK]).filter(|it| *it > 0);
             return Some(at(value)..at(value) + length.unwrap_or(value_at(value, 0).end));
         }
+        // JSON on one line has no blank that would end such a value. These objects of docker only refer to credentials.
+        let is_constant = ["null", "true", "false"].iter().any(|it| {
+            value
+                .strip_prefix(it)
+                .is_some_and(|it| it.starts_with([',', '}']))
+        });
+        let is_object = value.trim_start_matches('[').starts_with("{\"");
+        if unquoted.len() < rest.len()
+            && (is_constant || is_object && ["CredentialSpec", "Secrets"].contains(&name))
+        {
+            return None;
+        }
         let is_key = kind == TextKind::Setting || unquoted.len() < rest.len();
         let is_port =
             value.starts_with(|it: char| it.is_ascii_digit()) && text[..word.start].ends_with('/');
@@ -399,6 +411,7 @@ mod tests {
             "app:<hunter2>@tcp(db:3306)/app",
             "{\"password\": \"<hunter2>\", \"user\": \"app\"}",
             "Server=db;Pwd=<hunter2;>",
+            r#"{"CredentialSpec":null,"Secrets":[{"File":1}],"Token":"<hunter2>"}"#,
             "admin:<$apr1$salt$hash>",
             "https://hooks.example.com/T1/<aB3dE5gH7jK9mN1pQ3sT5vW7>",
             "<ghp_0000000000000000> and --token-file /run/token",

@@ -45,7 +45,9 @@ pub(crate) use load::{
 pub use load::{Purpose, further_files};
 pub(crate) use outline::StackOutline;
 pub(crate) use single_engine::{commands_for, files_for, shell_for};
-pub(crate) use texts::{StackText, env_file_values, stack_texts, unset_variables, variable_uses};
+pub(crate) use texts::{
+    StackText, env_file_values, stack_texts, stray_dollar_lines, unset_variables, variable_uses,
+};
 pub use types::{ServiceConfig, StackConfig};
 pub use yaml::to_yaml;
 

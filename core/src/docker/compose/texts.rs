@@ -7,6 +7,7 @@ use super::parse::parse;
 use super::template::expand;
 use super::value::{ComposeNode, ComposeValue};
 use crate::base::budget::TEXT_BYTES_MAX;
+use crate::base::credentials;
 use crate::shell::{HostShells, absolute, directory};
 
 /// A scalar of a stack file, or a variable of one of its env files.
@@ -20,6 +21,49 @@ pub(crate) struct StackText {
     pub(crate) variables: Vec<(String, Range<usize>)>,
     /// Whether docker refuses its `$`, with an error that quotes it as it is written.
     pub(crate) is_refused: bool,
+    /// Its line in the stack file.
+    line: u32,
+    /// The variables that are not set and have no default, so that docker takes them as empty.
+    unset: Vec<String>,
+}
+
+/// The keys below which a text may hold a password.
+const FREE_KEYS: [&str; 7] = [
+    "command",
+    "driver_opts",
+    "entrypoint",
+    "environment",
+    "labels",
+    "options",
+    "test",
+];
+
+impl StackText {
+    /// Returns the unset variables that the user has to export.
+    pub(crate) fn unset(&self) -> impl Iterator<Item = &String> {
+        self.unset.iter().filter(|it| !self.is_stray(it))
+    }
+
+    /// Whether an unset variable is more likely the rest of a value with a `$` in it, as in `k9$plum`.
+    fn is_stray(&self, name: &str) -> bool {
+        let is_free = |key: &String| FREE_KEYS.contains(&key.as_str()) || key.starts_with("x-");
+        let Some((before, _)) = self
+            .written
+            .split_once(&format!("${name}"))
+            .filter(|_| self.path.iter().any(is_free))
+        else {
+            return false;
+        };
+        let key = self.path.last().map_or("", String::as_str);
+        let is_password = || {
+            credentials::is_named_password(key, &self.written)
+                || credentials::found_in(std::slice::from_ref(&self.written))
+                    .iter()
+                    .any(|it| it.contains(name))
+        };
+        let is_mixed = name.contains(char::is_lowercase) && name.contains(char::is_uppercase);
+        is_mixed || before.ends_with(char::is_alphanumeric) || is_password()
+    }
 }
 
 /// The texts of stack files, and the files that are no YAML.
@@ -77,6 +121,8 @@ pub(crate) fn stack_texts(
             written: value.clone(),
             expanded: value,
             is_refused: false,
+            line: text.line,
+            unset: Vec::new(),
         }));
     }
     texts.extend(passed);
@@ -93,24 +139,20 @@ pub(crate) fn variable_uses(client: &HostShells, names: &[String]) -> Option<Vec
     has_services.then(|| variables.map(|(name, _)| name).collect())
 }
 
-/// Those of them that are not set and have no default, so that docker takes them as empty.
+/// Those of them that the user has to export.
 pub(crate) fn unset_variables(client: &HostShells, names: &[String]) -> Vec<String> {
-    let mut unset = Vec::new();
-    for text in stack_texts(client, names).0 {
-        // `${NAME:-}` asks for nothing, and a variable that is only passed on is not written.
-        let is_needed = |name: &str| {
-            let mut uses = text
-                .written
-                .match_indices(name)
-                .map(|(at, _)| &text.written[at + name.len()..]);
-            uses.any(|rest| !rest.trim_start_matches(':').starts_with('-'))
-        };
-        let empty = text.variables.iter().filter(|(name, place)| {
-            place.is_empty() && client.variable(name).is_none() && is_needed(name)
-        });
-        unset.extend(empty.map(|it| it.0.clone()));
-    }
-    unset
+    let (texts, _) = stack_texts(client, names);
+    texts.iter().flat_map(StackText::unset).cloned().collect()
+}
+
+/// Returns the lines of a stack file in which docker takes a part of a value for an unset variable. That part may
+/// belong to a password, so no report names it.
+pub(crate) fn stray_dollar_lines(client: &HostShells, name: &str) -> Vec<u32> {
+    let texts = stack_texts(client, &[name.to_owned()]).0.into_iter();
+    texts
+        .filter(|text| text.unset.iter().any(|it| text.is_stray(it)))
+        .map(|it| it.line)
+        .collect()
 }
 
 /// The variables of an env file. A line that docker refuses is a value without a name.
@@ -170,7 +212,17 @@ impl TextReader<'_> {
                 let mut see = |name: &str, place| variables.push((name.to_owned(), place));
                 let (expanded, wrong) = expand(&written, &value_of, &mut see);
                 let is_refused = wrong.as_ref() == Some(&written);
+                // `${NAME:-}` asks for nothing.
+                let is_needed = |name: &str| {
+                    let mut uses = written.split(name).skip(1);
+                    uses.any(|rest| !rest.trim_start_matches(':').starts_with('-'))
+                };
+                let unset = variables.iter().filter(|(name, place)| {
+                    place.is_empty() && self.client.variable(name).is_none() && is_needed(name)
+                });
                 self.texts.push(StackText {
+                    line: node.span.line,
+                    unset: unset.map(|it| it.0.clone()).collect(),
                     path: path.clone(),
                     written,
                     expanded,

@@ -248,9 +248,16 @@ impl AcceptedFindings {
         let mut shown = finding.clone();
         self.mask.edit(&mut shown.id);
         self.mask.edit(&mut shown.subject.name);
+        let mut nameless = finding.clone();
+        for text in [&mut nameless.id, &mut nameless.subject.name] {
+            *text = self.mask.text_and_names(text).into_owned();
+        }
         move |entry| {
             let as_shown = || entry.needs(&self.mask.text(&entry.id), question, &shown);
-            entry.needs(&entry.id, question, finding).or_else(as_shown)
+            entry
+                .needs(&entry.id, question, finding)
+                .or_else(as_shown)
+                .or_else(|| entry.needs(&entry.id, question, &nameless))
         }
     }
 

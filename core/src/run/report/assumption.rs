@@ -133,6 +133,9 @@ assumptions! {
     Unsearched "unsearched",
         "these links and unreadable folders lead to no further stack file",
         "name them on the command line";
+    Dollar "dollar",
+        "a `$` in these lines begins an unset variable, so docker drops a part of the value",
+        "write `$$` for a dollar sign, or `${NAME}` for a variable";
 }
 
 impl AssumptionKind {

@@ -20,6 +20,7 @@ use crate::base::collections::{BTreeMap, FlatSet};
 use crate::base::diagnostic::Diagnostics;
 use crate::base::time::SimTime;
 use crate::docker::compose::{self, FileUse};
+use crate::run::report::mask::KnownValues;
 use crate::run::report::verdict::{Assumption, AssumptionKind, Verdict};
 use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::RunOptions;
@@ -88,6 +89,20 @@ impl StackProject {
     /// A docker client with its files and variables.
     pub const fn client(&self) -> &HostShells {
         &self.client
+    }
+
+    /// Adds the values of its files to those that reports hide. A made-up value is no secret.
+    pub fn add_values_to(&self, values: &mut KnownValues) {
+        for it in self.all_stacks() {
+            values.add_stack(&self.client, &it.files, &it.stack);
+        }
+        for name in &self.made_up_variables {
+            values.keep(name);
+            values.show(
+                name,
+                self.client.variable(name).map(str::to_owned).as_slice(),
+            );
+        }
     }
 
     /// Whether its cluster is made up.
@@ -238,13 +253,18 @@ impl StackProject {
     pub fn assumed(&self) -> Vec<Assumption> {
         let mut verdict = Verdict::empty();
         verdict.assume(AssumptionKind::Cluster, self.made_up.clone());
+        let mut client = self.client.clone();
+        for name in self
+            .set_elsewhere
+            .iter()
+            .filter(|it| self.client.variable(it).is_none())
+        {
+            client.set_variable(name, "");
+        }
         let unset = self
             .all_stacks()
-            .flat_map(|it| compose::unset_variables(&self.client, &it.files));
-        verdict.assume(
-            AssumptionKind::Variable,
-            unset.filter(|it| !self.set_elsewhere.contains(it)),
-        );
+            .flat_map(|it| compose::unset_variables(&client, &it.files));
+        verdict.assume(AssumptionKind::Variable, unset);
         verdict.assume(
             AssumptionKind::MadeUpVariable,
             self.made_up_variables.clone(),
@@ -261,6 +281,11 @@ impl StackProject {
             unset.remedy =
                 format!("`docker stack deploy` does not read .env: run `set -a; . {path}` first");
         }
+        let dollars = self.all_stacks().flat_map(|it| &it.files).flat_map(|file| {
+            let lines = compose::stray_dollar_lines(&client, file).into_iter();
+            lines.map(|line| format!("{}:{line}", self.relative(file)))
+        });
+        verdict.assume(AssumptionKind::Dollar, dollars);
         verdict.assume(
             AssumptionKind::StandIn,
             self.stand_ins.iter().map(|it| self.relative(&it.0)),

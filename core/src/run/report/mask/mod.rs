@@ -17,6 +17,7 @@ mod unparsed;
 mod values;
 
 use std::borrow::Cow;
+use std::ops::Range;
 
 pub(crate) use stack::{StackWords, is_apart};
 pub use values::KnownValues;
@@ -29,6 +30,8 @@ use search::Needles;
 
 /// Keys of JSON whose values are the program's own, whatever they look like.
 const OWN_KEYS: [&str; 5] = ["batch", "code", "fingerprint", "job", "kind"];
+
+type HideValues = for<'t> fn(&ValueMask, &'t str) -> Cow<'t, str>;
 
 /// Takes values out of reports. The default hides nothing.
 ///
@@ -64,7 +67,15 @@ impl ValueMask {
 
     /// A text with `${NAME}` for the value of a variable, and `***` for other values.
     pub fn text<'t>(&self, text: &'t str) -> Cow<'t, str> {
-        let found = self.needles.find(text);
+        Self::replaced(text, self.needles.find(text))
+    }
+
+    /// The same inside names and paths too, as the files have it that 0.3 has stored.
+    pub(crate) fn text_and_names<'t>(&self, text: &'t str) -> Cow<'t, str> {
+        Self::replaced(text, self.needles.find_outside(text, &[]))
+    }
+
+    fn replaced<'t>(text: &'t str, found: Vec<(Range<usize>, &str)>) -> Cow<'t, str> {
         if found.is_empty() {
             return text.into();
         }
@@ -137,6 +148,10 @@ impl ValueMask {
     /// JSON, or lines of it, with the values hidden in its strings. All else keeps its bytes, so that stored
     /// records can pass through.
     pub fn json<'t>(&self, json: &'t str) -> Cow<'t, str> {
+        self.json_with(json, Self::text)
+    }
+
+    fn json_with<'t>(&self, json: &'t str, hide: HideValues) -> Cow<'t, str> {
         if self.is_empty() {
             return json.into();
         }
@@ -151,7 +166,7 @@ impl ValueMask {
             } else {
                 before.trim() == ":" && OWN_KEYS.contains(&key)
             };
-            let masked = (!is_own).then(|| self.json_string(string)).flatten();
+            let masked = (!is_own).then(|| self.json_string(string, hide)).flatten();
             shown.extend([before, masked.as_deref().unwrap_or(string)]);
             rest = &rest[end..];
         }
@@ -160,17 +175,19 @@ impl ValueMask {
 
     /// Whether stored data is the same as this, with or without its values.
     pub(crate) fn matches(&self, own: &serde_json::Value, stored: &serde_json::Value) -> bool {
-        own == stored || self.json(&own.to_string()) == stored.to_string()
+        let is_stored =
+            |hide: HideValues| self.json_with(&own.to_string(), hide) == stored.to_string();
+        own == stored || is_stored(Self::text) || is_stored(Self::text_and_names)
     }
 
     /// A string of JSON with its quotes. None if it has nothing to hide.
-    fn json_string(&self, string: &str) -> Option<String> {
+    fn json_string(&self, string: &str, hide: HideValues) -> Option<String> {
         let text: Cow<'_, str> = if string.contains('\\') {
             serde_json::from_str::<String>(string).ok()?.into()
         } else {
             string[1..string.len() - 1].into()
         };
-        let Cow::Owned(shown) = self.text(&text) else {
+        let Cow::Owned(shown) = hide(self, &text) else {
             return None;
         };
         let string = serde_json::Value::from(shown).to_string();

@@ -34,7 +34,7 @@ const FREE_OPTIONS: [&str; 7] = [
     "opt",
 ];
 /// The options whose values are names.
-const NAME_OPTIONS: [&str; 4] = ["constraint", "image", "name", "placement-pref"];
+const NAME_OPTIONS: [&str; 3] = ["constraint", "image", "placement-pref"];
 
 impl KnownValues {
     /// Adds the values of a scenario: its variables, and those of its services, steps and stack files.
@@ -44,6 +44,9 @@ impl KnownValues {
         }
         let operations: Vec<Line> = scenario.operations.commands().map(Line::from).collect();
         self.add_lines(scenario, &operations);
+        for name in scenario.variant_names() {
+            self.keep(name);
+        }
         for variant in scenario.plain_variants() {
             self.add_scenario(&variant);
         }
@@ -116,7 +119,14 @@ impl KnownValues {
     }
 
     fn add_cluster(&mut self, scenario: &Scenario) {
+        for client in &scenario.traffic {
+            self.keep(&client.name);
+        }
+        for path in scenario.files.keys() {
+            self.show_path(path);
+        }
         for node in &scenario.nodes {
+            self.keep(&node.name);
             self.add_name(&node.name);
             for (key, value) in node.labels.iter().chain(node.engine_labels.iter()) {
                 self.add_name(format!("{key}={value}"));
@@ -144,6 +154,7 @@ impl KnownValues {
     fn add_service(&mut self, spec: &ServiceSpec) {
         let (task, container) = (&spec.task_template, &spec.task_template.container_spec);
         self.add_name(&spec.name);
+        self.keep(&spec.name);
         self.add_name(&container.image);
         let constraints = task.placement.iter().flat_map(|it| &it.constraints);
         for constraint in constraints {
@@ -204,6 +215,13 @@ impl KnownValues {
                 (names, command) = names.split_at(names.len().min(1));
                 self.add_patterns(command);
             }
+            ["secret", "create"] => {
+                let content = match names.get(1) {
+                    Some(file) if file != "-" => client.read(file).ok(),
+                    _ => call.input.as_ref(),
+                };
+                self.add_secret(content.map_or("", |it| it));
+            }
             ["node", "update"] => {
                 for label in matches.texts("label-add") {
                     self.add_name(label);
@@ -242,6 +260,10 @@ impl KnownValues {
                     }
                 }
                 "label" => self.add_route(text),
+                "name" => {
+                    self.add_name(text);
+                    self.keep(text);
+                }
                 _ if NAME_OPTIONS.contains(&option) => self.add_name(text),
                 _ => {}
             }

@@ -44,6 +44,8 @@ pub(super) struct Needles {
     starts: Vec<usize>,
     /// Sorted, in lower case.
     public: Vec<String>,
+    /// Names and paths. No value counts as found inside one of them.
+    kept: Option<Box<Self>>,
 }
 
 impl Needles {
@@ -53,7 +55,26 @@ impl Needles {
             all: Vec::new(),
             starts: Vec::new(),
             public,
+            kept: None,
         }
+    }
+
+    /// Leaves these texts whole wherever they stand.
+    pub(super) fn keep(&mut self, texts: &[String]) {
+        let mut kept = Self::default();
+        for text in texts {
+            kept.push(text, Fit::Exact, 0..text.len(), "");
+        }
+        self.kept = Some(Box::new(kept.sorted()));
+    }
+
+    fn kept_places(&self, text: &str) -> Vec<Range<usize>> {
+        let found = self.kept.iter().flat_map(|it| it.find_outside(text, &[]));
+        found.map(|it| it.0).collect()
+    }
+
+    pub(super) fn is_kept(&self, text: &str) -> bool {
+        self.kept_places(text).contains(&(0..text.len()))
     }
 
     pub(super) fn is_empty(&self) -> bool {
@@ -130,12 +151,26 @@ impl Needles {
 
     /// The places to hide, in order and apart, each with what to show instead.
     pub(super) fn find(&self, text: &str) -> Vec<(Range<usize>, &str)> {
+        let found = self.find_outside(text, &[]);
+        if found.is_empty() {
+            return found;
+        }
+        self.find_outside(text, &self.kept_places(text))
+    }
+
+    /// The same without the needles that lie inside one of the places `kept`, which are in order and apart.
+    pub(super) fn find_outside(
+        &self,
+        text: &str,
+        kept: &[Range<usize>],
+    ) -> Vec<(Range<usize>, &str)> {
         let mut found = Vec::new();
         if self.all.is_empty() {
             return found;
         }
         for (at, _) in text.char_indices() {
-            self.find_at(text, at, &mut found);
+            let before = kept[..kept.partition_point(|it| it.start <= at)].last();
+            self.find_at(text, at, before.map_or(0, |it| it.end), &mut found);
         }
         found.order_by_key(|(place, _)| (place.start, usize::MAX - place.end));
         found.dedup_by(|(next, _), (place, _)| {
@@ -146,14 +181,24 @@ impl Needles {
         found
     }
 
-    fn find_at<'n>(&'n self, text: &str, at: usize, found: &mut Vec<(Range<usize>, &'n str)>) {
+    /// A needle counts only if it ends after `kept_end`.
+    fn find_at<'n>(
+        &'n self,
+        text: &str,
+        at: usize,
+        kept_end: usize,
+        found: &mut Vec<(Range<usize>, &'n str)>,
+    ) {
         let bytes = &text.as_bytes()[at..];
         let first = usize::from(bytes[0].to_ascii_lowercase());
         let (mut left, mut length) = (&self.all[self.starts[first]..self.starts[first + 1]], 1);
         while !left.is_empty() {
             let (ended, longer) =
                 left.split_at(left.partition_point(|it| it.lower.len() == length));
-            for needle in ended.iter().filter(|it| self.fits(it, text, at)) {
+            for needle in ended
+                .iter()
+                .filter(|it| at + length > kept_end && self.fits(it, text, at))
+            {
                 let hidden = at + needle.hidden.start..at + needle.hidden.end;
                 found.push((hidden, &needle.instead));
             }

@@ -62,6 +62,12 @@ impl KnownValues {
         }
         let (mut words, mut open, mut services) = (StackWords::default(), Vec::new(), Vec::new());
         self.add_name(stack);
+        for path in files {
+            self.show_path(path);
+        }
+        for name in texts.iter().flat_map(StackText::unset) {
+            self.keep(name);
+        }
         for text in &texts {
             if let [section, name, ..] = text.path.as_slice()
                 && !section.starts_with("x-")
@@ -74,6 +80,9 @@ impl KnownValues {
         for list in [&mut words.literal, &mut open, &mut services] {
             list.order();
             list.dedup();
+        }
+        for name in &services {
+            self.keep(name);
         }
         words
             .hidden
@@ -105,6 +114,7 @@ impl KnownValues {
             expanded,
             variables,
             is_refused,
+            ..
         } = text;
         let key = key_of(path);
         let mut is_name = is_open(path);

@@ -159,3 +159,16 @@ proptest! {
         mask.json(&file);
     }
 }
+
+#[test]
+fn a_path_stays_whole_and_records_without_it_still_match() {
+    let mut values = KnownValues::default();
+    values.add_environment("MODE=production");
+    values.show_path("/srv/production/app.yml");
+    let mask = values.mask();
+    assert_eq!(
+        mask.text("production/app.yml: production"),
+        "production/app.yml: ***"
+    );
+    assert!(mask.matches(&json!("production/app.yml"), &json!("***/app.yml")));
+}

@@ -41,6 +41,8 @@ struct KnownValue {
 pub struct KnownValues {
     values: Vec<KnownValue>,
     names: Vec<String>,
+    /// Texts that stay whole. Unlike the parts of `names`, their parts are still hidden elsewhere.
+    kept: Vec<String>,
     /// Variables whose values stay visible.
     open: Vec<String>,
     /// The commands and labels of the services that exist, by the name of the service.
@@ -52,6 +54,23 @@ impl KnownValues {
     pub fn show(&mut self, variable: &str, values: &[String]) {
         self.open.push(variable.to_owned());
         self.names.extend_from_slice(values);
+    }
+
+    /// Keeps the path of a file whole, also where a report makes it relative.
+    pub fn show_path(&mut self, path: &str) {
+        let starts = path.match_indices(['/', '\\']).map(|(at, _)| at + 1);
+        for start in starts.chain([0]) {
+            self.keep(&path[start..]);
+        }
+    }
+
+    /// Keeps the name of a client, a variant or a variable whole.
+    pub(crate) fn keep(&mut self, name: &str) {
+        /// This bounds the work at each byte of a text.
+        const BYTES_MAX: usize = 1024;
+        if name.len() <= BYTES_MAX {
+            self.kept.push(name.to_owned());
+        }
     }
 
     /// The mask that hides them.
@@ -76,6 +95,7 @@ impl KnownValues {
         public.order();
         public.dedup();
         let mut needles = Needles::apart_from(public);
+        needles.keep(&self.kept);
         for known in values {
             let is_variable = matches!(
                 known.source,
@@ -127,6 +147,23 @@ impl KnownValues {
         }
     }
 
+    /// Adds the content of a secret. The short words of a sentence are no passwords of their own.
+    pub(super) fn add_secret(&mut self, content: &str) {
+        let content = content.trim();
+        if content.contains(char::is_whitespace) {
+            return self.add(ValueSource::Environment, "", content);
+        }
+        for before in ["echo ", "-n ", "printf ", "%s "] {
+            for quote in ["", "'", "\""] {
+                self.add_used(
+                    ValueSource::Pattern,
+                    "",
+                    [&format!("{before}{quote}"), content, ""],
+                );
+            }
+        }
+    }
+
     /// Adds what looks like a credential in the words of a command.
     pub(super) fn add_patterns(&mut self, words: &[String]) {
         let (line, places) = credentials::places_in(words);
@@ -175,8 +212,9 @@ impl KnownValue {
             ValueSource::Environment => !needles.is_public(&format!("{name}={value}")),
             ValueSource::Pattern | ValueSource::Replaced => false,
         };
+        let is_missed = is_ordinary || value.len() < SEARCHED_BYTES_MIN || needles.is_kept(value);
         for between in ["=", "='", "=\"", ": ", ": '", ": \""] {
-            if is_set_apart && (is_ordinary || value.len() < SEARCHED_BYTES_MIN) {
+            if is_set_apart && is_missed {
                 needles.add_between([&format!("{name}{between}"), value, ""], MASK);
             }
         }
