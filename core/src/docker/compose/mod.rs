@@ -21,6 +21,7 @@ mod merge;
 mod normal;
 mod outline;
 mod parse;
+mod privileges;
 mod schema;
 mod single_engine;
 mod tables;
