@@ -171,14 +171,14 @@ def test_a_session_goes_on_after_a_broken_invariant(
     assert not swarm.verdict()
 
 
+@pytest.mark.filterwarnings("error")
 def test_a_session_warns_of_a_broken_invariant_that_no_call_has_reported() -> None:
     swarm = watched()
     swarm.invariant("seen", lambda _: False)
     assert not swarm.verdict()
-    with pytest.warns(RuntimeWarning, match="unseen") as caught:
-        del swarm
+    del swarm
+    with pytest.warns(RuntimeWarning, match="unseen"):
         watched().invariant("unseen", lambda _: False)
-    assert len(caught) == 1
 
 
 def report(machine: type[LabMachine], kind: type[Exception] = ViolationError) -> tuple[str, Lab]:

@@ -7,6 +7,7 @@ mod compare;
 mod docker;
 mod experiments;
 mod files;
+mod folders;
 mod gating;
 mod help;
 mod import;

@@ -39,7 +39,9 @@ fn a_refusal_of_docker_may_quote_any_words() {
 fn what_docker_itself_has_not_implemented_is_simulated() {
     for line in [
         ["", "deploy: {mode: global}"].map(deploying).join("; "),
-        format!("docker run -d --name a --log-driver none nginx; {API}/containers/a/logs?stdout=1"),
+        format!(
+            "docker run -d --name own --log-driver none nginx; {API}/containers/own/logs?stdout=1"
+        ),
     ] {
         assert!(is_simulated(&line), "{line}");
     }
@@ -59,7 +61,7 @@ fn an_error_of_the_simulator_keeps_its_kind_on_every_way() {
         "echo 'a 5> b' | sh",
         "sh -c 'true &'",
         "wget -O /etc/fstab 127.0.0.1",
-        "docker run -d --name a -v /etc:/h nginx; docker cp /etc/hosts a:/h/fstab",
+        "docker run -d --name own -v /etc:/h nginx; docker cp /etc/hosts own:/h/fstab",
         "docker stack deploy -c - s",
         &format!("docker node ls --format \"$(echo '{nested}')\""),
         &format!("docker info --format \"$(echo '{nested}')\""),

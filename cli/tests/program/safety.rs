@@ -419,7 +419,7 @@ fn a_class_is_marked_although_some_files_are_over_a_limit() {
         work,,0,,no,"cannot be played: at 1.000s, the run is over its budget of work, 250000 steps; `--budget 10` allows ten times as much",,,0,no,,
         swarmlab: file: line 14: echo x > f; while true; do cat f f > g; mv g f; sleep 0.001; done: stopped: the run is over its budget of work
         swarmlab: nesting: line 14: [ $(printf '! %.0s' $(seq 9000)) a ]: stopped: `test` is over the limit of nesting, 64 levels
-        swarmlab: tasks: line 14: for i in $(seq 30); do docker service create -d --replicas 100000 nginx; done: stopped: the run is over its budget of memory
+        swarmlab: tasks: line 14: for i in $(seq 30); do docker service create -d --replicas 100000 nginx; done: Error response from daemon: rpc error: code = Unimplemented desc = stopped: the run is over its budget of memory
         swarmlab: work: line 14: a=$(seq 50000); while true; do case $a in *$a) ;; esac; done: stopped: the run is over its budget of work"#]].assert_eq(&others.join("\n"));
     assert_eq!(home.run("", "mark large --budget 2", "").1, 0);
 }

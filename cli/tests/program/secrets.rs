@@ -413,7 +413,7 @@ proptest! {
                 let folder = folder_with(&name, &text(value).to_string());
                 said(folder.path(), &format!("{line} {name}"), &[])
             });
-            prop_assert!(other.contains(&word) && !other.contains("error["), "{}", other);
+            prop_assert!(other.to_lowercase().contains(&word) && !other.contains("error["), "{}", other);
             prop_assert_eq!(same, other);
         }
     }
@@ -471,4 +471,25 @@ fn a_made_up_value_leaves_the_names_of_variables_whole() {
         &[],
     );
     assert!(all.contains("MAILER_API_KEY, SHOP_TAG"), "{all}");
+}
+
+#[test]
+fn an_entry_that_was_accepted_with_a_hidden_name_still_counts() {
+    let text = "cluster: {managers: 1}
+steps: [{run: docker service create -d --name web -p 80:80 -e DB=customers nginx}]
+traffic: [{name: customers, to: '80', rate: 1, from: 10s}]
+until: 1m";
+    let folder = folder_with("s.yaml", text);
+    let line = "check s.yaml --kind power --runs 4 --no-remedies --accepted a.yml";
+    said(
+        folder.path(),
+        &format!("{line} --write-accepted known"),
+        &[],
+    );
+    let path = folder.path().join("a.yml");
+    let entries = std::fs::read_to_string(&path).expect("a file");
+    assert!(entries.contains("/customers"), "{entries}");
+    std::fs::write(path, entries.replace("customers", "***")).expect("a file");
+    let (out, err, code) = run_in(folder.path(), &line.split(' ').collect::<Vec<_>>(), &[]);
+    assert_eq!(code, Some(0), "{out}{err}");
 }

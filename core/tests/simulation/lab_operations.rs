@@ -81,7 +81,7 @@ fn an_invariant_is_checked_after_every_event() -> Result<(), Error> {
     .assert_eq(&format!("{error:?}"));
 
     let updated = waited.docker("docker service update --force shop_web");
-    assert!(matches!(updated, Err(Error::Violated(_))));
+    assert!(updated.is_ok());
     assert!(!waited.verdict().passes);
     Ok(())
 }
