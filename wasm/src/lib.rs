@@ -102,7 +102,8 @@ impl Simulation {
 
     /// The number of running tasks of each service over time, as the JSON of an array of `{service,
     /// lowest: {at_ns, running, of} | null, short_ns, short_count, is_short, has_served, series:
-    /// [{at_ns, running, desired}]}`.
+    /// [{at_ns, running, desired}], uptime}`. Those numbers are Docker's; `uptime` has the outages and the tasks that
+    /// could answer, as in the verdict of a run.
     pub fn availability(&self) -> String {
         availability::json(&self.simulation)
     }

@@ -30,7 +30,7 @@ pub(crate) fn run(arguments: &Explain, color: Color) -> io::Result<ExitCode> {
         complain!("swarmlab: at {at}, {why}");
         return Ok(ExitCode::Failed);
     }
-    let why = match why::ask(&simulation, &arguments.task) {
+    let why = match why::ask_with_causes(&simulation, &arguments.task) {
         Ok(why) => why,
         Err(refusal) => {
             complain!("swarmlab: {refusal}");
@@ -39,7 +39,7 @@ pub(crate) fn run(arguments: &Explain, color: Color) -> io::Result<ExitCode> {
     };
     let mut out = output::stdout(color);
     match arguments.format {
-        ExplainFormat::Text => write!(out, "{}", why::render(&why))?,
+        ExplainFormat::Text => write!(out, "{why}")?,
         ExplainFormat::Json => {
             let value = serde_json::to_value(&why).map_err(io::Error::other)?;
             out.write_json(&format!("{value:#}"))?;

@@ -8,16 +8,16 @@ use std::path::Path;
 use anstyle::{AnsiColor, Style};
 use serde::Serialize;
 use swarmlab_core::experiment::{Experiment, ExperimentResult};
-use swarmlab_core::report::availability::{self, Availability, AvailabilityWatch};
+use swarmlab_core::report::availability::AvailabilityWatch;
+use swarmlab_core::report::cause::EffectKind;
 use swarmlab_core::report::document::{Document, DocumentPart, wrapped};
-use swarmlab_core::report::finding::FindingKind;
 use swarmlab_core::report::outcome::Outcome;
 use swarmlab_core::report::outcome_document::{self, Story};
 use swarmlab_core::report::problems::Problem;
 use swarmlab_core::report::timeline::{EntryKind, TimelineBuilder, TimelineEntry};
 use swarmlab_core::report::view::{RaftView, raft, raft_table};
 use swarmlab_core::report::what_if::{self, Cases};
-use swarmlab_core::report::{json, picture, traffic};
+use swarmlab_core::report::{json, picture, traffic, uptime};
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::RunOptions;
 use swarmlab_core::simulation::{End, Simulation};
@@ -178,8 +178,7 @@ fn play(
     draw(&arguments.picture, scenario, &simulation)?;
     let is_streamed = telling.prints || live == Some(Live::Jsonl);
     let mut progress = Progress::new(!(is_streamed && output::is_watched()));
-    let needs_series = arguments.show.contains(&Show::Availability);
-    let mut watch = if live == Some(Live::Json) || telling.keeps || needs_series {
+    let mut watch = if live == Some(Live::Json) || telling.keeps {
         AvailabilityWatch::default()
     } else {
         // The records contain this already, and the series of a long run is long.
@@ -447,7 +446,7 @@ impl Played<'_> {
             writeln!(out, "{}", raft_table(&self.simulation.swarm().kernel))?;
         }
         if arguments.show.contains(&Show::Availability) {
-            writeln!(out, "{}", availability::chart(&self.outcome.services))?;
+            writeln!(out, "{}", uptime::chart(&self.outcome.verdict.uptime))?;
         }
         if let Some(choices) = self.choices(arguments) {
             writeln!(
@@ -461,29 +460,42 @@ impl Played<'_> {
         self.write_end(out, arguments)
     }
 
-    fn write_end(&self, out: &mut SafeStdout, arguments: &Run) -> io::Result<()> {
-        self.write_problems(out, arguments.quiet)?;
-        let is_outage = |service: &str| {
-            let mut findings = self.outcome.incidents();
-            findings.any(|it| it.kind == FindingKind::Outage && it.subject.name == service)
-        };
+    /// Writes what has gone wrong with the swarm, and why. A quiet run leaves out the loss of only some replicas.
+    fn write_findings(&self, out: &mut impl Write, is_quiet: bool) -> io::Result<()> {
         for finding in self.outcome.incidents() {
             writeln!(out, "{TROUBLE}! {}{TROUBLE:#}", finding.text)?;
-            if let Some(remedy) = &finding.remedy {
+            finding
+                .cause_lines()
+                .iter()
+                .try_for_each(|it| writeln!(out, "    {it}"))?;
+            if let Some(remedy) = finding.fitting_remedy() {
                 writeln!(out, "    {DIM}→ {remedy}{DIM:#}")?;
             }
         }
-        // One time without any task has been told as a finding.
-        let says_more = |it: &&Availability| {
-            it.lowest.is_some_and(|lowest| {
-                let is_one_gap =
-                    lowest.running == 0 && lowest.for_ns == it.longest_ns && it.short_count == 1;
-                !is_one_gap || !is_outage(&it.service)
-            })
-        };
-        for service in self.outcome.services.iter().filter(says_more) {
+        for chain in self
+            .outcome
+            .other_causes()
+            .filter(|it| !is_quiet || it.effect != EffectKind::Shortfall)
+        {
+            writeln!(out, "{TROUBLE}! {}{TROUBLE:#}", chain.message)?;
+            chain
+                .part_lines()
+                .iter()
+                .try_for_each(|it| writeln!(out, "    {it}"))?;
+        }
+        for service in self
+            .outcome
+            .totals()
+            .filter(|it| !is_quiet || it.outages.len() > 1)
+        {
             writeln!(out, "{TROUBLE}! {service}{TROUBLE:#}")?;
         }
+        Ok(())
+    }
+
+    fn write_end(&self, out: &mut SafeStdout, arguments: &Run) -> io::Result<()> {
+        self.write_problems(out, arguments.quiet)?;
+        self.write_findings(out, arguments.quiet)?;
         for stall in &self.outcome.stalls {
             writeln!(out, "{TROUBLE}! {stall}{TROUBLE:#}")?;
             writeln!(out, "    {DIM}→ {}{DIM:#}", stall.way_out)?;

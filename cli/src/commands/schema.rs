@@ -35,7 +35,7 @@ pub fn derive_schemas() -> Vec<(&'static str, serde_json::Value)> {
     use swarmlab_core::explore::sequences::SequenceFindings;
     use swarmlab_core::maintenance::Maintenance;
     use swarmlab_core::report::schema;
-    use swarmlab_core::report::why::Why;
+    use swarmlab_core::report::why::WhyWithCauses;
     use swarmlab_core::sizing::Sizing;
     use swarmlab_core::{plan, scenario};
 
@@ -57,7 +57,7 @@ pub fn derive_schemas() -> Vec<(&'static str, serde_json::Value)> {
             schema::of::<SequenceFindings>("swarmlab check --depth"),
         ),
         ("sweep", schema::of::<sweep::Record<'_>>("swarmlab sweep")),
-        ("explain", schema::of::<Why>("swarmlab explain")),
+        ("explain", schema::of::<WhyWithCauses>("swarmlab explain")),
         (
             "compare",
             schema::of::<compare::Record<'_>>("swarmlab compare"),

@@ -23,7 +23,7 @@ fn everything_goes_wrong_once() {
             What breaks if something fails
 
               ✗ If worker1 fails
-                  no task serves: web for 1m2.5s [power, engine]
+                  no task serves: web for 1m2.5s [power, network, engine]
                   runs twice: web for 250ms [network, freeze]
               ✗ If the process of a task ends
                   no task serves: web for 5.6s

@@ -35,8 +35,9 @@ fn a_count_is_a_total_and_the_report_names_the_machines() {
               requests                 none fail   none fail   none fail
 
             Why:
-              web at the end — workers=2: web.3 waits for a node: no suitable node (max replicas per node limit
-                exceed; 1 node not available for new tasks)
+              web at the end — workers=2: web has had 2/3 replicas available since 2s
+                  59s so far, and web.3 is pending with "no suitable node (max replicas per node limit exceed; 1
+                    node not available for new tasks)"
               expected web: serving 3 — workers=2: serving 2
 
             Machines:

@@ -101,7 +101,7 @@ fn a_change_to_a_real_cluster_is_rehearsed() {
               Image: shop/web:1 → shop/web:2
 
         Fewer tasks than before for a while:
-          shop_web: as few as 1 of 2, for 1.2s in total
+          shop_web: as few as 1 of 2, for 5.65s in total
 
         Existing risks:
           Runs on one node only

@@ -40,41 +40,41 @@ fn a_maintenance_says_what_is_interrupted() {
             Maintenance of 5 nodes, one after the other
 
               node      starts after  drained in  takes  tasks moved  failed requests
-              manager2            0s          5s  1m44s            1                1
-              manager3         1m44s          5s  1m44s            1                1
-              worker1          3m27s          5s  1m38s            2                1
-              worker2           5m5s          2s  1m34s            1                0
-              manager1         6m38s          5s  1m44s            1                1
+              worker1             0s          2s  1m35s            1                1
+              worker2          1m35s          2s  1m34s            1                2
+              manager2          3m8s          5s  1m51s            1                0
+              manager3         4m59s          5s  1m50s            1                1
+              manager1         6m48s          5s  1m48s            1                2
 
             Does not recover:
               ✗ once: 0 of 1 run
                   once.1 is not replaced: the restart condition is none
                   → `docker service update --force once` starts them again
 
-            Without a running task for a while:
-              ✗ db: 1m36s, with worker1
+            Down for a while:
+              ✗ db: 1m33s, with worker1
                   no suitable node (scheduling constraints not satisfied on 4 nodes; 1 node not available for
                     new tasks)
-              ✗ once: 2 times, for up to 1m32s, with worker2, manager1
+              ✗ once: 1m32s, with worker2
 
             Fewer tasks than before for a while:
-              web: as few as 2 of 3, for 3s in total
+              web: as few as 2 of 3, for 8s in total
 
             Requests that fail:
-              ! web:8080: 4 of 5014
-                  3 went to a node whose engine was away or had just started
-                  1 went to a node that was down or cut off
+              ! web:8080: 6 of 5157
+                  4 went to a node whose engine was away or had just started
+                  2 went to a node that was down or cut off
 
-            Running tasks over time:
-              web   ▅███████████▅████████████▅█████████████████████▅▅███████████
-              db    ████████████████████████·············███████████████████████
-              once  ████████████████████████████████████························
-                    0                                                      8m22s
+            Available tasks over time:
+              web   ██████████████████████▅███████████▅▅███████████▅████████████
+              db    ···········█████████████████████████████████████████████████
+              once  ███████████·················································
+                    0                                                      8m36s
 
             Orders compared:
               order                                takes  tasks moved  failed requests  services interrupted
-              as listed, the leader last           8m22s            6                4                     2
               fewest tasks first, the leader last  8m36s            5                6                     2
+              as listed, the leader last           8m22s            6                4                     2
 
             Assumed:
               these images start within a second and keep running: app:latest
@@ -85,18 +85,18 @@ fn a_maintenance_says_what_is_interrupted() {
 
             Commands:
               ...
-              maintain manager2 manager2 manager active ''
-              maintain manager3 manager3 manager active ''
               maintain worker1 worker1 worker active db db
               unwatch once
               maintain worker2 worker2 worker active ''
+              maintain manager2 manager2 manager active ''
+              maintain manager3 manager3 manager active ''
               maintain manager1 manager1 manager active ''
               rm -f "$PROGRESS"
               say "All nodes are done."
               )
 
-            ✗ 1 service does not recover; db is down for 1m36s and 1 other service for a shorter time; 4 of 5014
-              requests fail. It takes 8m22s.
+            ✗ 1 service does not recover; db is down for 1m33s and 1 other service for a shorter time; 6 of 5157
+              requests fail. It takes 8m36s.
         "#]],
     );
 }
@@ -241,7 +241,7 @@ fn reports_have_formats() {
                 | --- | ---: | ---: | ---: | ---: | ---: |
                 | worker1 | 0s | 2s | 1m35s | 1 | 1 |
 
-                ### Without a running task for a while
+                ### Down for a while
 
                 - ❌ db: 1m33s, with worker1
                   - no suitable node (scheduling constraints not satisfied on 4 nodes; 1 node not available for new tasks)
@@ -251,7 +251,7 @@ fn reports_have_formats() {
                 - ⚠️ web:8080: 1 of 945
                   - 1 went to a node whose engine was away or had just started
 
-                ### Running tasks over time
+                ### Available tasks over time
 
                 ```text
                   db  ····························································

@@ -133,8 +133,10 @@ services:
           run: docker stack deploy --detach -c shop.yml shop
     "#]]
     .assert_eq(&rehearsal);
+    // The loss of a manager can cost both replicas: its own, and that of a worker whose session went through it.
     let (out, _, code) = run_in(&directory, &["check", "rehearsal.yaml"], &[]);
-    assert_eq!(code, Some(0), "{out}");
+    assert_eq!(code, Some(1), "{out}");
+    assert!(out.contains("no task serves: shop_web for 3.8s"), "{out}");
     std::fs::remove_dir_all(&directory).expect("it is there");
 }
 

@@ -207,6 +207,10 @@ fn endless_rejection_is_told() {
             ! two: 0 of 3 tasks running
             ! two: two.manager1, two.worker1, two.worker2 are rejected every 5s, indefinitely: assigned node no longer meets constraints
                 → add a node that fits, or let the service ask for less
+            ! two has never been available because two.manager1, two.worker1, two.worker2 failed with "assigned node no longer meets constraints" at 9s
+                   5s  until the managers created a new task for two.manager1
+                1m45s  until 22 attempts to start two.manager1 had failed
+                   1s  so far, and the new container of two.manager1 has not started
             ? race: at 9.000s, two.manager1 waits for room on its node (50 % of the time)
                 → or it counts against its node before it has room, so a task there is rejected: `choices: [{choice: new-task, of: two, is: seen}]`
             ended at 120.000s: as asked

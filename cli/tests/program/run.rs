@@ -69,25 +69,27 @@ steps:
     let (stdout, ..) = run(&["run", "-"], update);
     let told: Vec<&str> = stdout
         .lines()
-        .filter(|line| line.contains("short of tasks"))
+        .filter(|line| line.starts_with("! "))
         .collect();
-    expect!["! web: short of tasks for 1.8s in 3 periods (the longest 600ms); lowest 2 of 3, first at 11.500s"]
-        .assert_eq(&told.join("\n"));
+    expect![[r#"
+        ! web had 2/3 replicas available for 600ms because web was updated at 10s
+        ! web lacked replicas for 1.8s in total, with 2/3 available at worst"#]]
+    .assert_eq(&told.join("\n"));
     let (stdout, ..) = run(&["run", "--show", "availability", "-"], update);
     let chart = stdout.split_once("\nweb\n").expect("a chart").1;
     let chart = chart.split("\n\n").next().unwrap_or_default();
     expect![[r#"
            0.000s  0 of 3    □□□
-           1.100s  3 of 3    ■■■
-          11.500s  2 of 3    ■■□
-          12.100s  3 of 3    ■■■
-          13.600s  2 of 3    ■■□
-          14.200s  3 of 3    ■■■
-          15.700s  2 of 3    ■■□
-          16.300s  3 of 3    ■■■
+           1.000s  3 of 3    ■■■
+          11.400s  2 of 3    ■■□
+          12.000s  3 of 3    ■■■
+          13.500s  2 of 3    ■■□
+          14.100s  3 of 3    ■■■
+          15.600s  2 of 3    ■■□
+          16.200s  3 of 3    ■■■
         calm
            0.000s  0 of 1    □
-           1.100s  1 of 1    ■"#]]
+           1.000s  1 of 1    ■"#]]
     .assert_eq(chart);
     let (stdout, ..) = run(&["run", "--format", "json", "-"], update);
     let result: serde_json::Value = serde_json::from_str(&stdout).expect("one object");
@@ -109,6 +111,7 @@ steps:
     expect![[r#"
         Untitled  -
         ! web: 1 of 2 tasks running
+        ! the update of web is stuck because the scheduler answered "no suitable node (scheduling constraints not satisfied on 3 nodes)" for web.1 at 10s
         ! web: its update waits for web.1: no suitable node (scheduling constraints not satisfied on 3 nodes)
             → add a node that fits, or let the service ask for less
         ! manager1: `docker service update --constraint-add node.labels.disk==ssd web` has not returned

@@ -40,14 +40,14 @@ fn what_depends_on_the_values_is_a_table() {
 
                                        expect            web                            run
             cluster.workers  REPLICAS  line 11  line 12  unplaced  lowest    short for  at rest
-            2                8         holds    fails    4         4 of 8    250ms      31.6s
-            2                12        fails    fails    8         4 of 8    250ms      31.6s
-            3                8         holds    holds    0         6 of 8    600ms      32.2s
-            3                12        holds    fails    4         8 of 12   250ms      31.6s
-            4                8         holds    holds    0         6 of 8    600ms      32.2s
-            4                12        holds    holds    0         9 of 12   600ms      32.2s
-            5                8         holds    holds    0         6 of 8    600ms      32.2s
-            5                12        holds    holds    0         10 of 12  600ms      32.2s
+            2                8         holds    fails    4         4 of 8    300ms      31.6s
+            2                12        fails    fails    8         4 of 8    300ms      31.6s
+            3                8         holds    holds    0         6 of 8    550ms      32.2s
+            3                12        holds    fails    4         8 of 12   300ms      31.6s
+            4                8         holds    holds    0         6 of 8    550ms      32.2s
+            4                12        holds    holds    0         9 of 12   550ms      32.2s
+            5                8         holds    holds    0         6 of 8    550ms      32.2s
+            5                12        holds    holds    0         10 of 12  550ms      32.2s
 
             line 11: web: pending 0
             line 12: web: pending 0
@@ -57,14 +57,16 @@ fn what_depends_on_the_values_is_a_table() {
                   in 3 of 8 runs
 
             For example:
-              cluster.workers=2, REPLICAS=8, web at the end: 4 of 8 run — web.2, web.3, web.5, web.7 wait for a
-                  node: no suitable node (2 nodes not available for new tasks; insufficient resources on 1 node)
-              cluster.workers=2, REPLICAS=12, web at the end: 4 of 12 run — web.2, web.3, web.5 and 5 more wait
-                  for a node: no suitable node (2 nodes not available for new tasks; insufficient resources on 1
-                  node)
-              cluster.workers=3, REPLICAS=12, web at the end: 8 of 12 run — web.2, web.6, web.9, web.12 wait for
-                  a node: no suitable node (2 nodes not available for new tasks; insufficient resources on 2
-                  nodes)
+              cluster.workers=2, REPLICAS=8, web at the end: 4 of 8 run — web has had 4/8 replicas available
+                  since 31.3s because worker2 was drained at 30s (300ms so far, and web.2 is pending with "no
+                  suitable node (2 nodes not available for new tasks; insufficient resources on 1 node)")
+              cluster.workers=2, REPLICAS=12, web at the end: 4 of 12 run — web has had 4/12 replicas available
+                  since 31.3s because web was scaled at 10s and worker2 was drained at 30s (300ms so far, and
+                  web.2 is pending with "no suitable node (2 nodes not available for new tasks; insufficient
+                  resources on 1 node)")
+              cluster.workers=3, REPLICAS=12, web at the end: 8 of 12 run — web has had 8/12 replicas available
+                  since 31.3s because worker2 was drained at 30s (300ms so far, and web.2 is pending with "no
+                  suitable node (2 nodes not available for new tasks; insufficient resources on 2 nodes)")
 
             All 3 expectations hold for
               cluster.workers 3 with REPLICAS 8
@@ -84,7 +86,7 @@ fn what_depends_on_the_values_is_a_table() {
 
             expect   web                           run
             line 12  unplaced  lowest   short for  at rest
-            fails    4         8 of 12  250ms      31.6s
+            fails    4         8 of 12  300ms      31.6s
 
             line 12: web: pending 0
 
@@ -94,8 +96,9 @@ fn what_depends_on_the_values_is_a_table() {
               short of web (high), in 5 of 5 runs
 
             For example:
-              web at the end: 8 of 12 run — web.2, web.7, web.8, web.11 wait for a node: no suitable node (2
-                  nodes not available for new tasks; insufficient resources on 2 nodes)
+              web at the end: 8 of 12 run — web has had 8/12 replicas available since 31.3s because worker2 was
+                  drained at 30s (300ms so far, and web.2 is pending with "no suitable node (2 nodes not
+                  available for new tasks; insufficient resources on 2 nodes)")
 
             A run that fails, in full: swarmlab run - --seed 1 --ties seeded
         "#]],

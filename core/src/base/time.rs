@@ -288,12 +288,17 @@ pub fn format_briefly(duration_ns: u64) -> String {
 
 /// A duration cut to tenths of seconds, or to whole milliseconds.
 pub const fn briefly(duration_ns: u64) -> u64 {
-    let unit = match duration_ns {
+    let unit_ns = brief_unit_ns(duration_ns);
+    duration_ns / unit_ns * unit_ns
+}
+
+/// Returns the unit to which [`briefly`] rounds a duration.
+pub(crate) const fn brief_unit_ns(duration_ns: u64) -> u64 {
+    match duration_ns {
         SECOND.. => SECOND / 10,
         MILLISECOND.. => MILLISECOND,
         _ => 1,
-    };
-    duration_ns / unit * unit
+    }
 }
 
 /// Formats an age like Docker: `Less than a second`, `5 seconds`, `About an hour`, `3 weeks`

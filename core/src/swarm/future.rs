@@ -35,7 +35,7 @@ impl Swarm {
         let mut wanted = self.kernel.store.tasks().filter(|it| it.is_wanted());
         let has_waiting_task = wanted.any(|task| {
             let is_lost = task.node_id.is_some_and(|it| lost.contains(&it));
-            task.status.state <= TaskState::Running && (is_lost || !self.serves(task))
+            task.status.state <= TaskState::Running && (is_lost || !self.is_healthy(task))
         });
         drop(wanted);
         if let Some(explorer) = self.kernel.chance.explorer() {
@@ -74,6 +74,7 @@ impl HasFuture for Swarm {
             planes,
             // They are the past, and a finding has the worst of all runs.
             spells: _,
+            causes: _,
         } = self;
         facts.require(acting.is_some() && certificate_check.is_none() && planes.others.is_empty());
         facts.require(frozen.is_empty() && frozen_steps.is_empty() && joining.is_empty());
@@ -88,7 +89,11 @@ impl HasFuture for Swarm {
             .tasks()
             .filter(|it| it.status.state == TaskState::Running)
         {
-            facts.of_task(task, "serves", self.serves(task));
+            facts.of_task(
+                task,
+                "serves",
+                (self.is_healthy(task), self.is_available(task)),
+            );
         }
         for container in self.standalones().iter() {
             facts.of_swarm(

@@ -53,8 +53,12 @@ fn is_everywhere(path: &str) -> bool {
 
 /// Whether tasks write to the disk of their node.
 pub(crate) fn has_local_data(spec: &TaskSpec) -> bool {
-    let mut mounts = spec.container.mounts.iter();
-    mounts.any(|it| is_local_volume(it) || !it.read_only && host_path(it).is_some())
+    spec.container.mounts.iter().any(is_local_data)
+}
+
+/// Whether a mount keeps what a task writes on the disk of its node.
+pub(crate) fn is_local_data(mount: &Mount) -> bool {
+    is_local_volume(mount) || !mount.read_only && host_path(mount).is_some()
 }
 
 /// Whether tasks have a local volume, which stays behind if they move.

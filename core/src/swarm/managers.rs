@@ -11,6 +11,7 @@
 //! contact ([`Swarm::copy_of`]). A stale leader answers from its snapshot until it notices that it
 //! was replaced, and `--force-new-cluster` starts from the snapshot of its manager.
 
+use super::cause_log::NodeRepair;
 use super::sessions::Break;
 use super::{Leader, Swarm};
 use crate::base::ids::NodeId;
@@ -102,6 +103,7 @@ impl Swarm {
         if !self.frozen.remove(&node) {
             return false;
         }
+        self.note_repair(node, NodeRepair::Thawed);
         self.kernel.absences.thaw(node, self.kernel.now);
         let (raft, mut around) = self.kernel.raft_mut();
         raft.thaw(node, &mut around);

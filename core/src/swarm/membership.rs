@@ -5,6 +5,7 @@
 
 use std::convert::Infallible;
 
+use super::cause_log::NodeSetback;
 use super::{Leader, Sessions, Swarm};
 use crate::base::ids::{NodeId, ObjectId};
 use crate::base::time::SECOND;
@@ -29,6 +30,7 @@ impl Swarm {
     /// A machine leaves the swarm: its containers are removed and the node goes silent.
     pub(crate) fn leave(&mut self, node: NodeId) {
         self.enter_home(node);
+        self.note_setback(node, NodeSetback::Left);
         let was_up = self.agents.get_mut(node).leave(&mut self.kernel);
         self.kernel.absences.leave(node, self.kernel.now, None);
         self.kernel.expired.remove(&node);
@@ -47,6 +49,7 @@ impl Swarm {
 
     /// A machine loses its disk: it leaves the node, and its volumes are gone.
     pub(crate) fn wipe(&mut self, node: NodeId) {
+        self.note_setback(node, NodeSetback::DiskLost);
         self.leave(node);
         if let Some(node) = self.kernel.store.node(node).cloned() {
             self.wipe_host(node.hostname());
@@ -56,6 +59,7 @@ impl Swarm {
     /// The first half of `docker swarm init --force-new-cluster`: stops the manager on a node and
     /// removes the containers there. Returns how long the manager takes to stop.
     pub(crate) fn stop_manager(&mut self, node: NodeId) -> u64 {
+        self.note_setback(node, NodeSetback::NewCluster);
         let waits = self.kernel.raft.member_on(node).is_some_and(|member| {
             let managers = self.kernel.raft.half_open_at(member);
             let mut peers = managers.chain(self.left_hanging_at(member));

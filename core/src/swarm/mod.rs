@@ -10,13 +10,17 @@
 //! reach them. `adoption` lets a swarm start with tasks that run already, `backup` with an earlier disk.
 //! `planes` holds the control
 //! planes of further swarms, of which one is entered at a time, and `split` moves nodes between the halves
-//! of a split swarm. `spells` notes when services or the `quorum` were out, and `future` tells a search
-//! what the state is.
+//! of a split swarm. `availability` says whether a task can answer, and `availability_history` how many could.
+//! `spells` notes a lost `quorum` and duplicate tasks, `cause_log` what has set each change off, and `future` tells a
+//! search what the state is.
 //!
 //! May use: `base`, `shell`, `state`, `manager`, `node`.
 
 mod adoption;
+mod availability;
+mod availability_history;
 mod backup;
+pub(crate) mod cause_log;
 mod certificates;
 mod containers;
 mod entrances;
@@ -38,7 +42,10 @@ mod split;
 mod write_lock;
 
 pub(crate) use adoption::OldTask;
+pub(crate) use availability::TaskObstacle;
+pub(crate) use availability_history::{ServiceHistory, TaskCounts};
 pub(crate) use backup::NodeBackup;
+use cause_log::{CauseLog, ContainerSetback, NodeRepair, NodeSetback};
 pub(crate) use entrances::Entrance;
 pub use invariants::Violation;
 pub use leader::Leader;
@@ -102,11 +109,13 @@ pub struct Swarm {
     /// The other swarms on the same machines.
     planes: planes::Planes,
     spells: spells::Spells,
+    pub(crate) causes: CauseLog,
 }
 
 impl Swarm {
     fn with(context: Context, leader: Leader) -> Self {
         Self {
+            causes: CauseLog::new(context.settings.is_traced),
             kernel: context,
             leader,
             mesh: Mesh::default(),
@@ -312,6 +321,13 @@ impl Swarm {
         {
             return false;
         }
+        self.note_setback(
+            node,
+            match how {
+                EngineEnd::Killed => NodeSetback::EngineKilled,
+                EngineEnd::Stopped => NodeSetback::EngineStopped,
+            },
+        );
         self.lose_process(node, true);
         true
     }
@@ -322,6 +338,7 @@ impl Swarm {
             return false;
         };
         self.kernel.absences.power_off(node, self.kernel.now);
+        self.note_setback(node, NodeSetback::PowerLost);
         self.lose_process(node, was_up);
         true
     }
@@ -349,7 +366,11 @@ impl Swarm {
 
     /// Kills the process of a task's container. False if there is none.
     pub(crate) fn kill(&mut self, node: NodeId, task: TaskId) -> bool {
-        self.agents.get_mut(node).kill(&mut self.kernel, task)
+        let has_killed = self.agents.get_mut(node).kill(&mut self.kernel, task);
+        if has_killed {
+            self.note_struck(task, ContainerSetback::Killed);
+        }
+        has_killed
     }
 
     /// Gives access to a node's agent, for commands that act on that node's engine.
@@ -384,6 +405,7 @@ impl Swarm {
     fn start_node(&mut self, node: NodeId) {
         let agent = self.agents.get_mut(node);
         agent.on_booted(&mut self.kernel);
+        self.note_repair(node, NodeRepair::EngineStarted);
         self.kernel.absences.boot(node, self.kernel.now);
         if !self.kernel.raft.is_empty() {
             let (raft, mut around) = self.kernel.raft_mut();

@@ -250,7 +250,10 @@ impl Swarm {
     pub(super) fn note_commit(&mut self, commit: &Commit) {
         if self.is_followed() {
             self.kernel.note_commit(commit);
-            self.spells.note_commit(commit);
+            for change in &commit.changes {
+                self.causes.note_change(&self.kernel, change);
+            }
+            self.note_in_spells(commit);
         } else {
             self.kernel.note_other_commit(self.plane().number(), commit);
         }
@@ -269,6 +272,10 @@ impl Swarm {
         });
         while let Some(commit) = seen.next_commit() {
             self.kernel.trace.record_each(commit.at, &commit.changes);
+            self.note_in_spells(&commit);
+        }
+        for node in self.kernel.store.nodes() {
+            self.agents.touched.add_node(node.id);
         }
         self.traffic.note_change();
     }

@@ -158,8 +158,8 @@ impl Swarm {
         (tasks.into_iter()).filter_map(|task| store.task(task)?.service_id)
     }
 
-    /// Whether it runs and is healthy.
-    pub(crate) fn serves(&self, task: &Task) -> bool {
+    /// Whether the container of a task runs and is healthy. That does not make it [available](Self::is_available).
+    pub(crate) fn is_healthy(&self, task: &Task) -> bool {
         let now = self.kernel.now;
         self.cluster().container_of(task).is_some_and(|it| {
             it.runs_at(now)
@@ -186,15 +186,6 @@ impl Swarm {
                 it.status.state == TaskState::Complete
                     && !container.is_some_and(Container::is_signalled)
             })
-    }
-
-    /// The node of each task of a service that serves.
-    pub(crate) fn serving_nodes(&self, service: &Service) -> impl Iterator<Item = &Node> {
-        let store = &self.kernel.store;
-        store
-            .tasks_of_service(service.id)
-            .filter(|task| self.serves(task))
-            .filter_map(|task| Some(&**store.node(task.node_id?)?))
     }
 
     /// The nodes that are up, active, and within the constraints of a service.

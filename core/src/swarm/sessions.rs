@@ -13,6 +13,7 @@
 //! Not modelled: a manager that becomes usable only after the agent has tried it.
 
 use super::Swarm;
+use super::cause_log::CauseEntry;
 use super::remotes::{self, Remotes};
 use crate::base::collections::{BTreeSet, CollectTree as _, FlatMap};
 use crate::base::ids::NodeId;
@@ -350,6 +351,13 @@ impl Swarm {
         let Some(host) = self.kernel.raft.seat_of(via).map(|seat| seat.host) else {
             return;
         };
+        self.causes.note(
+            self.kernel.now,
+            CauseEntry::SessionLost {
+                node,
+                manager: host,
+            },
+        );
         if host == node {
             return;
         }

@@ -1,36 +1,36 @@
-//! Spells: the times in which a service had no task or one too many, or the managers had no quorum.
+//! Spells: the times in which a service had one task too many, or the managers had no quorum.
 //!
 //! They are part of the state, so a run has the same ones whether it keeps its records or not. They go by the
 //! containers, not by what the managers know, and a state that lasts no time is none.
 //!
-//! A service that serves has a *witness*, one task that does. Only its loss makes it necessary to look at the others.
+//! They advance together with the history of availability, because both follow the same containers.
 
+use std::borrow::Cow;
 use std::sync::Arc;
 
 use super::Swarm;
+use super::availability_history::AvailabilityHistory;
+use super::cause_log::CauseLog;
 use super::local_data::shared_storage;
 use super::quorum::Quorum;
-use crate::base::collections::{BTreeSet, FlatMap, StableSort as _};
+use crate::base::collections::{BTreeSet, FlatMap, FlatSet, StableSort as _};
 use crate::base::ids::{ServiceId, TaskId};
 use crate::base::time::SimTime;
-use crate::node::agent::{Container, HealthState, TouchedContainers};
+use crate::node::agent::{Container, TouchedContainers};
 use crate::state::model::{Service, ServiceMode, SlotKey, Task, UpdateOrder};
-use crate::state::registry::image_of;
 use crate::state::store::{Change, Commit};
 
 /// What is wrong during a spell.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum SpellKind {
-    /// A service that has served, and is to, has no task that does.
-    Outage,
     /// The one replica of a service has two containers.
     Twice,
     /// The same, because an update starts the new one first.
     Overlap,
     /// The same, and both write to this volume or path.
     TwoWriters(String),
-    /// No majority of the managers can agree.
-    NoQuorum(Quorum),
+    /// No majority of the managers can agree. It has the names of those that are away, which may be removed later.
+    NoQuorum(Quorum, Vec<String>),
 }
 
 /// A time in which something was wrong.
@@ -72,8 +72,11 @@ impl SpellList {
             until: None,
         });
         if let Some(mut ended) = self.0.pop_if(|it| it.until.is_none()) {
-            if let Some(next) = next.as_ref().filter(|it| it.is_like(&ended)) {
-                ended.kind.clone_from(&next.kind);
+            if next.as_ref().is_some_and(|it| it.is_like(&ended)) {
+                // A spell is described as it was at the end of its first moment.
+                if ended.from == at {
+                    return self.0.extend(next);
+                }
                 return self.0.push(ended);
             }
             ended.until = Some(at);
@@ -92,10 +95,8 @@ impl SpellList {
 struct ServiceSpells {
     /// It outlives the service.
     name: Arc<str>,
-    witness: Option<TaskId>,
     /// The slot that has two containers.
     doubled: Option<SlotKey>,
-    outages: SpellList,
     doubles: SpellList,
 }
 
@@ -111,10 +112,11 @@ pub(crate) struct Spells {
     /// Shared, so that a fork only copies those that it changes.
     services: FlatMap<ServiceId, Arc<ServiceSpells>>,
     quorum: SpellList,
+    pub(crate) availability: AvailabilityHistory,
 }
 
 impl Spells {
-    pub(super) fn note_commit(&mut self, commit: &Commit) {
+    fn note_commit(&mut self, commit: &Commit) {
         for change in &commit.changes {
             let service = match change {
                 Change::Service(delta) => Some(delta.object().id),
@@ -132,26 +134,43 @@ impl Spells {
         &self.quorum.0
     }
 
-    /// The spells of all services, removed ones too, each with the ID and the name of its service.
-    pub(crate) fn of_services(&self) -> impl Iterator<Item = (ServiceId, &str, &Spell)> {
-        self.services.iter().flat_map(|(&id, it)| {
-            let spells = it.outages.0.iter().chain(&it.doubles.0);
-            spells.map(move |spell| (id, &*it.name, spell))
+    /// The spells of all services, removed ones too, each with the name of its service.
+    pub(crate) fn of_services(&self) -> impl Iterator<Item = (&str, &Spell)> {
+        self.services.values().flat_map(|it| {
+            let spells = it.doubles.0.iter();
+            spells.map(move |spell| (&*it.name, spell))
         })
     }
 
     /// Looks at the changes of the last moment, and at what containers do by themselves until a later one.
-    fn advance(&mut self, swarm: &Swarm, touched: TouchedContainers, to: SimTime) {
-        let (at, store) = (self.moment, &swarm.kernel.store);
-        self.quorum
-            .set(at, Quorum::lost(swarm).map(SpellKind::NoQuorum));
+    fn advance(
+        &mut self,
+        swarm: &Swarm,
+        touched: TouchedContainers,
+        to: SimTime,
+        log: &mut CauseLog,
+    ) {
+        let (at, touched) = (self.moment, touched.into_tasks(&swarm.kernel.store));
+        let lost = Quorum::lost(swarm);
+        log.note_managers(swarm, at, lost.as_ref());
+        self.quorum.set(
+            at,
+            lost.map(|quorum| {
+                let nodes = quorum.away.iter().map(|&it| swarm.kernel.store.node(it));
+                let names = nodes
+                    .map(|node| node.map_or("?", |it| it.hostname()).to_owned())
+                    .collect();
+                SpellKind::NoQuorum(quorum, names)
+            }),
+        );
+        self.availability.advance(swarm, &touched, [at, to], log);
         let mut services = std::mem::take(&mut self.written);
         services.order();
         services.dedup();
         for service in services {
             self.look(swarm, service, None, at);
         }
-        for task in touched.into_tasks(store) {
+        for task in touched {
             self.look_at_task(swarm, task, at);
         }
         while let Some(&(at, task)) = self.due.first().filter(|(at, _)| *at <= to) {
@@ -166,8 +185,7 @@ impl Spells {
             return;
         };
         if let Some(container) = swarm.cluster().container_of(task) {
-            let warm_at = warm_at(swarm, task, container).filter(|it| *it > at);
-            let next = container.next_state_at(at).into_iter().chain(warm_at).min();
+            let next = container.next_state_at(at);
             self.due.extend(next.map(|next| (next, task.id)));
         }
         if let Some(service) = task.service_id {
@@ -177,73 +195,30 @@ impl Spells {
 
     /// Looks at a service after a change of one task, or of the service itself.
     fn look(&mut self, swarm: &Swarm, id: ServiceId, changed: Option<&Task>, at: SimTime) {
-        let store = &swarm.kernel.store;
-        let service = store.service(id).filter(|it| match it.spec.mode {
-            ServiceMode::Replicated { replicas } => replicas > 0,
-            mode => !mode.is_job(),
-        });
-        let known = self.services.get(&id);
-        let Some(service) = service else {
-            if let Some(known) = self.services.get_mut(&id).map(Arc::make_mut) {
-                (known.witness, known.doubled) = (None, None);
-                known.outages.set(at, None);
-                known.doubles.set(at, None);
-            }
-            return;
-        };
-        let answers = |task: &Task| answers(swarm, task, at);
-        let (witness, doubled) = known.map_or((None, None), |it| (it.witness, it.doubled));
-        let next_witness = match witness {
-            None => changed.filter(|it| answers(it)).map(|it| it.id),
-            Some(id) if store.task(id).is_some_and(|it| answers(it)) => witness,
-            // An update replaces the newest last.
-            Some(_) => (store.tasks_of_service(id).filter(|it| answers(it)))
-                .map(|it| it.id)
-                .max(),
-        };
+        let service = swarm.kernel.store.service(id);
+        let doubled = self.services.get(&id).and_then(|it| it.doubled);
         let mut slots = doubled.into_iter().chain(changed.map(Task::slot_key));
-        let double = slots.find_map(|slot| Some((slot, double(swarm, service, slot, at)?)));
-        if next_witness == witness && doubled.is_none() && double.is_none() {
+        let double = slots.find_map(|slot| Some((slot, double(swarm, service?, slot, at)?)));
+        if doubled.is_none() && double.is_none() {
             return;
         }
         let known = self.services.entry(id).or_insert_with(|| {
             Arc::new(ServiceSpells {
-                name: service.name().into(),
+                name: service.map_or("", |it| it.name()).into(),
                 ..ServiceSpells::default()
             })
         });
         let known = Arc::make_mut(known);
-        let has_served = witness.is_some() || known.outages.open().is_some();
-        let is_out = has_served && next_witness.is_none();
-        known.witness = next_witness;
-        known.outages.set(at, is_out.then_some(SpellKind::Outage));
         let kind;
         (known.doubled, kind) = double.unzip();
         known.doubles.set(at, kind);
     }
 }
 
-/// When a container without a health check is past the warm-up of its image, if that has one. The swarm does not wait
-/// for it, but clients do.
-fn warm_at(swarm: &Swarm, task: &Task, container: &Container) -> Option<SimTime> {
-    let image = image_of(&swarm.kernel.settings, &task.spec)?;
-    image.serving.warm_up?;
-    let is_checked = container.health_at(SimTime::ZERO).is_some();
-    (!is_checked).then(|| (container.warm_at(Some(&image.serving))).unwrap_or(SimTime::MAX))
-}
-
 /// The container of a task, if it runs at a moment.
 fn running<'s>(swarm: &'s Swarm, task: &Task, at: SimTime) -> Option<&'s Container> {
     let container = swarm.cluster().container_of(task)?;
     (container.runs_at(at) && swarm.has_power(task.node_id?)).then_some(container)
-}
-
-/// Whether the container of a task runs, is healthy and is warm.
-fn answers(swarm: &Swarm, task: &Task, at: SimTime) -> bool {
-    running(swarm, task, at).is_some_and(|container| {
-        (container.health_at(at)).is_none_or(|it| it == HealthState::Healthy)
-            && warm_at(swarm, task, container).is_none_or(|warm_at| warm_at <= at)
-    })
 }
 
 /// What is wrong if the slot of a service with one replica has two containers.
@@ -264,22 +239,91 @@ fn double(swarm: &Swarm, service: &Service, slot: SlotKey, at: SimTime) -> Optio
 }
 
 impl Swarm {
-    /// Brings the spells up to date. Call it before anything changes at a moment.
-    pub(crate) fn advance_spells(&mut self, to: SimTime) {
-        if to > self.spells.moment && self.is_followed() {
-            let (mut spells, touched) = (
-                std::mem::take(&mut self.spells),
-                std::mem::take(&mut self.agents.touched),
-            );
-            spells.advance(self, touched, to);
-            self.spells = spells;
+    pub(super) fn note_in_spells(&mut self, commit: &Commit) {
+        self.spells.note_commit(commit);
+        for change in &commit.changes {
+            self.spells
+                .availability
+                .note_change(&self.kernel.store, change);
         }
     }
 
+    /// Brings the spells up to date. Call it before anything changes at a moment.
+    pub(crate) fn advance_spells(&mut self, to: SimTime) {
+        if to > self.spells.moment {
+            self.follow_containers(to);
+        }
+    }
+
+    /// Looks at the changes of this moment if it has no further event, so that [`Self::next_availability_change`] is known.
+    pub(crate) fn close_moment(&mut self) {
+        let (queue, now) = (&self.kernel.queue, self.kernel.now);
+        if queue.next_at() != Some(now) || queue.is_quiet() {
+            self.follow_containers(now.max(self.spells.moment));
+        }
+    }
+
+    fn follow_containers(&mut self, to: SimTime) {
+        if !self.is_followed() {
+            return;
+        }
+        if self.are_spells_current(to) {
+            self.spells.moment = to;
+            return;
+        }
+        let (mut spells, mut log) = (
+            std::mem::take(&mut self.spells),
+            std::mem::take(&mut self.causes),
+        );
+        let touched = std::mem::take(&mut self.agents.touched);
+        spells.advance(self, touched, to, &mut log);
+        (self.spells, self.causes) = (spells, log);
+    }
+
+    /// Whether advancing the spells to a moment would change nothing.
+    fn are_spells_current(&self, to: SimTime) -> bool {
+        let spells = &self.spells;
+        self.agents.touched.is_empty()
+            && spells.written.is_empty()
+            && spells.due.first().is_none_or(|(at, _)| *at > to)
+            && spells
+                .availability
+                .next_change_at()
+                .is_none_or(|at| at > to)
+            && spells.availability.is_current(self)
+            && spells.quorum.open().is_none()
+            && self.can_act()
+            && self.causes.knows_leader(self)
+    }
+
+    /// Returns when a task next becomes available or unavailable without an event.
+    pub(crate) fn next_availability_change(&self) -> Option<SimTime> {
+        self.spells
+            .availability
+            .next_change_at()
+            .filter(|_| self.is_followed())
+    }
+
+    /// Returns the tasks that run, and become available as soon as their process listens.
+    pub(crate) fn warming_tasks(&self) -> impl Iterator<Item = &Arc<Task>> {
+        let tasks = self.spells.availability.warming();
+        tasks.filter_map(|it| self.kernel.store.task(it))
+    }
+
+    /// Returns the services whose available tasks may have changed since the last call.
+    pub(crate) fn take_recounted_services(&mut self) -> FlatSet<ServiceId> {
+        self.spells.availability.take_unjudged()
+    }
+
     /// The spells so far.
-    pub(crate) fn spells(&self) -> Spells {
-        let mut spells = self.spells.clone();
-        spells.advance(self, self.agents.touched.clone(), self.kernel.now);
+    pub(crate) fn spells(&self) -> Cow<'_, Spells> {
+        let (mut spells, now) = (Cow::Borrowed(&self.spells), self.kernel.now);
+        if !self.are_spells_current(now) {
+            let touched = self.agents.touched.clone();
+            spells
+                .to_mut()
+                .advance(self, touched, now, &mut CauseLog::default());
+        }
         spells
     }
 }

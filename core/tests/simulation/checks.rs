@@ -39,15 +39,15 @@ fn one_thing_at_a_time() {
             What breaks if something fails
 
               ✗ If a fails
-                  no task serves: shop for 600ms [power]
+                  no task serves: shop for 2.6s [power, network]
                   requests fail: people (36 of 125 fail) [power, network, engine, freeze]
                   the update does not complete: shop (paused) [power, network, engine, freeze]
               ✗ If b fails
-                  no task serves: shop for 600ms [power]
+                  no task serves: shop for 2.6s [power, network]
                   requests fail: people (35 of 125 fail) [power, network, engine, freeze]
                   the update does not complete: shop (paused) [power, network, engine, freeze]
               ✗ If the process of a task ends
-                  no task serves: shop for 600ms
+                  no task serves: shop for 2.6s
                   requests fail: people (15 of 125 fail)
                   the update does not complete: shop (paused)
               ✗ If m fails
@@ -102,11 +102,11 @@ expect:
             What breaks if something fails
 
               ✗ If a fails
-                  shop: serving at least 1: serving 0 for 600ms [power]
+                  shop: serving at least 1: serving 0 (1 running but not available) for 2.6s [power]
               ✗ If b fails
-                  shop: serving at least 1: serving 0 for 600ms [power]
+                  shop: serving at least 1: serving 0 (1 running but not available) for 2.6s [power]
               ✗ If the process of a task ends
-                  shop: serving at least 1: serving 0 for 600ms
+                  shop: serving at least 1: serving 0 (1 running but not available) for 2.6s
 
             63 runs, 62 of them with one failure that lasts 5s
 
@@ -150,7 +150,7 @@ fn what_needs_two_faults_is_told_only_once() {
               ✗ If b loses power, and after its repair a loses power
                   no task serves: shop for 18.9s
               ✗ If m loses power and a loses power
-                  no task serves: shop for 553ms
+                  no task serves: shop for 2.6s
               ✗ If m fails
                   requests fail: people (27 of 125 fail) [power]
 

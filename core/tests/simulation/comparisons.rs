@@ -188,7 +188,7 @@ fn a_task_that_cannot_be_scheduled() {
             B  other
 
             Above all, web at the end: 5 of 5 run in A, 3 of 5 run in B.
-              B: web.4, web.5 wait for a node: no suitable node (insufficient resources on 3 nodes; scheduling constraints not satisfied on 1 node)
+              B: web has had 3/5 replicas available since 30s because web was scaled at 30s (5s so far, and web.4 is pending with "no suitable node (insufficient resources on 3 nodes; scheduling constraints not satisfied on 1 node)")
 
             How the scenarios differ:
               ~ at 1.000s  docker service create: --reserve-memory 1GiB → --reserve-memory 3GiB
@@ -224,8 +224,8 @@ fn a_task_that_cannot_be_scheduled() {
             A  one
             B  other
 
-            Above all, web at worst: all run in A, 4 of 5 run in B.
-              B: after `node update --availability drain worker3`, 1 of 5 is missing
+            Above all, web at worst: loses no replica in A, 4/5 available in B.
+              B: web had 4/5 replicas available for 550ms because worker3 was drained at 30s (550ms until web.3 had started on worker1)
 
             How the scenarios differ:
               + at 30.000s  docker node update --availability drain worker3
@@ -247,7 +247,7 @@ fn a_task_that_cannot_be_scheduled() {
             Results:
                                          A                      B
               web       tasks on         worker1 2, worker3 1   worker1 3
-                        short of tasks   never                  600ms
+                        short of tasks   never                  550ms
                         fewest tasks     -                      4 of 5
         "#]],
     );
@@ -275,8 +275,8 @@ fn a_label_that_comes_in_one_alone() {
             A  one
             B  other
 
-            Above all, db: stays down in A, stays up in B.
-              A: db.1 waits for a node: no suitable node (scheduling constraints not satisfied on 4 nodes)
+            Above all, db: never up in A, up only after 11s in B.
+              A: db has never been available (25s so far, and db.1 is pending with "no suitable node (scheduling constraints not satisfied on 4 nodes)"); B: db took 11s to become available (10s until a node could take db.1, which was pending with "no suitable node (scheduling constraints not satisfied on 4 nodes)", 1s until db.1 had started on worker2)
 
             How the scenarios differ:
               + at 20.000s  docker node update --label-add disk=ssd worker2
@@ -312,8 +312,8 @@ fn a_node_that_crashes() {
             A  one
             B  other
 
-            Above all, web at worst: all run in A, 3 of 5 run in B.
-              B: after `crash worker1`, 2 of 5 are missing
+            Above all, web at worst: loses no replica in A, 3/5 available in B.
+              B: web had 3/5 replicas available for 15.4s because worker1 lost power at 40s (9.9s until the managers marked worker1 as down, 5s until the restart delay was over, 500ms until web.1 had started on worker3)
 
             How the scenarios differ:
               + at 40.000s  crash worker1
@@ -331,7 +331,7 @@ fn a_node_that_crashes() {
             Results:
                                                 A                      B
               web              tasks on         worker1 2, worker3 1   worker3 3
-                               short of tasks   never                  15.5s
+                               short of tasks   never                  15.4s
                                fewest tasks     -                      3 of 5
               web: running 5   expected         ✓                      ✗ running 7
               web notice:
@@ -520,8 +520,8 @@ fn clients_whose_requests_fail() {
             A  one
             B  other
 
-            Above all, web: down for 600ms in A, stays up in B.
-              A: the update stops old tasks before new ones serve, so 1 of 1 is missing
+            Above all, web: down for 2.6s in A, stays up in B.
+              A: web was down for 2.6s because web was updated at 20s (2.1s until the old container of web.1 had stopped, 500ms until web.1 had started on manager1)
 
             How the scenarios differ:
               ~ at 20.000s  docker service update: --update-order stop-first → --update-order start-first
@@ -547,13 +547,13 @@ fn clients_whose_requests_fail() {
               B   20.050s  worker1: it has fewer tasks of the service (0) than manager1 (1)
 
             Results:
-                                          A                       B
-              web       tasks on          manager1 1              worker1 1
-                        short of tasks    600ms                   never
-                        fewest tasks      0 of 1                  -
-                        last update       9.1s                    6.1s
-              users     failed requests   58 of 700               0 of 700
-              web       finding           web is down for 600ms   -
+                                          A                      B
+              web       tasks on          manager1 1             worker1 1
+                        short of tasks    2.6s                   never
+                        fewest tasks      0 of 1                 -
+                        last update       9.1s                   6.1s
+              users     failed requests   58 of 700              0 of 700
+              web       finding           web is down for 2.6s   -
               web finding:
                 B  web runs twice for 3.4s, because its update starts the new task first
         "#]],

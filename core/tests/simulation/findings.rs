@@ -22,9 +22,13 @@ fn listed(verdict: &Verdict) -> String {
 fn of_run(text: &str) -> String {
     let (scenario, _) = crate::simulation(text, Options::default());
     let mut options = RunOptions::default();
-    let traced = Outcome::of_run(&scenario, &options).expect("a run").verdict;
+    let mut traced = Outcome::of_run(&scenario, &options).expect("a run").verdict;
     options.untraced = true;
     let untraced = Outcome::of_run(&scenario, &options).expect("a run").verdict;
+    // Only a run with a trace logs causes.
+    for finding in &mut traced.findings {
+        finding.cause = None;
+    }
     assert_eq!(traced.findings, untraced.findings);
     listed(&traced)
 }
@@ -79,7 +83,7 @@ fn data_is_left_behind_also_when_a_task_returns_to_an_old_copy() {
     let maintenance = Lab::new(text).maintain(Duration::from_mins(1));
     expect![[r#"
         maintain/data-left-behind/db (critical) fails: db.1 finds an older volume rows on worker1: what it had last is on worker2
-        maintain/outage/db (low) fails: db is down for 534ms, while worker2 is away
+        maintain/outage/db (low) fails: db is down for 510ms, while worker2 is away
     "#]].assert_eq(&listed(&maintenance.expect("a maintenance").verdict));
 }
 
@@ -107,11 +111,13 @@ fn two_containers_of_one_replica_are_worse_with_one_volume() {
         run/runs-twice/db (low): db runs twice for 1.4s, because its update starts the new task first
     "#]].assert_eq(&with(&format!("{pinned} --mount src=rows,dst=/rows,readonly"), update));
     expect![[r#"
+        run/outage/db (medium): db is down for 15.4s (seen from outside worker1)
         run/runs-twice/db (medium): db runs twice for 51s
     "#]]
     .assert_eq(&with("", cut));
     expect![[r#"
         run/two-writers/db (high): two tasks of db write to rows at once for 51s
+        run/outage/db (medium): db is down for 15.4s (seen from outside worker1)
     "#]]
     .assert_eq(&with("--mount src=rows,dst=/rows,volume-opt=type=nfs", cut));
 }
@@ -123,7 +129,7 @@ fn what_does_not_end_by_itself_has_its_kind() {
         run/loop/paused (critical): paused: 0 of 2 tasks running; its tasks keep exiting and restarting; task: non-zero exit (1)
         run/restarts-used-up/tired (critical): tired: 0 of 1 task running; task: non-zero exit (1); tired.1 is not replaced: the restart condition is any, with at most 1 attempt
         run/short/big (critical): big: 0 of 1 task running; big.1 waits for a node: no suitable node (3 nodes not available for new tasks; insufficient resources on 2 nodes)
-        run/outage/tired (high): tired is down: no task serves
+        run/outage/tired (high): tired is down: no task is available
         run/rolled-back/back (high): back: task: non-zero exit (1); the new version fails, so the update is rolled back
         run/update-paused/paused (high): paused: task: non-zero exit (1); its update is paused, and every task is replaced
         run/update-stuck/stuck (high): stuck: its update waits for stuck.1: no suitable node (3 nodes not available for new tasks; max replicas per node limit exceed)
@@ -212,8 +218,8 @@ fn five_commands_have_five_ids_for_one_weakness() {
     expect![[r#"
         check/served/app_db (high) fails: if worker1 loses power, app_db is down for 1m2.5s
         sequences/served/app_db (high) fails: after outage worker1, app_db is down for 1m2.5s
-        maintain/outage/app_db (high) fails: app_db is down for 1m2.7s, while worker1 is away
-        size/loss/app_db (high): app_db is down: no task serves, while worker1 is away
+        maintain/outage/app_db (high) fails: app_db is down for 1m4.6s, while worker1 is away
+        size/loss/app_db (high): app_db is down: no task is available, while worker1 is away
         size/nothing-reserved/swarm (low): nothing is reserved, so the scheduler puts any number of tasks on a node
         plan/app/one-node/app_db (high): app_db: can run on worker1 only: it is unavailable while that node is away
         plan/app/nothing-reserved/swarm (low): nothing is reserved, so the scheduler puts any number of tasks on a node
@@ -272,7 +278,7 @@ fn an_expectation_that_repeats_a_requirement_is_shown_once() {
           ✗ app_db: serving at least 1
               at first app_db on worker1
               1. maintain worker1, then app_db on worker1
-              during step 1: serving 0 for 57.6s
+              during step 1: serving 0 (1 running but not available) for 59.5s
 
         In 12 runs, the search covers all 11 sequences of up to 1 operation. Its operations: maintain
         worker1, worker2, new-node; outage m1, m2, m3 and 3 more; update app_db; rollback app_db; scale

@@ -6,6 +6,7 @@
 
 mod agents;
 mod availability;
+mod causes;
 mod chance_search;
 mod checks;
 mod choices;
@@ -67,6 +68,7 @@ mod swarm;
 mod task_names;
 mod traffic;
 mod tutorial;
+mod uptime;
 mod verdicts;
 mod volumes;
 mod why;

@@ -118,9 +118,9 @@ steps:
                 lists every attempt
 
         Fewer tasks than before for a while:
-          ! x_lost: as few as 0 of 1, for 14m57.9s in total
-          ! x_crashing: as few as 0 of 1, for 12m41.6s in total
-          x_updated: as few as 1 of 3, for 14m55.5s in total"#]].assert_eq(text);
+          ! x_lost: as few as 0 of 1, for 14m58s in total
+          ! x_crashing: as few as 0 of 1, for 12m42s in total
+          x_updated: as few as 1 of 3, for 14m57.65s in total"#]].assert_eq(text);
 }
 
 /// The loss of one of three managers is tested, but not that of one of two, which would stop the
@@ -243,7 +243,7 @@ steps:
               Placement.Constraints: - node.labels.x==y
 
         Fewer tasks than before for a while:
-          shop_web: as few as 1 of 3, for 2.2s in total
+          shop_web: as few as 1 of 3, for 2.1s in total
 
         Risks:
           Managers that run tasks: manager1

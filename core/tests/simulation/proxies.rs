@@ -499,17 +499,18 @@ fn a_check_sends_clients_to_the_routes() {
         What breaks if something fails
 
           ✗ If manager1 fails
-              no task serves: shop_db for 1m31.6s (in 13 of 71 random runs), shop_traefik for 1m31.6s [stop]
+              no task serves: shop_db for 1m32.5s (in 16 of 100 random runs), shop_traefik for 1m32.5s
+                [stop, data, gossip]
               requests fail: shop.example.com (185 of 389 fail) [stop, data, gossip]
           ✗ If worker1 fails
-              no task serves: shop_db for 21.1s (in 30 of 71 random runs), shop_web for 21.1s (in 33 of 71
-                random runs) [stop]
-              requests fail: shop.example.com (110 of 389 fail) (in 33 of 71 random runs) [stop, data,
+              no task serves: shop_db for 1m0s (in 41 of 100 random runs), shop_web for 1m0s (in 49 of 100
+                random runs) [stop, data, gossip]
+              requests fail: shop.example.com (110 of 389 fail) (in 49 of 100 random runs) [stop, data,
                 gossip]
           ✗ If worker2 fails
-              no task serves: shop_db for 21.1s (in 28 of 71 random runs), shop_web for 21.1s (in 38 of 71
-                random runs) [stop]
-              requests fail: shop.example.com (110 of 389 fail) (in 38 of 71 random runs) [stop, data,
+              no task serves: shop_db for 1m0s (in 43 of 100 random runs), shop_web for 1m0s (in 51 of 100
+                random runs) [stop, data, gossip]
+              requests fail: shop.example.com (110 of 389 fail) (in 51 of 100 random runs) [stop, data,
                 gossip]
 
         Also found:

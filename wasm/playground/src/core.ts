@@ -62,6 +62,14 @@ export interface BackendSight {
   task: number;
 }
 
+/** A step of a scenario, or a line that was typed. */
+export interface BlamedStep {
+  /** When it began. */
+  at_ns: SimTime;
+  /** Its line, if it is in the scenario file. */
+  line: number | null;
+}
+
 /** A value for each of the two runs. */
 export interface Both {
   /** The value of the first run. */
@@ -82,6 +90,44 @@ export interface BugExposure {
   versions: string[];
   /** What users see, and when. */
   what: string;
+}
+
+/** An effect, the events that have set it off, and the waits that it consisted of. */
+export interface CauseChain {
+  /** What it explains. */
+  effect: EffectKind;
+  /** When the effect began. For a command, that is when it was typed. */
+  from_ns: SimTime;
+  /** Whether the effect has ended. */
+  is_over: boolean;
+  /** How long the effect has lasted; 0 for an update, data or a command. */
+  lasting_ns: number;
+  /** The effect and its triggers in one sentence. */
+  message: Message;
+  /** The waits, in order. If there are any, they add up to `lasting_ns`. */
+  parts: CausePart[];
+  /** The service or the command; `swarm` for the quorum. */
+  subject: string;
+  /** The events that have led to the effect, in order of time. Empty if none is known. */
+  triggers: CauseTrigger[];
+}
+
+/** A part of the time of an effect. */
+export interface CausePart {
+  /** How long it lasted. */
+  lasting_ns: number;
+  /** What the swarm waited for. */
+  message: Message;
+}
+
+/** An event that has led to an effect. */
+export interface CauseTrigger {
+  /** When it happened. */
+  at_ns: SimTime;
+  /** What happened, with that time. */
+  message: Message;
+  /** The steps that did it. Empty for what happened by itself, such as the exit of a process. */
+  steps: BlamedStep[];
 }
 
 /** Something that fails, with all that it breaks. */
@@ -253,6 +299,9 @@ export interface DocumentView {
   parts: PartView[];
 }
 
+/** What a chain explains. */
+export type EffectKind = "outage" | "late-start" | "shortfall" | "update" | "quorum" | "data" | "command";
+
 /** The worst that one cause does to one requirement. */
 export interface EffectView {
   /** The effect. */
@@ -324,7 +373,7 @@ export interface ExperimentView {
 }
 
 /** What a fact is about, the most important first. */
-export type FactTopic = "data" | "quorum" | "outage" | "requests" | "command" | "tasks" | "fewest" | "update" | "copies" | "notice" | "latency" | "nodes" | "pitfall" | "expectation";
+export type FactTopic = "data" | "quorum" | "outage" | "requests" | "command" | "tasks" | "fewest" | "update" | "copies" | "notice" | "latency" | "nodes" | "pitfall" | "expectation" | "start";
 
 /** The result of requests at the end of their second. */
 export type Fate = "ok" | "refused" | "reset" | "open";
@@ -974,6 +1023,9 @@ export interface MessageArgs {
   /** So many of something: of tasks that are `running`, of requests that have `failed`.
    * @example {what} {count} */
   "expect.exactly": { what: string; count: number };
+  /** A count of serving tasks, and the healthy containers that it leaves out.
+   * @example {seen} ({count} running but not available) */
+  "expect.with_unavailable": { seen: Message; count: number };
   /** Not fewer.
    * @example {what} at least {count} */
   "expect.at_least": { what: string; count: number };
@@ -1031,6 +1083,9 @@ export interface MessageArgs {
   /** A row: its tasks at the worst moment.
    * @example {service} at worst */
   "experiment.fewest_of": { service: string };
+  /** A row: the time until a service was first available.
+   * @example start of {service} */
+  "experiment.start_of": { service: string };
   /** A row: its last update.
    * @example update of {service} */
   "experiment.update_of": { service: string };
@@ -1067,7 +1122,7 @@ export interface MessageArgs {
   /** It has not returned by the end.
    * @example hangs */
   "experiment.hangs": Record<never, never>;
-  /** Some task of a service always served.
+  /** From its start on, a service always had an available task.
    * @example stays up */
   "experiment.stays_up": Record<never, never>;
   /** None did for a while.
@@ -1076,6 +1131,30 @@ export interface MessageArgs {
   /** None does at the end.
    * @example stays down */
   "experiment.stays_down": Record<never, never>;
+  /** A service had several outages.
+   * @example down {count} times, {total_ns} in total */
+  "experiment.down_often": { count: number; total_ns: number };
+  /** A service is down when the run ends, though it may come back.
+   * @example down for the last {lasting_ns} */
+  "experiment.down_at_end": { lasting_ns: number };
+  /** A service had no outage, but was without tasks on purpose.
+   * @example off for {lasting_ns} */
+  "experiment.off_for": { lasting_ns: number };
+  /** No task of a service was ever available.
+   * @example never up */
+  "experiment.never_up": Record<never, never>;
+  /** A service had no outage, but its first start was held up.
+   * @example up only after {startup_ns} */
+  "experiment.up_after": { startup_ns: number };
+  /** So many of the wanted tasks were available.
+   * @example {available}/{wanted} available */
+  "experiment.available": { available: number; wanted: number };
+  /** A service has never lost an available task.
+   * @example loses no replica */
+  "experiment.none_lost": Record<never, never>;
+  /** Data is still on its node, but its task does not run.
+   * @example on disk, not in use */
+  "experiment.unused": Record<never, never>;
   /** All requests were answered.
    * @example none fail */
   "experiment.none_fail": Record<never, never>;
@@ -1088,9 +1167,6 @@ export interface MessageArgs {
   /** So many of the wanted tasks run.
    * @example {running} of {wanted} {running?runs|run} */
   "experiment.running": { running: number; wanted: number };
-  /** A service always had its tasks.
-   * @example all run */
-  "experiment.all_run": Record<never, never>;
   /** Its tasks are on so many nodes.
    * @example on {count} {count?node|nodes} */
   "experiment.on_nodes": { count: number };
@@ -1142,33 +1218,18 @@ export interface MessageArgs {
   /** A cause that only some variants have.
    * @example {variants}: {cause} */
   "experiment.in_variants": { variants: string[]; cause: Message };
+  /** A cause from another run than the one that the table shows.
+   * @example in the worst of the other runs, {cause} */
+  "experiment.in_worst_run": { cause: Message };
   /** The causes of several variants.
    * @example {first}; {rest} */
   "experiment.causes": { first: Message; rest: Message };
-  /** Why the quorum is lost.
-   * @example {left} of {total} {left?is|are} left, and a majority takes {needed} */
-  "experiment.no_majority": { left: number; total: number; needed: number };
-  /** Why a command is refused.
-   * @example without a quorum, no manager takes a command */
-  "experiment.needs_quorum": Record<never, never>;
+  /** Why a service was off.
+   * @example {service} was scaled to 0 or removed */
+  "experiment.switched_off": { service: string };
   /** Why a command does not return.
    * @example what it waits for has not happened by the end */
   "experiment.never_converges": Record<never, never>;
-  /** Why tasks are missing for a while.
-   * @example after {step}, {lost} of {wanted} {lost?is|are} missing */
-  "experiment.after_step": { step: string; lost: number; wanted: number };
-  /** The same during an update.
-   * @example the update stops old tasks before new ones serve, so {lost} of {wanted} {lost?is|are} missing */
-  "experiment.stops_first": { lost: number; wanted: number };
-  /** The same for a fault during such an update.
-   * @example {step} strikes while the update stops old tasks first, so {lost} of {wanted} {lost?is|are} missing */
-  "experiment.struck_during_update": { step: string; lost: number; wanted: number };
-  /** How an outage has ended.
-   * @example {cause}, until a new task runs on {node} */
-  "experiment.until_runs_on": { cause: Message; node: string };
-  /** Why tasks are missing for good.
-   * @example without a quorum, no task is replaced */
-  "experiment.not_replaced": Record<never, never>;
   /** Why an update takes its time.
    * @example it replaces {tasks} {tasks?task|tasks}, {at_once} at a time, and stops each old one first */
   "experiment.update_stop_first": { tasks: number; at_once: number };
@@ -1193,9 +1254,6 @@ export interface MessageArgs {
   /** A difference that other seeds do not show.
    * @example chance, not the change: in {runs} runs of each, the variants do alike */
   "experiment.only_chance": { runs: number };
-  /** No more is known of a difference.
-   * @example it follows from {changes} */
-  "experiment.follows_from": { changes: string[] };
   /** A node crashes.
    * @example {node} loses power */
   "fault.power_lost": { node: string };
@@ -1356,7 +1414,7 @@ export interface MessageArgs {
    * @example {service} is down for {lasting_ns} */
   "finding.outage": { service: string; lasting_ns: number };
   /** It still has none.
-   * @example {service} is down: no task serves */
+   * @example {service} is down: no task is available */
   "finding.still_down": { service: string };
   /** The one replica of a service had two containers.
    * @example {service} runs twice for {lasting_ns} */
@@ -2219,6 +2277,276 @@ export interface MessageArgs {
   /** A name that nginx has to resolve for each request.
    * @example nginx has no `resolver` to look up {host} */
   "proxy.no_resolver": { host: string };
+  /** An effect with the events that have set it off.
+   * @example {effect} because {reason} */
+  "cause.because": { effect: Message; reason: Message };
+  /** Several events that have led to one effect.
+   * @example {first} and {rest} */
+  "cause.and": { first: Message; rest: Message };
+  /** Events that a sentence has no room for.
+   * @example {count} more {count?event|events} followed */
+  "cause.more_events": { count: number };
+  /** An event with its time since the start of the run.
+   * @example {event} at {at_ns} */
+  "cause.at": { event: Message; at_ns: number };
+  /** Several equal events with the time of the last.
+   * @example {event} (the last at {at_ns}) */
+  "cause.last_at": { event: Message; at_ns: number };
+  /** An earlier event that has put a replica where it was lost together with the others.
+   * @example {event} (which moved {tasks}) */
+  "cause.moved": { event: Message; tasks: string[] };
+  /** A chain on one line.
+   * @example {sentence} ({parts}) */
+  "cause.with_parts": { sentence: Message; parts: Message[] };
+  /** One wait of a chain with its duration.
+   * @example {lasting_ns} {wait} */
+  "cause.part": { lasting_ns: number; wait: Message };
+  /** An outage that has ended.
+   * @example {service} was down for {lasting_ns} */
+  "cause.was_down": { service: string; lasting_ns: number };
+  /** An outage that goes on.
+   * @example {service} has been down for {lasting_ns} */
+  "cause.is_down": { service: string; lasting_ns: number };
+  /** An outage during which tasks on isolated nodes could still answer clients there.
+   * @example {outage} (seen from outside {nodes}) */
+  "cause.seen_from_outside": { outage: Message; nodes: string[] };
+  /** The first start of a service was held up.
+   * @example {service} took {lasting_ns} to become available */
+  "cause.started_late": { service: string; lasting_ns: number };
+  /** No task of a service has been available so far.
+   * @example {service} has never been available */
+  "cause.never_available": { service: string };
+  /** A time in which some replicas were missing.
+   * @example {service} had {available}/{desired} replicas available for {lasting_ns} */
+  "cause.was_short": { service: string; available: number; desired: number; lasting_ns: number };
+  /** Some replicas are still missing.
+   * @example {service} has had {available}/{desired} replicas available since {since_ns} */
+  "cause.is_short": { service: string; available: number; desired: number; since_ns: number };
+  /** An update waits for ever.
+   * @example the update of {service} is stuck */
+  "cause.update_stuck": { service: string };
+  /** An update has stopped after a failure.
+   * @example the update of {service} is paused */
+  "cause.update_paused": { service: string };
+  /** An update was taken back after a failure.
+   * @example the update of {service} was rolled back */
+  "cause.update_rolled_back": { service: string };
+  /** The managers had no majority for a while.
+   * @example the quorum was lost for {lasting_ns} ({left} of {total} {total?manager|managers} left, {needed} needed) */
+  "cause.quorum_was_lost": { lasting_ns: number; left: number; total: number; needed: number };
+  /** The managers still have no majority.
+   * @example the quorum has been lost for {lasting_ns} ({left} of {total} {total?manager|managers} left, {needed} needed) */
+  "cause.quorum_is_lost": { lasting_ns: number; left: number; total: number; needed: number };
+  /** A task has started on another node than the one with its volume or path.
+   * @example {task} started on {new} and left the data in "{storage}" on {old} */
+  "cause.data_left": { task: string; storage: string; new: string; old: string };
+  /** A task has started without a mount that its predecessor had.
+   * @example {task} no longer mounts "{storage}" */
+  "cause.data_unmounted": { task: string; storage: string };
+  /** The volume or path of a task no longer exists.
+   * @example the data of {task} in "{storage}" on {node} is gone */
+  "cause.data_destroyed": { task: string; storage: string; node: string };
+  /** A command was typed on a node whose engine did not answer.
+   * @example {command}, typed on {node} at {at_ns}, failed */
+  "cause.command_lost": { command: string; node: string; at_ns: number };
+  /** A command needed the leader of the managers.
+   * @example {command}, typed on {node} at {at_ns}, reached no leader */
+  "cause.command_without_leader": { command: string; node: string; at_ns: number };
+  /** Machines have crashed.
+   * @example {nodes} lost power */
+  "cause.power_lost": { nodes: string[] };
+  /** Machines were wiped.
+   * @example {nodes} lost {nodes?its disk|their disks} */
+  "cause.disk_lost": { nodes: string[] };
+  /** Engines were killed.
+   * @example the engine of {nodes} was killed */
+  "cause.engine_killed": { nodes: string[] };
+  /** Engines were shut down.
+   * @example the engine of {nodes} was stopped */
+  "cause.engine_stopped": { nodes: string[] };
+  /** Engines hang.
+   * @example the engine of {nodes} froze */
+  "cause.frozen": { nodes: string[] };
+  /** Agents hang.
+   * @example the agent of {nodes} hung */
+  "cause.stalled": { nodes: string[] };
+  /** A partition has begun.
+   * @example {nodes} {nodes?was|were} cut off */
+  "cause.cut_off": { nodes: string[] };
+  /** The data path port was closed.
+   * @example the overlay traffic of {nodes} was blocked */
+  "cause.data_blocked": { nodes: string[] };
+  /** The gossip port was closed.
+   * @example the gossip of {nodes} was blocked */
+  "cause.gossip_blocked": { nodes: string[] };
+  /** Nodes have run `docker swarm leave`.
+   * @example {nodes} left the swarm */
+  "cause.left": { nodes: string[] };
+  /** A manager has run `docker node rm`.
+   * @example {nodes} {nodes?was|were} removed from the swarm */
+  "cause.removed": { nodes: string[] };
+  /** A manager has run `docker swarm init --force-new-cluster`.
+   * @example {nodes} forced a new cluster */
+  "cause.new_cluster": { nodes: string[] };
+  /** The availability of nodes was set to `drain`.
+   * @example {nodes} {nodes?was|were} drained */
+  "cause.drained": { nodes: string[] };
+  /** The availability of nodes was set to `pause`.
+   * @example {nodes} {nodes?was|were} paused */
+  "cause.node_paused": { nodes: string[] };
+  /** Nodes have ceased to meet the constraints of a service.
+   * @example the labels or the role of {nodes} changed */
+  "cause.node_changed": { nodes: string[] };
+  /** The heartbeats of nodes have timed out, although the nodes themselves were in order.
+   * @example the managers marked {nodes} as down */
+  "cause.marked_down": { nodes: string[] };
+  /** The tasks of a service got a new spec.
+   * @example {services} was updated */
+  "cause.updated": { services: string[] };
+  /** The tasks of a service got their previous spec.
+   * @example {services} was rolled back */
+  "cause.rolled_back": { services: string[] };
+  /** The number of replicas has changed.
+   * @example {services} was scaled */
+  "cause.scaled": { services: string[] };
+  /** Containers got SIGKILL from a fault or a command.
+   * @example {tasks} {tasks?was|were} killed */
+  "cause.killed": { tasks: string[] };
+  /** A command has sent containers another signal to stop.
+   * @example a command stopped {tasks} */
+  "cause.signalled": { tasks: string[] };
+  /** A command has paused containers.
+   * @example {tasks} {tasks?was|were} paused */
+  "cause.container_paused": { tasks: string[] };
+  /** A fault makes health checks fail.
+   * @example the health check of {tasks} began to fail */
+  "cause.fails_checks": { tasks: string[] };
+  /** Processes have ended by themselves.
+   * @example {tasks} exited with code {code} */
+  "cause.exited": { tasks: string[]; code: number };
+  /** Containers have failed their health checks.
+   * @example {tasks} became unhealthy */
+  "cause.unhealthy": { tasks: string[] };
+  /** Tasks have failed, with docker's error.
+   * @example {tasks} failed with "{error}" */
+  "cause.failed": { tasks: string[]; error: string };
+  /** The scheduler could not place tasks, with docker's error.
+   * @example the scheduler answered "{error}" for {tasks} */
+  "cause.unplaced": { tasks: string[]; error: string };
+  /** A wait for the heartbeat timeout.
+   * @example until the managers marked {node} as down */
+  "cause.until_marked_down": { node: string };
+  /** A wait for an election.
+   * @example until the managers had a leader again */
+  "cause.until_leader": Record<never, never>;
+  /** A wait for managers to reach each other.
+   * @example until a majority of the managers was connected */
+  "cause.until_majority": Record<never, never>;
+  /** A wait for the repair of a node.
+   * @example until {node} was back */
+  "cause.until_back": { node: string };
+  /** A wait for `docker swarm init --force-new-cluster`.
+   * @example until {node} forced a new cluster */
+  "cause.until_new_cluster": { node: string };
+  /** A wait for an update or a rollback to get to a slot.
+   * @example until an update or rollback replaced {task} */
+  "cause.until_updated": { task: string };
+  /** The time before a further trigger.
+   * @example until {event} */
+  "cause.until_event": { event: Message };
+  /** A wait for the replacement of a task, with what was wrong with that task.
+   * @example {wait}, which {state} */
+  "cause.which": { wait: Message; state: Message };
+  /** No published port led to the replaced task.
+   * @example did not listen on the target of a published port */
+  "cause.had_wrong_port": Record<never, never>;
+  /** The replaced task had no node, with docker's error.
+   * @example was pending with "{error}" */
+  "cause.was_pending": { error: string };
+  /** The restart policy had given the replaced task no successor.
+   * @example had not been restarted (the {policy}) */
+  "cause.was_given_up": { policy: Message };
+  /** The replaced task ran on an isolated node.
+   * @example could not be reached */
+  "cause.was_unreachable": Record<never, never>;
+  /** A wait for the one node that can take a task, with docker's error.
+   * @example until {node} was back; {task} was pending with "{error}" */
+  "cause.until_only_node": { node: string; task: string; error: string };
+  /** A wait for a predecessor that takes longer to stop than the managers wait.
+   * @example until the managers stopped waiting for the old container of {task} to exit */
+  "cause.until_stop_timeout": { task: string };
+  /** A wait for the orchestrator.
+   * @example until the managers created a new task for {task} */
+  "cause.until_created": { task: string };
+  /** The time of replacements that did not become available.
+   * @example until {count} {count?attempt|attempts} to start {task} had failed */
+  "cause.until_failed": { task: string; count: number };
+  /** A wait for the scheduler, with docker's error.
+   * @example until a node could take {task}, which was pending with "{error}" */
+  "cause.until_placed": { task: string; error: string };
+  /** A wait for the predecessor of a task.
+   * @example until the old container of {task} had stopped */
+  "cause.until_stopped": { task: string };
+  /** A wait for the delay of the restart policy.
+   * @example until the restart delay was over */
+  "cause.until_restart_delay": Record<never, never>;
+  /** Any other wait of a replacement that is ready.
+   * @example until the managers let {task} start */
+  "cause.until_released": { task: string };
+  /** A wait for the image and the creation of the container.
+   * @example until {node} had prepared the image, the networks and the container of {task} */
+  "cause.until_prepared": { task: string; node: string };
+  /** A wait for the start of a container.
+   * @example until {task} had started on {node} */
+  "cause.until_started": { task: string; node: string };
+  /** A wait for the first good health check.
+   * @example until {task} had passed its health check */
+  "cause.until_healthy": { task: string };
+  /** A wait for the warm-up of a process.
+   * @example until the process of {task} listened */
+  "cause.until_listening": { task: string };
+  /** A wait for the end of a partition, or of another isolation.
+   * @example until {task} could be reached again */
+  "cause.until_reachable": { task: string };
+  /** A wait for `docker unpause`.
+   * @example until {task} was unpaused */
+  "cause.until_unpaused": { task: string };
+  /** A wait that has not ended.
+   * @example so far, and {state} */
+  "cause.so_far": { state: Message };
+  /** Nobody can replace a task.
+   * @example the managers have no leader to replace tasks */
+  "cause.no_leader": Record<never, never>;
+  /** A task is pending, with docker's error.
+   * @example {task} is pending with "{error}" */
+  "cause.pending": { task: string; error: string };
+  /** The restart policy gives a task no successor.
+   * @example {task} is not replaced (the {policy}) */
+  "cause.not_replaced": { task: string; policy: Message };
+  /** A task has no successor for another reason.
+   * @example no task has replaced {task} */
+  "cause.no_successor": { task: string };
+  /** The managers have not given up the task of a lost node.
+   * @example the managers still expect {task} to run on {node} */
+  "cause.not_noticed": { task: string; node: string };
+  /** A task has no process yet.
+   * @example the new container of {task} has not started */
+  "cause.not_started": { task: string };
+  /** The health check of a task has not passed.
+   * @example {task} has not passed its health check */
+  "cause.not_healthy": { task: string };
+  /** A process is warming up.
+   * @example the process of {task} does not listen yet */
+  "cause.not_listening": { task: string };
+  /** No published port leads to a process.
+   * @example the process of {task} does not listen on the target of a published port */
+  "cause.wrong_port": { task: string };
+  /** A container is paused.
+   * @example {task} is paused */
+  "cause.still_paused": { task: string };
+  /** A container runs on an isolated node.
+   * @example {task} cannot be reached on {node} */
+  "cause.unreachable": { task: string; node: string };
 }
 
 /** Something to tell a user: in English, and as data for other languages. */
@@ -2342,6 +2670,8 @@ export interface OutcomeFact {
   amount: number;
   /** Why it is so, if that is known. */
   cause: Message | null;
+  /** The same cause as data, if it is a chain of events. */
+  chain: CauseChain | null;
   /** Whether it is bad news. */
   is_bad: boolean;
   /** The service, client, command or expectation; empty for the whole swarm. */
@@ -2356,7 +2686,7 @@ export interface OutcomeFact {
 
 /** One fact of each variant. */
 export interface OutcomeRow {
-  /** Why they differ, in a sentence. */
+  /** Why they differ, or why all have the same bad news, in a sentence. */
   cause: Message | null;
   /** One for each variant. */
   cells: OutcomeCell[];
@@ -2577,6 +2907,8 @@ export interface RatedFinding {
   acceptance: Acceptance | null;
   /** Why the team accepts it, if it does. */
   accepted: string | null;
+  /** What has set it off, if it is the finding of one run and that is known. */
+  cause: CauseChain | null;
   /** Whether it fails the verdict. */
   fails: boolean;
   /** The question, its word for the kind, and the subject: `check/served/shop_db`. It has no time, number or line. */
@@ -2698,6 +3030,40 @@ export interface RowMessages {
   what: Message;
   /** What failed in the worst case, and when. */
   when: Message;
+}
+
+/** A time in which no task of a service was available. */
+export interface ServiceOutage {
+  /** When it began. */
+  from_ns: SimTime;
+  /** The nodes that were isolated while a task could still answer there. The outage is that of all other clients. */
+  isolated_nodes: string[];
+  /** How long it has lasted. */
+  lasting_ns: number;
+  /** When it ended; absent while it lasts. */
+  until_ns: SimTime | null;
+}
+
+/** The availability of a service. */
+export interface ServiceUptime {
+  /** When it first wanted a task; absent if it never has. */
+  desired_at_ns: SimTime | null;
+  /** The total time of the outages. */
+  down_ns: number;
+  /** Whether that first replica had failed, been shut down or waited for a node before. */
+  has_delayed_start: boolean;
+  /** The first moment of that time with the fewest available tasks. */
+  lowest: UptimePoint | null;
+  /** Every later time without an available task, in order. */
+  outages: ServiceOutage[];
+  /** The numbers of tasks, with a point for each change. */
+  series: UptimePoint[];
+  /** The name of the service. */
+  service: string;
+  /** The total time with fewer available tasks than it has had and still wants, outages included. */
+  short_ns: number;
+  /** The time from then until a task was available, which is no outage. Absent if none has been. */
+  startup_ns: number | null;
 }
 
 /** A service. */
@@ -2903,6 +3269,16 @@ export interface UpdateWait {
 /** What an update can wait for. */
 export type UpdateWaitKind = "node" | "stop" | "start" | "health" | "delay" | "monitor";
 
+/** The tasks of a service from a moment on. */
+export interface UptimePoint {
+  /** The time. The numbers include all changes at this time. */
+  at_ns: SimTime;
+  /** The number of available tasks. */
+  available: number;
+  /** The number of wanted tasks. */
+  desired: number;
+}
+
 /** What has become of one variant in one run. */
 export interface VariantOutcome {
   /** What matters most, in a few words. Beside other variants, that is the first thing in which they differ. */
@@ -2941,6 +3317,8 @@ export interface VariantView {
 export interface Verdict {
   /** What the simulation has taken for granted, one entry for each kind. */
   assumed: Assumption[];
+  /** What has set off the outages and the other effects of that run, in order of time. */
+  causes: CauseChain[] | null;
   /** How much of all that is left to chance a search has tried. Only `check` has it. */
   certainty: Certainty | null;
   /** What a limit has kept the simulation from finding out. */
@@ -2963,6 +3341,8 @@ export interface Verdict {
   stale: string[] | null;
   /** The entries of `choices` that the run could not follow. They fail a strict run. */
   unfollowed: string[] | null;
+  /** When each service was available to its clients. Only the verdict on one run has it, and not that of a search. */
+  uptime: ServiceUptime[] | null;
 }
 
 /** A swarm at a moment. */

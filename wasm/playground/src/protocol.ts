@@ -58,14 +58,19 @@ export interface Frame {
   redoCount: number;
 }
 
-/** A line over time: how many tasks of a service ran. */
+/** A line over time: how many tasks of a service were available to its clients. */
 export interface Series {
   /** The number of the service: another one may have had its name before. */
   id: number;
   service: string;
-  lowest: { at_ns: number; running: number; of: number } | null;
-  short_ns: number;
-  series: { at_ns: number; running: number; desired: number }[];
+  lowest: SeriesPoint | null;
+  series: SeriesPoint[];
+}
+
+export interface SeriesPoint {
+  at_ns: number;
+  available: number;
+  desired: number;
 }
 
 /** What lies ahead. */

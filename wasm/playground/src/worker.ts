@@ -120,13 +120,14 @@ function frame(): Frame {
 /** Sends the computed part of the run. The console has to be at its end. */
 function tell(quiet: boolean, complete: boolean, tooLarge: boolean) {
   const it = need();
+  const services = JSON.parse(it.availability()) as { id: number; uptime: Omit<Series, "id"> | null }[];
   const ahead: Ahead = {
     end: Number(it.nowNs),
     quiet,
     complete,
     tooLarge,
     lines: JSON.parse(it.lines()) as Line[],
-    series: JSON.parse(it.availability()) as Series[],
+    series: services.flatMap(({ id, uptime }) => (uptime ? [{ id, ...uptime }] : [])),
     pulse: JSON.parse(it.pulse()) as Pulse[],
   };
   post({ ahead });

@@ -5,7 +5,7 @@
 //!   event: creating, iterating and dropping a tree is slow even if it is empty. They also suit what has
 //!   at most an entry per node or service, or grows at its end: each kind of tree is some 7,000 lines for LLVM to optimise.
 //! - [`SortedList`] and [`DenseMap`] hold the largest sets of tasks.
-//! - `CopyOnWrite` lets forks share any of them.
+//! - `CopyOnWrite` lets forks share any of them, and `SharedLog` a list that only grows.
 //! - `Outlined` wraps an iterator that has many callers, so that it is compiled once.
 //!
 //! In WebAssembly, the trees are flat too, and all types share one sort function: the copies of the
@@ -18,6 +18,7 @@ mod dense_map;
 mod map;
 mod outlined;
 mod set;
+mod shared_log;
 mod sort;
 mod sorted_list;
 #[cfg(test)]
@@ -28,6 +29,7 @@ pub use dense_map::DenseMap;
 pub use map::FlatMap;
 pub(crate) use outlined::Outlined;
 pub use set::FlatSet;
+pub(crate) use shared_log::SharedLog;
 pub use sort::StableSort;
 pub(crate) use sort::order_hot;
 pub use sorted_list::SortedList;

@@ -436,6 +436,11 @@ impl Container {
         })
     }
 
+    /// When its health check makes it unhealthy, if that is known.
+    pub(crate) fn unhealthy_from(&self) -> Option<SimTime> {
+        Some(self.started_at? + self.health?.unhealthy_ns?)
+    }
+
     /// The next time after `now` at which its health changes or it exits.
     pub(super) fn next_change(&self, now: SimTime) -> Option<SimTime> {
         let started_at = self.started_at?;

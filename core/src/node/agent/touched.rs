@@ -12,7 +12,7 @@ pub(crate) struct TouchedContainers {
 }
 
 impl TouchedContainers {
-    pub(super) fn add_node(&mut self, node: NodeId) {
+    pub(crate) fn add_node(&mut self, node: NodeId) {
         if self.nodes.last() != Some(&node) {
             self.nodes.push(node);
         }
@@ -22,6 +22,10 @@ impl TouchedContainers {
         if self.tasks.last() != Some(&task) {
             self.tasks.push(task);
         }
+    }
+
+    pub(crate) const fn is_empty(&self) -> bool {
+        self.nodes.is_empty() && self.tasks.is_empty()
     }
 
     /// Each task once, in order.

@@ -10,7 +10,6 @@ use std::sync::Arc;
 
 use crate::base::ids::{NodeId, TaskId};
 use crate::state::context::{Context, LeftData, RecordKind};
-use crate::state::message::fault;
 use crate::state::model::{LocalVolume, Mount, MountType, SlotKey, Task, TaskSpec, TaskState};
 use crate::state::template::expand_templates;
 
@@ -82,7 +81,7 @@ fn make(context: &mut Context, node: NodeId, task: Option<TaskId>, mount: &Mount
     let task = task.filter(|_| stays_on_node(volume));
     if let Some(left) = task.and_then(|task| left_behind(context, node, task, name, is_empty)) {
         if is_empty {
-            let what = fault::volume_left_behind(&left.task, name, &left.new, &left.old);
+            let what = left.message();
             let fault = RecordKind::Fault { what, lost: None };
             context.trace.record(now, fault);
         }

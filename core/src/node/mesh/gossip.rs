@@ -54,6 +54,7 @@ pub(crate) struct BackendCandidate {
     pub(crate) node: NodeId,
     /// Whether its node has power.
     pub(crate) is_up: bool,
+    pub(crate) is_paused: bool,
     /// When it starts to receive connections, if ever.
     serves_at: Option<SimTime>,
     /// When it stops receiving new ones.
@@ -68,6 +69,7 @@ impl PartialEq for BackendCandidate {
             (
                 it.task.id,
                 it.is_up,
+                it.is_paused,
                 it.serves_at,
                 it.leaves_at,
                 it.reception,
@@ -103,6 +105,7 @@ impl BackendCandidate {
             service,
             node: row.node,
             is_up: cluster.agents.has_power(row.node),
+            is_paused: container.is_some_and(|it| it.is_paused_at(cluster.context.now)),
             serves_at,
             leaves_at,
             reception,
@@ -190,6 +193,26 @@ fn deafness(context: &Context, at: NodeId, owner: NodeId) -> Vec<Deafness> {
     own.chain(others).collect()
 }
 
+/// A time without end so far, in which the other engines hear nothing from a node.
+#[derive(Clone, Copy)]
+pub(crate) struct GossipSilence {
+    pub(crate) from: SimTime,
+    /// When they drop its tasks from their load balancers.
+    pub(crate) drops_at: SimTime,
+}
+
+impl GossipSilence {
+    pub(crate) fn of(context: &Context, node: NodeId) -> Option<Self> {
+        let starts = [
+            context.absences.absent_from(node),
+            context.network.gossip_cut_since(node),
+        ];
+        let from = starts.into_iter().flatten().min()?;
+        let drops_at = from + silence_ns(context.store.node_count());
+        Some(Self { from, drops_at })
+    }
+}
+
 /// The time after which a silent engine is declared dead. The suspicion grows with log10 of the number of nodes.
 fn silence_ns(node_count: usize) -> u64 {
     let eighths_of_log_2 = (node_count.clamp(1, 65_535) as u128).pow(8).ilog2();
@@ -259,13 +282,22 @@ pub(crate) fn news_of(
 fn gossip_ns(context: &Context, at: NodeId, task: TaskId) -> u64 {
     let purpose = format!("gossip of task {} to node {}", task.0, at.0);
     let mut stream = Stream::new(context.settings.seed, &purpose);
-    let mut reached = 1;
-    let mut delay_ns = 0;
-    while reached < context.store.node_count() {
-        reached *= GOSSIP_REACH;
-        delay_ns += stream.below(GOSSIP_PERIOD_NS);
-    }
-    delay_ns
+    (0..hop_count(context))
+        .map(|_| stream.below(GOSSIP_PERIOD_NS))
+        .sum()
+}
+
+/// The time after which every node has learnt of a change.
+pub(crate) fn gossip_max_ns(context: &Context) -> u64 {
+    hop_count(context) * GOSSIP_PERIOD_NS
+}
+
+/// The number of rounds in which gossip reaches all nodes.
+fn hop_count(context: &Context) -> u64 {
+    let others = context.store.node_count().saturating_sub(1);
+    others
+        .checked_ilog(GOSSIP_REACH)
+        .map_or(0, |it| u64::from(it) + 1)
 }
 
 #[cfg(test)]

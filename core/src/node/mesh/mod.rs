@@ -18,7 +18,9 @@ mod trail;
 pub(crate) use balancer::{Balancer, loses_changed_ports, publishers};
 pub use connect::{Asker, ConnectResult, Owner};
 pub(crate) use contacts::Contacts;
-pub(crate) use gossip::{BackendCandidate, Delays, GossipUpdate, facts_of, news_of};
+pub(crate) use gossip::{
+    BackendCandidate, Delays, GossipSilence, GossipUpdate, facts_of, gossip_max_ns, news_of,
+};
 pub(crate) use names::{NamedService, find_service, networks_of};
 pub use table::BackendTable;
 pub(crate) use trail::{Hops, RequestTrail, TrailEnd};

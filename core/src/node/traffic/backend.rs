@@ -24,6 +24,7 @@ const CAPACITY_MAX: u32 = 1 << 20;
 
 /// A task that answers requests.
 #[derive(Clone, Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub(super) struct Backend {
     pub(super) task: TaskId,
     /// The task as its node received it.
@@ -36,6 +37,8 @@ pub(super) struct Backend {
     pub(super) reception: Reception,
     /// Whether its node is powered on.
     pub(super) is_up: bool,
+    /// Whether `docker pause` has frozen its process.
+    pub(super) is_paused: bool,
     /// Whether its node lost power before the process had closed its connections.
     pub(super) has_vanished: bool,
     /// From when its node can answer other nodes.
@@ -99,6 +102,7 @@ impl Backend {
             node: fact.node,
             reception: fact.reception,
             is_up: fact.is_up,
+            is_paused: fact.is_paused,
             has_vanished: false,
             knows_peers_ns: 0,
             listening: Listening::of(&context.settings, &task.spec, cluster.container_of(task)),
@@ -172,6 +176,7 @@ impl Backend {
     pub(super) fn queue(&mut self, now_ns: u64) -> Taken {
         let (count, capacity) = (self.requests.len(), self.capacity as usize);
         let begins_ns = match count.checked_sub(capacity) {
+            _ if self.is_paused => return Taken::Silent,
             None => now_ns,
             Some(place) if place >= BACKLOG => return Taken::Silent,
             Some(place) => {

@@ -61,6 +61,7 @@ impl Traffic {
                     backend.is_up && !fact.is_up && backend.keeps_at(self.now_ns);
                 backend.knows_peers_ns = cluster.context.absences.knows_peers_at(fact.node).0;
                 (backend.reception, backend.is_up) = (fact.reception, fact.is_up);
+                backend.is_paused = fact.is_paused;
                 // A container whose start was interrupted by a crash can start again.
                 if backend.is_cut && fact.reception.cuts_at.0 > self.now_ns {
                     (backend.is_cut, backend.has_vanished) = (false, false);

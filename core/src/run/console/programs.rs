@@ -131,7 +131,7 @@ impl Console {
             past.seek(at);
         }
         let run = past.as_ref().unwrap_or(&self.state.simulation);
-        why::ask(run, task).map(|why| why::render(&why))
+        why::ask_with_causes(run, task).map(|why| why.to_string())
     }
 
     pub(super) fn seed(&mut self, rest: &str) -> Said {

@@ -1,4 +1,5 @@
-//! The availability of services: how many of their tasks run, over time.
+//! Docker's count of the running tasks of each service, over time. Whether those tasks answer is in
+//! [`uptime`](super::uptime).
 //!
 //! A task counts while it is RUNNING, which it is not before its health check has passed, and while its
 //! node is neither DOWN nor without power. A service is *short* while fewer tasks run than before: the
@@ -9,20 +10,19 @@
 //! still reports it as RUNNING. A service that has never run is never short.
 
 use std::fmt::{self, Write as _};
-use std::sync::Arc;
 
 use serde::Serialize;
 
+use super::uptime::ServiceUptime;
 use crate::base::collections::{BTreeMap, FlatMap, FlatSet};
 use crate::base::ids::{NodeId, ServiceId, TaskId};
 use crate::base::time::{MILLISECOND, SimTime, format_duration};
 use crate::run::simulation::Simulation;
-use crate::state::context::{Record, RecordKind, Settings};
+use crate::state::context::{Record, RecordKind};
 use crate::state::model::{Node, NodeState, Service, ServiceMode, Task, TaskState};
-use crate::state::registry::image_of;
 use crate::state::store::{Change, Delta};
 
-/// The availability of a service.
+/// The tasks of a service that Docker reports as running, without those on nodes that are down or have no power.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Availability {
@@ -119,26 +119,31 @@ pub fn of(records: &[Record], now: SimTime) -> Vec<Availability> {
 
 /// The numbers of tasks over time, with a line for each change: `■` is a running task, `□` a missing one.
 pub fn chart(services: &[Availability]) -> String {
+    services
+        .iter()
+        .map(|it| bars(&it.service, &it.series))
+        .collect()
+}
+
+/// Writes the name of a service, and a line with a bar for each point.
+pub(super) fn bars(service: &str, points: &[Point]) -> String {
     /// Larger numbers of tasks are printed without a bar.
     const WIDTH_MAX: u64 = 40;
-    let mut text = String::new();
-    for service in services {
-        let _ = writeln!(text, "{}", service.service);
-        for point in &service.series {
-            let Point {
-                at_ns,
-                running,
-                desired,
-            } = *point;
-            let counts = format!("{running} of {desired}");
-            let _ = write!(text, "{:>9}  {counts:<10}", at_ns.to_string());
-            if running.max(desired) <= WIDTH_MAX {
-                text.extend((0..running).map(|_| '■'));
-                text.extend((running..desired).map(|_| '□'));
-            }
-            text.truncate(text.trim_end().len());
-            text.push('\n');
+    let mut text = format!("{service}\n");
+    for point in points {
+        let Point {
+            at_ns,
+            running,
+            desired,
+        } = *point;
+        let counts = format!("{running} of {desired}");
+        let _ = write!(text, "{:>9}  {counts:<10}", at_ns.to_string());
+        if running.max(desired) <= WIDTH_MAX {
+            text.extend((0..running).map(|_| '■'));
+            text.extend((running..desired).map(|_| '□'));
         }
+        text.truncate(text.trim_end().len());
+        text.push('\n');
     }
     text
 }
@@ -149,14 +154,26 @@ struct Numbered<'a> {
     id: ServiceId,
     #[serde(flatten)]
     availability: &'a Availability,
+    /// The same service as its clients see it.
+    uptime: Option<ServiceUptime>,
 }
 
 /// The availability of all services as JSON. The simulation must keep its records. Services have the
 /// same numbers as in a [`View`](super::view::View).
 pub fn json(simulation: &Simulation) -> String {
     let services = of(simulation.records(), simulation.moment().time);
+    let (spells, now) = (simulation.swarm().spells(), simulation.moment().time);
+    let uptime = |id| {
+        Some(ServiceUptime::of(
+            id,
+            spells.availability.of(id)?,
+            SimTime::ZERO,
+            now,
+        ))
+    };
     let numbered = services.iter().map(|availability| Numbered {
         id: availability.id,
+        uptime: uptime(availability.id),
         availability,
     });
     let services: Vec<_> = numbered.collect();
@@ -175,10 +192,6 @@ pub struct AvailabilityWatch {
     running: BTreeMap<TaskId, (ServiceId, NodeId)>,
     /// Whether [`Availability::series`] is left empty.
     forgets_series: bool,
-    /// The images, if tasks count only after their warm-up.
-    settings: Option<Arc<Settings>>,
-    /// The tasks that run and do not count yet, by the end of their warm-up.
-    warming: BTreeMap<(SimTime, TaskId), (ServiceId, NodeId)>,
 }
 
 /// The current numbers of a service.
@@ -216,29 +229,6 @@ impl AvailabilityWatch {
         }
     }
 
-    /// From now on, a task without a health check counts only after the warm-up of its image: the swarm does not wait
-    /// for it, but its clients do.
-    pub(crate) fn await_warm_ups(&mut self, settings: &Arc<Settings>) {
-        self.settings = Some(Arc::clone(settings));
-    }
-
-    /// When all running tasks are past their warm-up, if that is yet to come.
-    pub(crate) fn warm_at(&self) -> Option<SimTime> {
-        self.warming.keys().map(|(at, _)| *at).max()
-    }
-
-    /// Goes on to a time, by way of the warm-ups that end until then.
-    fn advance(&mut self, to: SimTime) {
-        let first = |watch: &Self| watch.warming.keys().next().copied();
-        while let Some((at, task)) = first(self).filter(|(at, _)| *at <= to) {
-            self.enter(at);
-            if let Some(place) = self.warming.remove(&(at, task)) {
-                self.count(task, place);
-            }
-        }
-        self.enter(to);
-    }
-
     fn enter(&mut self, at: SimTime) {
         if at != self.now {
             self.close_moment();
@@ -255,22 +245,9 @@ impl AvailabilityWatch {
         }
     }
 
-    /// How long after it runs a task begins to count.
-    fn warm_up_ns(&self, task: &Task) -> Option<u64> {
-        let image = image_of(self.settings.as_ref()?, &task.spec)?;
-        let test = task
-            .spec
-            .container
-            .healthcheck
-            .as_ref()
-            .and_then(|it| it.test.first());
-        let is_checked = test.map_or(image.health.is_some(), |word| word != "NONE");
-        image.serving.warm_up.filter(|_| !is_checked).map(|it| it.0)
-    }
-
     /// Adds the next record.
     pub fn see(&mut self, record: &Record) {
-        self.advance(record.at);
+        self.enter(record.at);
         match &record.what {
             RecordKind::Change(Change::Service(delta)) => self.see_service(delta),
             RecordKind::Change(Change::Task(delta)) => self.see_task(delta),
@@ -289,7 +266,7 @@ impl AvailabilityWatch {
 
     /// Discards the results up to a time, but keeps the baselines and the present numbers.
     pub fn begin_anew(&mut self, at: SimTime) {
-        self.advance(at);
+        self.enter(at);
         self.close_moment();
         for counts in self.services.values_mut() {
             counts.short_since = counts.short_since.map(|_| self.now);
@@ -308,7 +285,7 @@ impl AvailabilityWatch {
     /// services that have never run, but no jobs.
     pub fn services(&self, now: SimTime) -> Vec<Availability> {
         let mut watch = self.clone();
-        watch.advance(now);
+        watch.enter(now);
         watch.close_moment();
         watch
             .services
@@ -340,16 +317,7 @@ impl AvailabilityWatch {
         let did_run = delta.before().is_some_and(|old| is_running(old));
         let does_run = delta.present().is_some_and(|new| is_running(new));
         if does_run && !did_run {
-            match self.warm_up_ns(task) {
-                Some(wait_ns) => {
-                    _ = self
-                        .warming
-                        .insert((self.now + wait_ns, task.id), (service, node));
-                }
-                None => self.count(task.id, (service, node)),
-            }
-        } else if did_run && !does_run && !self.warming.is_empty() {
-            self.warming.retain(|(_, id), _| *id != task.id);
+            self.count(task.id, (service, node));
         }
         let Some(counts) = self.services.get_mut(&service) else {
             return;
@@ -379,7 +347,6 @@ impl AvailabilityWatch {
 
     /// Removes the tasks of a lost node from the running ones.
     fn lose(&mut self, node: NodeId) {
-        self.warming.retain(|_, (_, on)| *on != node);
         let (services, changed) = (&mut self.services, &mut self.changed);
         self.running.retain(|_, &mut (service, on)| {
             if on == node {

@@ -240,7 +240,8 @@ impl RatedFinding {
 
     /// The finding and its remedy in a list.
     pub(super) fn item(&self) -> ListItem {
-        let remedy = self.remedy.iter().map(|it| format!("→ {it}"));
-        ListItem::judged(self.rating(), &self.text).with(remedy)
+        let remedy = self.fitting_remedy().map(|it| format!("→ {it}"));
+        ListItem::judged(self.rating(), &self.text)
+            .with(self.cause_lines().into_iter().chain(remedy))
     }
 }

@@ -15,14 +15,13 @@ use serde::Serialize;
 
 use crate::base::collections::FlatMap;
 use crate::base::ids::{IdTexts, NodeId, TaskId};
-use crate::base::time::SimTime;
+use crate::base::time::{SECOND, SimTime};
 use crate::base::units::Duration;
 use crate::state::context::{Record, RecordKind};
 use crate::state::message::{Message, service, task as message};
-use crate::state::model::{
-    Availability, Node, NodeState, RestartCondition, Service, ServiceMode, Task, TaskState,
-};
+use crate::state::model::{Node, RestartCondition, Service, ServiceMode, Task, TaskState};
 use crate::state::store::{Change, Delta};
+use crate::swarm::cause_log::ShutdownReason;
 
 /// The maximum number of predecessors in a history.
 const PREDECESSOR_COUNT_MAX: usize = 5;
@@ -127,7 +126,16 @@ fn read(records: &[Record], task: TaskId, ids: &IdTexts) -> Option<(LifeReader, 
     }
     let last = Arc::clone(reader.place.get(&task)?);
     let mut chapters = std::mem::take(&mut reader.chapters);
-    let successor = reader.successor(task).map(|id| ids.text(id));
+    // A later update fills a slot that the restart policy has given up, but that is no restart.
+    let is_restart = |id: &TaskId| {
+        reader.place.get(id).is_some_and(|it| {
+            it.spec == last.spec || it.meta.created_at <= last.status_time() + SECOND
+        })
+    };
+    let successor = reader
+        .successor(task)
+        .filter(is_restart)
+        .map(|id| ids.text(id));
     if let Some(chapter) = reader.ended_at.and_then(|ended| chapters.get_mut(ended)) {
         chapter.set_cause(Some(after_the_end(&last, successor.as_deref())));
         chapter.is_end = true;
@@ -285,7 +293,7 @@ impl LifeReader {
                 other => message::desired(other),
             };
             let why = (new.desired_state > TaskState::Running)
-                .then(|| self.why_unwanted(old, new))
+                .then(|| self.why_unwanted(new))
                 .flatten();
             // A task that ended by itself already has an event with the reason.
             if why.is_some() || new.desired_state <= TaskState::Running {
@@ -299,30 +307,29 @@ impl LifeReader {
     }
 
     /// Why a task is shut down or removed. Absent if it ended by itself.
-    fn why_unwanted(&self, old: &Task, new: &Task) -> Option<Message> {
-        let service = new.service_id.and_then(|id| self.services.get(&id));
-        let Some(service) = service else {
-            return Some(message::service_removed());
-        };
-        let name = service.name();
-        if new.desired_state == TaskState::Remove {
-            return Some(match service.spec.mode {
+    fn why_unwanted(&self, task: &Task) -> Option<Message> {
+        let service = task
+            .service_id
+            .and_then(|id| self.services.get(&id))
+            .map(|it| &**it);
+        let node = task
+            .node_id
+            .and_then(|id| self.nodes.get(&id))
+            .map(|it| &**it);
+        let (name, hostname) = (
+            service.map_or("", Service::name),
+            node.map_or("its node", Node::hostname),
+        );
+        Some(match ShutdownReason::of(task, service, node)? {
+            ShutdownReason::ServiceRemoved => message::service_removed(),
+            ShutdownReason::ScaledDown => match service?.spec.mode {
                 ServiceMode::Replicated { replicas } => message::scaled_down(name, replicas),
                 _ => message::no_slot(name),
-            });
-        }
-        if new.status.state > TaskState::Running || old.status.state > TaskState::Running {
-            return None;
-        }
-        let node = new.node_id.and_then(|id| self.nodes.get(&id));
-        let hostname = node.map_or("its node", |node| node.hostname());
-        Some(match node {
-            Some(node) if node.status.state == NodeState::Down => message::on_lost_node(hostname),
-            Some(node) if node.spec.availability == Availability::Drain => {
-                message::on_drained_node(hostname)
-            }
-            _ if new.spec_version != Some(service.spec_version) => message::service_updated(name),
-            _ => message::not_wanted_on_node(name, hostname),
+            },
+            ShutdownReason::NodeDown => message::on_lost_node(hostname),
+            ShutdownReason::NodeDrained => message::on_drained_node(hostname),
+            ShutdownReason::Updated => message::service_updated(name),
+            ShutdownReason::Unsuited => message::not_wanted_on_node(name, hostname),
         })
     }
 

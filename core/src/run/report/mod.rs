@@ -5,6 +5,8 @@
 //! and decides the exit code of every command; `gate` lets findings
 //! pass if they are `accepted`, and `metrics` writes it for Prometheus.
 //!
+//! `uptime` says when services were available, `availability` how many tasks Docker counted, and `cause` why.
+//!
 //! `variants` puts the outcomes of several runs side by side, and `brief` puts the news about stack files first.
 //!
 //! `timeline` is for people, `json` for programs; `stalls` has what waits for ever, and `life` and `why` explain one task.
@@ -15,7 +17,9 @@ pub mod accepted;
 mod assumption;
 pub mod availability;
 pub(crate) mod brief;
+pub mod cause;
 pub(crate) mod certainty;
+mod command_name;
 pub mod document;
 mod engine_bugs;
 pub mod finding;
@@ -42,6 +46,7 @@ pub mod schema;
 pub mod stalls;
 pub mod timeline;
 pub mod traffic;
+pub mod uptime;
 pub(crate) mod variants;
 pub mod verdict;
 pub mod view;

@@ -3,10 +3,13 @@
 use serde::Serialize;
 
 use super::availability::{Availability, AvailabilityWatch};
+use super::cause::{CauseChain, ChainIndex, EffectKind};
 use super::finding::{FindingKind, RatedFinding, SwarmObserver};
 use super::problems::{self, Problem, ProblemSeverity};
 use super::stalls::{self, Stall};
 use super::traffic::{self, TrafficView};
+use super::uptime::{self, ServiceUptime};
+use crate::base::collections::{FlatMap, FlatSet};
 use crate::base::diagnostic::Diagnostics;
 use crate::base::kernel::Fingerprint;
 use crate::base::time::SimTime;
@@ -43,7 +46,7 @@ pub struct Outcome {
     pub missing_files: Vec<String>,
     /// The expectations and their results.
     pub expectations: Vec<Expected>,
-    /// The availability of the services, in order of creation.
+    /// Docker's count of the running tasks of each service, in order of creation. `verdict.uptime` says when they answered.
     pub services: Vec<Availability>,
     /// The results of client requests.
     pub traffic: Vec<TrafficView>,
@@ -189,6 +192,7 @@ impl Outcome {
         let observed = observer.findings().into_iter().map(RatedFinding::from);
         let unmet = problems.iter().filter_map(Problem::unmet);
         verdict.note("run", unmet.chain(observed));
+        verdict.note_causes(simulation.swarm(), SimTime::ZERO, uptime::of(simulation));
         Self {
             verdict,
             fingerprint: simulation.fingerprint(),
@@ -225,6 +229,40 @@ impl Outcome {
         };
         findings().filter(move |it| {
             it.kind == FindingKind::Locked || it.kind.is_event() && !stays_down(it)
+        })
+    }
+
+    /// The chains of causes that say more than the [`incidents`](Self::incidents) and the problems do. Of the rounds of a
+    /// restart loop, it has only the first.
+    pub fn other_causes(&self) -> impl Iterator<Item = &CauseChain> {
+        let shown = self.incidents().filter_map(|it| it.cause.as_deref());
+        let shown: FlatSet<_> = shown
+            .map(|it| (it.from_ns, it.effect, &it.subject))
+            .collect();
+        let loops = self
+            .verdict
+            .findings
+            .iter()
+            .filter(|it| it.kind == FindingKind::Loop);
+        let mut is_first: FlatMap<_, _> = loops.map(|it| (&it.subject.name, true)).collect();
+        let chains = self.verdict.causes.iter().map(|it| &**it);
+        chains.filter(move |it| {
+            let is_plain_shortage = it.triggers.is_empty() && !it.is_over && !it.parts.is_empty();
+            !is_plain_shortage
+                && !shown.contains(&(it.from_ns, it.effect, &it.subject))
+                && (it.parts.is_empty()
+                    || is_first.get_mut(&&it.subject).is_none_or(std::mem::take))
+        })
+    }
+
+    /// The services that have lacked available tasks for longer than any one chain of causes says.
+    pub fn totals(&self) -> impl Iterator<Item = &ServiceUptime> {
+        let index = ChainIndex::new(&self.verdict.causes);
+        self.verdict.uptime.iter().filter(move |service| {
+            let is_whole = |it: &CauseChain| {
+                it.effect != EffectKind::LateStart && it.lasting_ns == service.short_ns
+            };
+            service.lowest.is_some() && index.longest(&service.service, &is_whole).is_none()
         })
     }
 

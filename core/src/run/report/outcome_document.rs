@@ -48,16 +48,30 @@ pub fn document(outcome: &Outcome, story: Story<'_>, is_strict: bool) -> Documen
     let problems: Vec<ListItem> = outcome.problems.iter().map(problem).collect();
     let is_empty = problems.is_empty();
     section("Problems", DocumentPart::List(problems), is_empty);
-    let findings: Vec<ListItem> = outcome.incidents().map(RatedFinding::item).collect();
+    let mut findings: Vec<ListItem> = outcome.incidents().map(RatedFinding::item).collect();
+    findings.extend(
+        outcome.other_causes().map(|it| {
+            ListItem::judged(Rating::Warning, it.message.to_string()).with(it.part_lines())
+        }),
+    );
+    findings.extend(
+        outcome
+            .totals()
+            .map(|it| ListItem::judged(Rating::Warning, it.to_string())),
+    );
     let is_empty = findings.is_empty();
     section("Findings", DocumentPart::List(findings), is_empty);
     let expectations: Vec<ListItem> = outcome.expectations.iter().map(expectation).collect();
     let is_empty = expectations.is_empty();
     section("Expectations", DocumentPart::List(expectations), is_empty);
-    let chart = Chart::of(&outcome.services, SimTime::default(), outcome.ended_at_ns);
+    let chart = Chart::of_uptime(
+        &outcome.verdict.uptime,
+        SimTime::default(),
+        outcome.ended_at_ns,
+    );
     let is_empty = chart.lines.is_empty();
     section(
-        "Services that lack tasks for a while",
+        "Available tasks over time",
         DocumentPart::Chart(chart),
         is_empty,
     );

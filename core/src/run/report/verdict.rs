@@ -3,12 +3,14 @@
 use serde::{Deserialize, Serialize};
 
 pub use super::assumption::AssumptionKind;
+use super::cause::CauseChain;
 pub use super::certainty::{Certainty, CertaintyKind, Odds};
 use super::document::{Document, DocumentPart, ListItem, Rating, TestCase};
 pub use super::engine_bugs::BugExposure;
 use super::finding::RatedFinding;
 use super::problems::{self, Problem};
 pub use super::races::DecidingRace;
+use super::uptime::ServiceUptime;
 use super::{engine_bugs, races, routes};
 use crate::base::collections::{FlatSet, StableSort as _};
 use crate::base::credentials::{TextKind, masked};
@@ -22,6 +24,7 @@ use crate::shell::is_inert_system_file;
 use crate::state::context::{Context, GapKind};
 use crate::state::observed::INFO;
 use crate::state::registry::{assumed_version, doubts, image_of, uses_well_known};
+use std::sync::Arc;
 
 /// The text of an assumption names this many subjects.
 const SUBJECTS_SHOWN: usize = 4;
@@ -44,6 +47,12 @@ pub struct Verdict {
     /// What is wrong with the swarm, the worst first.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub findings: Vec<RatedFinding>,
+    /// When each service was available to its clients. Only the verdict on one run has it, and not that of a search.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub uptime: Vec<ServiceUptime>,
+    /// What has set off the outages and the other effects of that run, in order of time.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub causes: Vec<Arc<CauseChain>>,
     /// How much of all that is left to chance a search has tried. Only `check` has it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub certainty: Option<Certainty>,
@@ -146,6 +155,8 @@ impl Verdict {
             cut_short: Vec::new(),
             assumed: Vec::new(),
             findings: Vec::new(),
+            uptime: Vec::new(),
+            causes: Vec::new(),
             certainty: None,
             races: Vec::new(),
             unfollowed: Vec::new(),
@@ -296,6 +307,8 @@ impl Verdict {
             errors: Vec::new(),
             not_simulated: Vec::new(),
             findings: Vec::new(),
+            uptime: Vec::new(),
+            causes: Vec::new(),
             // They may be meant for the failures.
             unfollowed: Vec::new(),
             ..self.clone()

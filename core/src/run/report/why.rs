@@ -4,6 +4,7 @@ use std::fmt::{self, Write as _};
 
 use serde::Serialize;
 
+use super::cause::{self, CauseChain, EffectKind};
 use super::life::{self, Life};
 use super::races::{self, DecidingRace};
 use super::stalls::{self, Stall, StallKind};
@@ -65,6 +66,42 @@ pub fn ask(simulation: &Simulation, task: &str) -> Result<Why, String> {
         stalls,
         races,
     })
+}
+
+/// The answer about a task, with the causes of what has gone wrong with its service.
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", schemars(rename = "Why"))]
+#[non_exhaustive]
+pub struct WhyWithCauses {
+    /// The answer about the task.
+    #[serde(flatten)]
+    pub why: Why,
+    /// The chains of causes of its service, in order of time.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub causes: Vec<CauseChain>,
+}
+
+/// Explains a task as [`ask`] does, and adds the chains of causes of its service.
+pub fn ask_with_causes(simulation: &Simulation, task: &str) -> Result<WhyWithCauses, String> {
+    let why = ask(simulation, task)?;
+    let store = &simulation.swarm().kernel.store;
+    let service = simulation
+        .find_task(task)
+        .and_then(|it| store.service(store.task(it.task)?.service_id?));
+    let mut causes = cause::of(simulation);
+    causes.retain(|it| {
+        !matches!(it.effect, EffectKind::Quorum | EffectKind::Command)
+            && service.is_some_and(|own| own.name() == it.subject)
+    });
+    Ok(WhyWithCauses { why, causes })
+}
+
+impl fmt::Display for WhyWithCauses {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.why.fmt(f)?;
+        self.causes.iter().try_for_each(|it| writeln!(f, "\n{it}"))
+    }
 }
 
 /// The answer as text.

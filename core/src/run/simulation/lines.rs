@@ -9,6 +9,7 @@ use crate::base::collections::FlatMap;
 use crate::base::time::SimTime;
 use crate::docker::cli::{CommandOutput, Failure};
 use crate::run::scenario::Step;
+use crate::swarm::cause_log::StepOrigin;
 
 /// A command that failed unexpectedly, or that succeeded although its step has `fails: true`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -112,6 +113,13 @@ impl Lines {
         {
             open.flaw = Some(Arc::new(flaw));
         }
+    }
+
+    /// Returns where a running command comes from, and its text.
+    pub(super) fn origin(&self, process: u32) -> Option<(StepOrigin, &str)> {
+        let open = self.open.get(&process)?;
+        let line = open.place.map_or(0, |(line, _)| line);
+        Some((StepOrigin { at: open.at, line }, &open.command))
     }
 
     /// Whether a running command is a step of the scenario.

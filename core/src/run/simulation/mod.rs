@@ -153,10 +153,10 @@ impl Simulation {
         self.history.world().is_quiet()
     }
 
-    /// Whether nothing is left that changes the swarm by itself. Clients may still send requests,
-    /// and expectations may still be open.
+    /// Whether nothing is left that changes the swarm by itself, and no task is still warming up. Clients may still send
+    /// requests, and expectations may still be open.
     pub fn is_settled(&self) -> bool {
-        self.swarm().kernel.queue.is_quiet()
+        self.history.world().is_settled()
     }
 
     /// Whether a container can fail because another one has gone.

@@ -158,6 +158,7 @@ pub(super) fn stage(
     let mut stage = Stage::new(swarm, machines, scenario, steps);
     stage.account = Account::new(&scenario.traffic, !options.forget_past);
     stage.supervise();
+    stage.swarm.close_moment();
     Ok(stage)
 }
 

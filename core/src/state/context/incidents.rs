@@ -6,6 +6,7 @@ use crate::base::collections::FlatMap;
 use crate::base::ids::ServiceId;
 use crate::base::time::SimTime;
 use crate::state::engine::bugs::EngineBug;
+use crate::state::message::{Message, cause, fault, finding};
 
 /// A task that has moved away from the data in its volume.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -20,6 +21,30 @@ pub(crate) struct LeftData {
     pub(crate) old: String,
     /// If not, it finds what an earlier task has left on the new node.
     pub(crate) is_empty: bool,
+}
+
+impl LeftData {
+    /// Whether the machine has lost its disk, and joined again under its old name.
+    pub(crate) fn is_wiped(&self) -> bool {
+        self.new == self.old
+    }
+
+    pub(crate) fn message(&self) -> Message {
+        let Self {
+            task,
+            volume,
+            new,
+            old,
+            ..
+        } = self;
+        if self.is_wiped() {
+            cause::data_destroyed(task, volume, old)
+        } else if self.is_empty {
+            fault::volume_left_behind(task, volume, new, old)
+        } else {
+            finding::data_outdated(task, volume, new, old)
+        }
+    }
 }
 
 /// The incidents of a run, each with the last time at which it happened.
@@ -58,6 +83,11 @@ impl Incidents {
     pub(crate) fn left_data(&self, since: SimTime) -> impl Iterator<Item = &LeftData> {
         let recent = self.left_data.iter().filter(move |(_, at)| **at >= since);
         recent.map(|(what, _)| what)
+    }
+
+    /// Returns when a task last left its data in this way.
+    pub(crate) fn time_of(&self, left: &LeftData) -> SimTime {
+        self.left_data.get(left).copied().unwrap_or_default()
     }
 
     /// Whether an update of a service has failed and was rolled back since a moment.

@@ -58,6 +58,8 @@ messages! {
 
     /// So many of something: of tasks that are `running`, of requests that have `failed`.
     exactly(what: &str, count: u64) = "{what} {count}";
+    /// A count of serving tasks, and the healthy containers that it leaves out.
+    with_unavailable(seen: Message, count: u64) = "{seen} ({count} running but not available)";
     /// Not fewer.
     at_least(what: &str, count: u64) = "{what} at least {count}";
     /// Not more.

@@ -2,7 +2,7 @@
 
 #![expect(unreachable_pub, reason = "`messages!` declares public functions")]
 
-use super::{CommandLine, Message, messages};
+use super::{Message, messages};
 use crate::base::units::Duration;
 
 messages! {
@@ -20,6 +20,8 @@ messages! {
     tasks_of(service: &str) = "{service} at the end";
     /// A row: its tasks at the worst moment.
     fewest_of(service: &str) = "{service} at worst";
+    /// A row: the time until a service was first available.
+    start_of(service: &str) = "start of {service}";
     /// A row: its last update.
     update_of(service: &str) = "update of {service}";
     /// A row: its volumes.
@@ -45,12 +47,28 @@ messages! {
     refused() = "refused";
     /// It has not returned by the end.
     hangs() = "hangs";
-    /// Some task of a service always served.
+    /// From its start on, a service always had an available task.
     stays_up() = "stays up";
     /// None did for a while.
     down_for(lasting_ns: Duration) = "down for {lasting_ns}";
     /// None does at the end.
     stays_down() = "stays down";
+    /// A service had several outages.
+    down_often(count: u64, total_ns: Duration) = "down {count} times, {total_ns} in total";
+    /// A service is down when the run ends, though it may come back.
+    down_at_end(lasting_ns: Duration) = "down for the last {lasting_ns}";
+    /// A service had no outage, but was without tasks on purpose.
+    off_for(lasting_ns: Duration) = "off for {lasting_ns}";
+    /// No task of a service was ever available.
+    never_up() = "never up";
+    /// A service had no outage, but its first start was held up.
+    up_after(startup_ns: Duration) = "up only after {startup_ns}";
+    /// So many of the wanted tasks were available.
+    available(available: u64, wanted: u64) = "{available}/{wanted} available";
+    /// A service has never lost an available task.
+    none_lost() = "loses no replica";
+    /// Data is still on its node, but its task does not run.
+    unused() = "on disk, not in use";
     /// All requests were answered.
     none_fail() = "none fail";
     /// Some were not.
@@ -59,8 +77,6 @@ messages! {
     within(latency_ns: Duration) = "99% within {latency_ns}";
     /// So many of the wanted tasks run.
     running(running: u64, wanted: u64) = "{running} of {wanted} {running?runs|run}";
-    /// A service always had its tasks.
-    all_run() = "all run";
     /// Its tasks are on so many nodes.
     on_nodes(count: u64) = "on {count} {count?node|nodes}";
     /// An update has completed.
@@ -97,27 +113,14 @@ messages! {
 
     /// A cause that only some variants have.
     in_variants(variants: &[String], cause: Message) = "{variants}: {cause}";
+    /// A cause from another run than the one that the table shows.
+    in_worst_run(cause: Message) = "in the worst of the other runs, {cause}";
     /// The causes of several variants.
     causes(first: Message, rest: Message) = "{first}; {rest}";
-    /// Why the quorum is lost.
-    no_majority(left: u64, total: u64, needed: u64) =
-        "{left} of {total} {left?is|are} left, and a majority takes {needed}";
-    /// Why a command is refused.
-    needs_quorum() = "without a quorum, no manager takes a command";
+    /// Why a service was off.
+    switched_off(service: &str) = "{service} was scaled to 0 or removed";
     /// Why a command does not return.
     never_converges() = "what it waits for has not happened by the end";
-    /// Why tasks are missing for a while.
-    after_step(step: CommandLine, lost: u64, wanted: u64) = "after {step}, {lost} of {wanted} {lost?is|are} missing";
-    /// The same during an update.
-    stops_first(lost: u64, wanted: u64) =
-        "the update stops old tasks before new ones serve, so {lost} of {wanted} {lost?is|are} missing";
-    /// The same for a fault during such an update.
-    struck_during_update(step: CommandLine, lost: u64, wanted: u64) =
-        "{step} strikes while the update stops old tasks first, so {lost} of {wanted} {lost?is|are} missing";
-    /// How an outage has ended.
-    until_runs_on(cause: Message, node: &str) = "{cause}, until a new task runs on {node}";
-    /// Why tasks are missing for good.
-    not_replaced() = "without a quorum, no task is replaced";
     /// Why an update takes its time.
     update_stop_first(tasks: u64, at_once: u64) =
         "it replaces {tasks} {tasks?task|tasks}, {at_once} at a time, and stops each old one first";
@@ -136,6 +139,4 @@ messages! {
     not_rebalanced(nodes: u64) = "{nodes} nodes could take its tasks, but none that runs is moved";
     /// A difference that other seeds do not show.
     only_chance(runs: u64) = "chance, not the change: in {runs} runs of each, the variants do alike";
-    /// No more is known of a difference.
-    follows_from(changes: &[String]) = "it follows from {changes}";
 }

@@ -23,7 +23,7 @@ messages! {
     /// A service had no task that serves.
     outage(service: &str, lasting_ns: Duration) = "{service} is down for {lasting_ns}";
     /// It still has none.
-    still_down(service: &str) = "{service} is down: no task serves";
+    still_down(service: &str) = "{service} is down: no task is available";
     /// The one replica of a service had two containers.
     runs_twice(service: &str, lasting_ns: Duration) = "{service} runs twice for {lasting_ns}";
     /// The same, as `order: start-first` asks.

@@ -10,6 +10,7 @@
 //! A code is never reused for another meaning. To change what a message says, add a new one.
 
 mod argument;
+pub(crate) mod cause;
 pub mod check;
 pub mod cluster;
 pub mod compare;
@@ -185,6 +186,7 @@ pub fn catalog() -> impl Iterator<Item = &'static CatalogueEntry> {
         risk::CATALOG,
         tip::CATALOG,
         proxy::CATALOG,
+        cause::CATALOG,
     ];
     parts.into_iter().flatten()
 }

@@ -53,6 +53,23 @@ impl Absences {
         self.by_node.values().filter_map(|all| all.last())
     }
 
+    /// Returns the nodes whose engines hang or were killed. Their load balancers go on with what they knew last.
+    pub(crate) fn silent_nodes(&self) -> impl Iterator<Item = NodeId> {
+        let is_silent = |it: &Absence| it.back_at == SimTime::MAX && it.wiped_at == SimTime::MAX;
+        let nodes = self
+            .by_node
+            .iter()
+            .filter(move |(_, all)| all.last().is_some_and(is_silent));
+        nodes.map(|(&node, _)| node)
+    }
+
+    /// Returns the start of an absence that has no end yet. For an engine that is stopping, that is in the future.
+    pub(crate) fn absent_from(&self, node: NodeId) -> Option<SimTime> {
+        let last = self.of(node).last();
+        last.filter(|it| it.back_at == SimTime::MAX)
+            .map(|it| it.from)
+    }
+
     /// The number of changes so far.
     pub(crate) fn changes(&self) -> u64 {
         self.changes

@@ -154,6 +154,25 @@ impl HostNetwork {
         })
     }
 
+    /// Returns the hosts that are partitioned or have a closed port, perhaps repeated.
+    pub(crate) fn impaired_hosts(&self) -> impl Iterator<Item = NodeId> {
+        let cut = self.open_cuts().flat_map(|it| &it.partition.from);
+        cut.chain(&self.data_blocked).copied()
+    }
+
+    /// Returns since when the gossip of a host has not reached the other hosts, if it does not now.
+    pub(crate) fn gossip_cut_since(&self, host: NodeId) -> Option<SimTime> {
+        let own = self
+            .open_cuts()
+            .filter(|it| it.partition.from.contains(&host));
+        own.map(|it| it.from).min()
+    }
+
+    fn open_cuts(&self) -> impl Iterator<Item = &GossipCut> {
+        let cuts = self.gossip_cuts.iter();
+        cuts.filter(|it| it.until == SimTime::MAX && it.partition.to.is_none())
+    }
+
     /// Whether messages from one host arrive at another.
     pub fn reaches(&self, from: NodeId, to: NodeId) -> bool {
         from == to

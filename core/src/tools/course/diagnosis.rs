@@ -277,7 +277,7 @@ pub(super) fn guess(swarm: &Swarm, service: &Service, language: &str) -> Option<
         let mut tasks = context
             .store
             .tasks_of_service(service.id)
-            .filter(|it| swarm.serves(it));
+            .filter(|it| swarm.is_healthy(it));
         let table = swarm.proxies.table(swarm.cluster(), tasks.next()?, false)?;
         table.all_doubts().iter().next().map(|it| (*it).to_owned())
     })?;

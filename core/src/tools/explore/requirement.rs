@@ -10,14 +10,14 @@ use std::fmt;
 use serde::Serialize;
 
 use super::check::Case;
-use super::undisturbed::{Undisturbed, served_since};
+use super::undisturbed::{Undisturbed, running_since};
 use crate::base::collections::StableSort as _;
 use crate::base::diagnostic::{Diagnostics, Span};
 use crate::base::time::{SimTime, briefly};
 use crate::base::units::Duration;
 use crate::base::yaml::ScalarPlace;
 use crate::run::report::availability::{Availability, Point};
-use crate::run::report::finding::{FindingKind, RatedFinding, left_data, outage_remedy};
+use crate::run::report::finding::{FindingKind, RatedFinding, outage_remedy};
 use crate::run::report::outcome::Update;
 use crate::run::scenario::{
     Claim, Count, Expectation, ParsedScenario, ServiceClaim, TrafficClaim, Translated, When,
@@ -177,7 +177,7 @@ fn own(scenario: &ParsedScenario) -> Vec<Judged> {
 /// The general requirements.
 fn implied(run: &Undisturbed) -> Vec<Judged> {
     let services = run.outcome.services.iter();
-    let mut promises: Vec<Judged> = services.flat_map(of_service).collect();
+    let mut promises: Vec<Judged> = services.flat_map(|it| of_service(it, run)).collect();
     for update in &run.outcome.updates {
         if update.took_ns.is_some() {
             promises.push(ends(update));
@@ -209,24 +209,28 @@ fn implied(run: &Undisturbed) -> Vec<Judged> {
 }
 
 /// A service that exists at the end stays available and recovers; a single task stays single.
-fn of_service(service: &Availability) -> Vec<Judged> {
-    let (Some(from), Some(last)) = (served_since(service), service.series.last()) else {
+fn of_service(service: &Availability, run: &Undisturbed) -> Vec<Judged> {
+    let (Some(from), Some(last)) = (running_since(service), service.series.last()) else {
         return Vec::new();
     };
     let is_one = |point: &Point| point.running.max(point.desired) <= 1;
     let is_single = service.series.iter().all(is_one);
+    let since = run
+        .available_since
+        .get(&service.id)
+        .map_or(from, |&since| since.max(from));
     of_serving(
         &service.service,
-        from,
+        [from, since],
         Count::Exactly(last.running),
         is_single,
     )
 }
 
-/// The same for a service that serves from a moment on, with so many tasks in the end.
+/// The requirements of a service that runs from one moment on, is available from another, and ends with so many tasks.
 pub(super) fn of_serving(
     service: &str,
-    from: SimTime,
+    [runs_from, available_from]: [SimTime; 2],
     last: Count,
     is_single: bool,
 ) -> Vec<Judged> {
@@ -240,16 +244,16 @@ pub(super) fn of_serving(
         judged(promise, when, Claim::Service(claim))
     };
     let between = |at_least, at_most| Count::Between { at_least, at_most };
-    let always = When::Always { from, to: None };
+    let always = |from| When::Always { from, to: None };
     let served = Requirement::Served { service: name() };
     let recovers = Requirement::Recovers { service: name() };
     let mut promises = vec![
-        serving(always, served, between(Some(1), None)),
+        serving(always(available_from), served, between(Some(1), None)),
         serving(When::End, recovers, last),
     ];
     if is_single {
         let alone = Requirement::Alone { service: name() };
-        promises.push(serving(always, alone, between(None, Some(1))));
+        promises.push(serving(always(runs_from), alone, between(None, Some(1))));
     }
     promises
 }
@@ -361,7 +365,10 @@ impl Judged {
                     .map(|it| store.tasks_of_service(it.id));
                 judgement().outcome == ExpectationOutcome::Fails
                     && judgement().at == Some(self.from)
-                    && tasks.into_iter().flatten().any(|it| run.swarm().serves(it))
+                    && tasks
+                        .into_iter()
+                        .flatten()
+                        .any(|it| run.swarm().is_available(it))
             }
             (Requirement::Answered { .. }, Some(claim @ Claim::Traffic(traffic))) => {
                 !matches!(
@@ -386,7 +393,7 @@ impl Judged {
     pub(super) fn cost(&self, number: usize, run: &Simulation) -> Option<Cost> {
         if let Requirement::KeepsData { service } = &self.promise {
             let mut left = run.swarm().kernel.incidents.left_data(self.from);
-            let message = left_data(left.find(|it| it.service == *service)?);
+            let message = left.find(|it| it.service == *service)?.message();
             return Some(Cost::new(0, message, self.promise.remedy()));
         }
         let judgement = &run.judgements()[number];

@@ -2,19 +2,20 @@
 //! and the outcome that other runs are compared with.
 
 use super::unrest::Unrest;
-use crate::base::collections::FlatSet;
+use crate::base::collections::{FlatMap, FlatSet};
 use crate::base::diagnostic::Diagnostics;
+use crate::base::ids::ServiceId;
 use crate::base::time::{MILLISECOND, SECOND, SimTime};
 use crate::run::report::availability::{Availability, AvailabilityWatch};
 use crate::run::report::finding::{SwarmFinding, SwarmObserver};
 use crate::run::report::outcome::Outcome;
 use crate::run::scenario::{Expectation, ParsedScenario, When};
-use crate::run::simulation::{End, Prepared, RunOptions, Simulation};
+use crate::run::simulation::{End, Prepared, RunLimit, RunOptions, Simulation};
 use crate::state::context::RecordKind;
 use crate::state::model::TaskState;
 use crate::state::store::Change;
 use crate::swarm::local_data::has_local_volume;
-use crate::tools::rehearse::{FailureDomain, unfinished_jobs};
+use crate::tools::rehearse::{FailureDomain, PATIENCE_NS, unfinished_jobs};
 
 /// Moments are rounded to tenths of a second.
 const GRID_NS: u64 = 100 * MILLISECOND;
@@ -42,6 +43,8 @@ pub(super) struct Undisturbed {
     pub(super) findings: Vec<SwarmFinding>,
     /// The services whose tasks could move away from a local volume.
     pub(super) stateful: Vec<String>,
+    /// Since when services have been available without interruption, once the last tasks have warmed up.
+    pub(super) available_since: FlatMap<ServiceId, SimTime>,
 }
 
 impl Undisturbed {
@@ -89,7 +92,11 @@ impl Undisturbed {
             changes.retain(|&at| at <= unrest.rests_at.max(served_at) + GRID_NS);
             outcome.verdict.cut_short.push(unrest.gap());
         }
-        changes.extend(changes.last().map(|&last| last + REST_NS));
+        let available_since = available_since(&ended);
+        // A failure only tests a service that is available by then.
+        let warm_at = available_since.values().max().filter(|_| unrest.is_none());
+        let warm_at = SimTime(warm_at.map_or(0, |at| at.as_nanos().next_multiple_of(GRID_NS)));
+        changes.extend(changes.last().map(|&last| (last + REST_NS).max(warm_at)));
         if skips_noise && scenario.steps.iter().all(|it| it.at > SimTime::ZERO) {
             changes.retain(|&at| at > SimTime::ZERO);
         }
@@ -131,10 +138,22 @@ impl Undisturbed {
                 .after_waiting(end == End::Overtime)
                 .findings(),
             stateful: stateful.map(|it| it.name().to_owned()).collect(),
+            available_since,
             outcome,
             unrest,
         })
     }
+}
+
+fn available_since(ended: &Simulation) -> FlatMap<ServiceId, SimTime> {
+    let mut warm = ended.fork();
+    let limit = RunLimit::until(ended.moment().time + PATIENCE_NS);
+    warm.run_while(limit, |it| it.swarm().warming_tasks().next().is_some());
+    let spells = warm.swarm().spells();
+    let services = spells.availability.services();
+    services
+        .filter_map(|(id, history)| Some((id, history.available_since()?)))
+        .collect()
 }
 
 fn first_served(outcome: &Outcome) -> SimTime {
@@ -152,7 +171,7 @@ fn spread(all: &[SimTime], count_max: usize) -> impl Iterator<Item = SimTime> {
 }
 
 /// Since when a service has had a running task without interruption, up to the end.
-pub(super) fn served_since(service: &Availability) -> Option<SimTime> {
+pub(super) fn running_since(service: &Availability) -> Option<SimTime> {
     let mut since = None;
     for point in &service.series {
         if point.running == 0 {

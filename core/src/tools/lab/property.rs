@@ -16,7 +16,8 @@ use crate::run::scenario::{
 pub struct Property(Claim);
 
 impl Property {
-    /// So many tasks serve: `Property::serving("web", 1..)`.
+    /// So many tasks serve: `Property::serving("web", 1..)`. The lower bound counts the healthy tasks that could answer a
+    /// new connection, and the upper bound every container that runs and is healthy.
     pub fn serving(service: &str, count: impl RangeBounds<u64>) -> Self {
         Self(Claim::Service(ServiceClaim {
             service: service.to_owned(),

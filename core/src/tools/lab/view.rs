@@ -3,9 +3,9 @@
 use serde::Serialize;
 
 use super::error::Error;
-use super::session::unknown;
+use super::session::{Session, unknown};
 use crate::run::report::rooms::NodeCapacity;
-use crate::state::model::{Availability, Labels, NodeRole, NodeState, Service};
+use crate::state::model::{Availability, Labels, NodeRole, NodeState, Service, Task};
 use crate::swarm::Swarm;
 
 /// The cluster at one moment, as an invariant sees it.
@@ -32,17 +32,28 @@ pub struct NodeSnapshot {
     pub cpu_free_nano: i64,
     /// The memory that no task reserves.
     pub memory_free_bytes: i64,
-    /// The service of each task that serves on it.
+    /// The service of each task on it whose container runs and is healthy.
     pub serving: Vec<String>,
+    /// The service of each task on it that could answer a new connection.
+    pub available: Vec<String>,
 }
 
 impl ClusterSnapshot<'_> {
     /// The number of tasks of a service whose containers run and are healthy, whatever the managers know.
     pub fn serving(&self, service: &str) -> Result<usize, Error> {
-        Ok(self
-            .swarm
-            .serving_nodes(find_service(self.swarm, service)?)
-            .count())
+        self.count(service, Swarm::is_healthy)
+    }
+
+    /// The number of tasks of a service that could answer a new connection. Unlike [`serving`](Self::serving), it leaves
+    /// out tasks that do not listen yet, have left the load balancer or are cut off.
+    pub fn available(&self, service: &str) -> Result<usize, Error> {
+        self.count(service, Swarm::is_available)
+    }
+
+    fn count(self, service: &str, counts: fn(&Swarm, &Task) -> bool) -> Result<usize, Error> {
+        let service = find_service(self.swarm, service)?;
+        let tasks = self.swarm.kernel.store.tasks_of_service(service.id);
+        Ok(tasks.filter(|it| counts(self.swarm, it)).count())
     }
 
     /// The names of the services.
@@ -60,9 +71,14 @@ impl ClusterSnapshot<'_> {
         let store = &self.swarm.kernel.store;
         let nodes = store.nodes().map(|node| {
             let room = NodeCapacity::of(store, node);
-            let tasks = store
-                .tasks_of_node(node.id)
-                .filter(|it| self.swarm.serves(it));
+            let services = |counts: fn(&Swarm, &Task) -> bool| {
+                let tasks = store
+                    .tasks_of_node(node.id)
+                    .filter(|it| counts(self.swarm, it));
+                tasks
+                    .filter_map(|it| Some(store.service(it.service_id?)?.name().to_owned()))
+                    .collect()
+            };
             NodeSnapshot {
                 role: node.role,
                 state: node.status.state,
@@ -71,12 +87,19 @@ impl ClusterSnapshot<'_> {
                 cpu_free_nano: room.cpu_free_nano(),
                 memory_free_bytes: room.memory_free_bytes(),
                 name: room.node,
-                serving: tasks
-                    .filter_map(|it| Some(store.service(it.service_id?)?.name().to_owned()))
-                    .collect(),
+                serving: services(Swarm::is_healthy),
+                available: services(Swarm::is_available),
             }
         });
         nodes.collect()
+    }
+}
+
+impl Session {
+    /// The number of tasks of a service that could answer a new connection; see [`ClusterSnapshot::available`].
+    pub fn available(&self, service: &str) -> Result<usize, Error> {
+        let swarm = self.simulation().swarm();
+        ClusterSnapshot { swarm }.available(service)
     }
 }
 

@@ -35,7 +35,7 @@ pub fn document_without_script(maintenance: &Maintenance, others: &[Maintenance]
     };
     section("Needs attention", trouble(maintenance));
     section("Does not recover", lasting(maintenance));
-    section("Without a running task for a while", unserved(maintenance));
+    section("Down for a while", unserved(maintenance));
     section("Fewer tasks than before for a while", short(maintenance));
     parts.extend(RouteResult::section(&maintenance.routes));
     let is_told = |it: &RatedFinding| {
@@ -54,9 +54,11 @@ pub fn document_without_script(maintenance: &Maintenance, others: &[Maintenance]
     parts.extend(maintenance.verdict.other_findings(is_told, true));
 
     let until = SimTime(maintenance.began_at.as_nanos() + maintenance.duration_ns);
-    let chart = Chart::of(&maintenance.services, maintenance.began_at, until);
+    let chart = Chart::of_uptime(&maintenance.verdict.uptime, maintenance.began_at, until);
     if !chart.lines.is_empty() {
-        parts.push(DocumentPart::Heading("Running tasks over time".to_owned()));
+        parts.push(DocumentPart::Heading(
+            "Available tasks over time".to_owned(),
+        ));
         parts.push(DocumentPart::Chart(chart));
     }
     if !others.is_empty() {

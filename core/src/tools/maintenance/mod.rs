@@ -96,7 +96,7 @@ pub struct Maintenance {
     pub routes: Vec<RouteResult>,
     /// Services that lack tasks when everything is done, and did not before.
     pub short: Vec<Shortfall>,
-    /// The running tasks of each service over time.
+    /// The running tasks of each service over time, as Docker counts them. `verdict.uptime` has the available ones.
     pub services: Vec<availability::Availability>,
     /// Whether it passes, and what that rests on.
     pub verdict: Verdict,
@@ -242,7 +242,6 @@ impl Rehearsal {
             watch.see(&record);
         }
         watch.begin_anew(began_at);
-        watch.await_warm_ups(&simulation.swarm().kernel.settings);
         Ok(Self {
             simulation,
             watch,

@@ -4,6 +4,7 @@ use serde::Serialize;
 
 use super::{Error, Maintenance};
 use crate::base::collections::StableSort as _;
+use crate::base::time::SECOND;
 use crate::state::model::{Node, NodeRole, NodeState, TaskState};
 use crate::swarm::Swarm;
 
@@ -141,7 +142,8 @@ fn harm(maintenance: &Maintenance) -> [u64; 7] {
     [
         turns().filter(|turn| turn.loses_quorum()).count() as u64,
         turns().map(|turn| turn.left_behind.len() as u64).sum(),
-        unserved.map(|one| one.down_ns).sum(),
+        // A few milliseconds of downtime must not outweigh failed requests.
+        unserved.map(|one| one.down_ns).sum::<u64>() / SECOND,
         maintenance.failed_requests,
         missing().map(|one| one.short_ns).sum(),
         turns().map(|turn| turn.moved_tasks).sum(),

@@ -9,13 +9,14 @@ use super::{
 use crate::base::ids::NodeId;
 use crate::base::time::SimTime;
 use crate::run::report::availability::AvailabilityWatch;
-use crate::run::report::finding::{ServiceTrouble, SwarmFinding, SwarmObserver, left_data};
+use crate::run::report::finding::{ServiceTrouble, SwarmFinding, SwarmObserver};
+use crate::run::report::uptime::{self, ServiceUptime};
 use crate::run::report::verdict::Verdict;
 use crate::run::scenario::Action;
 use crate::run::simulation::{RunLimit, Simulation};
-use crate::state::context::RecordKind;
+use crate::state::context::{LeftData, RecordKind};
 use crate::state::message::Message;
-use crate::state::model::{Node, NodeRole, ServiceMode, Task, TaskState};
+use crate::state::model::{Node, NodeRole, Task, TaskState};
 use crate::state::store::Change;
 use crate::tools::plan::{Interruption, Shortfall};
 use crate::tools::rehearse::{self, Majority, NodeTurn, Patience, SwarmOperator, Unplaced};
@@ -49,6 +50,7 @@ impl Rehearsal {
         verdict.cut_short.extend(restless.iter().map(|it| {
             format!("what becomes of {it}: its tasks keep restarting before the maintenance starts")
         }));
+        let uptime = run.uptime(began_at);
         let mut maintenance = Maintenance {
             schema_version: SCHEMA_VERSION,
             order_by,
@@ -59,7 +61,7 @@ impl Rehearsal {
             failed_requests: counts.failed(),
             routes: run.clients.into_routes(&run.simulation),
             short: troubles.iter().filter_map(Shortfall::of).collect(),
-            services: run.of_all.services(now),
+            services: run.running.services(now),
             began_at,
             verdict,
             script: String::new(),
@@ -68,6 +70,9 @@ impl Rehearsal {
             .services
             .retain(|it| !self.restless.contains(&it.id));
         judge::judge(&mut maintenance, &troubles, events);
+        maintenance
+            .verdict
+            .note_causes(run.simulation.swarm(), began_at, uptime);
         maintenance.script = script::script(&maintenance, self.simulation.swarm(), &restless);
         maintenance
     }
@@ -106,8 +111,7 @@ impl Rehearsal {
         MaintenanceRun {
             simulation: self.simulation.fork(),
             clients,
-            of_turn: self.watch.clone(),
-            of_all: self.watch.clone(),
+            running: self.watch.clone(),
             reboot_ns: self.reboot_ns,
             patience: &self.patience,
             waited_before: rehearse::unplaced(self.simulation.swarm(), None),
@@ -119,10 +123,8 @@ impl Rehearsal {
 struct MaintenanceRun<'r> {
     simulation: Simulation,
     clients: MaintenanceClients,
-    /// The availability of services since the turn began.
-    of_turn: AvailabilityWatch,
-    /// The same since the maintenance began.
-    of_all: AvailabilityWatch,
+    /// Docker's count of running tasks since the maintenance began.
+    running: AvailabilityWatch,
     reboot_ns: u64,
     patience: &'r Patience,
     /// The tasks that waited for a node before the maintenance.
@@ -138,15 +140,11 @@ impl MaintenanceRun<'_> {
         let failed_before = self.failed_requests();
         self.clients.begin_turn(&mut self.simulation, &node);
         let failed_lines = self.simulation.failed_lines().len();
-        self.of_turn.begin_anew(from);
         let running_before = self.running_on(id);
-        let mut only_here = self.global_services();
         let turn = NodeTurn::of(self.simulation.swarm(), name);
         turn.drain(self);
         let has_drained = self.settle();
         let drained_at = self.now();
-        let elsewhere = self.global_services();
-        only_here.retain(|service| !elsewhere.contains(service));
         let moved_tasks = running_before.saturating_sub(self.running_on(id));
         let unplaced = rehearse::newly_unplaced(self.simulation.swarm(), &self.waited_before);
         let managers = (role == NodeRole::Manager).then(|| {
@@ -161,21 +159,11 @@ impl MaintenanceRun<'_> {
         turn.restore(self, from);
         let has_recovered = self.settle();
         let now = self.now();
-        let services = self
-            .of_turn
-            .services(now)
-            .into_iter()
-            .filter(|it| !self.patience.is_restless(it.id));
-        let mut interruptions: Vec<_> = services.filter_map(Interruption::of).collect();
-        // A global service wants no task on a drained node, so it lacks none, even if that was its only one.
-        interruptions.retain(|it| !only_here.contains(&it.service));
-        interruptions.extend(only_here.into_iter().map(|service| Interruption {
-            service,
-            running: 0,
-            of: 1,
-            short_ns: now.since(drained_at),
-            down_ns: now.since(drained_at),
-        }));
+        let interruptions = self
+            .uptime(from)
+            .iter()
+            .filter_map(Interruption::of)
+            .collect();
         let refusals = self.simulation.failed_lines()[failed_lines..].iter();
         Some(NodeMaintenance {
             node: name.to_owned(),
@@ -214,16 +202,11 @@ impl MaintenanceRun<'_> {
             .count() as u64
     }
 
-    /// The global services that have a running task.
-    fn global_services(&self) -> Vec<String> {
-        let store = &self.simulation.swarm().kernel.store;
-        let global = store.services().filter(|service| {
-            let mut tasks = store.tasks_of_service(service.id);
-            matches!(service.spec.mode, ServiceMode::Global)
-                && !self.patience.is_restless(service.id)
-                && tasks.any(serves)
-        });
-        global.map(|service| service.name().to_owned()).collect()
+    /// The availability since a moment of the services that do not come and go by themselves.
+    fn uptime(&self, since: SimTime) -> Vec<ServiceUptime> {
+        let mut services = uptime::since(self.simulation.swarm(), since);
+        services.retain(|it| !self.patience.is_restless(it.id));
+        services
     }
 
     /// The number of requests that have failed since the start.
@@ -238,25 +221,20 @@ impl MaintenanceRun<'_> {
             let service = context.store.service_by_name(&it.service);
             service.is_none_or(|it| !self.patience.is_restless(it.id))
         });
-        left.map(left_data).collect()
+        left.map(LeftData::message).collect()
     }
 
     /// Waits until the last change has had its effect, and the new tasks have warmed up. False if that takes too long.
     fn settle(&mut self) -> bool {
-        let has_settled = self.patience.settle(self, &|_| true);
-        if let Some(warm_at) = self.of_all.warm_at() {
-            self.go_to(warm_at.max(self.now()));
-        }
-        has_settled
+        self.patience.settle(self, &|_| true)
     }
 
     fn see_records(&mut self) {
         for record in self.simulation.take_records() {
-            self.of_turn.see(&record);
-            self.of_all.see(&record);
+            self.running.see(&record);
             if let RecordKind::Change(Change::Task(delta)) = &record.what
                 && let Some(service) = delta.object().service_id
-                && delta.before().is_some_and(serves) != delta.present().is_some_and(serves)
+                && delta.before().is_some_and(is_running) != delta.present().is_some_and(is_running)
             {
                 self.clients.see_change(service);
             }
@@ -293,6 +271,6 @@ impl SwarmOperator for MaintenanceRun<'_> {
     }
 }
 
-fn serves(task: &Arc<Task>) -> bool {
+fn is_running(task: &Arc<Task>) -> bool {
     task.status.state == TaskState::Running && task.is_wanted()
 }

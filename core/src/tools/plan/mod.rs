@@ -52,10 +52,10 @@ use crate::base::collections::FlatMap;
 use crate::base::escape::flag_field;
 use crate::base::time::MINUTE;
 use crate::docker::compose::{self, Purpose};
-use crate::run::report::availability::Availability;
 use crate::run::report::document::FileLocation;
 use crate::run::report::finding::ServiceTrouble;
 use crate::run::report::routes::RouteResult;
+use crate::run::report::uptime::ServiceUptime;
 use crate::run::report::verdict::Verdict;
 use crate::run::scenario::Scenario;
 use crate::run::simulation::Simulation;
@@ -231,7 +231,7 @@ pub struct PlanEvent {
 pub struct Interruption {
     /// The service.
     pub service: String,
-    /// The lowest number of running tasks.
+    /// The lowest number of tasks that run and can answer.
     pub running: u64,
     /// The number of tasks that ran before.
     pub of: u64,
@@ -289,18 +289,14 @@ impl Shortfall {
 
 impl Interruption {
     /// `None` if the service always had as many tasks as before.
-    pub(crate) fn of(service: Availability) -> Option<Self> {
-        let lowest = service.lowest?;
+    pub(crate) fn of(service: &ServiceUptime) -> Option<Self> {
+        let lowest = service.lowest.filter(|_| service.has_changed())?;
         Some(Self {
-            service: service.service,
-            running: lowest.running,
-            of: lowest.of,
+            service: service.service.clone(),
+            running: lowest.available,
+            of: lowest.expected,
             short_ns: service.short_ns,
-            down_ns: if lowest.running == 0 {
-                lowest.for_ns
-            } else {
-                0
-            },
+            down_ns: service.down_ns,
         })
     }
 }

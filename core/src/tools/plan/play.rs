@@ -9,9 +9,9 @@ use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::base::ids::ServiceId;
 use crate::base::time::{MINUTE, SimTime, format_duration};
 use crate::docker::compose::{self, Purpose, StackConfig};
-use crate::run::report::availability::AvailabilityWatch;
 use crate::run::report::document::FileLocation;
 use crate::run::report::finding::{ServiceTrouble, SwarmFinding, SwarmObserver};
+use crate::run::report::uptime::{self, ServiceUptime};
 use crate::run::report::verdict::Verdict;
 use crate::run::report::{picture, timeline};
 use crate::run::scenario::Scenario;
@@ -90,7 +90,7 @@ pub(super) fn play(
         ));
     }
     let guessed_placement = scenario.existing.has_guessed_placement();
-    let (interruptions, warm_at) = run.interruptions();
+    let uptime = run.uptime();
     let mut plan = DeploymentPlan {
         schema_version: SCHEMA_VERSION,
         stack: stack.clone(),
@@ -107,9 +107,9 @@ pub(super) fn play(
         refusal,
         warnings,
         changes,
-        settled_after_ns: settled_at.map(|at| at.max(warm_at).since(run.begun_at)),
+        settled_after_ns: settled_at.map(|at| at.since(run.begun_at)),
         timeline: run.events(scenario),
-        interruptions,
+        interruptions: interruptions(&uptime),
         routes,
         cut_routes,
         unplaced: with_remedies(fork, waiting(simulation, fork, stack), guessed_placement),
@@ -127,9 +127,17 @@ pub(super) fn play(
         judge::assume_unseen(&mut plan, before, scenario, config, options);
     }
     routes::compare(&mut plan, [simulation.swarm(), fork.swarm()]);
-    judge::judge(&mut plan, &troubles, run.findings(simulation, warm_at));
+    judge::judge(&mut plan, &troubles, run.findings(simulation));
+    plan.verdict.note_causes(fork.swarm(), run.begun_at, uptime);
     judge::add_spec_findings(&mut plan, fork, scenario);
     (plan, run.fork)
+}
+
+/// The services that lose available tasks, the longest outage first.
+fn interruptions(services: &[ServiceUptime]) -> Vec<Interruption> {
+    let mut all: Vec<_> = services.iter().filter_map(Interruption::of).collect();
+    all.order_by_key(|it| std::cmp::Reverse(it.down_ns));
+    all
 }
 
 /// Whether a job has begun another iteration since `before`.
@@ -183,11 +191,11 @@ impl DeploymentRun {
         service.is_some_and(|it| self.ignored.contains(&it.id))
     }
 
-    /// What the observer finds until the last task is warm, and has not found before the deployment.
-    fn findings(&self, before: &Simulation, warm_at: SimTime) -> Vec<SwarmFinding> {
-        let mut warm = self.fork.fork();
-        warm.run_until(warm_at.max(warm.moment().time));
-        let mut found = SwarmObserver::of(&warm).after_waiting(true).news(before);
+    /// What the observer finds, and has not found before the deployment.
+    fn findings(&self, before: &Simulation) -> Vec<SwarmFinding> {
+        let mut found = SwarmObserver::of(&self.fork)
+            .after_waiting(true)
+            .news(before);
         found.retain(|it| !self.ignores(&it.subject.name));
         found
     }
@@ -220,36 +228,23 @@ impl DeploymentRun {
             .filter(|it| is_ignored(it))
             .map(|it| it.id)
             .collect();
-        let last = self.own_records().last().map_or(self.begun_at, |it| it.at);
+        // The end of a warm-up leaves no record.
+        let uptime = self.uptime();
+        let changes = uptime.iter().filter_map(|it| Some(it.series.last()?.at_ns));
+        let last = changes
+            .chain(self.own_records().last().map(|it| it.at))
+            .fold(self.begun_at, SimTime::max);
         let is_updating = store
             .services()
             .any(|it| !is_ignored(it) && ServiceStatus::of(self.fork.swarm(), it).is_updating);
         (!self.ignored.is_empty() && !is_updating && now.since(last) >= CALM_NS).then_some(last)
     }
 
-    /// The services that are short of tasks meanwhile, and when the last task is past its warm-up.
-    fn interruptions(&self) -> (Vec<Interruption>, SimTime) {
-        let context = &self.fork.swarm().kernel;
-        let mut watch = AvailabilityWatch::without_series();
-        self.fork.records()[..self.first]
-            .iter()
-            .for_each(|it| watch.see(it));
-        watch.begin_anew(self.begun_at);
-        watch.await_warm_ups(&context.settings);
-        self.records().iter().for_each(|it| watch.see(it));
-        let warm_at = watch.warm_at().unwrap_or_default();
-        let mut services = watch.services(warm_at.max(self.fork.moment().time));
-        services.retain(|it| {
-            let is_done = context
-                .store
-                .service(it.id)
-                .is_some_and(|it| self.fork.swarm().runs_now_and_then(it));
-            !is_done && !self.ignored.contains(&it.id)
-        });
-        let mut all: Vec<Interruption> =
-            services.into_iter().filter_map(Interruption::of).collect();
-        all.order_by_key(|it| std::cmp::Reverse(it.down_ns));
-        (all, warm_at)
+    /// The availability of the services since the deployment.
+    fn uptime(&self) -> Vec<ServiceUptime> {
+        let mut services = uptime::since(self.fork.swarm(), self.begun_at);
+        services.retain(|it| !self.ignored.contains(&it.id));
+        services
     }
 
     fn events(&self, scenario: &Scenario) -> Vec<PlanEvent> {

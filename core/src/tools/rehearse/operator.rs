@@ -101,13 +101,18 @@ impl Patience {
             let before = now(operator);
             operator.go_to(before + POLL_NS);
             let run = operator.simulation();
-            if self.has_its_tasks(run.swarm()) && also(run) {
+            if self.has_its_tasks(run.swarm()) && !self.awaits_warm_up(run.swarm()) && also(run) {
                 return true;
             } else if now(operator) == before {
                 break;
             }
         }
         false
+    }
+
+    fn awaits_warm_up(&self, swarm: &Swarm) -> bool {
+        let mut services = swarm.warming_tasks().filter_map(|it| it.service_id);
+        services.any(|it| !self.is_restless(it))
     }
 
     /// What the script of a maintenance waits for: a drained node runs nothing, and each task runs that has a node.

@@ -92,7 +92,9 @@ export class Experiment {
 
   /** Shortly before the first step that meets running tasks: the scene is set, and nothing is given away. */
   get opening(): number {
-    const starts = this.columns.flatMap(({ series }) => series[0]?.series.find((one) => one.running > 0)?.at_ns ?? []);
+    const starts = this.columns.flatMap(
+      ({ series }) => series[0]?.series.find((one) => one.available > 0)?.at_ns ?? [],
+    );
     const step = this.steps.find(({ line }) => line.at_ns > Math.max(0, ...starts));
     return Math.max(0, (step?.line.at_ns ?? 0) - LEAD_NS);
   }

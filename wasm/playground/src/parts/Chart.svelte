@@ -96,7 +96,7 @@
   let top = $derived.by(() => {
     let most = 1;
     for (const one of player.series) {
-      for (const point of one.series) most = Math.max(most, point.running, point.desired);
+      for (const point of one.series) most = Math.max(most, point.available, point.desired);
     }
     return most;
   });
@@ -119,7 +119,7 @@
       return {
         id: one.id,
         paint: colour(one.id),
-        running: path((point) => point.running),
+        running: path((point) => point.available),
         desired: path((point) => point.desired),
       };
     });
@@ -162,7 +162,9 @@
       swarm.series.flatMap((one) => {
         const point = one.series.findLast((candidate) => candidate.at_ns <= known);
         // A service that was removed has nothing to say any more.
-        return point && point.running + point.desired > 0 ? [`${one.service} ${point.running}/${point.desired}`] : [];
+        return point && point.available + point.desired > 0
+          ? [`${one.service} ${point.available}/${point.desired}`]
+          : [];
       });
     const requests = (swarm: Player) => {
       const second = swarm.pulse.find((one) => one.from_ns <= known && known < one.from_ns + one.length_ns);

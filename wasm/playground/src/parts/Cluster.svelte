@@ -184,7 +184,7 @@
             {#if lows.has(service.id)}
               {@const low = lows.get(service.id)}
               <button class="low" onclick={() => player.seek(low?.at_ns ?? 0)} title={t.fewestAbout}>
-                {t.fewest(low?.running ?? 0, clock(low?.at_ns ?? 0, 1))}
+                {t.fewest(low?.available ?? 0, clock(low?.at_ns ?? 0, 1))}
               </button>
             {/if}
             {#each service.ports as port, index (index)}

@@ -21,6 +21,7 @@ use crate::state::context::Context;
 use crate::state::engine::{BoundPort, check_start};
 use crate::state::model::{MountType, Task};
 use crate::swarm::Swarm;
+use crate::swarm::cause_log::ContainerSetback;
 
 /// The stop timeout of a container that has none of its own, such as that of a task.
 const STOP_TIMEOUT_S: i64 = 10;
@@ -217,6 +218,11 @@ pub(super) fn signal(
         it.container.end.map(|(at, _)| at)
     });
     let end = end.unwrap_or_else(|| {
+        if number == KILL {
+            swarm.note_struck(id, ContainerSetback::Killed);
+        } else if is_ending || grace_ns.is_some() {
+            swarm.note_struck(id, ContainerSetback::Signalled);
+        }
         swarm.with_agent(at, |context, agent| match grace_ns {
             _ if is_ending => agent.stop(context, id, &text, grace_ns),
             Some(grace_ns) => agent.kill_after(context, id, grace_ns),
@@ -356,6 +362,9 @@ pub(in crate::docker) fn set_paused(
         swarm.with_agent(at, |context, agent| {
             agent.change_container(context, task, change);
         });
+        if paused {
+            swarm.note_struck(task, ContainerSetback::Paused);
+        }
         swarm.standalones_mut().has_changed = true;
     }
     Ok(Completion::At(now))

@@ -218,6 +218,9 @@ fn a_task_that_waits() {
                0.000s  created
                0.000s  pending
                0.050s  pending: no suitable node (insufficient resources on 3 nodes)
+
+            big has never been available.
+              1s  so far, and big.1 is pending with "no suitable node (insufficient resources on 3 nodes)"
             [1s] manager1$ explain big.1 at 0s
             At 0.000s:
             big.1 cannot be placed. SwarmKit says:

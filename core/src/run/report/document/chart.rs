@@ -5,6 +5,7 @@ use std::fmt::Write as _;
 use crate::base::escape;
 use crate::base::time::{SECOND, SimTime, format_duration};
 use crate::run::report::availability::{Availability, Point};
+use crate::run::report::uptime::ServiceUptime;
 
 /// Running and wanted tasks of services over time.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -34,7 +35,21 @@ const NAME_WIDTH: u32 = 190;
 const PLOT_WIDTH: u32 = 640;
 
 impl Chart {
-    /// A chart of the services that lack tasks at some time.
+    /// A chart of the available tasks of the services that lack some for a while.
+    pub fn of_uptime(services: &[ServiceUptime], from: SimTime, until: SimTime) -> Self {
+        let services = services.iter().filter(|it| it.lowest.is_some());
+        let lines = services.map(|it| ChartRow {
+            name: it.service.clone(),
+            points: it.chart_points(),
+        });
+        Self {
+            from,
+            until,
+            lines: lines.collect(),
+        }
+    }
+
+    /// A chart of the running tasks, as Docker counts them, of the services that lack some for a while.
     pub fn of(services: &[Availability], from: SimTime, until: SimTime) -> Self {
         let services = services.iter().filter(|service| service.lowest.is_some());
         let lines = services.map(|service| ChartRow {
@@ -88,7 +103,7 @@ impl Chart {
         let height = ROW_HEIGHT * u32::try_from(self.lines.len()).unwrap_or(0) + 22;
         let width = NAME_WIDTH + PLOT_WIDTH;
         let mut svg = format!(
-            "<svg class=\"chart\" viewBox=\"0 0 {width} {height}\" role=\"img\" aria-label=\"Running \
+            "<svg class=\"chart\" viewBox=\"0 0 {width} {height}\" role=\"img\" aria-label=\"The \
              tasks of services over time\">\n"
         );
         for (row, line) in (0_u32..).zip(&self.lines) {

@@ -152,7 +152,7 @@ fn a_page_needs_nothing_else() {
         <li class="bad">shop_db: 5s, with @worker1<br><small>no suitable node (insufficient resources on 3 nodes)</small></li>
         <li>shop_web keeps 2 of 3</li>
         </ul>
-        <svg class="chart" viewBox="0 0 830 56" role="img" aria-label="Running tasks of services over time">
+        <svg class="chart" viewBox="0 0 830 56" role="img" aria-label="The tasks of services over time">
         <text x="180" y="22" text-anchor="end">web</text>
         <path class="running" d="M190 6H382V22H510V30H702V6H830V30H190Z"/><path class="wanted" d="M190 6H382V6H510V6H702V6H830"/>
         <text x="190" y="50">0</text><text x="830" y="50" text-anchor="end">10s</text>

@@ -82,7 +82,7 @@ findings! {
     RestartsUsedUp "restarts-used-up" or MISSING, Service, High..=Critical;
     /// Tasks end and are replaced again and again.
     Loop "loop", Service, High..=Critical;
-    /// No task of a service serves: for less than 5 s, less than a minute, or longer.
+    /// No task of a service is available: for less than 5 s, less than a minute, or longer.
     Outage "outage" or DOWN, Service, Low..=High, check::spread_replicas;
     /// No majority of the managers can agree. An election does not count.
     Quorum "quorum", Swarm, High..=High, finding::more_managers;

@@ -16,7 +16,7 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 pub use kind::{FindingKind, SubjectKind};
-pub(crate) use observer::{SwarmObserver, left_data, outage_remedy, worst_first};
+pub(crate) use observer::{SwarmObserver, outage_remedy, worst_first};
 pub use observer::{of, since};
 pub use review::Advice;
 pub(crate) use review::FindingReview;
@@ -24,6 +24,7 @@ pub use severity::FindingSeverity;
 pub(crate) use severity::OUTAGE_MIN_NS;
 pub(crate) use trouble::ServiceTrouble;
 
+use super::cause::CauseChain;
 use super::document::FileLocation;
 use crate::base::time::SimTime;
 use crate::state::message::Message;
@@ -152,6 +153,9 @@ pub struct RatedFinding {
     /// The owner, ticket and expiry date of the entry that accepts it, or that did until it expired.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub acceptance: Option<Arc<Acceptance>>,
+    /// What has set it off, if it is the finding of one run and that is known.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cause: Option<Arc<CauseChain>>,
     /// What it means for the stack files, if the command was given any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) review: Option<Box<FindingReview>>,
@@ -161,6 +165,9 @@ pub struct RatedFinding {
     /// See [`SwarmFinding::lasting_ns`].
     #[serde(skip)]
     pub(crate) lasting_ns: u64,
+    /// When that time begins.
+    #[serde(skip)]
+    pub(crate) from: SimTime,
     /// For an expectation that says the same as a built-in requirement, the finding of that. They are shown as one.
     #[serde(skip)]
     pub(crate) repeats: Option<(FindingKind, FindingSubject)>,
@@ -189,6 +196,8 @@ impl From<SwarmFinding> for RatedFinding {
             acceptance: None,
             is_over: finding.is_over,
             lasting_ns: finding.lasting_ns,
+            cause: None,
+            from: finding.from,
             review: None,
             repeats: None,
             place: None,
@@ -223,6 +232,23 @@ impl RatedFinding {
 
     pub(crate) fn at(self, place: Option<FileLocation>) -> Self {
         Self { place, ..self }
+    }
+
+    /// Returns the remedy, unless the cause shows that it is beside the point. The remedy for an outage is about the loss
+    /// of a node, and need not help against an update or a failing process.
+    pub fn fitting_remedy(&self) -> Option<&Message> {
+        let fits =
+            self.kind != FindingKind::Outage || self.cause.as_ref().is_none_or(|it| it.blames_node);
+        self.remedy.as_ref().filter(|_| fits)
+    }
+
+    /// Returns the lines that follow the finding in a report: what has set it off, and how its time was spent.
+    pub fn cause_lines(&self) -> Vec<String> {
+        let Some(chain) = &self.cause else {
+            return Vec::new();
+        };
+        let reason = chain.reason.as_ref().map(|it| format!("because {it}"));
+        reason.into_iter().chain(chain.part_lines()).collect()
     }
 
     /// See [`FindingReview::is_obvious`].

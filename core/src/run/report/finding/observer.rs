@@ -2,15 +2,15 @@
 
 use super::{FindingKind, FindingSeverity, ServiceTrouble, SwarmFinding};
 use crate::base::collections::StableSort as _;
-use crate::base::ids::NodeId;
+use crate::base::ids::{NodeId, ServiceId};
 use crate::base::time::{SimTime, briefly};
 use crate::base::units::Duration;
+use crate::run::report::uptime::ServiceOutage;
 use crate::run::simulation::Simulation;
-use crate::state::context::LeftData;
-use crate::state::message::{Message, check, fault, finding as message};
+use crate::state::message::{Message, cause, check, finding as message};
 use crate::state::model::Service;
 use crate::swarm::local_data::has_local_data;
-use crate::swarm::{Spell, SpellKind, Swarm};
+use crate::swarm::{ServiceHistory, Spell, SpellKind, Swarm};
 
 /// All that has gone wrong in a run so far, and all that is wrong now and will not end by itself. There is one finding
 /// for each kind and subject, the worst first.
@@ -88,41 +88,102 @@ impl<'s> SwarmObserver<'s> {
         found
     }
 
-    /// The findings of spells and of data that was left behind. `troubles` are those of the services.
+    /// The findings of outages, of spells and of data that was left behind. `troubles` are those of the services.
     pub(crate) fn events(&self, troubles: &[ServiceTrouble]) -> Vec<SwarmFinding> {
         let swarm = self.simulation.swarm();
         let spells = swarm.spells();
         let of_quorum = spells.of_quorum().iter();
         let mut all: Vec<_> = of_quorum.filter_map(|it| self.of_spell("", it)).collect();
-        for (id, name, spell) in spells.of_services() {
-            let Some(mut finding) = self.of_spell(name, spell) else {
-                continue;
-            };
-            if let Some(service) = swarm.kernel.store.service(id)
-                && finding.kind == FindingKind::Outage
-            {
-                let mut own = troubles.iter().filter(|it| it.service == name);
-                let shortage = own.find(|it| it.kind.is_shortage()).map(|it| it.kind);
-                // Gaps are what a restart loop consists of, and what a periodic task is meant to have.
-                if shortage == Some(FindingKind::Loop) || swarm.runs_now_and_then(service) {
-                    continue;
-                }
-                // How long it has lasted so far only says when the run has ended.
-                if shortage.is_some() && spell.until.is_none() {
-                    finding.severity = FindingSeverity::High;
-                    finding.message = message::still_down(name);
-                }
-                finding.remedy = outage_remedy(swarm, service);
-            }
-            all.push(finding);
-        }
-        let left = swarm.kernel.incidents.left_data(self.since);
         all.extend(
-            left.map(|it| {
-                SwarmFinding::new(FindingKind::DataLeftBehind, &it.service, left_data(it))
-            }),
+            spells
+                .of_services()
+                .filter_map(|(name, spell)| self.of_spell(name, spell)),
         );
+        let services = spells
+            .availability
+            .services()
+            .filter(|(_, it)| it.may_have_been_down());
+        all.extend(services.flat_map(|(id, history)| self.outages(id, history, troubles)));
+        let incidents = &swarm.kernel.incidents;
+        let mut left: Vec<_> = incidents.left_data(self.since).collect();
+        // The first move stands for its service: later ones find what it has left.
+        left.order_by_key(|it| incidents.time_of(it));
+        all.extend(left.into_iter().map(|it| {
+            let mut finding =
+                SwarmFinding::new(FindingKind::DataLeftBehind, &it.service, it.message());
+            finding.remedy.take_if(|_| it.is_wiped());
+            SwarmFinding {
+                from: incidents.time_of(it),
+                ..finding
+            }
+        }));
         worst_first(all)
+    }
+
+    /// Returns a finding for each outage of a service, or one if its tasks run but have never been available.
+    fn outages(
+        &self,
+        id: ServiceId,
+        history: &ServiceHistory,
+        troubles: &[ServiceTrouble],
+    ) -> Vec<SwarmFinding> {
+        let (swarm, name) = (self.simulation.swarm(), &*history.name);
+        let service = swarm.kernel.store.service(id);
+        let mut own = troubles
+            .iter()
+            .filter(|it| service.is_some() && it.service == name);
+        let shortage = own.find(|it| it.kind.is_shortage()).map(|it| it.kind);
+        // Gaps are what a restart loop consists of, and what a periodic task is meant to have.
+        if shortage == Some(FindingKind::Loop)
+            || service.is_some_and(|it| swarm.runs_now_and_then(it))
+        {
+            return Vec::new();
+        }
+        let finding = |message| {
+            SwarmFinding::new(FindingKind::Outage, name, message).rated(FindingSeverity::High)
+        };
+        // More replicas do not help tasks that run and answer nobody.
+        let is_deaf = self.has_waited
+            && shortage.is_none()
+            && history.available_since().is_none()
+            && swarm
+                .kernel
+                .store
+                .tasks_of_service(id)
+                .any(|it| it.is_wanted() && swarm.is_alive(it));
+        if is_deaf && !history.has_started {
+            return vec![SwarmFinding {
+                remedy: None,
+                ..finding(cause::never_available(name))
+            }];
+        }
+        let remedy = service
+            .filter(|_| !is_deaf)
+            .and_then(|it| outage_remedy(swarm, it));
+        let outages = ServiceOutage::all(history, self.since, swarm.kernel.now);
+        let findings = outages.iter().map(|outage| {
+            let (lasting_ns, is_over) = (outage.lasting_ns, outage.until_ns.is_some());
+            // How long an outage without an end has lasted only says when the run has ended.
+            let one = if !is_over && (shortage.is_some() || is_deaf) {
+                finding(outage.with_place(message::still_down(name)))
+            } else {
+                let say = if is_over {
+                    message::outage
+                } else {
+                    cause::is_down
+                };
+                let message = say(name, Duration(briefly(lasting_ns)));
+                finding(outage.with_place(message)).rated(FindingSeverity::of_outage(lasting_ns))
+            };
+            SwarmFinding {
+                remedy: remedy.clone(),
+                lasting_ns,
+                from: outage.from_ns,
+                is_over,
+                ..one
+            }
+        });
+        findings.collect()
     }
 
     fn of_spell(&self, service: &str, spell: &Spell) -> Option<SwarmFinding> {
@@ -134,8 +195,6 @@ impl<'s> SwarmObserver<'s> {
         let lasting = Duration(briefly(lasting_ns));
         let finding = |kind, message| SwarmFinding::new(kind, service, message);
         let finding = match &spell.kind {
-            SpellKind::Outage => finding(FindingKind::Outage, message::outage(service, lasting))
-                .rated(FindingSeverity::of_outage(lasting_ns)),
             SpellKind::Twice => finding(
                 FindingKind::RunsTwice,
                 message::runs_twice(service, lasting),
@@ -149,10 +208,9 @@ impl<'s> SwarmObserver<'s> {
                 FindingKind::TwoWriters,
                 message::two_writers(service, storage, lasting),
             ),
-            SpellKind::NoQuorum(quorum) => {
-                let away: Vec<String> = quorum.away.iter().map(|&it| hostname(swarm, it)).collect();
+            SpellKind::NoQuorum(quorum, away) => {
                 let (left, total) = (quorum.left() as u64, quorum.total as u64);
-                let message = message::quorum_lost(lasting, &away, left, total);
+                let message = message::quorum_lost(lasting, away, left, total);
                 finding(FindingKind::Quorum, message)
             }
         };
@@ -194,16 +252,6 @@ pub(crate) fn worst_first(mut all: Vec<SwarmFinding>) -> Vec<SwarmFinding> {
 fn hostname(swarm: &Swarm, node: NodeId) -> String {
     let node = swarm.kernel.store.node(node);
     node.map_or("?", |node| node.hostname()).to_owned()
-}
-
-/// A move away from the data, in words.
-pub(crate) fn left_data(left: &LeftData) -> Message {
-    let say = if left.is_empty {
-        fault::volume_left_behind
-    } else {
-        message::data_outdated
-    };
-    say(&left.task, &left.volume, &left.new, &left.old)
 }
 
 /// What would have kept a service serving, and is not so already.

@@ -190,7 +190,7 @@ fn is_untouched(swarm: &Swarm, service: &Service) -> bool {
     let mut tasks = swarm.kernel.store.tasks_of_service(service.id);
     let count = tasks.try_fold(0, |count, task| {
         let runs = [task.desired_state, task.status.state] == [TaskState::Running; 2];
-        (runs && swarm.serves(task)).then_some(count + 1)
+        (runs && swarm.is_healthy(task)).then_some(count + 1)
     });
     count.is_some_and(|replicas| {
         replicas > 0 && service.spec.mode == ServiceMode::Replicated { replicas }

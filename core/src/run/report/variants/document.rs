@@ -111,10 +111,19 @@ impl ExperimentResult {
     pub fn parts(&self) -> Vec<DocumentPart> {
         let rows = self.shown_rows();
         let mut parts = self.tables(rows);
-        let causes = rows.iter().filter_map(|row| {
-            let cause = row.cause.as_ref()?;
-            Some(ListItem::new(format!("{} — {cause}", row.title)))
-        });
+        // One chain can explain several rows.
+        let mut told = Vec::new();
+        let causes = rows
+            .iter()
+            .flat_map(|row| row.causes.iter().map(move |it| (row, it)))
+            .filter_map(|(row, cause)| {
+                let is_new = cause.chain.is_none() || !told.contains(&cause);
+                told.push(cause);
+                let parts = cause.chain.iter().flat_map(|it| it.part_lines());
+                is_new.then(|| {
+                    ListItem::new(format!("{} — {}", row.title, cause.headline())).with(parts)
+                })
+            });
         parts.extend(titled("Why", causes.collect()));
         let odds = rows.iter().flat_map(|row| {
             row.cells

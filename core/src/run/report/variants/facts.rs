@@ -1,21 +1,24 @@
-//! What can be compared of a run: its findings, and what stands in their place where nothing is wrong.
+//! What can be compared of a run: its availability, its data, its requests and its findings.
+
+use std::sync::Arc;
 
 use serde::Serialize;
 
-use super::causes;
+use super::details;
 use crate::base::collections::{CollectTree as _, FlatMap, FlatSet, StableSort as _};
-use crate::base::time::briefly;
+use crate::base::time::{SimTime, briefly};
 use crate::base::units::Duration;
-use crate::run::report::availability::Availability;
+use crate::run::report::cause::{CauseChain, CauseFinder, ChainIndex, DataFate, EffectKind};
+use crate::run::report::command_name::shortened;
 use crate::run::report::finding::{FindingKind, RatedFinding, SWARM};
 use crate::run::report::outcome::Outcome;
 use crate::run::report::traffic::TrafficView;
+use crate::run::report::uptime::ServiceUptime;
 use crate::run::scenario::{Action, Scenario};
 use crate::run::simulation::{ExpectationOutcome, Simulation};
-use crate::state::message::{Message, compare, experiment as message};
+use crate::state::message::{Message, compare, experiment as message, finding};
 use crate::state::model::{Service, ServiceMode, TaskState};
 use crate::swarm::ServiceStatus;
-use crate::swarm::local_data::has_local_data;
 
 /// What a fact is about, the most important first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -27,7 +30,7 @@ pub enum FactTopic {
     Data,
     /// For how many nanoseconds the managers had no majority, at a stretch.
     Quorum,
-    /// For how many no task of a service served.
+    /// For how many nanoseconds no task of a service was available, in total.
     Outage,
     /// How many requests have failed.
     Requests,
@@ -35,7 +38,7 @@ pub enum FactTopic {
     Command,
     /// How many tasks of a service run at the end.
     Tasks,
-    /// How many ran at the worst moment.
+    /// How many tasks of a service were available at the worst moment.
     Fewest,
     /// How many nanoseconds its last update took.
     Update,
@@ -51,6 +54,8 @@ pub enum FactTopic {
     Pitfall,
     /// Whether an expectation holds.
     Expectation,
+    /// How many nanoseconds it took until a service was first available.
+    Start,
 }
 
 /// One thing that has become of a variant.
@@ -72,6 +77,9 @@ pub struct OutcomeFact {
     pub is_bad: bool,
     /// Why it is so, if that is known.
     pub cause: Option<Message>,
+    /// The same cause as data, if it is a chain of events.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub chain: Option<Arc<CauseChain>>,
     /// Tells apart the steps with one command, and the expectations with one claim.
     #[serde(skip)]
     pub(super) place: u64,
@@ -87,6 +95,7 @@ impl OutcomeFact {
             amount: 0,
             is_bad: false,
             cause: None,
+            chain: None,
             place: 0,
         }
     }
@@ -97,6 +106,15 @@ impl OutcomeFact {
             amount,
             cause,
             is_bad: true,
+            ..self
+        }
+    }
+
+    /// Gives the fact a chain as its cause, if there is one.
+    fn because(self, chain: Option<Arc<CauseChain>>) -> Self {
+        Self {
+            cause: chain.as_ref().map(|it| it.summary()).or(self.cause),
+            chain,
             ..self
         }
     }
@@ -112,6 +130,7 @@ struct FactSource<'r> {
     simulation: &'r Simulation,
     /// The findings that no fact has told yet.
     untold: FlatMap<(FindingKind, &'r str), &'r RatedFinding>,
+    chains: ChainIndex<'r>,
     facts: Vec<OutcomeFact>,
 }
 
@@ -130,17 +149,43 @@ pub(super) fn of(
         untold: findings
             .map(|it| ((it.kind, it.subject.name.as_str()), it))
             .collect_tree(),
+        chains: ChainIndex::new(&outcome.verdict.causes),
         facts: Vec::new(),
     };
     source.quorum();
     source.commands();
     source.clients(&outcome.traffic);
-    let watched: FlatMap<_, _> = outcome.services.iter().map(|it| (it.id, it)).collect();
+    let finder = CauseFinder::new(simulation.swarm(), SimTime::ZERO);
+    let uptime: FlatMap<_, _> = outcome
+        .verdict
+        .uptime
+        .iter()
+        .map(|it| (it.id, it))
+        .collect();
+    let mut namesakes = FlatMap::<_, Vec<_>>::new();
+    for service in &outcome.verdict.uptime {
+        namesakes
+            .entry(service.service.as_str())
+            .or_default()
+            .push(service);
+    }
     for service in simulation.swarm().kernel.store.services() {
-        source.availability(service, watched.get(&service.id).copied());
+        if let Some(uptime) = uptime
+            .get(&service.id)
+            .filter(|it| it.desired_at_ns.is_some())
+        {
+            source.outages(
+                uptime,
+                unavailable_ns(
+                    namesakes.get(&service.name()).map_or(&[], Vec::as_slice),
+                    outcome.ended_at_ns,
+                ),
+            );
+            source.replicas(uptime);
+        }
         source.end(service);
         source.update(service);
-        source.data(service);
+        source.data(service, &finder);
     }
     source.expectations(outcome);
     let FactSource {
@@ -175,18 +220,6 @@ impl<'r> FactSource<'r> {
         all.fold(None, Option::or)
     }
 
-    /// A task that an update waits for has its reason in the finding about that update.
-    fn cause_of_shortage(&self, shortage: &'r RatedFinding) -> Message {
-        let swarm = self.simulation.swarm();
-        let own = causes::of_finding(swarm, shortage);
-        let stuck = self
-            .untold
-            .get(&(FindingKind::UpdateStuck, &shortage.subject.name));
-        stuck
-            .filter(|_| own == shortage.message)
-            .map_or(own, |it| causes::of_finding(swarm, it))
-    }
-
     fn quorum(&mut self) {
         let mut fact = OutcomeFact::new(FactTopic::Quorum, "", message::quorum(), message::kept());
         if let Some(lost) = self.take(&[FindingKind::Quorum], SWARM) {
@@ -195,11 +228,9 @@ impl<'r> FactSource<'r> {
             } else {
                 message::lost()
             };
-            fact = fact.bad(
-                value,
-                lost.lasting_ns,
-                causes::of_quorum(self.simulation.swarm()),
-            );
+            fact = fact
+                .bad(value, lost.lasting_ns, None)
+                .because(lost.cause.clone());
         }
         self.facts.push(fact);
     }
@@ -221,19 +252,18 @@ impl<'r> FactSource<'r> {
                 continue;
             };
             let line = line.trim();
-            let title = compare::value(&causes::shortened(line));
+            let title = compare::value(&shortened(line));
             let mut fact = OutcomeFact::new(FactTopic::Command, line, title, message::works());
             fact.place = step.at.0;
             // The list has what went otherwise than its step says.
             let surprise = failed.get(&(step.at, line));
             self.facts
                 .push(if surprise.map_or(step.fails, |it| it.failure.is_some()) {
-                    let error = surprise.map(|it| it.error.as_str());
-                    fact.bad(
-                        message::refused(),
-                        0,
-                        causes::of_refusal(run.swarm(), step.at, error),
-                    )
+                    let error = surprise.map(|it| finding::task_error(&it.error));
+                    let is_own =
+                        |it: &CauseChain| it.effect == EffectKind::Command && it.from_ns == step.at;
+                    fact.bad(message::refused(), 0, error)
+                        .because(self.chains.longest(line, &is_own))
                 } else if waiting.contains(&line) {
                     fact.bad(message::hangs(), 0, Some(message::never_converges()))
                 } else {
@@ -251,7 +281,7 @@ impl<'r> FactSource<'r> {
                 failed => fact.bad(
                     message::some_fail(failed, sent),
                     failed,
-                    causes::of_requests(clients),
+                    details::of_requests(clients),
                 ),
             }
         };
@@ -279,63 +309,95 @@ impl<'r> FactSource<'r> {
         }
     }
 
-    fn availability(&mut self, service: &'r Service, watched: Option<&Availability>) {
-        let (name, swarm) = (service.name(), self.simulation.swarm());
-        if service.spec.mode.is_job() || swarm.runs_now_and_then(service) {
-            return;
-        }
-        let lowest = watched.and_then(|it| it.lowest);
-        let cause = lowest.and_then(|it| causes::of_shortage(self.scenario, service, it));
-        let outage = OutcomeFact::new(
+    fn outages(&mut self, uptime: &'r ServiceUptime, unavailable_ns: u64) {
+        let (name, down_ns) = (uptime.service.as_str(), uptime.down_ns);
+        let fact = OutcomeFact::new(
             FactTopic::Outage,
             name,
             compare::value(name),
             message::stays_up(),
         );
-        let fewest = OutcomeFact::new(
+        self.take(&[FindingKind::Outage], name);
+        let has = |kind| self.untold.contains_key(&(kind, name));
+        let is_final = self.simulation.is_settled()
+            || has(FindingKind::Short)
+            || has(FindingKind::RestartsUsedUp);
+        let start = || {
+            self.chains
+                .longest(name, &|it| it.effect == EffectKind::LateStart)
+        };
+        let fact = match (uptime.startup_ns, uptime.outages.last()) {
+            (None, _) => {
+                let waited_ns = self
+                    .simulation
+                    .moment()
+                    .time
+                    .since(uptime.desired_at_ns.unwrap_or_default());
+                fact.bad(message::never_up(), waited_ns, None)
+                    .because(start())
+            }
+            (Some(startup_ns), None) if uptime.has_delayed_start => fact
+                .bad(message::up_after(lasting(startup_ns)), startup_ns, None)
+                .because(start()),
+            (Some(_), None) if unavailable_ns > 0 => fact.bad(
+                message::off_for(lasting(unavailable_ns)),
+                unavailable_ns,
+                Some(message::switched_off(name)),
+            ),
+            (Some(_), None) => fact,
+            (Some(_), Some(last)) => {
+                let stays_down = last.until_ns.is_none() && is_final;
+                let value = match uptime.outages.len() {
+                    _ if stays_down => message::stays_down(),
+                    1 if last.until_ns.is_none() => message::down_at_end(lasting(down_ns)),
+                    1 => message::down_for(lasting(down_ns)),
+                    count => message::down_often(count as u64, lasting(down_ns)),
+                };
+                let is_meant = |it: &CauseChain| {
+                    it.effect == EffectKind::Outage && !(stays_down && it.is_over)
+                };
+                fact.bad(value, down_ns, None)
+                    .because(self.chains.longest(name, &is_meant))
+            }
+        };
+        self.facts.push(fact);
+    }
+
+    /// Adds how long a service took to start, and the fewest available tasks that it had afterwards.
+    fn replicas(&mut self, uptime: &ServiceUptime) {
+        let (name, Some(startup_ns)) = (&uptime.service, uptime.startup_ns) else {
+            return;
+        };
+        let start = OutcomeFact::new(
+            FactTopic::Start,
+            name,
+            message::start_of(name),
+            message::takes(lasting(startup_ns)),
+        );
+        let chain = |effect| self.chains.longest(name, &|it| it.effect == effect);
+        let start = OutcomeFact {
+            amount: startup_ns,
+            ..start.because(chain(EffectKind::LateStart))
+        };
+        let mut fewest = OutcomeFact::new(
             FactTopic::Fewest,
             name,
             message::fewest_of(name),
-            message::all_run(),
+            message::none_lost(),
         );
-        let found = self.take(&[FindingKind::Outage], name);
-        // A restart loop, and a service that never starts, are no outage among the findings.
-        let never_serves =
-            ServiceStatus::of(swarm, service).wanted > 0 && watched.is_none_or(|it| !it.has_served);
-        let loops = self.untold.contains_key(&(FindingKind::Loop, name));
-        let shortage = SHORTAGES
-            .iter()
-            .find_map(|&kind| self.untold.get(&(kind, name)));
-        let lasting_cause = shortage.map(|it| self.cause_of_shortage(it));
-        self.facts.push(match found {
-            Some(it) if it.is_over => {
-                let cause = lowest
-                    .zip(cause.clone())
-                    .map(|(lowest, it)| causes::of_outage(swarm, service, lowest, it));
-                outage.bad(
-                    message::down_for(lasting(it.lasting_ns)),
-                    it.lasting_ns,
-                    cause,
-                )
-            }
-            Some(it) => outage.bad(
-                message::stays_down(),
-                it.lasting_ns,
-                lasting_cause.or(cause.clone()),
-            ),
-            None if never_serves || loops && lowest.is_some_and(|it| it.running == 0) => {
-                outage.bad(message::stays_down(), 0, lasting_cause)
-            }
-            None => outage,
-        });
-        match lowest {
-            Some(it) => {
-                self.facts
-                    .push(fewest.bad(message::running(it.running, it.of), it.running, cause));
-            }
-            None if never_serves => {}
-            None => self.facts.push(fewest),
+        if let Some(lowest) = uptime.lowest {
+            let is_lowest = |chain: &CauseChain| {
+                let mut points = uptime.series.iter();
+                matches!(chain.effect, EffectKind::Outage | EffectKind::Shortfall)
+                    && points
+                        .any(|it| (it.at_ns, it.available) == (chain.from_ns, lowest.available))
+            };
+            let value = message::available(lowest.available, lowest.target());
+            fewest = fewest
+                .bad(value, lowest.available, None)
+                .because(self.chains.longest(name, &is_lowest));
         }
+        self.facts.extend([start, fewest]);
     }
 
     fn end(&mut self, service: &'r Service) {
@@ -360,12 +422,19 @@ impl<'r> FactSource<'r> {
             ServiceMode::Global => message::eligible(count, count),
             _ => message::wanted(count),
         });
-        self.facts.push(OutcomeFact {
-            amount: count,
-            is_bad: short.is_some(),
-            cause: short.map(|it| self.cause_of_shortage(it)).or(asked),
-            ..fact
-        });
+        self.facts.push(
+            OutcomeFact {
+                amount: count,
+                is_bad: short.is_some(),
+                cause: short.map(details::of_finding).or(asked),
+                ..fact
+            }
+            .because(
+                short
+                    .filter(|it| it.kind != FindingKind::Loop)
+                    .and_then(|it| it.cause.clone()),
+            ),
+        );
         let tasks = swarm.kernel.store.tasks_of_service(service.id);
         let running = tasks.filter(|it| {
             it.is_wanted() && it.status.state == TaskState::Running && swarm.is_alive(it)
@@ -374,7 +443,7 @@ impl<'r> FactSource<'r> {
         if !status.is_job {
             self.facts.push(OutcomeFact {
                 amount: node_count,
-                cause: Some(causes::of_placement(
+                cause: Some(details::of_placement(
                     swarm,
                     service,
                     status.wanted,
@@ -409,17 +478,21 @@ impl<'r> FactSource<'r> {
                 FindingKind::UpdatePaused => message::paused(),
                 _ => message::rolled_back(),
             };
-            return self.facts.push(fact.bad(
-                value,
-                0,
-                Some(causes::of_finding(self.simulation.swarm(), found)),
-            ));
+            let detail = details::of_finding(found);
+            let mut fact = fact
+                .bad(value, 0, Some(detail.clone()))
+                .because(found.cause.clone());
+            if found.kind == FindingKind::UpdateStuck && fact.chain.is_some() {
+                // The finding says why the update does not get over it.
+                fact.cause = fact.cause.map(|it| message::causes(it, detail));
+            }
+            return self.facts.push(fact);
         }
         let times = service
             .update_status
             .as_ref()
             .and_then(|it| Some((it.started_at?, it.completed_at)));
-        let cause = || Some(causes::of_update(self.simulation.swarm(), service));
+        let cause = || Some(details::of_update(self.simulation.swarm(), service));
         let fact = match times {
             Some((from, Some(to))) if to > from => OutcomeFact {
                 value: message::takes(lasting(to.since(from))),
@@ -437,7 +510,7 @@ impl<'r> FactSource<'r> {
         self.facts.push(fact);
     }
 
-    fn data(&mut self, service: &'r Service) {
+    fn data(&mut self, service: &'r Service, finder: &CauseFinder<'_>) {
         let name = service.name();
         let fact = OutcomeFact::new(
             FactTopic::Data,
@@ -445,15 +518,27 @@ impl<'r> FactSource<'r> {
             message::data_of(name),
             message::kept(),
         );
-        match self.take(&[FindingKind::DataLeftBehind], name) {
-            Some(it) => {
-                self.facts
-                    .push(fact.bad(message::left_behind(), 0, Some(it.message.clone())));
-            }
-            None => self
-                .facts
-                .extend(has_local_data(&service.spec.task).then_some(fact)),
-        }
+        let found = self
+            .take(&[FindingKind::DataLeftBehind], name)
+            .map(|it| it.message.clone());
+        let (fate, chain) = (
+            finder.data_fate(service),
+            finder.of_data(service).into_iter().next().map(Arc::new),
+        );
+        self.facts.extend(
+            fate.max(found.as_ref().map(|_| DataFate::LeftBehind))
+                .map(|fate| match fate {
+                    DataFate::Kept => fact,
+                    DataFate::Unused => OutcomeFact {
+                        value: message::unused(),
+                        ..fact
+                    },
+                    DataFate::LeftBehind => {
+                        fact.bad(message::left_behind(), 0, found).because(chain)
+                    }
+                    DataFate::Destroyed => fact.bad(message::lost(), 0, None).because(chain),
+                }),
+        );
         if let Some(it) = self.take(&[FindingKind::TwoWriters, FindingKind::RunsTwice], name) {
             let value = message::two_for(lasting(it.lasting_ns));
             let fact = OutcomeFact::new(
@@ -488,6 +573,20 @@ impl<'r> FactSource<'r> {
             });
         }
     }
+}
+
+/// Returns how long none of the services of one name was available, since the first one was. Unlike their outages, that
+/// includes the time after a `docker service rm` or with 0 replicas.
+fn unavailable_ns(services: &[&ServiceUptime], now: SimTime) -> u64 {
+    let (mut covered, mut total_ns) = (None::<SimTime>, 0);
+    for series in services.iter().map(|it| &it.series) {
+        let ends = series.iter().skip(1).map(|it| it.at_ns).chain([now]);
+        for (point, end) in series.iter().zip(ends).filter(|(it, _)| it.available > 0) {
+            total_ns += covered.map_or(0, |until| point.at_ns.max(until).since(until));
+            covered = covered.max(Some(end));
+        }
+    }
+    total_ns + covered.map_or(0, |until| now.since(until))
 }
 
 const SHORTAGES: [FindingKind; 3] = [

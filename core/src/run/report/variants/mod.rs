@@ -1,9 +1,9 @@
 //! The outcomes of variants, side by side: of an experiment, a sweep, a comparison or `--what-if`.
 //!
-//! A [`VariantOutcome`] is one run as a list of `facts`, which come from its findings; `causes` says why each is so.
+//! A [`VariantOutcome`] is one run as a list of `facts`, each with its chain of causes or other `details`.
 //! `rows` puts several beside each other, and `document` writes the [`ExperimentResult`].
 
-mod causes;
+mod details;
 mod document;
 mod facts;
 mod rows;

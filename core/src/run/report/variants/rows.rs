@@ -1,10 +1,13 @@
 //! Puts the facts of several variants into rows: which differ, why, and what other seeds make of them.
 
+use std::sync::Arc;
+
 use serde::Serialize;
 
 use super::{FactTopic, OutcomeFact, VariantOutcome};
-use crate::base::collections::{CollectTree as _, FlatMap, FlatSet, StableSort as _};
+use crate::base::collections::{CollectTree as _, FlatMap, StableSort as _};
 use crate::base::time::SECOND;
+use crate::run::report::cause::CauseChain;
 use crate::state::message::{Argument, Message, compare, experiment as message, joined};
 
 /// Durations and numbers of requests are alike if they differ by at most the smaller one divided by this. Response
@@ -15,6 +18,10 @@ const TOLERANCE_MIN: u64 = 2;
 const TOLERANCE_MAX_NS: u64 = 10 * SECOND;
 /// Up to this many rows of one topic are shown although they are good news and do not differ.
 const CALM_COUNT_MAX: usize = 3;
+/// A row shows the chains of at most this many variants.
+const CHAIN_COUNT_MAX: usize = 4;
+/// First starts get a row if they are further apart. Any health check makes a smaller difference.
+const START_GAP_MIN_NS: u64 = 10 * SECOND;
 
 /// One fact of each variant.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -31,11 +38,43 @@ pub struct OutcomeRow {
     pub differs: bool,
     /// One for each variant.
     pub cells: Vec<OutcomeCell>,
-    /// Why they differ, in a sentence.
+    /// Why they differ, or why all have the same bad news, in a sentence.
     pub cause: Option<Message>,
+    /// The causes that `cause` consists of.
+    #[serde(skip)]
+    pub(super) causes: Vec<VariantCause>,
     /// Whether only their own runs differ, and not those with other seeds.
     #[serde(skip)]
     is_by_chance: bool,
+}
+
+/// A cause that some variants have in a row.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct VariantCause {
+    /// Empty if all variants have it.
+    variants: Vec<String>,
+    /// Whether it is from a run with another seed than the one that the table shows.
+    is_of_other_seed: bool,
+    cause: Message,
+    pub(super) chain: Option<Arc<CauseChain>>,
+}
+
+impl VariantCause {
+    /// Returns the cause without the parts of its chain, which documents put on lines of their own.
+    pub(super) fn headline(&self) -> Message {
+        let chain = self.chain.as_ref().filter(|it| !it.parts.is_empty());
+        self.attributed(chain.map_or(&self.cause, |it| &it.message).clone())
+    }
+
+    fn attributed(&self, mut cause: Message) -> Message {
+        if self.is_of_other_seed {
+            cause = message::in_worst_run(cause);
+        }
+        match &self.variants[..] {
+            [] => cause,
+            names => message::in_variants(names, cause),
+        }
+    }
 }
 
 /// What has become of a variant in a row.
@@ -108,8 +147,14 @@ pub(super) fn of(own: &[VariantOutcome], drawn: &[VariantOutcome]) -> Vec<Outcom
             FactTopic::Expectation => samples.iter().any(|it| is_bad(it.own)),
             FactTopic::Latency | FactTopic::Nodes => row.differs && !row.is_by_chance,
             FactTopic::Pitfall => row.differs,
+            FactTopic::Start => {
+                let times = || samples.iter().filter_map(|it| Some(it.own?.amount));
+                times().max() > times().min().map(|it| it + START_GAP_MIN_NS)
+            }
             // That a variant lacks a service shows in the row of its tasks.
-            FactTopic::Data | FactTopic::Outage if row.differs => has_bad_news,
+            FactTopic::Data | FactTopic::Outage if row.differs => {
+                has_bad_news || samples.iter().all(|it| it.own.is_some())
+            }
             topic => {
                 has_bad_news
                     || row.differs
@@ -126,8 +171,9 @@ pub(super) fn of(own: &[VariantOutcome], drawn: &[VariantOutcome]) -> Vec<Outcom
         .collect_tree();
     rows.retain(|it| !is_implied(it, &differing));
     rows.order_by_key(|it| {
-        // Another number of tasks is mostly the change itself.
-        let is_as_asked = it.topic == FactTopic::Tasks && it.cells.iter().all(|it| !it.is_bad);
+        // Another number of tasks is mostly the change itself, and unused data follows from an outage.
+        let is_as_asked = matches!(it.topic, FactTopic::Tasks | FactTopic::Data)
+            && it.cells.iter().all(|it| !it.is_bad);
         (
             !it.differs,
             it.is_by_chance,
@@ -150,7 +196,7 @@ fn is_implied(row: &OutcomeRow, differing: &FlatMap<(FactTopic, String), Option<
                 || differs(FactTopic::Tasks, &row.subject)
                     && row.cells.iter().all(|it| it.value == row.cells[0].value)
         }
-        FactTopic::Tasks => {
+        FactTopic::Tasks | FactTopic::Start => {
             row.cause.is_some()
                 && differing.get(&(FactTopic::Outage, row.subject.clone())) == Some(&row.cause)
         }
@@ -170,65 +216,88 @@ fn row(model: &OutcomeFact, samples: &[FactSample<'_>], variants: &[VariantOutco
     let odds_differ = any_pair(&|a, b| a.has_other_odds(b));
     // Unless the seeds of one variant give what another has had, they have not shown that chance can.
     let is_by_chance = own_differ && !odds_differ && !any_pair(&|a, b| !a.may_give(b.own));
-    let cause = if is_by_chance {
-        Some(message::only_chance(samples[0].drawn.len() as u64))
-    } else {
-        (own_differ || odds_differ)
-            .then(|| cause(samples, variants, own_differ))
-            .flatten()
-    };
+    let causes = causes(
+        samples,
+        variants,
+        own_differ || !odds_differ,
+        own_differ || odds_differ,
+    );
+    let chance = is_by_chance.then(|| VariantCause {
+        variants: Vec::new(),
+        is_of_other_seed: false,
+        cause: message::only_chance(samples[0].drawn.len() as u64),
+        chain: None,
+    });
+    let causes = chance.map_or(causes, |it| vec![it]);
     OutcomeRow {
         topic: model.topic,
         subject: model.subject.clone(),
         title: model.title.clone(),
         differs: own_differ || odds_differ,
         cells: samples.iter().map(FactSample::cell).collect(),
-        cause,
+        cause: joined(
+            causes.iter().map(|it| it.attributed(it.cause.clone())),
+            message::causes,
+        ),
+        causes,
         is_by_chance,
     }
 }
 
-/// The cause of the worst cell of a row, and that of the mildest of its sort if it adds something.
-fn cause(
+/// Returns the cause of the worst cell of a row, and those of other cells that add something. They are from the
+/// variants' own runs, or else from their worst ones.
+fn causes(
     samples: &[FactSample<'_>],
     variants: &[VariantOutcome],
-    own_differ: bool,
-) -> Option<Message> {
+    of_own_runs: bool,
+    differs: bool,
+) -> Vec<VariantCause> {
     let facts: Vec<MaybeFact<'_>> = samples
         .iter()
-        .map(|it| if own_differ { it.own } else { it.worst() })
+        .map(|it| if of_own_runs { it.own } else { it.worst() })
         .collect();
     let has_bad_news = facts.iter().any(|&it| is_bad(it));
-    let mut groups: Vec<(&OutcomeFact, &Message, Vec<String>)> = Vec::new();
+    let mut groups: Vec<(&OutcomeFact, VariantCause)> = Vec::new();
     for (fact, variant) in facts.iter().zip(variants) {
         if let Some(fact) = fact.filter(|it| it.is_bad == has_bad_news)
-            && let Some(cause) = &fact.cause
+&& let Some(cause) = &fact.cause
+// An equal row only needs a cause that the table does not show.
+&& (differs || fact.is_bad && (fact.chain.is_some() || fact.topic == FactTopic::Command))
         {
-            match groups.iter_mut().find(|it| it.1 == cause) {
-                Some(known) => known.2.push(variant.name.clone()),
-                None => groups.push((fact, cause, vec![variant.name.clone()])),
+            match groups.iter_mut().find(|(_, known)| known.cause == *cause) {
+                Some((_, known)) => known.variants.push(variant.name.clone()),
+                None => groups.push((
+                    fact,
+                    VariantCause {
+                        variants: vec![variant.name.clone()],
+                        is_of_other_seed: !of_own_runs && fact.is_bad,
+                        cause: cause.clone(),
+                        chain: fact.chain.clone(),
+                    },
+                )),
             }
         }
     }
-    // What all have in common explains no difference.
-    groups.retain(|it| it.2.len() < variants.len());
-    groups.order_by_key(|it| std::cmp::Reverse(harm(Some(it.0))));
-    let is_new = |it: &&(&OutcomeFact, &Message, _)| {
-        it.0.topic != FactTopic::Requests || it.1.code() != groups[0].1.code()
-    };
-    let told = groups
-        .first()
-        .into_iter()
-        .chain(groups.iter().skip(1).rfind(is_new));
-    let told = told.map(|(_, cause, names)| message::in_variants(names, (*cause).clone()));
-    joined(told, message::causes).or_else(|| {
-        let (mut seen, all) = (FlatSet::new(), variants.iter().flat_map(|it| &it.changes));
-        let own = all.filter(|&change| {
-            !variants.iter().all(|it| it.changes.contains(change)) && seen.insert(change)
-        });
-        let changes: Vec<String> = own.cloned().collect();
-        (!changes.is_empty()).then(|| message::follows_from(&changes))
-    })
+    if let [(_, common)] = &mut groups[..]
+        && common.variants.len() == variants.len()
+    {
+        // Settings that all variants have explain no difference.
+        if !has_bad_news {
+            return Vec::new();
+        }
+        common.variants.clear();
+    }
+    groups.order_by_key(|(fact, _)| std::cmp::Reverse(harm(Some(fact))));
+    groups.dedup_by(|(fact, a), (_, b)| {
+        fact.topic == FactTopic::Requests && a.cause.code() == b.cause.code()
+    });
+    // Between the worst and the mildest, only a few chains are worth their lines.
+    let last = groups.len().saturating_sub(1);
+    let told = groups.into_iter().map(|(_, cause)| cause).enumerate();
+    let told = told.filter(|(index, it)| {
+        [0, last].contains(index) || it.chain.is_some() && *index < CHAIN_COUNT_MAX - 1
+    });
+    told.map(|(_, cause)| cause).collect()
 }
 
 /// The answer of the variant in a column, and whether it is bad news. All variants answer with the same row.

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use super::placement;
+use super::serving::ServingCount;
 use crate::base::collections::{BTreeSet, CollectTree as _};
 use crate::base::units::{Bytes, Cpus, Duration};
 use crate::docker::cli::Failure;
@@ -36,6 +37,28 @@ pub(super) fn look(stage: &Stage, claim: &Claim) -> (bool, Message) {
     (report.holds, message::seen(report.seen.unwrap_or_default()))
 }
 
+fn look_at_serving<'t>(
+    stage: &Stage,
+    tasks: impl Iterator<Item = &'t Arc<Task>>,
+    wanted: Count,
+    report: &mut ClaimReport,
+) {
+    // A search requires one serving task of every service, and asks at each change of any of its tasks.
+    let enough = wanted.enough().filter(|_| report.seen.is_none());
+    let mut count = ServingCount::default();
+    for task in tasks {
+        if enough.is_some_and(|it| count.available >= it as u64) {
+            break;
+        }
+        count.add(&stage.swarm, stage.serving_rule, task);
+    }
+    let seen = count.seen_by(wanted);
+    report.value(count.meets(wanted), || match count.healthy - seen {
+        0 => message::exactly("serving", seen),
+        others => message::with_unavailable(message::exactly("serving", seen), others),
+    });
+}
+
 /// Compares a claim with the current state of the swarm.
 fn compare(stage: &Stage, claim: &Claim, report: &mut ClaimReport) {
     let swarm = &stage.swarm;
@@ -48,22 +71,19 @@ fn compare(stage: &Stage, claim: &Claim, report: &mut ClaimReport) {
                 });
             };
             let node = claim.node.as_deref();
-            let count_up_to = |most: usize, wanted: &dyn Fn(&Task) -> bool| {
+            let tasks = || {
                 let tasks = store.tasks_of_service(service.id);
-                let tasks = tasks.filter(|task| node.is_none_or(|name| is_on(store, task, name)));
-                tasks.filter(|task| wanted(task)).take(most).count() as u64
+                tasks.filter(|task| node.is_none_or(|name| is_on(store, task, name)))
             };
-            let count = |wanted: &dyn Fn(&Task) -> bool| count_up_to(usize::MAX, wanted);
+            let count =
+                |wanted: &dyn Fn(&Task) -> bool| tasks().filter(|task| wanted(task)).count() as u64;
             let is_desired = |task: &Task| task.desired_state <= TaskState::Running;
             report.count("running", claim.running, || {
                 count(&|task| task.status.state == TaskState::Running)
             });
-            // A search requires one serving task of every service, and asks at each change of any of its tasks.
-            let enough = claim.serving.and_then(Count::enough);
-            let most = enough.filter(|_| report.seen.is_none());
-            report.count("serving", claim.serving, || {
-                count_up_to(most.unwrap_or(usize::MAX), &|task| swarm.serves(task))
-            });
+            if let Some(wanted) = claim.serving {
+                look_at_serving(stage, tasks(), wanted, report);
+            }
             report.count("desired", claim.desired, || count(&is_desired));
             report.count("pending", claim.pending, || {
                 count(&|task| is_desired(task) && task.status.state <= TaskState::Pending)
@@ -73,7 +93,7 @@ fn compare(stage: &Stage, claim: &Claim, report: &mut ClaimReport) {
             }
         }
         Claim::Tolerant(it) => compare(stage, &it.claim, report),
-        Claim::Placement(claim) => match placement::compare(swarm, claim) {
+        Claim::Placement(claim) => match placement::compare(swarm, stage.serving_rule, claim) {
             Ok((holds, spreads)) => {
                 for spread in spreads {
                     report.value(holds, || spread.message());

@@ -2,6 +2,7 @@
 
 mod claims;
 mod placement;
+mod serving;
 
 use std::sync::Arc;
 
@@ -9,6 +10,7 @@ use serde::Serialize;
 
 use claims::look;
 pub(super) use claims::{holds, newest_task};
+pub(super) use serving::ServingRule;
 
 use super::stage::Stage;
 use crate::base::collections::{CopyOnWrite, FlatMap, FlatSet, StableSort as _};
@@ -185,7 +187,8 @@ impl WatchedExpectations {
             if missing == Some(0) {
                 break;
             }
-            missing = missing.map(|it| it - usize::from(swarm.serves(task)));
+            missing = missing
+                .map(|it| it - usize::from(swarm.is_healthy(task) && swarm.is_available(task)));
             let container = swarm.cluster().container_of(task);
             let next = container.and_then(|it| it.next_state_at(swarm.kernel.now));
             until = until.min(next).or(until).or(next);
@@ -269,8 +272,15 @@ impl Expectations {
 
     /// Takes the `always` and `eventually` expectations that changes since the last call concern.
     pub(super) fn take_concerned(&mut self, swarm: &mut Swarm) -> Vec<usize> {
+        if self.list.is_empty() {
+            return Vec::new();
+        }
+        let recounted = swarm.take_recounted_services();
+        if !recounted.is_empty() {
+            self.invalidate_services(recounted.into_iter());
+        }
         let version = swarm.kernel.store.version();
-        if self.list.is_empty() || self.seen.replace(version) == Some(version) {
+        if self.seen.replace(version) == Some(version) {
             return Vec::new();
         }
         self.watched.take_open(swarm)

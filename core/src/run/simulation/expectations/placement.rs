@@ -1,7 +1,8 @@
 //! Compares a claim about placement with where tasks serve.
 
+use super::serving::{ServingCount, ServingRule};
 use crate::base::collections::FlatMap;
-use crate::run::scenario::PlacementClaim;
+use crate::run::scenario::{Count, PlacementClaim};
 use crate::state::message::{Message, expect as message};
 use crate::state::model::{Node, Service};
 use crate::swarm::Swarm;
@@ -9,31 +10,47 @@ use crate::swarm::Swarm;
 /// The serving tasks of a service, by node or by value of a label.
 pub(super) struct TaskSpread<'s> {
     service: &'s Service,
-    counts: FlatMap<&'s str, u64>,
+    counts: FlatMap<&'s str, ServingCount>,
+    /// The count of the claim, which decides which of the two numbers is shown.
+    wanted: Option<Count>,
 }
 
 impl<'s> TaskSpread<'s> {
-    fn of(swarm: &'s Swarm, name: &str, label: Option<&str>) -> Result<Self, Message> {
+    fn of(
+        swarm: &'s Swarm,
+        rule: ServingRule,
+        name: &str,
+        label: Option<&str>,
+    ) -> Result<Self, Message> {
         let service = swarm
             .kernel
             .store
             .service_by_name(name)
             .ok_or_else(|| message::no_service(name))?;
-        let mut counts = FlatMap::new();
-        for group in swarm
-            .serving_nodes(service)
-            .filter_map(|node| group_of(node, label))
+        let (store, mut counts) = (&swarm.kernel.store, FlatMap::<_, ServingCount>::new());
+        for task in store
+            .tasks_of_service(service.id)
+            .filter(|it| swarm.is_healthy(it))
         {
-            *counts.entry(group).or_default() += 1;
+            if let Some(group) = task.node_id.and_then(|it| group_of(store.node(it)?, label)) {
+                counts.entry(group).or_default().add(swarm, rule, task);
+            }
         }
-        Ok(Self { service, counts })
+        Ok(Self {
+            service,
+            counts,
+            wanted: None,
+        })
     }
 
     pub(super) fn message(&self) -> Message {
         let counts: Vec<String> = self
             .counts
             .iter()
-            .map(|(group, count)| format!("{group}×{count}"))
+            .map(|(group, count)| {
+                let count = self.wanted.map_or(count.healthy, |it| count.seen_by(it));
+                format!("{group}×{count}")
+            })
             .collect();
         if counts.is_empty() {
             message::nothing(self.service.name())
@@ -62,6 +79,7 @@ fn group_of<'n>(node: &'n Node, label: Option<&str>) -> Option<&'n str> {
 /// Whether the claim holds, and where its services are. The error names what does not exist.
 pub(super) fn compare<'s>(
     swarm: &'s Swarm,
+    rule: ServingRule,
     claim: &PlacementClaim,
 ) -> Result<(bool, Vec<TaskSpread<'s>>), Message> {
     let label = claim.label.as_deref();
@@ -74,14 +92,17 @@ pub(super) fn compare<'s>(
     {
         return Err(message::no_label(name));
     }
-    let mut own = TaskSpread::of(swarm, &claim.service, label)?;
-    let mut holds = claim
-        .distinct
-        .is_none_or(|it| it.holds(own.counts.len() as u64));
+    let mut own = TaskSpread::of(swarm, rule, &claim.service, label)?;
+    own.wanted = claim.serving.or(claim.distinct);
+    let places = ServingCount {
+        available: own.counts.values().filter(|it| it.available > 0).count() as u64,
+        healthy: own.counts.len() as u64,
+    };
+    let mut holds = claim.distinct.is_none_or(|it| places.meets(it));
     let mut spreads = Vec::new();
     for (name, is_together) in [(&claim.together_with, true), (&claim.apart_from, false)] {
         if let Some(name) = name {
-            let other = TaskSpread::of(swarm, name, label)?;
+            let other = TaskSpread::of(swarm, rule, name, label)?;
             holds &= own
                 .counts
                 .keys()
@@ -99,7 +120,7 @@ pub(super) fn compare<'s>(
             }
             holds &= !own.counts.is_empty();
         }
-        holds &= own.counts.values().all(|&count| wanted.holds(count));
+        holds &= own.counts.values().all(|count| count.meets(wanted));
     }
     spreads.insert(0, own);
     Ok((holds, spreads))

@@ -9,10 +9,12 @@ use crate::run::scenario::Action;
 use crate::run::simulation::machines::SwarmMembership;
 use crate::state::message::{Message, fault};
 use crate::state::network::Partition;
+use crate::swarm::cause_log::{CauseEntry, ContainerSetback, NodeSetback};
 
 impl Stage {
     /// Executes the action of a step.
     pub(super) fn act(&mut self, action: &Action) {
+        self.work_for_fault();
         match action {
             Action::Run { on, line } => self.type_line(on, &line.as_str().into()),
             Action::Crash { node } => self.crash(node),
@@ -216,7 +218,8 @@ impl Stage {
 
     fn freeze(&mut self, name: &str) {
         let node = self.node_by_name(name);
-        if node.is_some_and(|node| self.swarm.freeze(node)) {
+        if let Some(node) = node.filter(|&node| self.swarm.freeze(node)) {
+            self.swarm.note_setback(node, NodeSetback::Frozen);
             self.note_fault(fault::engine_frozen(name));
         } else {
             self.note_idle_fault(fault::no_engine_to_freeze(name));
@@ -225,7 +228,8 @@ impl Stage {
 
     fn stall(&mut self, name: &str) {
         let node = self.node_by_name(name);
-        if node.is_some_and(|node| self.swarm.stall(node)) {
+        if let Some(node) = node.filter(|&node| self.swarm.stall(node)) {
+            self.swarm.note_setback(node, NodeSetback::Stalled);
             self.note_fault(fault::agent_stalled(name));
         } else {
             self.note_idle_fault(fault::no_engine_to_freeze(name));
@@ -251,6 +255,9 @@ impl Stage {
             to: None,
             is_both_ways: !one_way,
         };
+        for &node in &partition.from {
+            self.swarm.note_setback(node, NodeSetback::CutOff);
+        }
         let side = names.join(", ");
         let context = &mut self.swarm.kernel;
         context
@@ -269,6 +276,9 @@ impl Stage {
         if hosts.is_empty() {
             return self.note_idle_fault(fault::unknown_node(&names.join(", ")));
         }
+        for &host in &hosts {
+            self.swarm.note_setback(host, NodeSetback::DataBlocked);
+        }
         self.swarm.kernel.network.block_data(hosts);
         self.note_fault(crate::state::message::event::data_blocked(
             &names.join(", "),
@@ -280,8 +290,9 @@ impl Stage {
         if hosts.is_empty() {
             return self.note_idle_fault(fault::unknown_node(&names.join(", ")));
         }
-        let context = &mut self.swarm.kernel;
         for host in hosts {
+            self.swarm.note_setback(host, NodeSetback::GossipBlocked);
+            let context = &mut self.swarm.kernel;
             context.network.block_gossip(host, context.now);
         }
         self.note_fault(fault::gossip_blocked(&names.join(", ")));
@@ -289,10 +300,11 @@ impl Stage {
 
     fn sicken(&mut self, name: &str) {
         let found = self.running_task(name);
-        let sicken = |(node, task)| {
+        let sicken = |&(node, task): &_| {
             (self.swarm).with_agent(node, |context, agent| agent.sicken(context, task))
         };
-        if found.is_some_and(sicken) {
+        if let Some((_, task)) = found.filter(sicken) {
+            self.swarm.note_struck(task, ContainerSetback::FailsChecks);
             self.note_fault(fault::check_fails(name));
         } else {
             self.note_idle_fault(fault::not_healthy(name));
@@ -333,6 +345,9 @@ impl Stage {
 
     fn heal(&mut self) {
         if self.swarm.kernel.network.heal_all_at(self.swarm.kernel.now) {
+            self.swarm
+                .causes
+                .note(self.swarm.kernel.now, CauseEntry::Healed);
             self.note_fault(fault::network_healed());
             self.swarm.on_network();
         } else {

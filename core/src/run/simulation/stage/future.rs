@@ -33,6 +33,8 @@ impl HasFuture for Stage {
             process_count: _,
             lines: _,
             account: _,
+            // It never changes.
+            serving_rule: _,
         } = self;
         facts.require(!expectations.has_lapse() && scripts.is_empty());
         facts.require(pending_lines.is_empty() && lost_lines.is_empty());

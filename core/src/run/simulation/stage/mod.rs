@@ -7,6 +7,7 @@ mod faults;
 mod future;
 mod handlers;
 mod late_files;
+mod origins;
 mod pending_lines;
 mod planes;
 mod scripts;
@@ -16,7 +17,7 @@ mod terminals;
 use std::sync::Arc;
 
 use super::Input;
-use super::expectations::{Expectations, Judgement};
+use super::expectations::{Expectations, Judgement, ServingRule};
 use super::lines::Lines;
 use super::machines::{Machine, Machines};
 use super::prepared::StagedStep;
@@ -100,6 +101,7 @@ pub struct Stage {
     /// The scenario step being executed.
     step: Option<usize>,
     pub(super) account: Account,
+    pub(super) serving_rule: ServingRule,
 }
 
 impl Stage {
@@ -141,6 +143,7 @@ impl Stage {
             lines: Lines::default(),
             step: None,
             account: Account::default(),
+            serving_rule: ServingRule::of(scenario),
         }
     }
 
@@ -212,9 +215,14 @@ impl Stage {
         last.max(self.swarm.traffic.ends_at())
     }
 
+    /// Whether only background events are left, and every task that is going to listen does.
+    pub(super) fn is_settled(&self) -> bool {
+        self.swarm.kernel.queue.is_quiet() && self.swarm.warming_tasks().next().is_none()
+    }
+
     /// Whether nothing is left to do or to evaluate, except background events.
     pub(super) fn is_quiet(&self) -> bool {
-        self.swarm.kernel.queue.is_quiet()
+        self.is_settled()
             && self.expectations.next_at().is_none()
             && self.swarm.traffic.next_at().is_none()
     }
@@ -331,6 +339,7 @@ impl Stage {
             return None;
         };
         if node.is_some_and(|node| !self.swarm.has_power(node)) {
+            self.note_refusal(process, node, false);
             self.end(
                 process,
                 &CommandOutput::refused(format!("{on} is switched off")),
@@ -342,6 +351,7 @@ impl Stage {
 
     /// Executes a docker command or API request on a machine.
     fn call(&mut self, process: u32, machine: Machine, line: &Arc<str>, call: &ParsedCall) {
+        self.work_for(process);
         self.enter_at(machine);
         if let Err(why) = self.pay_for_call(call) {
             return self.end(process, &CommandOutput::not_simulated(why));
@@ -350,6 +360,7 @@ impl Stage {
         let node = self.machines.node(machine);
         match node {
             _ if !self.has_engine(machine) && !matches!(call, ParsedCall::Refused(_)) => {
+                self.note_refusal(process, node, false);
                 self.end(process, &CommandOutput::refused(NO_ENGINE));
             }
             // Managers answer when they can, a frozen engine when it is resumed.
@@ -560,7 +571,18 @@ impl Stage {
         if !assigned.is_empty() {
             self.expectations.invalidate_services(assigned.into_iter());
         }
+        self.swarm.causes.step = None;
+        self.swarm.close_moment();
         self.watch_expectations();
+    }
+
+    /// Goes to a moment at which only the availability of a task changes.
+    fn reach_availability_change(&mut self, at: SimTime) -> bool {
+        if !self.swarm.traffic.has_clients() || self.play_traffic(at) {
+            self.swarm.kernel.now = self.swarm.kernel.now.max(at);
+            self.watch_expectations();
+        }
+        true
     }
 }
 
@@ -585,13 +607,27 @@ impl World for Stage {
         let event = self.swarm.kernel.queue.next_at();
         let traffic = self.swarm.traffic.next_at();
         let earlier = |a: Option<SimTime>, b: Option<SimTime>| a.min(b).or(a).or(b);
-        earlier(earlier(event, traffic), self.expectations.next_at())
+        let own = earlier(
+            self.expectations.next_at(),
+            self.swarm.next_availability_change(),
+        );
+        earlier(earlier(event, traffic), own)
     }
 
     fn step(&mut self) -> bool {
-        self.swarm
-            .advance_spells(self.next_at().unwrap_or_default());
-        let has_stepped = !self.is_over_budget() && self.process_next();
+        let next_at = self.next_at();
+        let change_at = self.swarm.next_availability_change().filter(|&at| {
+            let others = [
+                self.swarm.kernel.queue.next_at(),
+                self.swarm.traffic.next_at(),
+            ];
+            next_at == Some(at) && !others.contains(&next_at)
+        });
+        self.swarm.advance_spells(next_at.unwrap_or_default());
+        let has_stepped = match change_at {
+            Some(at) => self.reach_availability_change(at),
+            None => !self.is_over_budget() && self.process_next(),
+        };
         if has_stepped {
             self.close_account();
         }

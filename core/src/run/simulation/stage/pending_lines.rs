@@ -264,9 +264,7 @@ impl Stage {
                     },
                     _ => ControlError::no_leader(),
                 };
-                let execution = pending.call.unavailable(&self.swarm, pending.node, error);
-                let outcome = self.outcome_of(process, execution);
-                self.end(process, &outcome);
+                self.refuse(process, pending, error);
             }
             Route::Run | Route::Stuck(_) | Route::Wait => self.run_held(process, pending),
         }
@@ -274,6 +272,7 @@ impl Stage {
 
     /// Runs a call at the leader. On a slow link the answer arrives later.
     fn run_held(&mut self, process: u32, pending: &PendingLine) {
+        self.work_for(process);
         if self.is_about_machines(pending.node, &pending.call)
             && let Some(machine) = self.machines.of_node(pending.node)
         {
@@ -315,6 +314,7 @@ impl Stage {
                 self.lost_lines.remove(&process);
                 self.run_held(process, &pending);
             } else if let Some((node, line)) = self.lost_lines.remove(&process) {
+                self.work_for(process);
                 line.run(&mut self.swarm, node);
                 self.swarm.settle();
             }
@@ -401,10 +401,16 @@ impl Stage {
         self.abandon_call(process);
         // Here it is the engine that has stopped waiting.
         self.abandoned.remove(&process);
-        let outcome = self.outcome_of(
-            process,
-            pending.call.unavailable(&self.swarm, pending.node, error),
-        );
+        self.refuse(process, pending, error);
+    }
+
+    /// Ends a call that no leader has answered.
+    fn refuse(&mut self, process: u32, pending: &PendingLine, error: ControlError) {
+        let execution = pending.call.unavailable(&self.swarm, pending.node, error);
+        let outcome = self.outcome_of(process, execution);
+        if outcome.exit_code != 0 {
+            self.note_refusal(process, Some(pending.node), true);
+        }
         self.end(process, &outcome);
     }
 
@@ -422,6 +428,7 @@ impl Stage {
         for process in lost {
             self.pending_lines.remove(&process);
             self.terminals.remove(&process);
+            self.note_refusal(process, Some(node), false);
             self.break_off(process);
         }
     }

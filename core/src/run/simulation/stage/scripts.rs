@@ -208,6 +208,7 @@ impl Stage {
     /// Runs a script until it has to wait or ends.
     fn go_on(&mut self, process: u32) {
         while let Some((step, container)) = self.advance_shell(process) {
+            self.work_for(process);
             let now = self.swarm.kernel.now;
             match step {
                 Ok(ProcessStep::Ended) => self.shell_ends(process),

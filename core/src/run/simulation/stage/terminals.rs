@@ -148,6 +148,7 @@ impl Stage {
 
     /// Lets a waiting program check its condition.
     pub(super) fn poll(&mut self, process: u32) {
+        self.work_for(process);
         let is_seen = self.shows_output(process);
         let Some(terminal) = self.terminals.get_mut(&process) else {
             return;
@@ -288,6 +289,7 @@ impl Stage {
 
     /// Brings containers up to date, and wakes the commands that follow them.
     pub(in crate::run::simulation) fn supervise(&mut self) {
+        self.swarm.causes.step = None;
         if self.supervisor.has_work(&self.swarm) {
             let plane = self.swarm.plane();
             self.supervisor

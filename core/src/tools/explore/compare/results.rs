@@ -7,11 +7,11 @@ use crate::base::collections::{FlatMap, StableSort as _};
 use crate::base::time::{SECOND, briefly};
 use crate::base::units::Duration;
 use crate::docker::cli::print::natural;
-use crate::run::report::availability::Availability;
 use crate::run::report::finding::RatedFinding;
 use crate::run::report::outcome::Outcome;
 use crate::run::report::stalls::{Stall, StallKind};
 use crate::run::report::traffic::TrafficView;
+use crate::run::report::uptime::ServiceUptime;
 use crate::run::simulation::{ExpectationOutcome, Judgement, Simulation};
 use crate::state::message::{Message, compare as message};
 use crate::state::model::TaskState;
@@ -149,7 +149,7 @@ impl DifferenceRows {
             own.map(|(own, other)| message::value(&elsewhere(own, other))),
         );
         let served = outcomes.map(|outcome| {
-            let mut services = outcome.services.iter().rev();
+            let mut services = outcome.verdict.uptime.iter().rev();
             services.find(|service| service.service == name)
         });
         if let Both {
@@ -318,16 +318,16 @@ fn lasting(duration_ns: u64) -> Message {
     message::duration(Duration(briefly(duration_ns)))
 }
 
-fn short(service: &Availability) -> Message {
+fn short(service: &ServiceUptime) -> Message {
     match service.short_ns {
         0 => message::never(),
         ns => lasting(ns),
     }
 }
 
-fn fewest(service: &Availability) -> Message {
+fn fewest(service: &ServiceUptime) -> Message {
     match service.lowest {
-        Some(lowest) => message::count_of(lowest.running, lowest.of),
+        Some(lowest) => message::count_of(lowest.available, lowest.expected),
         None => nothing(),
     }
 }

@@ -28,7 +28,7 @@ impl StartShare {
                 .filter(|it| it.is_wanted())
         };
         Self {
-            serving: tasks().filter(|it| swarm.serves(it)).count() as u64,
+            serving: tasks().filter(|it| swarm.is_available(it)).count() as u64,
             is_placed: tasks().all(|it| it.node_id.is_some()),
         }
     }
@@ -75,7 +75,7 @@ impl SearchSpace {
             at_most: None,
         };
         let (all, is_single) = (&mut self.requirements, replicas(service) == Some(1));
-        for mut new in of_serving(service.name(), self.begins_at, count, is_single) {
+        for mut new in of_serving(service.name(), [self.begins_at; 2], count, is_single) {
             let is_count = matches!(new.promise, Requirement::Recovers { .. });
             if is_count
                 && let Some(Claim::Service(claim)) =

@@ -237,7 +237,7 @@ impl BusyBranch<'_> {
                 task.id,
                 task.node_id,
                 task.desired_state,
-                swarm.serves(task),
+                swarm.is_healthy(task),
             ));
         }
         let nodes = store.nodes().map(|it| {
@@ -318,7 +318,7 @@ impl BusyBranch<'_> {
         let tasks = store.tasks().filter(|task| {
             let kind = explorer.map_or_else(|| digest(task.id), |it| it.task_kind(store, task));
             task.is_wanted()
-                && swarm.serves(task)
+                && swarm.is_healthy(task)
                 && seen.insert(digest((kind, task.node_id.map(node_kind))))
         });
         subjects.extend(tasks.map(|it| (Target::Task, store.task_name(it))));

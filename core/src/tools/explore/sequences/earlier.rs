@@ -204,7 +204,7 @@ fn task_facts(swarm: &Swarm, task: &Task) -> Option<[u64; 7]> {
     let is_count_kept = restarts > 0 && task.spec_version == Some(service.spec_version);
     let flags = [
         is_count_kept,
-        swarm.serves(task),
+        swarm.is_healthy(task),
         is_task_dirty(&context.store, &context.ids, service, task),
     ];
     Some([

@@ -20,8 +20,10 @@ pub(super) enum Metric {
     Unplaced,
     /// How long a service was short of tasks.
     Short,
-    /// The lowest number of running tasks.
+    /// The lowest number of tasks.
     Lowest,
+    /// How long it had no available task.
+    Down,
     /// How long its last update took.
     Update,
     /// The number of requests of a client. The table shows it together with the failed ones.
@@ -38,6 +40,14 @@ pub(super) enum Metric {
     Rest,
     /// The longest time without a quorum.
     Quorum,
+}
+
+/// Which tasks the measures of a service count.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum CountedTasks {
+    /// The tasks that Docker reports as running.
+    Running,
+    Available,
 }
 
 /// A measured value.
@@ -60,7 +70,13 @@ enum MeasuredAmount {
 }
 
 impl Metric {
-    const OF_SERVICES: [Self; 4] = [Self::Unplaced, Self::Lowest, Self::Short, Self::Update];
+    const OF_SERVICES: [Self; 5] = [
+        Self::Unplaced,
+        Self::Lowest,
+        Self::Short,
+        Self::Down,
+        Self::Update,
+    ];
     const OF_CLIENTS: [Self; 3] = [Self::Sent, Self::Failed, Self::Latency];
     const OF_RUNS: [Self; 3] = [Self::Lines, Self::Stuck, Self::Rest];
 
@@ -69,6 +85,7 @@ impl Metric {
         match self {
             Self::Unplaced => "unplaced",
             Self::Short => "short for",
+            Self::Down => "down for",
             Self::Lowest => "lowest",
             Self::Update => "update",
             Self::Sent => "sent",
@@ -98,6 +115,7 @@ impl Metric {
         match self {
             Self::Unplaced => "unplaced",
             Self::Short => "short_s",
+            Self::Down => "down_s",
             Self::Lowest => "lowest",
             Self::Update => "update_s",
             Self::Sent => "sent",
@@ -113,7 +131,7 @@ impl Metric {
 
 impl Measure {
     /// The measures of these runs: services, then clients, each in order of appearance.
-    pub(super) fn all(runs: &[Summary]) -> Vec<Self> {
+    pub(super) fn all(runs: &[Summary], counted: CountedTasks) -> Vec<Self> {
         let services = runs
             .iter()
             .flat_map(|run| names(&run.services).chain(names(&run.unplaced)));
@@ -136,6 +154,10 @@ impl Measure {
         if runs.iter().any(|it| it.quorum_lost.is_some()) {
             add("", &[Metric::Quorum]);
         }
+        let was_down = |it: &Self| runs.iter().any(|run| it.of(run, counted).badness > 0);
+        all.retain(|it| {
+            it.what != Metric::Down || counted == CountedTasks::Available && was_down(it)
+        });
         all
     }
 
@@ -147,9 +169,13 @@ impl Measure {
         format!("{}.{}", self.subject, self.what.key())
     }
 
-    /// Its value in a run.
-    pub(super) fn of(&self, run: &Summary) -> MeasuredValue {
-        let service = || entry(&run.services, &self.subject);
+    /// Returns its value in a run.
+    pub(super) fn of(&self, run: &Summary, counted: CountedTasks) -> MeasuredValue {
+        let uptime = || entry(run.uptime.as_ref()?, &self.subject);
+        let service = || match counted {
+            CountedTasks::Running => entry(&run.services, &self.subject),
+            CountedTasks::Available => uptime().map(|it| it.shortage),
+        };
         let client = || entry(&run.clients, &self.subject);
         let value = match self.what {
             Metric::Unplaced => entry(&run.unplaced, &self.subject)
@@ -164,6 +190,7 @@ impl Measure {
                     ..MeasuredValue::count(running)
                 })
             }),
+            Metric::Down => uptime().map(|it| MeasuredValue::duration(it.down_ns)),
             Metric::Update => entry(&run.updates, &self.subject).map(MeasuredValue::took),
             Metric::Sent => client().map(|client| MeasuredValue::count(client.sent)),
             Metric::Failed => client().map(|client| MeasuredValue {

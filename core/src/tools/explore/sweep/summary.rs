@@ -6,6 +6,7 @@ use super::measure::distinct;
 use crate::run::report::finding::{FindingKind, FindingSeverity};
 use crate::run::report::outcome::Outcome;
 use crate::run::report::stalls::StallKind;
+use crate::run::report::uptime::ServiceUptime;
 use crate::run::report::variants::VariantOutcome;
 use crate::run::report::verdict::Assumption;
 use crate::run::simulation::End;
@@ -25,7 +26,11 @@ pub struct Summary {
     /// When the swarm settled. Absent if the run had a fixed end and did not wait for that.
     pub(super) rest: Option<Took>,
     pub(super) failed_lines: u32,
+    /// Docker's count of running tasks, which the CSV has.
     pub(super) services: Vec<(String, ShortageTotals)>,
+    /// The available tasks, which the table has. Records from before version 0.4 lack them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) uptime: Option<Vec<(String, UptimeTotals)>>,
     pub(super) unplaced: Vec<(String, u64)>,
     pub(super) updates: Vec<(String, Took)>,
     pub(super) clients: Vec<(String, RequestTotals)>,
@@ -64,7 +69,7 @@ pub(super) enum Took {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct ShortageTotals {
     pub(super) short_ns: u64,
-    /// Running and desired tasks at the worst moment.
+    /// The counted and the desired tasks at the worst moment.
     pub(super) lowest: Option<(u64, u64)>,
 }
 
@@ -73,6 +78,28 @@ pub(super) struct RequestTotals {
     pub(super) sent: u64,
     pub(super) failed: u64,
     pub(super) p99_ns: u64,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct UptimeTotals {
+    pub(super) down_ns: u64,
+    pub(super) shortage: ShortageTotals,
+}
+
+impl UptimeTotals {
+    fn of(service: &ServiceUptime) -> (String, Self) {
+        let shortage = ShortageTotals {
+            short_ns: service.short_ns,
+            lowest: service.lowest.map(|it| (it.available, it.expected)),
+        };
+        (
+            service.service.clone(),
+            Self {
+                down_ns: service.down_ns,
+                shortage,
+            },
+        )
+    }
 }
 
 impl Summary {
@@ -127,6 +154,14 @@ impl Summary {
         Self {
             seed,
             answer: None,
+            uptime: Some(
+                outcome
+                    .verdict
+                    .uptime
+                    .iter()
+                    .map(UptimeTotals::of)
+                    .collect(),
+            ),
             quorum_lost: quorum.map(|it| {
                 if it.is_over {
                     Took::Ns(it.lasting_ns)

@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use super::measure::{Measure, MeasuredValue, Metric, seconds};
+use super::measure::{CountedTasks, Measure, MeasuredValue, Metric, seconds};
 use super::verdict::shown;
 use super::{Summary, Sweep};
 use crate::base::collections::FlatMap;
@@ -44,10 +44,15 @@ impl Sweep {
         let is_complete = played.len() == self.run_count();
         let failing = failing(played);
         let mut columns = failures(&failing, &variants);
-        let measures = Measure::all(played).into_iter();
+        let counted = if played.iter().all(|it| it.uptime.is_some()) {
+            CountedTasks::Available
+        } else {
+            CountedTasks::Running
+        };
+        let measures = Measure::all(played, counted).into_iter();
         for measure in measures.filter(|measure| measure.what != Metric::Sent) {
             let of_variant = |runs: &&[Summary]| {
-                let values = runs.iter().map(|run| measure.of(run));
+                let values = runs.iter().map(|run| measure.of(run, counted));
                 values.collect::<Vec<MeasuredValue>>()
             };
             let values: Vec<Vec<MeasuredValue>> = variants.iter().map(of_variant).collect();
@@ -241,7 +246,7 @@ impl Sweep {
     /// A record with the names of the columns, then one for each run: parameters, seed, measures.
     /// Durations are in seconds; a field is empty if something has not ended.
     pub fn csv_rows(&self, played: &[Summary]) -> impl Iterator<Item = Vec<String>> {
-        let measures = Measure::all(played);
+        let measures = Measure::all(played, CountedTasks::Running);
         let names = self.variations.iter().map(|one| one.name.clone());
         let fixed = [
             "expectations",
@@ -266,7 +271,11 @@ impl Sweep {
             ];
             let record = values
                 .chain([run.seed.to_string()])
-                .chain(measures.iter().map(|measure| measure.of(run).number()))
+                .chain(
+                    measures
+                        .iter()
+                        .map(|measure| measure.of(run, CountedTasks::Running).number()),
+                )
                 .chain(fixed);
             record.collect()
         });

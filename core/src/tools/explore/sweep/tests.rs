@@ -126,10 +126,10 @@ fn what_depends_on_the_values_is_a_table() {
         &expect![[r#"
                       expect   web                                  people     run
             REPLICAS  line 12  unplaced  lowest  short for  update  failed     at rest
-            2         fails    0         1 of 2  1.2s       13.2s   11 of 250  30s
-            4         holds    0         3 of 4  2.4s       21.1s   12 of 250  31.1s
-            6         holds    0         5 of 6  6.6s       32s     12 of 250  42s
-            8         holds    2         5 of 6  6.6s       never   12 of 250  37.2s
+            2         fails    0         1 of 2  7.3s       13.2s   11 of 250  30s
+            4         holds    0         3 of 4  14.4s      21.1s   12 of 250  31.1s
+            6         holds    0         5 of 6  24.6s      32s     12 of 250  42s
+            8         holds    2         5 of 6  24.6s      never   12 of 250  37.9s
 
             line 12: web: running at least 4
             line 13: requests of people: failed at most 10
@@ -157,12 +157,12 @@ fn what_depends_on_the_values_is_a_table() {
         &expect![[r#"
                                        expect   web                                  people     run
             cluster.workers  REPLICAS  line 13  unplaced  lowest  short for  update  failed     at rest
-            1                4         holds    0         3 of 4  4.4s       23s     9 of 250   33s
-            1                6         fails    2         3 of 4  4.4s       never   12 of 250  30s
-            2                4         fails    0         3 of 4  2.4s       21.1s   12 of 250  31.1s
-            2                6         fails    0         5 of 6  6.6s       32s     12 of 250  42s
-            3                4         holds    0         3 of 4  2.4s       21.4s   10 of 250  31.4s
-            3                6         holds    0         5 of 6  3.6s       29.1s   9 of 250   39.1s
+            1                4         holds    0         3 of 4  16.4s      23s     9 of 250   33s
+            1                6         fails    2         3 of 4  16.4s      never   12 of 250  30s
+            2                4         fails    0         3 of 4  14.4s      21.1s   12 of 250  31.1s
+            2                6         fails    0         5 of 6  24.6s      32s     12 of 250  42s
+            3                4         holds    0         3 of 4  14.6s      21.4s   10 of 250  31.4s
+            3                6         holds    0         5 of 6  21.6s      29.1s   9 of 250   39.1s
 
             line 13: requests of people: failed at most 10
 
@@ -190,10 +190,10 @@ fn what_depends_on_the_values_is_a_table() {
         &["images.shop/web:2.warm_up=0s,2s"],
         Some(5),
         &expect![[r#"
-                                       expect   people
-            images.shop/web:2.warm_up  line 13  failed
-            0s                         holds    0 of 250
-            2s                         fails    23 (25) of 250
+                                       expect   web                               people
+            images.shop/web:2.warm_up  line 13  lowest  short for  down for       failed
+            0s                         holds    1 of 2  5.2s       0s             0 of 250
+            2s                         fails    0 of 2  8.7s       550ms (600ms)  23 (25) of 250
 
             line 12: web: running at least 4
             line 13: requests of people: failed at most 10
@@ -202,16 +202,17 @@ fn what_depends_on_the_values_is_a_table() {
 
             Equal in all variants:
               expect: line 12 fails
-              web: lowest 1 of 2, short of tasks for 1.2s, update took 13.1s
+              web: update took 13.1s
               people: 99% within 11ms
               at rest after 30s
 
             Findings:
               requests of people (medium) for images.shop/web:2.warm_up 2s, in 5 of 10 runs
+              outage of web (low) for images.shop/web:2.warm_up 2s, in 5 of 10 runs
 
             For example:
-              images.shop/web:2.warm_up=2s, requests: 24 of 250 fail — 24 went to a task that ran but did not
-                  listen yet
+              images.shop/web:2.warm_up=2s, web: down for 600ms — web was down for 600ms because web was updated
+                  at 10s (600ms until the process of web.1 listened)
 
             No variant meets both expectations with every seed.
         "#]],
@@ -231,7 +232,7 @@ fn what_does_not_depend_on_them_is_told_once() {
 
             Equal in all variants:
               expect: line 12 fails, line 13 fails
-              web: lowest 1 of 2, short of tasks for 1.2s, update took 13.2s
+              web: lowest 1 of 2, short of tasks for 7.3s, update took 13.2s
               people: failed 11 of 250, 99% within 11ms
               at rest after 30s
 
@@ -255,7 +256,7 @@ fn what_does_not_depend_on_them_is_told_once() {
 
             Equal in all variants:
               expect: line 12 fails, line 13 fails
-              web: lowest 1 of 2, short of tasks for 1.2s, update took 13.2s
+              web: lowest 1 of 2, short of tasks for 7.3s, update took 13.2s
               people: failed 11 of 250, 99% within 11ms
               at rest after 30s
 

@@ -71,9 +71,8 @@ pub(in crate::run::scenario) struct ExpectFile {
     /// The number of running tasks of the service.
     #[serde(skip_serializing_if = "Option::is_none")]
     running: Option<Count>,
-    /// The number of tasks of the service that can actually answer requests: their container is
-    /// running and healthy. Managers still count the tasks of a dead node until they notice the
-    /// missing heartbeats.
+    /// The number of tasks of the service that can actually answer requests: they run, are healthy, listen, are in the
+    /// load balancer and can be reached. `at_most` counts every container that runs and is healthy, and so does a lesson.
     #[serde(skip_serializing_if = "Option::is_none")]
     serving: Option<Count>,
     /// The number of tasks of the service that should run.

@@ -1,0 +1,418 @@
+//! Lists the effects of a run, and builds the chain of each.
+
+use std::cell::OnceCell;
+use std::cmp::Reverse;
+
+use super::past::{SwarmPast, TaskPast};
+use super::replicas::LackingPeriod;
+use super::triggers::{Trigger, TriggerKind, merged};
+use super::waits::WaitList;
+use super::{CauseChain, CausePart, DataFate, EffectKind, reason, rounded};
+use crate::base::collections::{FlatSet, StableSort as _};
+use crate::base::ids::ServiceId;
+use crate::base::time::SimTime;
+use crate::run::report::command_name::within_sentence;
+use crate::run::report::finding::{FindingKind, RatedFinding, SWARM};
+use crate::run::report::uptime::ServiceUptime;
+use crate::state::message::{CommandLine, Message, cause as message};
+use crate::state::model::Service;
+use crate::swarm::cause_log::{CauseEntry, NodeSetback, ShutdownReason, SpecEvent};
+use crate::swarm::local_data::has_local_data;
+use crate::swarm::{Spell, SpellKind, Swarm};
+
+/// Of the past outages of a service, and of its losses of data, only this many of the worst get a chain.
+const CHAIN_COUNT_MAX: usize = 3;
+
+/// Builds the chains of a run from a moment on. It only reads the log if there is something to explain.
+pub(crate) struct CauseFinder<'s> {
+    swarm: &'s Swarm,
+    since: SimTime,
+    past: OnceCell<SwarmPast<'s>>,
+}
+
+impl<'s> CauseFinder<'s> {
+    pub(crate) const fn new(swarm: &'s Swarm, since: SimTime) -> Self {
+        Self {
+            swarm,
+            since,
+            past: OnceCell::new(),
+        }
+    }
+
+    /// Returns the past, if the log has all of it up to a moment.
+    fn past(&self, until: SimTime) -> Option<&SwarmPast<'s>> {
+        self.swarm
+            .causes
+            .covers(until)
+            .then(|| self.past.get_or_init(|| SwarmPast::of(self.swarm)))
+    }
+
+    /// Returns the chains of all effects, in order of time.
+    pub(crate) fn chains(
+        &self,
+        services: &[ServiceUptime],
+        findings: &[RatedFinding],
+    ) -> Vec<CauseChain> {
+        let spells = self.swarm.spells();
+        let mut all: Vec<_> = spells
+            .of_quorum()
+            .iter()
+            .filter_map(|it| self.of_quorum(it))
+            .collect();
+        let lacking = findings
+            .iter()
+            .filter(|it| it.kind.is_shortage() || it.kind == FindingKind::Outage);
+        let lacking: FlatSet<&str> = lacking.map(|it| it.subject.name.as_str()).collect();
+        for service in services {
+            let is_lacking = lacking.contains(&service.service.as_str());
+            all.extend(self.of_start(service, is_lacking));
+            all.extend(self.of_outages(service));
+            all.extend(self.of_shortfalls(service, is_lacking));
+        }
+        all.extend(findings.iter().filter_map(|it| self.of_update(it)));
+        all.extend(
+            self.swarm
+                .kernel
+                .store
+                .services()
+                .flat_map(|it| self.of_data(it)),
+        );
+        all.extend(self.of_commands());
+        all.retain(|it| it.from_ns >= self.since);
+        all.order_by_key(|it| it.from_ns);
+        all
+    }
+
+    /// Returns what has become of the local data of a service. None if it has had none, or the log is not complete.
+    pub(crate) fn data_fate(&self, service: &Service) -> Option<DataFate> {
+        self.past_of_data(service)?.data_fate(service.id)
+    }
+
+    fn past_of_data(&self, service: &Service) -> Option<&SwarmPast<'s>> {
+        let mut specs = service.previous_spec.iter().chain([&service.spec]);
+        let has_data = !service.spec.mode.is_job() && specs.any(|it| has_local_data(&it.task));
+        has_data.then(|| self.past(self.swarm.kernel.now))?
+    }
+
+    /// Explains the worst losses of the data of a service, the worst first.
+    pub(crate) fn of_data(&self, service: &Service) -> Vec<CauseChain> {
+        let losses = self
+            .past_of_data(service)
+            .into_iter()
+            .flat_map(|it| it.data_losses(service.id, self.since));
+        let chains = losses.map(|it| {
+            CauseChain::new(
+                EffectKind::Data,
+                service.name(),
+                it.at,
+                it.message,
+                it.triggers,
+            )
+        });
+        chains.take(CHAIN_COUNT_MAX).collect()
+    }
+
+    fn period(
+        &self,
+        service: ServiceId,
+        from: SimTime,
+        until: Option<SimTime>,
+        available: u64,
+    ) -> LackingPeriod {
+        LackingPeriod {
+            service,
+            from,
+            until: until.unwrap_or(self.swarm.kernel.now),
+            is_over: until.is_some(),
+            available,
+        }
+    }
+
+    fn of_period(
+        &self,
+        effect: EffectKind,
+        service: &str,
+        period: LackingPeriod,
+        sentence: Message,
+    ) -> Option<CauseChain> {
+        let (triggers, parts) = self.past(period.until)?.explain_period(period);
+        let chain = CauseChain::new(effect, service, period.from, sentence, triggers);
+        Some(chain.lasting(period.until, period.is_over, parts))
+    }
+
+    fn of_start(&self, service: &ServiceUptime, is_lacking: bool) -> Option<CauseChain> {
+        let (name, from) = (&service.service, service.desired_at_ns?);
+        let sentence = match service.startup_ns {
+            Some(startup_ns) if service.has_delayed_start => {
+                message::started_late(name, rounded(startup_ns))
+            }
+            None if is_lacking && service.series.last()?.desired > 0 => {
+                message::never_available(name)
+            }
+            _ => return None,
+        };
+        let period = self.period(service.id, from, service.startup_ns.map(|it| from + it), 0);
+        self.of_period(EffectKind::LateStart, name, period, sentence)
+    }
+
+    fn of_outages(&self, service: &ServiceUptime) -> Vec<CauseChain> {
+        let (mut ended, open): (Vec<_>, Vec<_>) =
+            service.outages.iter().partition(|it| it.until_ns.is_some());
+        ended.order_by_key(|it| Reverse(it.lasting_ns));
+        let chains = ended
+            .into_iter()
+            .take(CHAIN_COUNT_MAX)
+            .chain(open)
+            .filter_map(|outage| {
+                let period = self.period(service.id, outage.from_ns, outage.until_ns, 0);
+                let say = if period.is_over {
+                    message::was_down
+                } else {
+                    message::is_down
+                };
+                let sentence = outage.with_place(say(&service.service, rounded(outage.lasting_ns)));
+                self.of_period(EffectKind::Outage, &service.service, period, sentence)
+            });
+        chains.collect()
+    }
+
+    /// Explains the longest time with the fewest tasks, and the present one if tasks stay missing.
+    fn of_shortfalls(&self, service: &ServiceUptime, is_lacking: bool) -> Vec<CauseChain> {
+        let series = &service.series;
+        let period = |index: usize| {
+            let until = series.get(index + 1).map(|it| it.at_ns);
+            self.period(
+                service.id,
+                series[index].at_ns,
+                until,
+                series[index].available,
+            )
+        };
+        let short = (0..series.len()).filter(|&it| series[it].is_short());
+        let worst = short.min_by_key(|&it| {
+            (
+                series[it].available,
+                Reverse(period(it).until.since(series[it].at_ns)),
+            )
+        });
+        let last = series.len().checked_sub(1).filter(|&it| {
+            Some(it) != worst
+                && (series[it].is_short()
+                    || is_lacking && series[it].available < series[it].desired)
+        });
+        let chains = worst
+            .into_iter()
+            .chain(last)
+            .filter(|&it| series[it].available > 0)
+            .filter_map(|index| {
+                let (period, name) = (period(index), &service.service);
+                let (available, desired) = (period.available, series[index].desired);
+                let sentence = if period.is_over {
+                    message::was_short(
+                        name,
+                        available,
+                        desired,
+                        rounded(period.until.since(period.from)),
+                    )
+                } else {
+                    message::is_short(name, available, desired, rounded(period.from.as_nanos()))
+                };
+                self.of_period(EffectKind::Shortfall, name, period, sentence)
+            });
+        chains.collect()
+    }
+
+    /// Explains an update by the first of its tasks that has failed, or else by those that it waits for.
+    fn of_update(&self, finding: &RatedFinding) -> Option<CauseChain> {
+        let say = match finding.kind {
+            FindingKind::UpdateStuck => message::update_stuck,
+            FindingKind::UpdatePaused => message::update_paused,
+            FindingKind::RolledBack => message::update_rolled_back,
+            _ => return None,
+        };
+        let (name, now) = (&finding.subject.name, self.swarm.kernel.now);
+        let past = self.past(now)?;
+        let service = past
+            .services
+            .get(&self.swarm.kernel.store.service_by_name(name)?.id)?;
+        let mut updates = service
+            .specs
+            .iter()
+            .rev()
+            .filter(|it| it.event != SpecEvent::Scaled);
+        if finding.kind == FindingKind::RolledBack {
+            updates.find(|it| it.event == SpecEvent::RolledBackItself)?;
+        }
+        let from = updates.next()?.at;
+        let tasks = service
+            .slots
+            .values()
+            .flatten()
+            .filter(|it| it.created_at >= from);
+        let tasks = tasks.filter(|it| {
+            !matches!(
+                it.unwanted(),
+                Some((_, ShutdownReason::Updated | ShutdownReason::ScaledDown))
+            )
+        });
+        let culprit: &TaskPast<'s> = if finding.kind == FindingKind::UpdateStuck {
+            tasks
+                .filter(|it| it.ended().is_none() && !it.was_reported_running())
+                .min_by_key(|it| it.task.id)?
+        } else {
+            tasks
+                .filter_map(|it| Some((it.ended()?.0, it)))
+                .min_by_key(|(at, _)| *at)?
+                .1
+        };
+        let mut triggers = match culprit
+            .unplaced()
+            .filter(|_| culprit.assigned_at().is_none())
+        {
+            Some((at, error)) => [
+                past.why_no_node(culprit, at),
+                vec![past.of_task(culprit, at, TriggerKind::Unplaced(error))],
+            ]
+            .concat(),
+            None => past.why_given_up(culprit),
+        };
+        // The sentence is about the update, so only the data has it as a trigger.
+        triggers.retain(|it| !matches!(it.kind, TriggerKind::Spec(_)));
+        (!triggers.is_empty()).then(|| CauseChain {
+            is_over: finding.kind == FindingKind::RolledBack,
+            triggers: merged([past.last_update(culprit, from), triggers.clone()].concat()),
+            ..CauseChain::new(EffectKind::Update, name, from, say(name), triggers)
+        })
+    }
+
+    fn of_quorum(&self, spell: &Spell) -> Option<CauseChain> {
+        let SpellKind::NoQuorum(quorum, _) = &spell.kind else {
+            return None;
+        };
+        let (from, until) = (spell.from, spell.until.unwrap_or(self.swarm.kernel.now));
+        let past = self.past(until)?;
+        let gap = past.leader_gaps.iter().find(|it| it.time.contains(&from))?;
+        let mut waits = WaitList::new(past, from, until);
+        let say = if spell.until.is_some() {
+            let managers = gap
+                .quorum_losses
+                .iter()
+                .flat_map(|(_, managers)| managers.iter().copied());
+            let repaired_at = |node| {
+                past.setbacks(Some(node))
+                    .iter()
+                    .filter(|it| it.silences() && it.time.end <= until)
+                    .map(|it| it.time.end)
+                    .max()
+            };
+            waits.await_node(managers.max_by_key(|&it| repaired_at(it)), until);
+            waits.reach(until, message::until_majority());
+            message::quorum_was_lost
+        } else {
+            message::quorum_is_lost
+        };
+        let sentence = say(
+            rounded(until.since(from)),
+            quorum.left() as u64,
+            quorum.total as u64,
+            quorum.majority() as u64,
+        );
+        let chain = CauseChain::new(
+            EffectKind::Quorum,
+            SWARM,
+            from,
+            sentence,
+            past.why_no_leader(gap, from),
+        );
+        Some(chain.lasting(until, spell.until.is_some(), waits.parts))
+    }
+
+    /// Explains the first refusal of each command line.
+    fn of_commands(&self) -> Vec<CauseChain> {
+        use NodeSetback::{DiskLost, EngineKilled, EngineStopped, PowerLost};
+        let mut seen = FlatSet::new();
+        let chains = self.swarm.causes.entries().filter_map(|&(at, ref entry)| {
+            let &CauseEntry::Refused {
+                ref command,
+                step,
+                node,
+                lacks_leader,
+            } = entry
+            else {
+                return None;
+            };
+            let past = self.past(at).filter(|_| seen.insert((step, command)))?;
+            let (line, host) = (
+                CommandLine::typed(&within_sentence(command)),
+                past.hostname(Some(node)),
+            );
+            let (sentence, triggers) = if lacks_leader {
+                let gap = past
+                    .leader_gaps
+                    .iter()
+                    .rfind(|it| it.time.start <= at && step.at <= it.time.end);
+                let mut triggers = gap.map_or_else(Vec::new, |it| past.why_no_leader(it, at));
+                triggers.extend(past.silence(Some(node), at).map(Into::into));
+                (
+                    message::command_without_leader(line, host, rounded(step.at.as_nanos())),
+                    triggers,
+                )
+            } else {
+                let setback = past.setback_at(
+                    Some(node),
+                    at,
+                    &[PowerLost, DiskLost, EngineKilled, EngineStopped],
+                );
+                (
+                    message::command_lost(line, host, rounded(step.at.as_nanos())),
+                    Vec::from_iter(setback),
+                )
+            };
+            Some(CauseChain {
+                is_over: true,
+                ..CauseChain::new(EffectKind::Command, command, step.at, sentence, triggers)
+            })
+        });
+        chains.collect()
+    }
+}
+
+impl CauseChain {
+    fn new(
+        effect: EffectKind,
+        subject: &str,
+        from_ns: SimTime,
+        sentence: Message,
+        triggers: Vec<Trigger<'_>>,
+    ) -> Self {
+        let blames_node = triggers
+            .iter()
+            .any(|it| matches!(it.kind, TriggerKind::Node(_)));
+        let triggers = merged(triggers);
+        let reason = reason(&triggers);
+        Self {
+            effect,
+            subject: subject.to_owned(),
+            from_ns,
+            lasting_ns: 0,
+            is_over: false,
+            message: match &reason {
+                Some(reason) => message::because(sentence, reason.clone()),
+                None => sentence,
+            },
+            reason,
+            blames_node,
+            triggers,
+            parts: Vec::new(),
+        }
+    }
+
+    fn lasting(self, until: SimTime, is_over: bool, parts: Vec<CausePart>) -> Self {
+        Self {
+            lasting_ns: until.since(self.from_ns),
+            is_over,
+            parts,
+            ..self
+        }
+    }
+}

@@ -1,0 +1,215 @@
+//! Chains of causes: what has set an outage or another effect off, and how its time was spent.
+//!
+//! A chain is read from what the run has logged about the tasks and the nodes concerned, never from the order of the
+//! steps. Where the log has no cause, the chain names none.
+//!
+//! `past` sorts the log by task and by node, `triggers` follows a lost task back to a step, and `waits` divides the time.
+//! `replicas` applies both to the missing tasks of a service, `data` compares the mounts of each task with those of its
+//! successor, and `effects` builds the chain of each effect. `verdict` gives each finding its chain.
+
+mod data;
+mod effects;
+mod past;
+mod replicas;
+mod triggers;
+mod verdict;
+mod waits;
+
+use std::fmt;
+
+use serde::Serialize;
+
+pub(crate) use data::DataFate;
+pub(crate) use effects::CauseFinder;
+pub(crate) use verdict::ChainIndex;
+
+use super::finding::{FindingKind, SwarmObserver};
+use super::uptime;
+use crate::base::time::{SimTime, brief_unit_ns, briefly};
+use crate::base::units::Duration;
+use crate::run::simulation::Simulation;
+use crate::state::message::{Message, cause as message, joined};
+
+/// A sentence names at most this many triggers. The data has all.
+const TRIGGER_COUNT_MAX: usize = 4;
+
+/// What a chain explains.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum EffectKind {
+    /// A service that had been available had no available task.
+    Outage,
+    /// The first start of a service was held up, or has not succeeded.
+    LateStart,
+    /// A service had some available tasks, but too few.
+    Shortfall,
+    /// An update is stuck or paused, or was rolled back.
+    Update,
+    /// No majority of the managers could agree.
+    Quorum,
+    /// A task does not have the data that it had.
+    Data,
+    /// No engine or no leader has answered a command.
+    Command,
+}
+
+impl EffectKind {
+    /// Returns the effects whose chains can explain a finding.
+    pub(super) const fn of(finding: FindingKind) -> &'static [Self] {
+        match finding {
+            FindingKind::Outage => &[Self::Outage, Self::LateStart],
+            FindingKind::Short | FindingKind::RestartsUsedUp | FindingKind::Loop => {
+                &[Self::Outage, Self::LateStart, Self::Shortfall]
+            }
+            FindingKind::UpdateStuck | FindingKind::UpdatePaused | FindingKind::RolledBack => {
+                &[Self::Update]
+            }
+            FindingKind::Quorum => &[Self::Quorum],
+            FindingKind::DataLeftBehind => &[Self::Data],
+            _ => &[],
+        }
+    }
+}
+
+/// An effect, the events that have set it off, and the waits that it consisted of.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct CauseChain {
+    /// What it explains.
+    pub effect: EffectKind,
+    /// The service or the command; `swarm` for the quorum.
+    pub subject: String,
+    /// When the effect began. For a command, that is when it was typed.
+    pub from_ns: SimTime,
+    /// How long the effect has lasted; 0 for an update, data or a command.
+    pub lasting_ns: u64,
+    /// Whether the effect has ended.
+    pub is_over: bool,
+    /// The effect and its triggers in one sentence.
+    pub message: Message,
+    /// The clause of that sentence that follows "because".
+    #[serde(skip)]
+    pub(crate) reason: Option<Message>,
+    /// Whether something that was done to a node is among the triggers.
+    #[serde(skip)]
+    pub(crate) blames_node: bool,
+    /// The events that have led to the effect, in order of time. Empty if none is known.
+    pub triggers: Vec<CauseTrigger>,
+    /// The waits, in order. If there are any, they add up to `lasting_ns`.
+    pub parts: Vec<CausePart>,
+}
+
+/// An event that has led to an effect.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct CauseTrigger {
+    /// When it happened.
+    pub at_ns: SimTime,
+    /// What happened, with that time.
+    pub message: Message,
+    /// The steps that did it. Empty for what happened by itself, such as the exit of a process.
+    pub steps: Vec<BlamedStep>,
+}
+
+/// A step of a scenario, or a line that was typed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct BlamedStep {
+    /// When it began.
+    pub at_ns: SimTime,
+    /// Its line, if it is in the scenario file.
+    pub line: Option<u32>,
+}
+
+/// A part of the time of an effect.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct CausePart {
+    /// How long it lasted.
+    pub lasting_ns: u64,
+    /// What the swarm waited for.
+    pub message: Message,
+}
+
+/// Returns the chains of a run so far, in order of time. A run without a trace has none.
+pub fn of(simulation: &Simulation) -> Vec<CauseChain> {
+    let findings = SwarmObserver::of(simulation).findings();
+    let findings: Vec<_> = findings.into_iter().map(Into::into).collect();
+    CauseFinder::new(simulation.swarm(), SimTime::ZERO).chains(&uptime::of(simulation), &findings)
+}
+
+impl CauseChain {
+    /// Returns the whole chain as one message.
+    pub fn summary(&self) -> Message {
+        let parts = self
+            .rounded_parts()
+            .map(|(lasting, wait)| message::part(lasting, wait.clone()));
+        match parts.collect::<Vec<_>>() {
+            parts if parts.is_empty() => self.message.clone(),
+            parts => message::with_parts(self.message.clone(), parts),
+        }
+    }
+
+    /// Returns a line for each part, with the durations aligned.
+    pub fn part_lines(&self) -> Vec<String> {
+        let parts: Vec<_> = self
+            .rounded_parts()
+            .map(|(lasting, wait)| (lasting.to_string(), wait))
+            .collect();
+        let width = parts
+            .iter()
+            .map(|(lasting, _)| lasting.len())
+            .max()
+            .unwrap_or(0);
+        parts
+            .iter()
+            .map(|(lasting, wait)| format!("{lasting:>width$}  {wait}"))
+            .collect()
+    }
+
+    /// Rounds the end of each part instead of its length, so that the printed parts add up to the printed whole.
+    fn rounded_parts(&self) -> impl Iterator<Item = (Duration, &Message)> {
+        let unit_ns = brief_unit_ns(self.lasting_ns);
+        let mut end_ns = 0;
+        self.parts.iter().map(move |part| {
+            let start = end_ns / unit_ns;
+            end_ns += part.lasting_ns;
+            (
+                Duration((end_ns / unit_ns - start) * unit_ns),
+                &part.message,
+            )
+        })
+    }
+}
+
+impl fmt::Display for CauseChain {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}.", self.message)?;
+        self.part_lines()
+            .iter()
+            .try_for_each(|line| write!(f, "\n  {line}"))
+    }
+}
+
+/// Joins triggers to the clause that follows "because".
+fn reason(triggers: &[CauseTrigger]) -> Option<Message> {
+    let more = triggers.len().saturating_sub(TRIGGER_COUNT_MAX);
+    let named = triggers
+        .iter()
+        .take(TRIGGER_COUNT_MAX)
+        .map(|it| it.message.clone());
+    joined(
+        named.chain((more > 0).then(|| message::more_events(more as u64))),
+        message::and,
+    )
+}
+
+fn rounded(duration_ns: u64) -> Duration {
+    Duration(briefly(duration_ns))
+}

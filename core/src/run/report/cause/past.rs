@@ -1,0 +1,382 @@
+//! The log of causes, sorted by task, by node and by service.
+
+use std::ops::Range;
+
+use crate::base::collections::{BTreeMap, FlatMap};
+use crate::base::ids::{NodeId, ServiceId, TaskId};
+use crate::base::time::SimTime;
+use crate::state::model::{Node, SlotKey, Task, TaskSpec, TaskState};
+use crate::swarm::cause_log::{
+    CauseEntry, NodeRepair, NodeSetback, ShutdownReason, SpecEvent, StepOrigin, TaskEvent,
+};
+use crate::swarm::{Swarm, TaskObstacle};
+
+/// A setback of a node, from its step to its repair.
+pub(super) struct SetbackPeriod<'s> {
+    /// The node as it was before.
+    pub(super) node: &'s Node,
+    pub(super) kind: NodeSetback,
+    pub(super) step: Option<StepOrigin>,
+    /// It ends at [`SimTime::MAX`] while there is no repair.
+    pub(super) time: Range<SimTime>,
+}
+
+impl SetbackPeriod<'_> {
+    /// Whether it keeps the node from talking to the managers.
+    pub(super) const fn silences(&self) -> bool {
+        use NodeSetback::{Changed, DataBlocked, Drained, GossipBlocked, Paused};
+        !matches!(
+            self.kind,
+            DataBlocked | GossipBlocked | Drained | Paused | Changed
+        )
+    }
+
+    const fn is_ended_by(&self, repair: NodeRepair) -> bool {
+        use NodeSetback as Kind;
+        match self.kind {
+            Kind::Drained | Kind::Paused => matches!(repair, NodeRepair::Activated),
+            Kind::Frozen | Kind::Stalled => !matches!(repair, NodeRepair::Activated),
+            Kind::PowerLost
+            | Kind::DiskLost
+            | Kind::EngineKilled
+            | Kind::EngineStopped
+            | Kind::Left => {
+                matches!(repair, NodeRepair::EngineStarted)
+            }
+            Kind::CutOff
+            | Kind::DataBlocked
+            | Kind::GossipBlocked
+            | Kind::Removed
+            | Kind::NewCluster
+            | Kind::Changed => false,
+        }
+    }
+}
+
+#[derive(Default)]
+pub(super) struct NodePast<'s> {
+    pub(super) setbacks: Vec<SetbackPeriod<'s>>,
+    /// When the managers marked it as down (true) or as ready (false).
+    marks: Vec<(SimTime, bool)>,
+    /// When its sessions broke, each with the manager that it went through.
+    pub(super) lost_sessions: Vec<(SimTime, NodeId)>,
+}
+
+pub(super) struct PastSpecChange<'s> {
+    pub(super) at: SimTime,
+    pub(super) event: SpecEvent,
+    pub(super) before: &'s TaskSpec,
+    pub(super) step: Option<StepOrigin>,
+}
+
+/// A time in which no leader could write.
+pub(super) struct LeaderGap<'s> {
+    pub(super) time: Range<SimTime>,
+    pub(super) last_leader: Option<NodeId>,
+    /// When the quorum was lost in this time, and the nodes of all managers then.
+    pub(super) quorum_losses: Vec<(SimTime, &'s [NodeId])>,
+}
+
+pub(super) struct TaskPast<'s> {
+    /// The task as it was created.
+    pub(super) task: &'s Task,
+    pub(super) created_at: SimTime,
+    pub(super) node: Option<NodeId>,
+    pub(super) events: Vec<(SimTime, &'s TaskEvent)>,
+}
+
+impl<'s> TaskPast<'s> {
+    /// Returns the first event that `pick` takes, with its time.
+    pub(super) fn find<T>(
+        &self,
+        pick: impl Fn(&'s TaskEvent) -> Option<T>,
+    ) -> Option<(SimTime, T)> {
+        self.events
+            .iter()
+            .find_map(|&(at, event)| Some((at, pick(event)?)))
+    }
+
+    pub(super) fn time_of(&self, is_meant: fn(&TaskEvent) -> bool) -> Option<SimTime> {
+        self.find(|it| is_meant(it).then_some(()))
+            .map(|(at, ())| at)
+    }
+
+    pub(super) fn assigned_at(&self) -> Option<SimTime> {
+        let assigned_at = self.time_of(|it| matches!(it, TaskEvent::Assigned(_)));
+        // An imported task has its node from the start.
+        assigned_at.or((self.task.status.state >= TaskState::Assigned).then_some(self.created_at))
+    }
+
+    /// Returns when it was first known to run.
+    pub(super) fn ran_at(&self) -> Option<SimTime> {
+        self.time_of(|it| matches!(it, TaskEvent::Running | TaskEvent::Available { .. }))
+    }
+
+    pub(super) fn was_reported_running(&self) -> bool {
+        self.time_of(|it| matches!(it, TaskEvent::Running))
+            .is_some()
+    }
+
+    pub(super) fn has_wrong_port(&self) -> bool {
+        self.time_of(|it| matches!(it, TaskEvent::WrongPort))
+            .is_some()
+    }
+
+    pub(super) fn unwanted(&self) -> Option<(SimTime, ShutdownReason)> {
+        self.find(|it| match it {
+            TaskEvent::Unwanted(reason) => Some(*reason),
+            _ => None,
+        })
+    }
+
+    pub(super) fn ended(&self) -> Option<(SimTime, (TaskState, &'s str))> {
+        self.find(|it| match it {
+            TaskEvent::Ended(state, error) => Some((*state, error.as_str())),
+            _ => None,
+        })
+    }
+
+    /// Returns when the managers gave it up.
+    pub(super) fn given_up_at(&self) -> Option<SimTime> {
+        self.time_of(|it| matches!(it, TaskEvent::Unwanted(_) | TaskEvent::Ended(..)))
+    }
+
+    /// Returns when the scheduler first found no node for it, with docker's error.
+    pub(super) fn unplaced(&self) -> Option<(SimTime, &'s str)> {
+        self.find(|it| match it {
+            TaskEvent::Unplaced(error) => Some(error.as_str()),
+            _ => None,
+        })
+    }
+
+    /// Returns the last change of its availability up to a moment, with the obstacle if it was a loss.
+    pub(super) fn last_change(&self, by: SimTime) -> Option<(SimTime, Option<TaskObstacle>)> {
+        let mut earlier = self.events.iter().rev().filter(|(at, _)| *at <= by);
+        earlier.find_map(|&(at, event)| match event {
+            TaskEvent::Available { .. } => Some((at, None)),
+            TaskEvent::Unavailable(obstacle) => Some((at, Some(*obstacle))),
+            _ => None,
+        })
+    }
+}
+
+#[derive(Default)]
+pub(super) struct ServicePast<'s> {
+    pub(super) specs: Vec<PastSpecChange<'s>>,
+    /// The tasks of each slot, oldest first.
+    pub(super) slots: BTreeMap<SlotKey, Vec<TaskPast<'s>>>,
+}
+
+/// All that the log of a swarm knows.
+pub(super) struct SwarmPast<'s> {
+    pub(super) swarm: &'s Swarm,
+    pub(super) nodes: FlatMap<NodeId, NodePast<'s>>,
+    pub(super) services: FlatMap<ServiceId, ServicePast<'s>>,
+    pub(super) leader_gaps: Vec<LeaderGap<'s>>,
+    names: FlatMap<ServiceId, std::sync::Arc<str>>,
+}
+
+impl<'s> SwarmPast<'s> {
+    pub(super) fn of(swarm: &'s Swarm) -> Self {
+        let mut past = Self {
+            swarm,
+            nodes: FlatMap::new(),
+            services: FlatMap::new(),
+            leader_gaps: Vec::new(),
+            names: swarm
+                .spells()
+                .availability
+                .services()
+                .map(|(id, it)| (id, it.name.clone()))
+                .collect(),
+        };
+        let (mut tasks, mut leader) = (FlatMap::<TaskId, TaskPast<'s>>::new(), None);
+        for &(at, ref entry) in swarm.causes.entries() {
+            match *entry {
+                CauseEntry::TaskCreated(ref task) => {
+                    tasks.insert(
+                        task.id,
+                        TaskPast {
+                            task,
+                            created_at: at,
+                            node: task.node_id,
+                            events: Vec::new(),
+                        },
+                    );
+                }
+                CauseEntry::Task(id, ref event) => {
+                    if let Some(task) = tasks.get_mut(&id) {
+                        if let TaskEvent::Assigned(node) = event {
+                            task.node = Some(*node);
+                        }
+                        task.events.push((at, event));
+                    }
+                }
+                CauseEntry::Leader(None) => past.leader_gaps.push(LeaderGap {
+                    time: at..SimTime::MAX,
+                    last_leader: leader.take(),
+                    quorum_losses: Vec::new(),
+                }),
+                CauseEntry::Leader(next) => {
+                    leader = next;
+                    if let Some(gap) = past.leader_gaps.last_mut() {
+                        gap.time.end = gap.time.end.min(at);
+                    }
+                }
+                CauseEntry::QuorumLost(ref managers) => {
+                    if let Some(gap) = past.leader_gaps.last_mut() {
+                        gap.quorum_losses.push((at, managers));
+                    }
+                }
+                CauseEntry::SessionLost { node, manager } => past
+                    .nodes
+                    .entry(node)
+                    .or_default()
+                    .lost_sessions
+                    .push((at, manager)),
+                _ => past.note_change(at, entry),
+            }
+        }
+        for life in tasks.into_values() {
+            if let Some(service) = life.task.service_id {
+                let slots = &mut past.services.entry(service).or_default().slots;
+                slots.entry(life.task.slot_key()).or_default().push(life);
+            }
+        }
+        past
+    }
+
+    /// Adds an entry about a node or a service.
+    fn note_change(&mut self, at: SimTime, entry: &'s CauseEntry) {
+        match *entry {
+            CauseEntry::Setback(ref node, kind, step) => {
+                let time = at..if kind == NodeSetback::NewCluster {
+                    at + 1
+                } else {
+                    SimTime::MAX
+                };
+                self.nodes
+                    .entry(node.id)
+                    .or_default()
+                    .setbacks
+                    .push(SetbackPeriod {
+                        node,
+                        kind,
+                        step,
+                        time,
+                    });
+            }
+            CauseEntry::Repair(node, repair) => self
+                .nodes
+                .entry(node)
+                .or_default()
+                .repair(at, &|it| it.is_ended_by(repair)),
+            CauseEntry::Healed => {
+                use NodeSetback::{CutOff, DataBlocked, GossipBlocked};
+                for node in self.nodes.values_mut() {
+                    node.repair(at, &|it| {
+                        matches!(it.kind, CutOff | DataBlocked | GossipBlocked)
+                    });
+                }
+            }
+            CauseEntry::Marked { node, is_down } => self
+                .nodes
+                .entry(node)
+                .or_default()
+                .marks
+                .push((at, is_down)),
+            CauseEntry::Spec(service, event, ref before, step) => {
+                self.services
+                    .entry(service)
+                    .or_default()
+                    .specs
+                    .push(PastSpecChange {
+                        at,
+                        event,
+                        before,
+                        step,
+                    });
+            }
+            _ => {}
+        }
+    }
+
+    /// Returns the tasks that have run in each slot of a service, and of earlier services with its name.
+    pub(super) fn runs_by_slot(&self, service: ServiceId) -> FlatMap<SlotKey, Vec<&TaskPast<'s>>> {
+        let (name, mut slots) = (
+            self.service_name(Some(service)),
+            FlatMap::<_, Vec<_>>::new(),
+        );
+        let namesakes = self
+            .names
+            .iter()
+            .filter(|(_, it)| ***it == *name)
+            .filter_map(|(id, _)| self.services.get(id));
+        for (&slot, tasks) in namesakes.flat_map(|it| &it.slots) {
+            slots
+                .entry(slot)
+                .or_default()
+                .extend(tasks.iter().filter(|it| it.ran_at().is_some()));
+        }
+        slots
+    }
+
+    /// Returns the setbacks of a node, oldest first.
+    pub(super) fn setbacks(&self, node: Option<NodeId>) -> &[SetbackPeriod<'s>] {
+        node.and_then(|it| self.nodes.get(&it))
+            .map_or(&[], |it| &it.setbacks)
+    }
+
+    /// Returns the oldest setback that keeps a node from talking to the managers at a moment.
+    pub(super) fn silence(&self, node: Option<NodeId>, at: SimTime) -> Option<&SetbackPeriod<'s>> {
+        self.setbacks(node)
+            .iter()
+            .find(|it| it.silences() && it.time.contains(&at))
+    }
+
+    /// Returns when the managers marked a node as down, if it still is at a moment.
+    pub(super) fn down_since(&self, node: Option<NodeId>, at: SimTime) -> Option<SimTime> {
+        let marks = self
+            .nodes
+            .get(&node?)?
+            .marks
+            .iter()
+            .rev()
+            .filter(|(since, _)| *since <= at);
+        marks
+            .take_while(|(_, is_down)| *is_down)
+            .last()
+            .map(|(since, _)| *since)
+    }
+
+    pub(super) fn hostname(&self, node: Option<NodeId>) -> &'s str {
+        let stored = node
+            .and_then(|it| self.swarm.kernel.store.node(it))
+            .map(|it| &**it);
+        let removed = || self.setbacks(node).last().map(|it| it.node);
+        stored.or_else(removed).map_or("?", Node::hostname)
+    }
+
+    pub(super) fn service_name(&self, service: Option<ServiceId>) -> &str {
+        service
+            .and_then(|it| self.names.get(&it))
+            .map_or("?", |it| it)
+    }
+
+    /// Returns `web.1`, or `web.worker1` for a global service, even if the service or the node was removed.
+    pub(super) fn task_name(&self, life: &TaskPast<'_>) -> String {
+        let service = self.service_name(life.task.service_id);
+        match life.task.slot_key() {
+            SlotKey::Slot(slot) => format!("{service}.{slot}"),
+            SlotKey::Node(node) => format!("{service}.{}", self.hostname(Some(node))),
+        }
+    }
+}
+
+impl NodePast<'_> {
+    fn repair(&mut self, at: SimTime, is_ended: &dyn Fn(&SetbackPeriod<'_>) -> bool) {
+        for setback in self.setbacks.iter_mut().filter(|it| is_ended(it)) {
+            setback.time.end = setback.time.end.min(at);
+        }
+    }
+}

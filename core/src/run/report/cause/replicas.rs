@@ -1,0 +1,215 @@
+//! Explains a period in which a service lacked available tasks: why each replica was missing, and how the first came back.
+
+use super::CausePart;
+use super::past::{SwarmPast, TaskPast};
+use super::triggers::{Trigger, TriggerKind};
+use super::waits::WaitList;
+use crate::base::collections::FlatSet;
+use crate::base::ids::ServiceId;
+use crate::base::time::{SECOND, SimTime};
+use crate::state::model::SlotKey;
+use crate::swarm::TaskObstacle;
+use crate::swarm::cause_log::{NodeSetback, ShutdownReason, TaskEvent};
+
+/// A time in which a service had one number of available tasks, and too few.
+#[derive(Clone, Copy)]
+pub(super) struct LackingPeriod {
+    pub(super) service: ServiceId,
+    pub(super) from: SimTime,
+    pub(super) until: SimTime,
+    pub(super) is_over: bool,
+    pub(super) available: u64,
+}
+
+/// A slot without an available task at the start of a period.
+struct EmptySlot<'p, 's> {
+    /// The task that was available last, or else the first one, and its successors up to the end of the period.
+    tasks: &'p [TaskPast<'s>],
+    /// When and how the first of `tasks` ceased to be available, if it ever was.
+    loss: Option<(SimTime, TaskObstacle)>,
+    predecessor: Option<&'p TaskPast<'s>>,
+    /// Later events of this slot are not blamed.
+    matters_until: SimTime,
+}
+
+impl<'p, 's> EmptySlot<'p, 's> {
+    fn of(tasks: &'p [TaskPast<'s>], period: LackingPeriod) -> Option<Self> {
+        let tasks = &tasks[..tasks.partition_point(|it| it.created_at <= period.until)];
+        // A slot that scaling has emptied starts afresh if it is used again. So does the lost node of a global
+        // service, as long as other nodes still answer.
+        let is_retired =
+            |it: &TaskPast<'s>| match it.unwanted().filter(|(at, _)| *at <= period.from) {
+                Some((_, ShutdownReason::ScaledDown)) => true,
+                Some((_, ShutdownReason::Updated)) | None => false,
+                Some(_) => matches!(it.task.slot_key(), SlotKey::Node(_)) && period.available > 0,
+            };
+        let (mut first, mut loss) = (0, None);
+        for (index, life) in tasks.iter().enumerate() {
+            match life.last_change(period.from) {
+                Some((_, None)) => return None,
+                change if is_retired(life) && change.is_none_or(|(at, _)| at < period.from) => {
+                    (first, loss) = (index + 1, None);
+                }
+                Some((at, Some(obstacle))) if loss.is_none_or(|(known, _)| known <= at) => {
+                    (first, loss) = (index, Some((at, obstacle)));
+                }
+                _ => {}
+            }
+        }
+        (first < tasks.len()).then(|| Self {
+            tasks: &tasks[first..],
+            loss,
+            predecessor: tasks[..first].last(),
+            matters_until: period.until,
+        })
+    }
+}
+
+impl<'s> SwarmPast<'s> {
+    pub(super) fn explain_period(
+        &self,
+        period: LackingPeriod,
+    ) -> (Vec<Trigger<'s>>, Vec<CausePart>) {
+        let all = || {
+            self.services
+                .get(&period.service)
+                .into_iter()
+                .flat_map(|it| it.slots.values())
+        };
+        let mut slots: Vec<_> = all().filter_map(|it| EmptySlot::of(it, period)).collect();
+        let mut waits = WaitList::new(self, period.from, period.until);
+        let returned = all().filter(|_| period.is_over).find_map(|tasks| {
+            tasks.iter().enumerate().find_map(|(index, life)| {
+                life.events.iter().find_map(|&(at, event)| match *event {
+                    TaskEvent::Available { started_at, after } if at == period.until => {
+                        Some((&tasks[..=index], life, started_at, after))
+                    }
+                    _ => None,
+                })
+            })
+        });
+        if let Some((tasks, life, started_at, after)) = returned {
+            // Of the tasks from before the period, only the last two can still be waited for.
+            waits.follow(
+                &tasks[tasks
+                    .partition_point(|it| it.created_at < period.from)
+                    .saturating_sub(2)..],
+            );
+            waits.end_with(life, started_at, after);
+            // What struck the other replacements meanwhile has not delayed this one.
+            for other in slots
+                .iter_mut()
+                .filter(|it| it.tasks[0].task.slot_key() != life.task.slot_key())
+            {
+                other.matters_until = period.from;
+            }
+            // Nothing shows that another replica which has never been available would have been sooner.
+            slots.retain(|it| {
+                it.loss.is_some() || it.tasks[0].task.slot_key() == life.task.slot_key()
+            });
+        } else if let Some(slot) = slots
+            .iter()
+            .rev()
+            .max_by_key(|it| it.loss.map(|(at, _)| at))
+            && let Some(newest) = slot.tasks.last()
+        {
+            waits.follow(slot.tasks);
+            if period.is_over {
+                waits.end_without_task(newest);
+            } else {
+                waits.leave_open(newest);
+            }
+        }
+        let mut triggers = self.why_empty(&slots, period);
+        triggers.extend(waits.triggers);
+        (triggers, waits.parts)
+    }
+
+    fn why_empty(&self, slots: &[EmptySlot<'_, 's>], period: LackingPeriod) -> Vec<Trigger<'s>> {
+        let (mut all, mut asked) = (Vec::new(), FlatSet::new());
+        for slot in slots {
+            let first = &slot.tasks[0];
+            let mut own = match slot.loss {
+                Some((at, obstacle)) => self.why_lost(first, at, obstacle),
+                // A replica that was added cannot be why the others are down.
+                None => Vec::from_iter(
+                    self.last_scaling(first, first.created_at)
+                        .filter(|_| period.available > 0),
+                ),
+            };
+            if period.available == 0
+                && slots.len() > 1
+                && own.iter().any(|it| matches!(it.kind, TriggerKind::Node(_)))
+            {
+                own.extend(self.why_moved(slot, period.from));
+            }
+            // A task on the wrong port would never have answered, so its loss is no cause.
+            for life in slot.tasks[usize::from(slot.loss.is_some())..]
+                .iter()
+                .filter(|it| !it.has_wrong_port())
+            {
+                // Tasks that wait for a node at one moment do so for the same reasons.
+                if let Some((at, _)) = life.unplaced()
+                    && life
+                        .assigned_at()
+                        .or(life.given_up_at())
+                        .is_none_or(|end| end > period.from)
+                    && asked.insert((at.max(period.from), life.task.node_id))
+                {
+                    own.extend(self.why_no_node(life, at.max(period.from)));
+                }
+                // The node that took it in the end may have been drained while it was down.
+                if let Some(((since, _), at)) = life.unplaced().zip(life.assigned_at()) {
+                    let setbacks = self
+                        .setbacks(life.node)
+                        .iter()
+                        .filter(|it| matches!(it.kind, NodeSetback::Drained | NodeSetback::Paused));
+                    own.extend(
+                        setbacks
+                            .filter(|it| {
+                                since.max(period.from) < it.time.end
+                                    && (it.time.end..it.time.end + SECOND).contains(&at)
+                            })
+                            .map(Into::into),
+                    );
+                }
+                for &(at, event) in &life.events {
+                    if let TaskEvent::Unreachable(obstacle) = *event
+                        && at <= period.until
+                    {
+                        own.extend(self.why_lost(life, at, obstacle));
+                    }
+                }
+                if let Some(at) = life.given_up_at().filter(|at| *at <= period.until) {
+                    let has_failed = own.iter().any(Trigger::is_failure);
+                    let is_new = |it: &Trigger<'s>| match it.kind {
+                        // An update during the period is an attempt to end it.
+                        TriggerKind::Spec(_) => at <= period.from,
+                        _ => !(has_failed && it.is_failure()),
+                    };
+                    own.extend(self.why_given_up(life).into_iter().filter(is_new));
+                } else if life.last_change(period.until).is_none()
+                    && life.assigned_at().is_some_and(|at| at <= period.until)
+                {
+                    own.extend(self.silence(life.node, period.until).map(Into::into));
+                }
+            }
+            all.extend(own.into_iter().filter(|it| it.at <= slot.matters_until));
+        }
+        all.retain(|it| it.at < period.until || it.at <= period.from);
+        all
+    }
+
+    /// Returns what has moved a replica away from a node on which it would have survived the outage at a moment.
+    fn why_moved(&self, slot: &EmptySlot<'_, 's>, at: SimTime) -> Option<Trigger<'s>> {
+        let old = slot
+            .predecessor
+            .filter(|it| it.node != slot.tasks[0].node)?;
+        let mut triggers = self.why_given_up(old).into_iter();
+        let trigger = triggers.find(|it| matches!(it.kind, TriggerKind::Node(_)))?;
+        let mut setbacks = self.setbacks(old.node).iter();
+        let has_failed_since =
+            setbacks.any(|it| it.silences() && trigger.at < it.time.start && it.time.start <= at);
+        (!has_failed_since).then(|| trigger.having_moved(self.task_name(old)))
+    }
+}

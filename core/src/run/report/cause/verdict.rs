@@ -1,0 +1,69 @@
+//! Adds the chains of a run to its verdict and its findings.
+
+use std::sync::Arc;
+
+use super::{CauseChain, CauseFinder, EffectKind};
+use crate::base::collections::FlatMap;
+use crate::base::time::SimTime;
+use crate::run::report::finding::FindingKind;
+use crate::run::report::uptime::ServiceUptime;
+use crate::run::report::verdict::Verdict;
+use crate::swarm::Swarm;
+
+/// The chains of a verdict by their subjects.
+pub(crate) struct ChainIndex<'v>(FlatMap<&'v str, Vec<&'v Arc<CauseChain>>>);
+
+impl<'v> ChainIndex<'v> {
+    pub(crate) fn new(chains: &'v [Arc<CauseChain>]) -> Self {
+        let mut index = FlatMap::<_, Vec<_>>::new();
+        for chain in chains {
+            index.entry(chain.subject.as_str()).or_default().push(chain);
+        }
+        Self(index)
+    }
+
+    /// Returns the first of the longest chains about a subject that meet a condition.
+    pub(crate) fn longest(
+        &self,
+        subject: &str,
+        is_meant: &dyn Fn(&CauseChain) -> bool,
+    ) -> Option<Arc<CauseChain>> {
+        let own = self.0.get(subject)?.iter().rev().filter(|it| is_meant(it));
+        own.max_by_key(|it| it.lasting_ns).map(|it| Arc::clone(it))
+    }
+}
+
+impl Verdict {
+    /// Adds the availability of services since a moment, and the causes of what has gone wrong since then.
+    pub(crate) fn note_causes(
+        &mut self,
+        swarm: &Swarm,
+        since: SimTime,
+        uptime: Vec<ServiceUptime>,
+    ) {
+        let chains = CauseFinder::new(swarm, since).chains(&uptime, &self.findings);
+        (self.causes, self.uptime) = (chains.into_iter().map(Arc::new).collect(), uptime);
+        let index = ChainIndex::new(&self.causes);
+        for finding in &mut self.findings {
+            // A move is found just before its task runs, and a wiped disk some time after the wipe.
+            let is_later =
+                |it: &CauseChain| it.effect == EffectKind::Data && it.from_ns >= finding.from;
+            let has_moved = index.longest(&finding.subject.name, &is_later).is_some();
+            let is_same = |chain: &CauseChain| match finding.kind {
+                FindingKind::Outage if chain.effect == EffectKind::LateStart => !chain.is_over,
+                FindingKind::Outage | FindingKind::Quorum => chain.from_ns == finding.from,
+                FindingKind::Short | FindingKind::RestartsUsedUp => !chain.is_over,
+                FindingKind::DataLeftBehind if has_moved => is_later(chain),
+                _ => true,
+            };
+            let effects = EffectKind::of(finding.kind);
+            finding.cause = index.longest(&finding.subject.name, &|it| {
+                effects.contains(&it.effect) && is_same(it)
+            });
+        }
+        if swarm.causes.is_full() {
+            self.cut_short
+                .push("the causes of late events: the run is too long to keep them all".to_owned());
+        }
+    }
+}

@@ -1,0 +1,74 @@
+//! What stands beside a fact that has no [chain of causes](crate::run::report::cause): counts and settings of its run.
+
+use crate::base::collections::FlatMap;
+use crate::base::units::Duration;
+use crate::run::report::finding::RatedFinding;
+use crate::run::report::traffic::{RequestFailure, TrafficView};
+use crate::state::message::{Argument, Message, experiment as message};
+use crate::state::model::{Service, UpdateOrder};
+use crate::state::registry::image_of;
+use crate::swarm::{ServiceStatus, Swarm};
+
+/// The commonest way in which requests have failed.
+pub(super) fn of_requests(clients: &[TrafficView]) -> Option<Message> {
+    let mut sums: FlatMap<u8, RequestFailure> = FlatMap::new();
+    for &one in clients.iter().flat_map(|it| &it.failures) {
+        let sum = sums
+            .entry(one.cause as u8)
+            .or_insert_with(|| RequestFailure { count: 0, ..one });
+        sum.count += one.count;
+    }
+    sums.values()
+        .max_by_key(|it| it.count)
+        .map(|it| it.message())
+}
+
+/// The reason in a finding about a service, without its name and its counts, which the row has.
+pub(super) fn of_finding(finding: &RatedFinding) -> Message {
+    match finding.message.args().last() {
+        Some((_, Argument::Message(reason))) => Message::clone(reason),
+        _ => finding.message.clone(),
+    }
+}
+
+/// What sets the pace of the updates of a service.
+pub(super) fn of_update(swarm: &Swarm, service: &Service) -> Message {
+    let (config, task) = (service.spec.update.unwrap_or_default(), &service.spec.task);
+    let count = ServiceStatus::of(swarm, service).wanted;
+    let at_once = match config.parallelism {
+        0 => count,
+        most => most.min(count),
+    };
+    let mut cause = if config.order == UpdateOrder::StartFirst {
+        message::update_start_first(count, at_once)
+    } else {
+        message::update_stop_first(count, at_once)
+    };
+    let of_image = || image_of(&swarm.kernel.settings, task).is_some_and(|it| it.health.is_some());
+    let own = task
+        .container
+        .healthcheck
+        .as_ref()
+        .and_then(|it| it.test.first());
+    if own.map_or_else(of_image, |it| it != "NONE") {
+        cause = message::with_health_check(cause);
+    }
+    match swarm.kernel.overrides.start_delay_ns {
+        0 => cause,
+        delay_ns => message::with_slow_image(cause, Duration(delay_ns)),
+    }
+}
+
+/// Why so many tasks are on `used` nodes.
+pub(super) fn of_placement(swarm: &Swarm, service: &Service, tasks: u64, used: u64) -> Message {
+    let (nodes, task) = (
+        swarm.eligible_nodes(service).count() as u64,
+        &service.spec.task,
+    );
+    let is_free = task.placement.preferences.is_empty() && task.resources.reservations.is_empty();
+    if is_free && used < nodes.min(tasks) && ServiceStatus::of(swarm, service).running == tasks {
+        message::not_rebalanced(nodes)
+    } else {
+        message::eligible(tasks, nodes)
+    }
+}

@@ -1,0 +1,35 @@
+//! Tells the log of causes which step the stage is carrying out.
+
+use super::Stage;
+use crate::base::ids::NodeId;
+use crate::swarm::cause_log::{CauseEntry, StepOrigin};
+
+impl Stage {
+    /// Attributes the changes that follow to a running command, which may have been typed long ago.
+    pub(super) fn work_for(&mut self, process: u32) {
+        self.swarm.causes.step = self.lines.origin(process).map(|(step, _)| step);
+    }
+
+    /// Attributes the changes that follow to the fault that is being injected.
+    pub(super) fn work_for_fault(&mut self) {
+        let staged = self.step.and_then(|index| self.steps.get(index));
+        self.swarm.causes.step = Some(StepOrigin {
+            at: self.swarm.kernel.now,
+            line: staged.map_or(0, |it| it.step.span.line),
+        });
+    }
+
+    /// Notes that a command fails because the engine of its node, or else the leader, does not answer.
+    pub(super) fn note_refusal(&mut self, process: u32, node: Option<NodeId>, lacks_leader: bool) {
+        if let Some(((step, command), node)) = self.lines.origin(process).zip(node) {
+            let command = command.trim().to_owned().into();
+            let entry = CauseEntry::Refused {
+                command,
+                step,
+                node,
+                lacks_leader,
+            };
+            self.swarm.causes.note(self.swarm.kernel.now, entry);
+        }
+    }
+}

@@ -1,0 +1,218 @@
+//! The one definition of availability: a task is available while it could answer a new connection to its service.
+//!
+//! The client stands outside of every partition, and enters the swarm at a node whose engine and overlay network work.
+//! Nodes learn of a change at different times, so a task counts from when the first load balancer lists it until the
+//! last one has dropped it. That makes an outage a time in which no such client can connect, whatever the seed.
+
+use super::Swarm;
+use crate::base::collections::{FlatSet, StableSort as _};
+use crate::base::ids::NodeId;
+use crate::base::time::SimTime;
+use crate::node::agent::{Container, HealthState, Listening};
+use crate::node::mesh::{GossipSilence, gossip_max_ns};
+use crate::state::engine::Serving;
+use crate::state::model::Task;
+use crate::state::registry::image_of;
+
+/// Why a task is not available.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum TaskObstacle {
+    /// Its node has no power.
+    NodeOff,
+    /// Its container has not started, or was removed.
+    NoProcess,
+    /// Its process has exited with this code.
+    Exited(i32),
+    Paused,
+    /// Its health check has not passed yet.
+    AwaitsHealth,
+    Unhealthy,
+    /// Its process does not listen yet.
+    WarmingUp,
+    /// Its process listens on none of the ports that lead to it.
+    WrongPort,
+    /// It has left the load balancers, or its process has closed its port.
+    Stopping,
+    /// A partition separates its node from the clients.
+    CutOff,
+    /// The other nodes cannot reach it over the overlay network, or have dropped it from their load balancers.
+    OffMesh,
+}
+
+impl TaskObstacle {
+    /// Whether the task would answer a client on its own node.
+    pub(crate) const fn is_of_network(self) -> bool {
+        matches!(self, Self::CutOff | Self::OffMesh)
+    }
+}
+
+/// What decides whether a started container is available, now and for as long as no event changes it.
+pub(super) struct TaskOutlook<'s> {
+    pub(super) container: &'s Container,
+    /// When its health check lets connections in, and when it stops doing so.
+    admitted_at: SimTime,
+    dropped_at: SimTime,
+    listens_at: SimTime,
+    closes_at: SimTime,
+    has_wrong_port: bool,
+    is_cut_off: bool,
+    off_mesh_at: SimTime,
+}
+
+impl TaskOutlook<'_> {
+    pub(super) fn obstacle_at(&self, at: SimTime) -> Option<TaskObstacle> {
+        let container = self.container;
+        Some(if let Some(code) = container.exit_code_at(at) {
+            TaskObstacle::Exited(code)
+        } else if !container.runs_at(at) {
+            TaskObstacle::NoProcess
+        } else if self.dropped_at.min(self.closes_at) <= at {
+            match container.health_at(at) {
+                Some(HealthState::Unhealthy) => TaskObstacle::Unhealthy,
+                _ => TaskObstacle::Stopping,
+            }
+        } else if container.is_paused_at(at) {
+            TaskObstacle::Paused
+        } else if at < self.admitted_at {
+            TaskObstacle::AwaitsHealth
+        } else if self.has_wrong_port {
+            TaskObstacle::WrongPort
+        } else if at < self.listens_at {
+            TaskObstacle::WarmingUp
+        } else if self.is_cut_off {
+            TaskObstacle::CutOff
+        } else if self.off_mesh_at <= at {
+            TaskObstacle::OffMesh
+        } else {
+            return None;
+        })
+    }
+
+    /// Returns the next time at which the task begins or ceases to answer any client, if no event comes first.
+    pub(super) fn next_change_after(&self, at: SimTime) -> Option<SimTime> {
+        let reach = |at| self.obstacle_at(at).map(TaskObstacle::is_of_network);
+        let moments = [
+            self.admitted_at.max(self.listens_at),
+            self.dropped_at.min(self.closes_at),
+            self.off_mesh_at,
+        ];
+        let later = moments
+            .into_iter()
+            .filter(|it| at < *it && *it < SimTime::MAX);
+        later.filter(|it| reach(*it) != reach(at)).min()
+    }
+}
+
+impl Swarm {
+    /// Whether a task could answer a new connection to its service now.
+    pub(crate) fn is_available(&self, task: &Task) -> bool {
+        self.obstacle(task).is_none()
+    }
+
+    /// Returns why a task is not available now.
+    pub(crate) fn obstacle(&self, task: &Task) -> Option<TaskObstacle> {
+        let outlook = self.outlook(task);
+        outlook.map_or_else(Some, |it| it.obstacle_at(self.kernel.now))
+    }
+
+    pub(super) fn outlook(&self, task: &Task) -> Result<TaskOutlook<'_>, TaskObstacle> {
+        let context = &self.kernel;
+        let node = task.node_id.ok_or(TaskObstacle::NoProcess)?;
+        if !self.has_power(node) {
+            return Err(TaskObstacle::NodeOff);
+        }
+        let container = self.cluster().container_of(task);
+        let container = container
+            .filter(|it| it.started_at.is_some())
+            .ok_or(TaskObstacle::NoProcess)?;
+        let serving = image_of(&context.settings, &task.spec).map(|it| &it.serving);
+        let reception = container
+            .reception(serving)
+            .ok_or(TaskObstacle::NoProcess)?;
+        let is_published = task
+            .endpoint
+            .as_ref()
+            .is_some_and(|it| !it.ports.is_empty());
+        // A worker that nobody connects to does its job without listening.
+        let is_server = is_published || serving.is_some_and(|it| *it != Serving::default());
+        let mut outlook = TaskOutlook {
+            container,
+            admitted_at: container.serves_from().unwrap_or(SimTime::MAX),
+            dropped_at: SimTime::MAX,
+            listens_at: if is_server {
+                reception.listens_at
+            } else {
+                reception.starts_at
+            },
+            closes_at: reception.closes_at,
+            has_wrong_port: is_published && self.has_wrong_port(task, container),
+            is_cut_off: !context.network.connects_outside(node),
+            off_mesh_at: SimTime::MAX,
+        };
+        if task.host_ports().next().is_some() {
+            // A port in host mode leads straight to the process, whatever its health check says.
+            outlook.admitted_at = reception.starts_at;
+        } else if task.has_overlay_address() {
+            let silence = GossipSilence::of(context, node).filter(|_| self.has_intact_node());
+            let dropped_at = container.leaves_at.map(|it| it + gossip_max_ns(context));
+            let heard_at = dropped_at.filter(|at| silence.is_none_or(|it| *at < it.from));
+            outlook.dropped_at = heard_at.unwrap_or(SimTime::MAX);
+            outlook.off_mesh_at = silence.map_or(SimTime::MAX, |it| {
+                let was_announced = outlook.admitted_at < it.from;
+                if was_announced { it.drops_at } else { it.from }
+            });
+            if context.network.is_data_blocked(node) && self.has_intact_node() {
+                outlook.off_mesh_at = SimTime::ZERO;
+            }
+        } else {
+            outlook.dropped_at = container.unhealthy_from().unwrap_or(SimTime::MAX);
+            // No network leads to it, so it makes no difference when it closes its port.
+            outlook.closes_at = reception.ends_at;
+        }
+        Ok(outlook)
+    }
+
+    /// Whether neither a published port nor an overlay network leads to the port of a task's process.
+    fn has_wrong_port(&self, task: &Task, container: &Container) -> bool {
+        match Listening::of(&self.kernel.settings, &task.spec, Some(container)) {
+            Listening::Anywhere => false,
+            Listening::Nowhere => true,
+            Listening::On(port) => {
+                let mut published = task.endpoint.iter().flat_map(|it| &it.ports);
+                published.all(|it| it.target_port != port)
+                    && task.networks.iter().all(|it| it.network.spec.ingress)
+            }
+        }
+    }
+
+    /// Whether clients have a node with a working overlay network. Without one, they enter at the node of a task.
+    fn has_intact_node(&self) -> bool {
+        let mut nodes = self.kernel.store.nodes();
+        nodes.any(|it| self.has_power(it.id) && !self.is_isolated(it.id))
+    }
+
+    fn is_isolated(&self, node: NodeId) -> bool {
+        let context = &self.kernel;
+        !context.network.connects_outside(node)
+            || context.network.is_data_blocked(node)
+            || GossipSilence::of(context, node).is_some()
+    }
+
+    /// Whether clients reach a node that does not hear when a task leaves the load balancers.
+    pub(super) fn has_stale_balancer(&self, node: NodeId) -> bool {
+        self.kernel.network.connects_outside(node)
+            && GossipSilence::of(&self.kernel, node).is_some()
+    }
+
+    /// Returns the nodes that have power, but are partitioned or have lost their part in the overlay network.
+    pub(super) fn isolated_nodes(&self) -> FlatSet<NodeId> {
+        let context = &self.kernel;
+        let suspects = context
+            .network
+            .impaired_hosts()
+            .chain(context.absences.silent_nodes());
+        let mut nodes: Vec<NodeId> = suspects.filter(|&it| self.has_power(it)).collect();
+        nodes.order();
+        nodes.into_iter().collect()
+    }
+}

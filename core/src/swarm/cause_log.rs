@@ -1,0 +1,373 @@
+//! What was done to nodes, services and containers, by which step, and what became of each task.
+//!
+//! `report::cause` builds chains of causes from this log. A run without a trace keeps none, so the runs of a search pay
+//! nothing for it.
+
+use std::sync::Arc;
+
+use super::availability::TaskObstacle;
+use super::{Quorum, Swarm};
+use crate::base::collections::SharedLog;
+use crate::base::ids::{NodeId, ServiceId, TaskId};
+use crate::base::time::SimTime;
+use crate::state::context::Context;
+use crate::state::model::{
+    Availability, Node, NodeState, Service, Task, TaskSpec, TaskState, Text, UpdateState,
+};
+use crate::state::store::{Change, Delta};
+
+/// The log ends after this many entries, so that a restart loop does not fill the memory.
+const ENTRY_COUNT_MAX: usize = 400_000;
+
+/// The step of a scenario, or the typed line, that has set something off.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct StepOrigin {
+    pub(crate) at: SimTime,
+    /// Its line in the scenario file; 0 if it is not from a file.
+    pub(crate) line: u32,
+}
+
+/// Something that keeps a node from running or taking tasks.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum NodeSetback {
+    PowerLost,
+    DiskLost,
+    EngineKilled,
+    EngineStopped,
+    Frozen,
+    Stalled,
+    CutOff,
+    DataBlocked,
+    GossipBlocked,
+    Left,
+    Removed,
+    /// `docker swarm init --force-new-cluster` has removed its containers.
+    NewCluster,
+    Drained,
+    Paused,
+    /// Its labels or its role have changed.
+    Changed,
+}
+
+/// Something that ends setbacks of a node.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum NodeRepair {
+    EngineStarted,
+    Thawed,
+    Activated,
+}
+
+/// A change of the spec of a service.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum SpecEvent {
+    Updated,
+    RolledBack,
+    /// The `failure_action` of the service has taken its last update back.
+    RolledBackItself,
+    Scaled,
+}
+
+/// What a fault or a command has done to a container.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum ContainerSetback {
+    Killed,
+    Signalled,
+    Paused,
+    FailsChecks,
+}
+
+/// Why the managers no longer want a task.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum ShutdownReason {
+    ServiceRemoved,
+    ScaledDown,
+    NodeDown,
+    NodeDrained,
+    Updated,
+    /// Its node no longer suits it.
+    Unsuited,
+}
+
+impl ShutdownReason {
+    /// Reads the reason from a task that has just been told to shut down. None if the task had ended by itself.
+    pub(crate) fn of(task: &Task, service: Option<&Service>, node: Option<&Node>) -> Option<Self> {
+        let Some(service) = service else {
+            return Some(Self::ServiceRemoved);
+        };
+        Some(match node {
+            _ if task.desired_state == TaskState::Remove => Self::ScaledDown,
+            _ if task.status.state > TaskState::Running => return None,
+            Some(node) if node.status.state == NodeState::Down => Self::NodeDown,
+            Some(node) if node.spec.availability == Availability::Drain => Self::NodeDrained,
+            _ if task.spec_version != Some(service.spec_version) => Self::Updated,
+            _ => Self::Unsuited,
+        })
+    }
+}
+
+/// A turning point in the life of a task.
+#[derive(Clone, Debug)]
+pub(crate) enum TaskEvent {
+    /// The scheduler has found no node, and gives this error.
+    Unplaced(Text),
+    Assigned(NodeId),
+    /// Its node has pulled the image and created the container.
+    Prepared,
+    /// The managers let a replacement start.
+    Released,
+    Running,
+    Available {
+        started_at: SimTime,
+        /// The obstacle that has ended by itself at this moment.
+        after: Option<TaskObstacle>,
+    },
+    Unavailable(TaskObstacle),
+    /// It has become ready to answer on a node that clients cannot reach.
+    Unreachable(TaskObstacle),
+    Unhealthy,
+    /// Its process has started on a port that nothing leads to.
+    WrongPort,
+    Struck(ContainerSetback, Option<StepOrigin>),
+    Unwanted(ShutdownReason),
+    /// The managers have learnt that it has ended, with this state and error.
+    Ended(TaskState, Text),
+}
+
+#[derive(Clone, Debug)]
+pub(crate) enum CauseEntry {
+    /// It has the node as it was before.
+    Setback(Arc<Node>, NodeSetback, Option<StepOrigin>),
+    Repair(NodeId, NodeRepair),
+    /// The managers have marked a node as down, or as ready again.
+    Marked {
+        node: NodeId,
+        is_down: bool,
+    },
+    Healed,
+    /// The session that a node had through a manager has broken.
+    SessionLost {
+        node: NodeId,
+        manager: NodeId,
+    },
+    /// It has the spec that the tasks of the service had before.
+    Spec(ServiceId, SpecEvent, Arc<TaskSpec>, Option<StepOrigin>),
+    TaskCreated(Arc<Task>),
+    Task(TaskId, TaskEvent),
+    /// The node of the leader, if there is one that can write.
+    Leader(Option<NodeId>),
+    /// No majority of the managers on these nodes can agree.
+    QuorumLost(Arc<[NodeId]>),
+    /// A command has failed because the engine of its node, or else the leader, did not answer.
+    Refused {
+        command: Arc<String>,
+        step: StepOrigin,
+        node: NodeId,
+        lacks_leader: bool,
+    },
+}
+
+/// The log of the swarm that reports follow.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct CauseLog {
+    is_on: bool,
+    /// The step whose command or fault is being carried out.
+    pub(crate) step: Option<StepOrigin>,
+    entries: SharedLog<(SimTime, CauseEntry)>,
+    leader: Option<NodeId>,
+    lacks_quorum: bool,
+}
+
+impl CauseLog {
+    pub(super) fn new(is_on: bool) -> Self {
+        Self {
+            is_on,
+            ..Self::default()
+        }
+    }
+
+    pub(crate) fn entries(&self) -> impl Iterator<Item = &(SimTime, CauseEntry)> {
+        self.entries.iter()
+    }
+
+    /// Whether the log has everything up to and including a moment.
+    pub(crate) fn covers(&self, moment: SimTime) -> bool {
+        self.is_on || self.entries.last().is_some_and(|(at, _)| moment < *at)
+    }
+
+    pub(crate) fn is_full(&self) -> bool {
+        self.entries.len() >= ENTRY_COUNT_MAX
+    }
+
+    pub(crate) fn note(&mut self, at: SimTime, entry: CauseEntry) {
+        if self.is_on {
+            self.entries.push((at, entry));
+            self.is_on = !self.is_full();
+        }
+    }
+
+    pub(super) fn note_task(&mut self, at: SimTime, task: TaskId, event: TaskEvent) {
+        self.note(at, CauseEntry::Task(task, event));
+    }
+
+    pub(super) fn knows_leader(&self, swarm: &Swarm) -> bool {
+        !self.is_on || self.leader == leader_of(swarm)
+    }
+
+    /// Notes a change of the leader, and the loss of the quorum.
+    pub(super) fn note_managers(&mut self, swarm: &Swarm, at: SimTime, lost: Option<&Quorum>) {
+        if !self.is_on {
+            return;
+        }
+        let (raft, leader) = (&swarm.kernel.raft, leader_of(swarm));
+        if std::mem::replace(&mut self.leader, leader) != leader {
+            self.note(at, CauseEntry::Leader(leader));
+        }
+        if !std::mem::replace(&mut self.lacks_quorum, lost.is_some()) && lost.is_some() {
+            self.note(at, CauseEntry::QuorumLost(raft.hosts().collect()));
+        }
+    }
+
+    /// Follows a change of the store.
+    pub(super) fn note_change(&mut self, context: &Context, change: &Change) {
+        match change {
+            _ if !self.is_on => {}
+            Change::Task(Delta::Created(task)) => {
+                self.note(context.now, CauseEntry::TaskCreated(Arc::clone(task)));
+            }
+            Change::Task(Delta::Updated { old, new }) => self.note_task_change(context, old, new),
+            Change::Node(Delta::Updated { old, new }) => {
+                self.note_node_change(context.now, old, new);
+            }
+            Change::Node(Delta::Deleted(node)) => {
+                self.note_setback(context.now, node, NodeSetback::Removed);
+            }
+            Change::Service(Delta::Updated { old, new }) => {
+                self.note_spec_change(context, old, new);
+            }
+            _ => {}
+        }
+    }
+
+    fn note_setback(&mut self, at: SimTime, node: &Arc<Node>, setback: NodeSetback) {
+        self.note(
+            at,
+            CauseEntry::Setback(Arc::clone(node), setback, self.step),
+        );
+    }
+
+    fn note_node_change(&mut self, at: SimTime, old: &Arc<Node>, new: &Node) {
+        match new.spec.availability {
+            same if same == old.spec.availability => {}
+            Availability::Active => {
+                self.note(at, CauseEntry::Repair(new.id, NodeRepair::Activated));
+            }
+            Availability::Pause => self.note_setback(at, old, NodeSetback::Paused),
+            Availability::Drain => self.note_setback(at, old, NodeSetback::Drained),
+        }
+        if old.spec.desired_role != new.spec.desired_role
+            || old.spec.annotations.labels != new.spec.annotations.labels
+        {
+            self.note_setback(at, old, NodeSetback::Changed);
+        }
+        if old.status.state != new.status.state
+            && matches!(new.status.state, NodeState::Down | NodeState::Ready)
+        {
+            let is_down = new.status.state == NodeState::Down;
+            self.note(
+                at,
+                CauseEntry::Marked {
+                    node: new.id,
+                    is_down,
+                },
+            );
+        }
+    }
+
+    fn note_spec_change(&mut self, context: &Context, old: &Service, new: &Service) {
+        if old.spec_version == new.spec_version {
+            return;
+        }
+        let (at, step) = (context.now, self.step);
+        let entry = |event, step| CauseEntry::Spec(new.id, event, Arc::clone(&old.spec.task), step);
+        if old.spec.mode != new.spec.mode {
+            self.note(at, entry(SpecEvent::Scaled, step));
+        }
+        if old.spec.task != new.spec.task || old.spec.endpoint != new.spec.endpoint {
+            let state = new.update_status.as_ref().map(|it| it.state);
+            self.note(
+                at,
+                match state {
+                    Some(UpdateState::RollbackStarted)
+                        if context.incidents.has_rollback(new.id, at) =>
+                    {
+                        entry(SpecEvent::RolledBackItself, None)
+                    }
+                    Some(UpdateState::RollbackStarted) => entry(SpecEvent::RolledBack, step),
+                    _ => entry(SpecEvent::Updated, step),
+                },
+            );
+        }
+    }
+
+    fn note_task_change(&mut self, context: &Context, old: &Task, new: &Task) {
+        let mut note = |event| self.note_task(context.now, new.id, event);
+        let (before, status) = (old.status.state, &new.status);
+        match (status.state, new.node_id) {
+            (TaskState::Pending, _) if !status.err.is_empty() && status.err != old.status.err => {
+                note(TaskEvent::Unplaced(status.err.clone()));
+            }
+            (same, _) if same == before => {}
+            (TaskState::Assigned, Some(node)) => note(TaskEvent::Assigned(node)),
+            (TaskState::Ready | TaskState::Starting, _) if before < TaskState::Ready => {
+                note(TaskEvent::Prepared);
+            }
+            (TaskState::Running, _) => note(TaskEvent::Running),
+            // Only the constraint enforcer rejects a task that runs.
+            (TaskState::Rejected, _) if before == TaskState::Running => {
+                note(TaskEvent::Unwanted(ShutdownReason::Unsuited));
+            }
+            (state, _) if state > TaskState::Running => {
+                note(TaskEvent::Ended(state, status.err.clone()));
+            }
+            _ => {}
+        }
+        if old.desired_state == new.desired_state {
+            return;
+        }
+        let store = &context.store;
+        let service = new.service_id.and_then(|it| store.service(it));
+        let node = new.node_id.and_then(|it| store.node(it));
+        if new.is_wanted() {
+            note(TaskEvent::Released);
+        } else if let Some(reason) =
+            ShutdownReason::of(new, service.map(|it| &**it), node.map(|it| &**it))
+        {
+            note(TaskEvent::Unwanted(reason));
+        }
+    }
+}
+
+fn leader_of(swarm: &Swarm) -> Option<NodeId> {
+    let acting = swarm.acting().filter(|_| swarm.can_act())?;
+    Some(swarm.kernel.raft.seat_of(acting)?.host)
+}
+
+impl Swarm {
+    /// Notes what the current step has done to a node.
+    pub(crate) fn note_setback(&mut self, node: NodeId, setback: NodeSetback) {
+        if let Some(node) = self.kernel.store.node(node) {
+            self.causes.note_setback(self.kernel.now, node, setback);
+        }
+    }
+
+    pub(super) fn note_repair(&mut self, node: NodeId, repair: NodeRepair) {
+        self.causes
+            .note(self.kernel.now, CauseEntry::Repair(node, repair));
+    }
+
+    /// Notes what the current step has done to the container of a task.
+    pub(crate) fn note_struck(&mut self, task: TaskId, setback: ContainerSetback) {
+        let event = TaskEvent::Struck(setback, self.causes.step);
+        self.causes.note_task(self.kernel.now, task, event);
+    }
+}
