@@ -56,6 +56,10 @@ class Session:
         """The number of tasks of a service that really run and are healthy."""
         return self._core.serving(service)
 
+    def available(self, service: str) -> int:
+        """The number of tasks of a service that could answer a new connection."""
+        return self._core.available(service)
+
     def nodes(self) -> Rows[NodeSnapshot]:
         """The nodes with their labels, free resources and serving tasks."""
         return decode_rows(NodeSnapshot, json.loads(self._core.nodes()))

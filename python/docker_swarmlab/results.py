@@ -85,7 +85,7 @@ class Lowest:
 @stored
 @dataclass(frozen=True, slots=True)
 class Availability:
-    """How long and how often a service was short of tasks."""
+    """How long and how often a service was short of the tasks that Docker counts as running."""
 
     service: str
     lowest: Lowest | None
@@ -248,6 +248,92 @@ class Certainty:
 
 @stored
 @dataclass(frozen=True, slots=True)
+class Outage:
+    """A time without an available task, for all clients but those on `isolated_nodes`."""
+
+    from_ns: int
+    until_ns: int | None
+    lasting_ns: int
+    isolated_nodes: list[str]
+
+
+@stored
+@dataclass(frozen=True, slots=True)
+class UptimePoint:
+    """The numbers of available and wanted tasks from a moment on."""
+
+    at_ns: int
+    available: int
+    desired: int
+
+
+@stored
+@dataclass(frozen=True, slots=True)
+class Uptime:
+    """When a service could answer. `startup_ns` is `None` if it never could."""
+
+    service: str
+    startup_ns: int | None
+    outages: Rows[Outage]
+    down_ns: int
+    short_ns: int
+    series: Rows[UptimePoint]
+
+
+@stored
+@dataclass(frozen=True, slots=True)
+class Message:
+    """A sentence in English, and the stable code of what it says."""
+
+    code: str
+    text: str
+
+
+@stored
+@dataclass(frozen=True, slots=True)
+class BlamedStep:
+    """A step that has led to an effect. It has a `line` if it is in the scenario file."""
+
+    at_ns: int
+    line: int | None
+
+
+@stored
+@dataclass(frozen=True, slots=True)
+class Trigger:
+    """An event that has led to an effect."""
+
+    at_ns: int
+    message: Message
+    steps: Rows[BlamedStep]
+
+
+@stored
+@dataclass(frozen=True, slots=True)
+class Wait:
+    """A part of the time of an effect."""
+
+    lasting_ns: int
+    message: Message
+
+
+@stored
+@dataclass(frozen=True, slots=True)
+class CauseChain:
+    """An effect such as an `outage`, what has set it off, and the waits that it consisted of."""
+
+    effect: str
+    subject: str
+    from_ns: int
+    lasting_ns: int
+    is_over: bool
+    message: Message
+    triggers: Rows[Trigger]
+    parts: Rows[Wait]
+
+
+@stored
+@dataclass(frozen=True, slots=True)
 class Verdict:
     """Whether a result is good, and what that rests on. It is true if it passes."""
 
@@ -260,6 +346,8 @@ class Verdict:
     races: Rows[Race] = field(default_factory=lambda: Rows(kind=Race))
     unfollowed: list[str] = field(default_factory=list)
     certainty: Certainty | None = None
+    uptime: Rows[Uptime] = field(default_factory=lambda: Rows(kind=Uptime))
+    causes: Rows[CauseChain] = field(default_factory=lambda: Rows(kind=CauseChain))
 
     def __bool__(self) -> bool:
         return self.passes
@@ -327,7 +415,9 @@ class NodeSnapshot:
     cpu_free_nano: int
     memory_free_bytes: int
     serving: list[str]
-    """The service of each task that serves on it."""
+    """The service of each task on it that runs and is healthy."""
+    available: list[str] = field(default_factory=list)
+    """The service of each task on it that could answer a new connection."""
 
 
 @stored
@@ -340,9 +430,17 @@ class ClusterSnapshot:
 
     def serving(self, service: str) -> int:
         """The number of tasks of a service that really run and are healthy."""
+        self._require(service)
+        return sum(node.serving.count(service) for node in self.nodes)
+
+    def available(self, service: str) -> int:
+        """The number of tasks of a service that could answer a new connection."""
+        self._require(service)
+        return sum(node.available.count(service) for node in self.nodes)
+
+    def _require(self, service: str) -> None:
         if service not in self.services:
             raise LookupError(f"there is no service {service}, only {', '.join(self.services)}")
-        return sum(node.serving.count(service) for node in self.nodes)
 
 
 @stored

@@ -86,6 +86,10 @@ impl Session {
         self.with(py, |session| session.running(service))
     }
 
+    fn available(&self, py: Python<'_>, service: &str) -> PyResult<usize> {
+        self.with(py, |session| session.available(service))
+    }
+
     fn serving(&self, py: Python<'_>, service: &str) -> PyResult<usize> {
         self.with(py, |session| session.serving(service))
     }

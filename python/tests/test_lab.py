@@ -158,3 +158,24 @@ def test_the_budget_can_be_raised() -> None:
         assert f"budget of work, {steps} steps" in str(report.data()["verdict"]["cut_short"])
     with pytest.raises(ValueError, match="budget must be"):
         Lab(text, budget=0)
+
+
+def test_an_outage_has_its_cause_and_lasts_until_the_task_listens() -> None:
+    lab = Lab(
+        """
+        cluster: {managers: 1}
+        images: {shop: {warm_up: 4s}}
+        steps:
+        - run: docker service create -d --name web shop
+        - {at: 10s, kill: web.1}
+        """
+    )
+    swarm = lab.start()
+    swarm.advance("17s")
+    assert (swarm.serving("web"), swarm.available("web")) == (1, 0)
+    swarm.advance("5s")
+    assert swarm.nodes()[0].available == ["web"]
+    verdict = swarm.verdict()
+    (chain,) = verdict.causes
+    assert chain.message.text == "web was down for 9.6s because web.1 was killed at 10s"
+    assert sum(part.lasting_ns for part in chain.parts) == verdict.uptime[0].down_ns
