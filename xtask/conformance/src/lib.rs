@@ -7,6 +7,7 @@
 pub mod command;
 pub mod constraints;
 pub mod deployments;
+pub mod downtime;
 pub mod exact;
 pub mod known;
 pub mod mesh;
@@ -35,5 +36,6 @@ pub fn run(source: &Source, only: Option<&str>) -> anyhow::Result<Report> {
     recordings::run(source, &mut report)?;
     deployments::run(source, &mut report)?;
     mesh::run(source, &mut report)?;
+    downtime::run(source, &mut report)?;
     Ok(report)
 }

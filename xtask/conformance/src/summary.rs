@@ -52,6 +52,7 @@ pub fn summary(report: &Report) -> String {
         ("whole runs, with recorded choices", &["recordings"]),
         ("deployments", &["deployments"]),
         ("mesh runs", &["mesh"]),
+        ("reported downtimes, within 2 s", &["downtime"]),
     ] {
         let engines = figures.engines.get(kinds[0]);
         let engines = engines.map(|all| all.iter().cloned().collect::<Vec<_>>().join(", "));

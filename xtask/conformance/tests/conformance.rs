@@ -20,6 +20,7 @@ fn the_counts_and_the_page_are_current() {
     assert_eq!(report.total("recordings"), [83, 37, 0, 0]);
     assert_eq!(report.total("deployments"), [70, 0, 0, 0]);
     assert_eq!(report.total("mesh"), [33, 0, 0, 0]);
+    assert_eq!(report.total("downtime"), [29, 0, 0, 0]);
     let kept = std::fs::read_to_string(page_path()).unwrap_or_default();
     assert!(
         kept == page(&report),
