@@ -170,9 +170,11 @@ pub(crate) fn run_telling<B: Batch>(
     let mut written = Ok(());
     let journal = parts.resume.as_ref().map(|path| {
         Journal::open(path, |record| {
+            // The file may have been written with `--show-values`, or by a library.
+            let record = &mask::current().json(record);
             see(cursor.resume(batch, record)?);
             if written.is_ok() {
-                written = write(&mask::current().json(record));
+                written = write(record);
             }
             Ok(())
         })
@@ -344,7 +346,7 @@ impl<B: Batch> Work<'_, B> {
         Chunk {
             is_complete: summaries.len() == count,
             summaries,
-            records: mask::current().json(&records).into_owned(),
+            records,
             invalid: played.err(),
         }
     }

@@ -145,13 +145,14 @@ pub(crate) fn parse_beside(
     path: &Path,
 ) -> io::Result<Result<(ParsedScenario, Diagnostics), Diagnostics>> {
     let brought = RefCell::new(Ok(()));
-    let parsed = batch::load(text, settings, |scenario| {
+    let mut parsed = batch::load(text, settings, |scenario| {
         if let Err(refusal) = bring_files(scenario, path) {
             *brought.borrow_mut() = Err(refusal);
         }
     });
-    if let Ok((scenario, _)) = &parsed {
+    if let Ok((scenario, _)) = &mut parsed {
         mask::learn(|values| values.add_scenario(scenario));
+        scenario.set_mask(mask::current());
     }
     brought.into_inner().map(|()| parsed)
 }
@@ -238,7 +239,11 @@ pub(crate) fn named(path: &Path, overrides: &Overrides) -> String {
         let _ = write!(line, " --until {}", format_duration(until.as_nanos()));
     }
     for setting in &overrides.set {
-        let _ = write!(line, " --set {}", quoted(&setting.to_string()));
+        let _ = write!(
+            line,
+            " --set {}",
+            mask::current().text(&quoted(&setting.to_string()))
+        );
     }
     line
 }

@@ -1,10 +1,12 @@
 //! The values that the running command keeps out of its output.
 //!
-//! Whatever loads a scenario or a stack file for a report adds its values here, and `output` and `report` hide them.
-//! So a new report is masked without doing anything. `shell`, `serve` and `learn` add none: they stand in for docker.
+//! Whatever loads a scenario or a stack file for a report adds its values here, and gives the mask to the scenario.
+//! The core then hides them where a result quotes something. `shell`, `serve` and `learn` add none: they stand in for docker.
 
+use std::fmt::Display;
+use std::io;
 use std::path::Path;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use swarmlab_core::explore::sweep::Variation;
 use swarmlab_core::report::mask::{KnownValues, ValueMask};
@@ -15,17 +17,14 @@ struct CommandMask {
     /// Only the paths of the command's files.
     paths: KnownValues,
     /// It is made when it is needed.
-    mask: Option<Arc<ValueMask>>,
+    mask: Option<ValueMask>,
     /// `--show-values`
     is_off: bool,
 }
 
 impl CommandMask {
-    fn mask(&mut self) -> Arc<ValueMask> {
-        Arc::clone(
-            self.mask
-                .get_or_insert_with(|| Arc::new(self.values.mask())),
-        )
+    fn mask(&mut self) -> ValueMask {
+        self.mask.get_or_insert_with(|| self.values.mask()).clone()
     }
 }
 
@@ -71,7 +70,7 @@ pub(crate) fn learn(add: impl FnOnce(&mut KnownValues)) {
 }
 
 /// The mask for output. It is empty with `--show-values`.
-pub(crate) fn current() -> Arc<ValueMask> {
+pub(crate) fn current() -> ValueMask {
     let mut own = lock();
     let own = own.as_mut().filter(|it| !it.is_off);
     own.map(CommandMask::mask).unwrap_or_default()
@@ -79,7 +78,7 @@ pub(crate) fn current() -> Arc<ValueMask> {
 
 /// The mask for files that are kept with a project, whatever the caller wants to see.
 pub(crate) fn always() -> ValueMask {
-    ValueMask::clone(&lock().get_or_insert_default().mask())
+    lock().get_or_insert_default().mask()
 }
 
 /// The mask for output, with the values in a file that has mistakes.
@@ -100,4 +99,9 @@ pub(crate) fn show_varied(variations: &[Variation]) {
             values.show(it.name.trim_start_matches("environment."), &it.values);
         }
     });
+}
+
+/// Returns the error for a scenario that cannot be started, without the values that it quotes.
+pub(crate) fn error_of(why: impl Display) -> io::Error {
+    io::Error::other(current().text(&why.to_string()))
 }

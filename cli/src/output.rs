@@ -1,7 +1,7 @@
 //! Output to the terminal: text, with colours if wanted.
 //!
 //! All output goes through here, because titles, notes, names and file contents are untrusted, and
-//! a terminal interprets the control characters in them. The values that [`mask`] knows are hidden here, too.
+//! a terminal interprets the control characters in them.
 
 use std::io::{self, BufWriter, IsTerminal as _, Write};
 
@@ -14,7 +14,6 @@ use swarmlab_core::report::problems::{Problem, ProblemSeverity};
 use swarmlab_core::report::verdict::{Assumption, DecidingRace, Verdict};
 
 use crate::args::Color;
-use crate::mask;
 
 /// Standard output. The caller flushes when there is something to show.
 pub(crate) fn stdout(color: Color) -> SafeStdout {
@@ -24,7 +23,6 @@ pub(crate) fn stdout(color: Color) -> SafeStdout {
             inner,
             closed_at: None,
         }),
-        pending: String::new(),
     }
 }
 
@@ -39,11 +37,7 @@ pub(crate) use complain;
 /// See [`complain!`]. Errors are ignored: standard error may be closed.
 pub(crate) fn write_complaint(text: std::fmt::Arguments<'_>) {
     let text = text.to_string();
-    let _ = writeln!(
-        io::stderr(),
-        "{}",
-        escape::terminal(&mask::current().text(&text))
-    );
+    let _ = writeln!(io::stderr(), "{}", escape::terminal(&text));
 }
 
 /// Writes a diagnostic to standard error, with the source line it is about.
@@ -75,65 +69,34 @@ pub(crate) fn write_document(text: &str) -> io::Result<()> {
     }
 }
 
-/// Passes on text, the program's own colours and `clear`; hides values, and escapes all other control characters.
+/// Passes on text, the program's own colours and `clear`, and escapes all other control characters.
 ///
 /// `write!` writes each argument separately, so a colour of the program arrives alone, while an
 /// escape code inside a text arrives as part of it.
 pub(crate) struct SafeStdout {
     inner: BufWriter<UntilClosed<AutoStream<io::Stdout>>>,
-    /// The text since the last line or colour. A value may arrive in pieces.
-    pending: String,
-}
-
-impl SafeStdout {
-    /// Writes a format with a syntax of its own, whose values are hidden already.
-    pub(crate) fn write_formatted(&mut self, text: &str) -> io::Result<()> {
-        self.write_pending()?;
-        self.inner.write_all(escape::terminal(text).as_bytes())
-    }
-
-    /// Writes JSON and a line break.
-    pub(crate) fn write_json(&mut self, json: &str) -> io::Result<()> {
-        self.write_formatted(&mask::current().json(json))?;
-        self.inner.write_all(b"\n")
-    }
-
-    fn write_pending(&mut self) -> io::Result<()> {
-        if self.pending.is_empty() {
-            return Ok(());
-        }
-        let text = std::mem::take(&mut self.pending);
-        let shown = mask::current().text(&text);
-        self.inner.write_all(escape::terminal(&shown).as_bytes())
-    }
 }
 
 impl Write for SafeStdout {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         match std::str::from_utf8(bytes) {
             Ok(text) if !is_color(text) && text != escape::CLEAR_SCREEN => {
-                self.pending.push_str(text);
-                if text.ends_with('\n') {
-                    self.write_pending()?;
-                }
+                self.inner.write_all(escape::terminal(text).as_bytes())?;
                 Ok(bytes.len())
             }
-            _ => {
-                self.write_pending()?;
-                self.inner.write(bytes)
-            }
+            _ => self.inner.write(bytes),
         }
     }
 
     fn flush(&mut self) -> io::Result<()> {
-        self.write_pending()?;
         self.inner.flush()
     }
 }
 
-impl Drop for SafeStdout {
-    fn drop(&mut self) {
-        let _ = self.write_pending();
+impl SafeStdout {
+    /// Writes JSON and a line break.
+    pub(crate) fn write_json(&mut self, json: &str) -> io::Result<()> {
+        writeln!(self, "{json}")
     }
 }
 

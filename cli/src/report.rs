@@ -92,8 +92,8 @@ fn print_suite(
     format: ReportFormat,
 ) -> io::Result<()> {
     match format {
-        ReportFormat::Text => write_text(out, &masked(document)),
-        format => out.write_formatted(&rendered(suite, document, data, format)?),
+        ReportFormat::Text => write_text(out, document),
+        format => out.write_all(rendered(suite, document, data, format)?.as_bytes()),
     }
 }
 
@@ -123,31 +123,23 @@ fn write_suite(
     Ok(())
 }
 
-/// The document without the values that are hidden.
-fn masked(document: &Document) -> Document {
-    let mut document = document.clone();
-    mask::current().document(&mut document);
-    document
-}
-
 fn rendered(
     suite: &str,
     document: &Document,
     data: &impl Serialize,
     format: ReportFormat,
 ) -> io::Result<String> {
-    let (mask, document) = (mask::current(), &masked(document));
     Ok(match format {
         ReportFormat::Text => document::text(document, WIDTH),
         ReportFormat::Json => {
             let value = serde_json::to_value(data).map_err(io::Error::other)?;
-            mask.json(&format!("{value:#}\n")).into_owned()
+            format!("{value:#}\n")
         }
         ReportFormat::Markdown => document::markdown(document),
         ReportFormat::Html => document::html(document),
         ReportFormat::Github => document::annotations(document),
         ReportFormat::Junit => {
-            let text = junit(&mask.text(suite), document)
+            let text = junit(suite, document)
                 .to_string()
                 .map_err(io::Error::other)?;
             format!("{}\n", text.trim_end())

@@ -74,7 +74,7 @@ impl Sources {
         color: Color,
         make_up: impl FnOnce(&mut StackProject) -> io::Result<ParsedScenario>,
     ) -> io::Result<Option<ParsedScenario>> {
-        let scenario = match (&self.cluster, &mut self.project) {
+        let mut scenario = match (&self.cluster, &mut self.project) {
             (Some(given), project) => {
                 let Some((_, mut scenario)) = batch::parse(
                     given.text.clone(),
@@ -93,11 +93,13 @@ impl Sources {
             (None, Some(project)) => make_up(project)?,
             (None, None) => return Err(io::Error::other("name a scenario or a stack file")),
         };
-        if let Some(project) = &self.project {
+        if let Some(project) = &mut self.project {
             mask::learn(|values| {
                 project.add_values_to(values);
                 values.add_used_by(&scenario);
             });
+            project.mask_refusals(&mask::current());
+            scenario.set_mask(mask::current());
         }
         Ok(Some(scenario))
     }
@@ -164,9 +166,7 @@ impl Subject {
                 let variables: Vec<&str> = settings.iter().map(stacks::variable_of).collect();
                 let scenario = project.deployed_on(&ground, &budget.into(), &variables);
                 // Settings change the text of a scenario, and a batch is known by it.
-                let text = scenario
-                    .map_err(|it| io::Error::other(it.to_string()))?
-                    .to_yaml();
+                let text = scenario.map_err(mask::error_of)?.to_yaml();
                 (text, Path::new(DEPLOYMENT).to_owned(), None)
             }
         };

@@ -13,6 +13,7 @@ use swarmlab_core::simulation::RunOptions;
 use crate::args::{Color, Compare, ExplainFormat, Overrides};
 use crate::exit_code::ExitCode;
 use crate::input::{self, Past};
+use crate::mask;
 use crate::output::{self, complain};
 use crate::progress::Progress;
 
@@ -174,5 +175,7 @@ fn shared_out<T: Copy>(given: &[T], is_for_b: bool) -> Option<Both<Option<T>>> {
 
 fn overridden(mut scenario: ParsedScenario, overrides: &Overrides) -> ParsedScenario {
     RunOptions::from(input::options(overrides)).put_into(&mut scenario);
+    // One scenario may have literally what the other has in a variable.
+    scenario.set_mask(mask::current());
     scenario
 }

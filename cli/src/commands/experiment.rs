@@ -56,10 +56,16 @@ pub(super) fn run(
     {
         if let Ok(mut scenario) = input.parse(&[setting]) {
             input::bring_files(&mut scenario, path)?;
+            mask::learn(|values| values.add_scenario(&scenario));
             input.files = scenario.scenario.files;
         }
     }
-    let experiment = match Experiment::varying(&input, &arguments.vary, arguments.limits.budget()) {
+    let experiment = match Experiment::varying_masked(
+        &input,
+        &arguments.vary,
+        arguments.limits.budget(),
+        &mask::current(),
+    ) {
         Ok(experiment) => experiment,
         Err(invalid) => {
             input::report_with(
@@ -72,9 +78,6 @@ pub(super) fn run(
             return Ok(ExitCode::Input);
         }
     };
-    for (_, scenario) in experiment.variants() {
-        mask::learn(|values| values.add_scenario(scenario));
-    }
     let result = play(experiment, arguments);
     let record = Record {
         schema_version: SCHEMA_VERSION,

@@ -14,7 +14,7 @@ use crate::gate::Gate;
 use crate::output::complain;
 use crate::report::{self, Report};
 use crate::subject::Subject;
-use crate::{cluster, input, many, mask};
+use crate::{cluster, input, many};
 
 pub(crate) fn run(arguments: &args::Maintain, color: Color) -> io::Result<ExitCode> {
     let (gate, budget) = (
@@ -101,7 +101,7 @@ fn with_script(
     script: Option<&Path>,
 ) -> io::Result<Document> {
     // The script compares the cluster with what was rehearsed, so nothing can be hidden in it.
-    let has_values = mask::current().text(best.script()) != best.script();
+    let has_values = best.script_has_hidden_values();
     Ok(match script {
         Some(script) => {
             files::write_script(Readers::only_owner_if(has_values), script, best.script())?;

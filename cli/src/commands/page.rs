@@ -34,7 +34,7 @@ pub(super) fn run(
         return Ok(ExitCode::Input);
     };
     let loader = input::loader().beside(path);
-    let runs = page.play(&mut console, &mut |console, line| {
+    let mut runs = page.play(&mut console, &mut |console, line| {
         let mut asked = BTreeSet::new();
         while let Some(name) = input::first_new(console.files_of(line), &mut asked) {
             if let Some(text) = loader.read(&name).map_err(|why| why.for_program())? {
@@ -44,6 +44,9 @@ pub(super) fn run(
         Ok(())
     });
     mask::learn(|values| values.add_scenario(&console.saved()));
+    for run in &mut runs {
+        run.hide_values(&mask::current());
+    }
     write_blocks(out, path, &page, &runs, arguments.quiet)?;
     if page.text_block_count > 0 {
         writeln!(

@@ -50,7 +50,7 @@ pub(crate) fn run(arguments: &args::Plan, color: Color) -> io::Result<ExitCode> 
     options.shows_values = mask::is_off();
     let mut plans = project
         .plan(scenario, &run_options, options)
-        .map_err(|it| io::Error::other(it.to_string()))?;
+        .map_err(mask::error_of)?;
     plans.verdicts().try_for_each(|it| gate.apply(it))?;
     if let Some(path) = &arguments.save {
         files::write_scenario(path, &plans.rehearsal(), arguments.force)?;

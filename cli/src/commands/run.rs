@@ -99,7 +99,7 @@ impl std::fmt::Display for Tally {
 }
 
 fn timeline_builder<'s>(scenario: &'s ParsedScenario, arguments: &Run) -> TimelineBuilder<'s> {
-    let timeline_builder = TimelineBuilder::new(scenario);
+    let timeline_builder = TimelineBuilder::new(scenario).masked_by(mask::current());
     if arguments.show.contains(&Show::Repeats) {
         timeline_builder
     } else {
@@ -197,7 +197,9 @@ fn play(
                 Some(Live::Json) => seconds.see(&record),
                 Some(Live::Jsonl) => {
                     let ids = &simulation.swarm().kernel.ids;
-                    out.write_json(&json::record(&record, ids).to_string())?;
+                    out.write_json(
+                        &json::masked_record(&record, ids, &mask::current()).to_string(),
+                    )?;
                 }
                 Some(Live::Text) | None => {}
             }
@@ -318,10 +320,7 @@ fn draw(
     let mut simulation = simulation.fork();
     for Picture { at, path } in pictures {
         simulation.run_until(*at);
-        files::write(
-            path,
-            &mask::current().drawing(&picture::svg(&simulation, scenario)),
-        )?;
+        files::write(path, &picture::svg(&simulation, scenario))?;
     }
     Ok(())
 }
@@ -636,7 +635,7 @@ fn write_line(
         EntryKind::Holds => GOOD,
         EntryKind::Fails => BAD,
     };
-    for (index, text) in mask::current().text(&line.text).lines().enumerate() {
+    for (index, text) in line.text.lines().enumerate() {
         let (at, mark) = if index == 0 {
             (at.as_str(), line.kind.mark())
         } else {

@@ -10,6 +10,7 @@ use crate::args::{self, Color};
 use crate::cluster;
 use crate::exit_code::ExitCode;
 use crate::gate::Gate;
+use crate::mask;
 use crate::report::{self, Report};
 use crate::stacks::PlainFiles;
 use crate::subject::{self, Sources};
@@ -41,8 +42,7 @@ pub(crate) fn run(arguments: &args::Size, color: Color) -> io::Result<ExitCode> 
             (sizing, Some(review))
         }
         None => (
-            sizing::size(&cluster, &[], &arguments.lose)
-                .map_err(|it| io::Error::other(it.to_string()))?,
+            sizing::size(&cluster, &[], &arguments.lose).map_err(mask::error_of)?,
             None,
         ),
     };

@@ -47,7 +47,8 @@ pub(crate) fn run(arguments: &args::Sweep, color: Color) -> io::Result<ExitCode>
         output::complain!("swarmlab: warning: {line}");
     }
     let (scenario, text, name) = (&subject.scenario, &subject.input.text, &subject.name);
-    let batch = SweepBatch::prepare(subject.input.clone(), sweep, budget);
+    let batch =
+        SweepBatch::prepare(subject.input.clone(), sweep, budget).masked_by(mask::current());
     let sweep = batch.sweep();
     let (mut runs, mut records, mut fails) =
         (Vec::new(), String::new(), !subject.complain_of_stacks());
@@ -89,7 +90,7 @@ pub(crate) fn run(arguments: &args::Sweep, color: Color) -> io::Result<ExitCode>
             writeln!(out, "\n{DIM}{which}, in full: {again}{DIM:#}")?;
         }
         SweepFormat::Csv => {
-            out.write_formatted(&csv_table(sweep, &runs)?)?;
+            out.write_all(csv_table(sweep, &runs)?.as_bytes())?;
             output::complain_of_assumptions(&assumed);
         }
         SweepFormat::Json => {
@@ -122,13 +123,9 @@ pub(crate) fn run(arguments: &args::Sweep, color: Color) -> io::Result<ExitCode>
 }
 
 fn csv_table(sweep: &Sweep, runs: &[Summary]) -> io::Result<String> {
-    let (mut table, mask) = (csv::Writer::from_writer(Vec::new()), mask::current());
+    let mut table = csv::Writer::from_writer(Vec::new());
     for record in sweep.csv_rows(runs) {
-        table.write_record(
-            record
-                .iter()
-                .map(|text| escape::cell(&mask.text(text)).into_owned()),
-        )?;
+        table.write_record(record.iter().map(|text| escape::cell(text).into_owned()))?;
     }
     let bytes = table
         .into_inner()

@@ -24,6 +24,7 @@ mod playground;
 mod plugin;
 mod problems;
 mod projects;
+mod quotes;
 mod refusals;
 mod reliability;
 mod run;

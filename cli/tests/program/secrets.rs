@@ -7,6 +7,8 @@ use expect_test::expect;
 use proptest::prelude::*;
 use proptest::sample::{select, subsequence};
 use serde_json::{Value, json};
+use swarmlab_core::report::mask::ValueMask;
+use swarmlab_core::scenario::ParsedScenario;
 
 use crate::run_in;
 
@@ -328,7 +330,7 @@ expect: [{always: {from: 9s}, output_of: docker service ps web --filter desired-
     }
 }
 
-/// Whatever a container's variables are, programs can read the JSON.
+/// Whatever a container's variables are, a stored record can be read after it has been searched for them.
 #[test]
 fn the_words_of_json_are_never_hidden() {
     fn words(schema: &Value, all: &mut Vec<String>) {
@@ -373,10 +375,9 @@ fn the_words_of_json_are_never_hidden() {
         .map(|(at, it)| (format!("V{at}"), json!(it)))
         .collect();
     let text = all.join(" ");
-    let scenario = json!({"cluster": {"managers": 1}, "environment": variables, "title": text});
-    let (out, error, _) = crate::run(&["run", "-", "--format", "json"], &scenario.to_string());
-    let result: Value = serde_json::from_str(&out).expect(&error);
-    assert_eq!(result["title"], text);
+    let scenario = json!({"cluster": {"managers": 1}, "environment": variables});
+    let (scenario, _) = ParsedScenario::parse(&scenario.to_string()).expect("a scenario");
+    assert_eq!(ValueMask::of(&scenario).text(&text), text);
 }
 
 fn folder_with(name: &str, text: &str) -> tempfile::TempDir {

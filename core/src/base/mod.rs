@@ -3,7 +3,7 @@
 //!
 //! May use: nothing.
 //! Modules, each using only those before it: `budget`, `time`, `rng`, `collections`, `ids`, `units`, `escape`,
-//! `classified`, `credentials`, `kernel`, `diagnostic`, `yaml`, `go_template`.
+//! `classified`, `credentials`, `kernel`, `diagnostic`, `mask`, `yaml`, `go_template`.
 
 pub(crate) mod budget;
 pub(crate) mod classified;
@@ -14,6 +14,7 @@ pub mod escape;
 pub(crate) mod go_template;
 pub mod ids;
 pub mod kernel;
+pub(crate) mod mask;
 pub mod rng;
 pub mod time;
 pub mod units;

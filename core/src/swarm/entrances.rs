@@ -1,9 +1,10 @@
 //! Where requests from outside enter a swarm: published ports, and the routes of proxies behind them.
 
+use std::borrow::Cow;
 use std::sync::Arc;
 
 use super::Swarm;
-use crate::base::collections::{BTreeSet, FlatSet, StableSort as _, VecDeque};
+use crate::base::collections::{BTreeSet, FlatMap, FlatSet, StableSort as _, VecDeque};
 use crate::base::ids::ServiceId;
 use crate::base::time::{SECOND, SimTime};
 use crate::base::units::{Duration, Rate};
@@ -18,6 +19,8 @@ use crate::state::model::{PortConfig, PortProtocol, PublishMode, Service, Task, 
 pub(crate) struct Entrance {
     /// `web:8080`, or `shop.example.com/api`.
     pub(crate) name: String,
+    /// The name with the values that reports hide. It tells whether two swarms have the same entrance.
+    pub(crate) unmasked_name: String,
     /// The service that publishes the port.
     pub(crate) service: String,
     /// The service that the route leads to; none for a port.
@@ -59,10 +62,24 @@ impl Swarm {
     /// The entrances, each with a name of its own. With `is_fresh`, proxies count as having read their routes now.
     pub(crate) fn entrances(&self, is_fresh: bool) -> Vec<Entrance> {
         let (mut all, mut names) = (Vec::new(), BTreeSet::new());
+        let mut shown_counts = FlatMap::new();
         for service in self.kernel.store.services() {
             for mut entrance in self.entrances_of(service, is_fresh) {
                 if !names.insert(entrance.name.clone()) {
                     entrance.name = format!("{} through {}", entrance.name, entrance.service);
+                }
+                entrance.unmasked_name = entrance.name.clone();
+                if entrance.upstream.is_some()
+                    && let Cow::Owned(shown) = self.kernel.mask.text(&entrance.unmasked_name)
+                {
+                    // Two values may be shown alike.
+                    let count = shown_counts.entry(shown.clone()).or_insert(0);
+                    *count += 1;
+                    entrance.name = if *count == 1 {
+                        shown
+                    } else {
+                        format!("{shown} ({count})")
+                    };
                 }
                 all.push(entrance);
             }
@@ -139,6 +156,7 @@ impl Swarm {
             };
             Entrance {
                 name: request.name_at(&place),
+                unmasked_name: String::new(),
                 refusal: None,
                 service: service.name().to_owned(),
                 upstream: None,

@@ -9,7 +9,7 @@ use swarmlab_core::explore::sequences::{LevelRun, SequenceBatch, SequencePlayer}
 
 use crate::batch::Reaction;
 use crate::output::complain;
-use crate::{args, batch, mask};
+use crate::{args, batch};
 
 /// A log that is no terminal hears of a search from this many cases or sequences on, which take a while.
 const LONG_COUNT: usize = 2_000;
@@ -44,7 +44,7 @@ impl Live {
             return Vec::new();
         }
         let news = news.filter(|it| self.told.insert(it.0));
-        news.map(|it| format!("swarmlab: breaks: {}", mask::current().text(&it.1)))
+        news.map(|it| format!("swarmlab: breaks: {}", it.1))
             .collect()
     }
 }

@@ -25,7 +25,7 @@ use crate::gate::Gate;
 use crate::output::{self, complain};
 use crate::report::{self, Report};
 use crate::subject::Subject;
-use crate::{claims, cluster, files, input, mask};
+use crate::{claims, cluster, files, input};
 
 const TEXT: CheckFormat = CheckFormat::Report(ReportFormat::Text);
 
@@ -328,9 +328,7 @@ impl CheckReport<'_> {
                 report::print(&mut out, report.printed(format), findings, format)?;
             }
             CheckFormat::Prometheus => {
-                let mut verdict = verdict.clone();
-                mask::current().verdict(&mut verdict);
-                out.write_formatted(&prometheus(&verdict))?;
+                out.write_all(prometheus(verdict).as_bytes())?;
             }
             CheckFormat::Jsonl => {}
         }
@@ -366,7 +364,6 @@ fn keep(
 ) -> io::Result<()> {
     std::fs::create_dir_all(directory).map_err(|error| files::explained(directory, &error))?;
     for (requirement, scenario) in kept {
-        let requirement = mask::current().text(&requirement);
         let words: Vec<&str> = requirement
             .split(|c: char| !c.is_alphanumeric())
             .filter(|word| !word.is_empty())

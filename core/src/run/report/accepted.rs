@@ -199,7 +199,15 @@ impl AcceptedFindings {
         // A string of JSON is one of YAML, and has one line.
         let quoted = |text: &str| serde_json::Value::from(text).to_string();
         let item = |finding: &RatedFinding| {
-            let mut item = vec![("id", quoted(&self.mask.text(&finding.id)))];
+            // The other subjects are names.
+            let has_quote = finding.kind == FindingKind::Expected
+                || finding.subject.kind == SubjectKind::Client;
+            let id = if has_quote {
+                self.mask.text(&finding.id)
+            } else {
+                finding.id.as_str().into()
+            };
+            let mut item = vec![("id", quoted(&id))];
             if !names(&finding.id, None, finding) {
                 item.push(("kind", finding.kind.as_str().to_owned()));
             }
@@ -276,7 +284,10 @@ impl AcceptedFindings {
                 && needs.iter().all(|needs| needs(it).is_none())
         });
         let stale: FlatSet<&str> = stale.map(|it| it.id.as_str()).collect();
-        stale.into_iter().map(str::to_owned).collect()
+        stale
+            .into_iter()
+            .map(|id| self.mask.text(id).into_owned())
+            .collect()
     }
 }
 

@@ -4,11 +4,15 @@ use serde::Serialize;
 use serde_json::{Map, Value, json};
 
 use crate::base::ids::{IdTexts, ObjectId};
+use crate::base::mask::ValueMask;
 use crate::state::context::{Record, RecordKind};
 use crate::state::store::{Change, Delta};
 
 /// Incremented when a field changes its meaning or is removed.
 pub const SCHEMA_VERSION: u32 = 1;
+
+/// The parts of an object that the swarm writes, and not its user.
+const STATE_KEYS: [&str; 4] = ["Description", "DesiredState", "Status", "UpdateStatus"];
 
 /// A record as a JSON object: `at_ns`, `kind`, and the fields of that kind. Objects of the swarm have
 /// two ids: the one that docker prints, and the short number by which records refer to each other.
@@ -68,6 +72,36 @@ pub fn record(record: &Record, ids: &IdTexts) -> Value {
         object.extend(fields);
     }
     Value::Object(object)
+}
+
+/// The same with the values hidden in commands, outputs, errors and specs.
+pub fn masked_record(plain: &Record, ids: &IdTexts, mask: &ValueMask) -> Value {
+    let mut shown = record(&mask.record(plain), ids);
+    if let Some(Value::Object(fields)) = shown.get_mut("value").filter(|_| !mask.is_empty()) {
+        let written = fields
+            .iter_mut()
+            .filter(|(key, _)| !STATE_KEYS.contains(&key.as_str()));
+        written.for_each(|(_, value)| mask_spec(value, mask));
+    }
+    shown
+}
+
+fn mask_spec(spec: &mut Value, mask: &ValueMask) {
+    match spec {
+        Value::String(text) => mask.edit(text),
+        Value::Array(items) => items.iter_mut().for_each(|it| mask_spec(it, mask)),
+        Value::Object(fields) => {
+            for (mut key, mut value) in std::mem::take(fields) {
+                // Users choose the keys of labels, which have dots.
+                if key.contains('.') {
+                    mask.edit(&mut key);
+                }
+                mask_spec(&mut value, mask);
+                fields.insert(key, value);
+            }
+        }
+        _ => {}
+    }
 }
 
 fn change_fields(change: &Change, ids: &IdTexts) -> Value {

@@ -12,6 +12,7 @@ use super::uptime::{self, ServiceUptime};
 use crate::base::collections::{FlatMap, FlatSet};
 use crate::base::diagnostic::Diagnostics;
 use crate::base::kernel::Fingerprint;
+use crate::base::mask::ValueMask;
 use crate::base::time::SimTime;
 use crate::run::report::verdict::Verdict;
 use crate::run::scenario::ParsedScenario;
@@ -203,7 +204,9 @@ impl Outcome {
             missing_files: missing_files(&problems),
             problems,
             expectations: expectations
-                .map(|(expectation, judgement)| Expected::new(expectation, judgement))
+                .map(|(expectation, judgement)| {
+                    Expected::new(expectation, judgement, simulation.mask())
+                })
                 .collect(),
             services,
             traffic,
@@ -316,13 +319,19 @@ fn unreached(scenario: &Scenario, end: SimTime) -> Option<String> {
 
 impl Expected {
     /// An expectation with its result.
-    pub(crate) fn new(expectation: &Expectation, judgement: &Judgement) -> Self {
+    pub(crate) fn new(expectation: &Expectation, judgement: &Judgement, mask: &ValueMask) -> Self {
+        let message = expectation.claim.message().masked(mask);
+        let mut judgement = judgement.clone();
+        let observed = judgement.observed.masked(mask);
+        if observed != judgement.observed {
+            (judgement.seen, judgement.observed) = (observed.to_string(), observed);
+        }
         Self {
             line: expectation.span.line,
-            claim: expectation.claim.to_string(),
-            message: expectation.claim.message(),
+            claim: message.to_string(),
+            message,
             why: expectation.why.clone(),
-            judgement: judgement.clone(),
+            judgement,
         }
     }
 }

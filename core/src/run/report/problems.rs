@@ -315,7 +315,7 @@ pub fn of(simulation: &Simulation, expectations: &[Expectation]) -> Vec<Problem>
         .iter()
         .filter(|(_, judgement)| judgement.outcome == ExpectationOutcome::Fails);
     let fails = fails.map(|&(expectation, judgement)| {
-        Problem::Expectation(Expected::new(expectation, judgement))
+        Problem::Expectation(Expected::new(expectation, judgement, simulation.mask()))
     });
     let swarm = simulation.swarm();
     let services = swarm.kernel.store.services();
@@ -355,7 +355,7 @@ pub(crate) fn of_commands(simulation: &Simulation) -> Vec<Problem> {
         .map(|line| FailedLine::clone(line));
     failed
         .chain(simulation.overdue_lines())
-        .map(Problem::Line)
+        .map(|line| Problem::Line(line.masked(simulation.mask())))
         .collect()
 }
 
@@ -378,7 +378,7 @@ pub(crate) fn of_containers(simulation: &Simulation) -> Vec<Problem> {
             command: command.to_owned(),
             exit_code: None,
             failure: Some(Failure::NotSimulated),
-            error: details.join("; "),
+            error: simulation.mask().text(&details.join("; ")).into_owned(),
             message: String::new(),
             hint,
             missing_files: Vec::new(),
@@ -495,10 +495,12 @@ impl<'s> ProblemFinder<'s> {
                 continue;
             }
             // A task that has not started yet has no error, but its predecessor may have one.
-            let errors = place.iter().map(|task| task.status.err.as_str());
+            let errors = place
+                .iter()
+                .map(|task| task.shown_error(&self.swarm.kernel.mask));
             let error = errors.into_iter().find(|error| !error.is_empty());
             let state = newest.status.state;
-            let reason = error.map_or_else(|| state.to_string(), str::to_owned);
+            let reason = error.map_or_else(|| state.to_string(), String::from);
             reasons.entry(reason).or_default().push(name);
         }
         let reasons = reasons.into_iter();
@@ -525,7 +527,10 @@ impl<'s> ProblemFinder<'s> {
                 continue;
             };
             let name = self.name(newest);
-            let (state, error) = (last.status.state, last.status.err.as_str());
+            let (state, error) = (
+                last.status.state,
+                &*last.shown_error(&self.swarm.kernel.mask),
+            );
             let same = loops.iter_mut().find(|one| {
                 // The interval is not compared: tasks of one service rarely fail at exactly the same pace.
                 one.state == state && one.error == error

@@ -8,6 +8,7 @@ use super::document::{DocumentPart, ListItem, Rating};
 use super::traffic::{RequestFailure, TrafficView};
 use crate::base::collections::FlatSet;
 use crate::base::credentials::{TextKind, masked};
+use crate::base::mask::ValueMask;
 use crate::base::time::{MILLISECOND, SECOND};
 use crate::base::units::Duration;
 use crate::node::traffic::ClientSetup;
@@ -31,11 +32,12 @@ pub(crate) fn route_doubts(swarm: &Swarm) -> FlatSet<String> {
     }
     let mut doubts = FlatSet::new();
     for (_, subject, _, details) in gaps.iter().filter(|it| it.0 == GapKind::Route) {
-        doubts.extend(
-            details
-                .iter()
-                .map(|it| format!("{subject} ({})", masked(it, TextKind::Setting))),
-        );
+        doubts.extend(details.iter().map(|it| {
+            format!(
+                "{subject} ({})",
+                masked(&context.mask.text(it), TextKind::Setting)
+            )
+        }));
     }
     doubts
 }
@@ -60,7 +62,12 @@ pub struct UpstreamFailure {
 }
 
 impl UpstreamFailure {
-    pub(super) fn new(client: &ClientSetup, fault: &UpstreamFault, count: u64) -> Self {
+    pub(super) fn new(
+        client: &ClientSetup,
+        fault: &UpstreamFault,
+        count: u64,
+        mask: &ValueMask,
+    ) -> Self {
         let ns = u128::from(count) * u128::from(1_000 * SECOND) / u128::from(client.rate.0.max(1));
         let lasting_ns = u64::try_from(ns).unwrap_or(u64::MAX);
         let unit_ns = if lasting_ns < 10 * SECOND {
@@ -71,7 +78,9 @@ impl UpstreamFailure {
         let lasting = Duration(lasting_ns.div_ceil(unit_ns).saturating_mul(unit_ns));
         let route = match client.host.as_str() {
             "" => client.name.clone(),
-            host => format!("{host}{}", client.path.trim_end_matches('/')),
+            host => mask
+                .text(&format!("{host}{}", client.path.trim_end_matches('/')))
+                .into_owned(),
         };
         let service = &*fault.service;
         let why = match fault.cause {

@@ -106,7 +106,7 @@ pub fn of(simulation: &Simulation) -> Vec<Stall> {
     if simulation.is_quiet() {
         let lines = simulation.waiting_lines();
         stalls.extend(lines.map(|(node, line)| {
-            let message = service::line_waits(CommandLine::typed(line));
+            let message = service::line_waits(CommandLine::typed(line)).masked(simulation.mask());
             Stall::new(StallKind::Line, node, message, service::interrupt())
         }));
     }

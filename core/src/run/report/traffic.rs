@@ -244,7 +244,8 @@ pub(crate) fn view(swarm: &Swarm, setup: &ClientSetup, sums: &Sums) -> TrafficVi
     };
     let is_updated = !sums.causes.is_empty() && is_updated(swarm, setup);
     let upstream = sums.upstream.iter();
-    let upstream = upstream.map(|(fault, &count)| UpstreamFailure::new(setup, fault, count));
+    let upstream = upstream
+        .map(|(fault, &count)| UpstreamFailure::new(setup, fault, count, &swarm.kernel.mask));
     let mut upstream: Vec<UpstreamFailure> = upstream.collect();
     upstream.order_by_key(|failure| std::cmp::Reverse(failure.count));
     let tasks = sums.tasks.iter().map(|(&task, &(node, count))| Share {

@@ -188,6 +188,7 @@ impl Verdict {
         let context = &simulation.swarm().kernel;
         for unused in context.overrides.specs.iter().filter(|it| !it.is_used) {
             let (change, service) = (written_override(unused), &unused.service);
+            let change = context.mask.text(&change);
             verdict.abort(format!(
                 "`{change}` was not tried: the run creates no service `{service}` that can have it"
             ));
@@ -228,7 +229,7 @@ impl Verdict {
             if let Some(kind) = AssumptionKind::of_gap(kind) {
                 let details: Vec<String> = details
                     .iter()
-                    .map(|it| masked(it, TextKind::Setting))
+                    .map(|it| masked(&context.mask.text(it), TextKind::Setting))
                     .collect();
                 verdict.assume(kind, [format!("{subject} ({})", details.join(", "))]);
             }
@@ -293,7 +294,9 @@ impl Verdict {
     ) -> Self {
         let setup = problems::of_commands(cluster);
         let mut verdict = Self::of(end, setup.iter().chain(&problems::of_containers(end)));
-        let claims = expectations.iter().map(|it| it.claim.to_string());
+        let claims = expectations
+            .iter()
+            .map(|it| it.claim.message().masked(end.mask()).to_string());
         verdict.assume(AssumptionKind::Expectations, claims);
         verdict.setup = setup.iter().map(ToString::to_string).collect();
         verdict

@@ -57,12 +57,16 @@ pub fn ask(simulation: &Simulation, task: &str) -> Result<Why, String> {
     stalls.retain(|stall| stall.kind != StallKind::Unplaced);
     let mut races = races::deciding(&swarm.kernel);
     races.retain(|race| service.is_some_and(|own| own.name() == race.service));
+    let records = simulation.records().iter();
+    let records: Vec<_> = records
+        .map(|it| simulation.mask().record(it).into_owned())
+        .collect();
     Ok(Why {
         name: subject.name,
         asked_at_ns: now,
         decided_at_ns,
         explanation,
-        life: life::of(simulation.records(), subject.task, ids),
+        life: life::of(&records, subject.task, ids),
         stalls,
         races,
     })

@@ -73,6 +73,7 @@ pub(crate) use variant::{ScenarioVariant, VARIANT_COUNT_MAX};
 
 use crate::base::collections::{BTreeMap, CollectTree as _};
 use crate::base::diagnostic::{Code, Diagnostic, Diagnostics, Span};
+use crate::base::mask::ValueMask;
 use crate::base::time::SimTime;
 use crate::base::yaml::NodeRef;
 use crate::node::traffic::ClientSetup;
@@ -390,6 +391,7 @@ fn lower(file: &ScenarioFile, root: NodeRef<'_>, diagnostics: &mut Diagnostics) 
         choices: choices.unwrap_or_default(),
         fixes_ties: file.ties == Some(Ties::ByName),
         edits: Vec::new(),
+        mask: ValueMask::default(),
         overrides: overrides.unwrap_or_default(),
         variants: Vec::new(),
         hides_outcomes: file.hide_outcomes,
@@ -445,6 +447,7 @@ fn raise(parsed: &ParsedScenario) -> ScenarioFile {
     let ParsedScenario {
         fixes_ties,
         edits: _,
+        mask: _,
         overrides,
         variants,
         hides_outcomes,

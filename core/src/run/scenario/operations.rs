@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use super::check::Checker;
 use crate::base::diagnostic::{Code, Diagnostic, Diagnostics, Span, quoted_list};
+use crate::base::mask::ValueMask;
 use crate::base::yaml::NodeRef;
 
 /// What an operation does.
@@ -66,6 +67,15 @@ pub struct Operation {
 }
 
 impl Operation {
+    /// Returns it for a report, with the values in its command hidden.
+    pub(crate) fn masked(&self, mask: &ValueMask) -> Self {
+        let mut shown = self.clone();
+        if self.kind == OperationKind::Run {
+            mask.edit(&mut shown.subject);
+        }
+        shown
+    }
+
     pub(crate) fn new(kind: OperationKind, subject: &str) -> Self {
         Self {
             kind,

@@ -11,6 +11,7 @@ use super::{
 };
 use crate::base::collections::BTreeMap;
 use crate::base::diagnostic::Diagnostics;
+use crate::base::mask::ValueMask;
 use crate::base::yaml::{NodeRef, YamlDocument};
 use crate::state::chance::ChoiceList;
 use crate::state::context::ServiceOverrides;
@@ -41,6 +42,8 @@ pub struct ParsedScenario {
     pub(crate) fixes_ties: bool,
     /// Changes to the services with these names, with which a remedy is tested. No file has them.
     pub(crate) edits: Vec<(String, SpecEdit)>,
+    /// What reports about it hide. No file has it.
+    pub(crate) mask: ValueMask,
     pub(crate) overrides: ServiceOverrides,
     pub(crate) variants: Vec<ScenarioVariant>,
     pub(crate) hides_outcomes: bool,
@@ -139,6 +142,12 @@ impl ParsedScenario {
     /// are lost.
     pub fn to_yaml(&self) -> String {
         serde_yaml::to_string(self).expect("plain data always serializes")
+    }
+
+    /// Hides values wherever a result about this scenario quotes a command, a spec or a program's output. Runs, their
+    /// records and the files that are saved stay as they are.
+    pub fn set_mask(&mut self, mask: ValueMask) {
+        self.mask = mask;
     }
 
     /// A copy with changes.

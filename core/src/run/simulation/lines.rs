@@ -6,6 +6,7 @@ use std::sync::Arc;
 use serde::Serialize;
 
 use crate::base::collections::FlatMap;
+use crate::base::mask::ValueMask;
 use crate::base::time::SimTime;
 use crate::docker::cli::{CommandOutput, Failure};
 use crate::run::scenario::Step;
@@ -213,6 +214,22 @@ impl Lines {
                     .then(|| open.clone().failed(None, None, error()))
             })
         })
+    }
+}
+
+impl FailedLine {
+    /// Returns it for a report.
+    pub(crate) fn masked(&self, mask: &ValueMask) -> Self {
+        let mut shown = self.clone();
+        // Without a failure, the error is a remark of the simulator.
+        let error = self.failure.map(|_| &mut shown.error);
+        let texts = [&mut shown.command, &mut shown.message]
+            .into_iter()
+            .chain(error);
+        for text in texts.chain(&mut shown.hint).chain(&mut shown.missing_files) {
+            mask.edit(text);
+        }
+        shown
     }
 }
 

@@ -35,6 +35,7 @@ use serde::Serialize;
 use crate::base::diagnostic::Diagnostics;
 use crate::base::ids::NodeId;
 use crate::base::kernel::{Fingerprint, History, HistoryPosition, Moment, World as _};
+use crate::base::mask::ValueMask;
 use crate::base::time::{HOUR, SimTime};
 use crate::docker::daemon::NO_NODE;
 use crate::docker::http::{Request, Response};
@@ -288,6 +289,18 @@ impl Simulation {
             history: self.history.fork(),
             until: self.until,
         }
+    }
+
+    /// What reports about it hide.
+    pub(crate) fn mask(&self) -> &ValueMask {
+        &self.swarm().kernel.mask
+    }
+
+    /// A fork whose reports hide other values. It must not seek.
+    pub(crate) fn with_mask(&self, mask: &ValueMask) -> Self {
+        let mut fork = self.fork();
+        fork.history.world_mut().swarm.kernel.mask = mask.clone();
+        fork
     }
 
     /// A fork in which each spec of a service that is sent from now on has a change. It must not seek.

@@ -283,6 +283,7 @@ pub(super) fn node(setup: &NodeSetup, engine_versions: &BTreeMap<String, String>
 /// What a remedy or a what-if changes, and which what-ifs are left out.
 fn give_changes(swarm: &mut Swarm, scenario: &ParsedScenario) {
     swarm.kernel.edits = scenario.edits.as_slice().into();
+    swarm.kernel.mask = scenario.mask.clone();
     swarm.kernel.overrides = scenario.overrides.clone().into();
     if scenario.is_closed() {
         swarm.kernel.lesson_programs = Some(scenario.teaching.programs.clone().into());

@@ -30,6 +30,7 @@ impl HasFuture for Context {
             // These do not change after the start, or only by a command, which a search takes for a state of its own.
             ids: _,
             edits: _,
+            mask: _,
             overrides: _,
             unplayed_variants: _,
             lesson_programs: _,

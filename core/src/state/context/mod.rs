@@ -26,6 +26,7 @@ pub use record::{RaftStep, Record, RecordKind, Trace};
 pub use settings::{Amendment, Components, Settings, Ties};
 
 use crate::base::collections::BTreeMap;
+use crate::base::mask::ValueMask;
 use std::sync::Arc;
 
 use crate::base::budget::Meter;
@@ -108,6 +109,8 @@ pub struct Context {
     pub(crate) container_news: ContainerNews,
     /// Changes that a remedy makes to the services with these names, whatever commands say.
     pub(crate) edits: Arc<[(String, SpecEdit)]>,
+    /// What reports hide in the texts that they quote. No component reads it.
+    pub(crate) mask: ValueMask,
     /// Changes that a what-if makes.
     pub(crate) overrides: Arc<ServiceOverrides>,
     /// The names of the scenario's variants, none of which this run has.
@@ -178,6 +181,7 @@ impl Context {
             meter: Meter::default(),
             container_news: ContainerNews::default(),
             edits: Arc::default(),
+            mask: ValueMask::default(),
             overrides: Arc::default(),
             unplayed_variants: Arc::default(),
             lesson_programs: None,

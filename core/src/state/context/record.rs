@@ -1,11 +1,13 @@
 //! The records of a trace, and how they are encoded for the fingerprint.
 
+use std::borrow::Cow;
 use std::sync::Arc;
 
 use serde::Serialize;
 
 use crate::base::ids::{NodeId, ObjectId};
 use crate::base::kernel::{self, Encode, Encoder};
+use crate::base::mask::ValueMask;
 use crate::state::message::Message;
 use crate::state::model::{Certificate, Labels, NetworkAttachment, Node, Service, Task};
 use crate::state::request_stats::Interval;
@@ -108,6 +110,39 @@ impl super::Context {
         }
         self.recent.note(commit);
         self.changed.note(commit);
+    }
+}
+
+impl ValueMask {
+    /// Returns a record with the values hidden in its line, its output, its message or the error of its task.
+    pub(crate) fn record<'r>(&self, record: &'r Record) -> Cow<'r, Record> {
+        if self.is_empty() {
+            return Cow::Borrowed(record);
+        }
+        let mut shown = record.clone();
+        match &mut shown.what {
+            RecordKind::Command { line: text, .. } | RecordKind::Output { text, .. } => {
+                self.edit(text)
+            }
+            RecordKind::Fault { what: message, .. }
+            | RecordKind::Expectation { seen: message, .. } => *message = message.masked(self),
+            RecordKind::Change(change) | RecordKind::OtherSwarm { change, .. } => match change {
+                Change::Task(Delta::Created(task) | Delta::Deleted(task)) => self.task_error(task),
+                Change::Task(Delta::Updated { old, new }) => {
+                    self.task_error(old);
+                    self.task_error(new);
+                }
+                _ => {}
+            },
+            RecordKind::Exit { .. } | RecordKind::Raft { .. } | RecordKind::Traffic(_) => {}
+        }
+        Cow::Owned(shown)
+    }
+
+    fn task_error(&self, task: &mut Arc<Task>) {
+        if let Cow::Owned(error) = task.shown_error(self) {
+            Arc::make_mut(task).status.err = error.into();
+        }
     }
 }
 

@@ -54,12 +54,12 @@ messages! {
     quorum_is_lost(lasting_ns: Duration, left: u64, total: u64, needed: u64) =
         "the quorum has been lost for {lasting_ns} ({left} of {total} {total?manager|managers} left, {needed} needed)";
     /// A task has started on another node than the one with its volume or path.
-    data_left(task: &str, storage: &str, new: &str, old: &str) =
+    data_left(task: &str, #[quoted] storage: &str, new: &str, old: &str) =
         "{task} started on {new} and left the data in \"{storage}\" on {old}";
     /// A task has started without a mount that its predecessor had.
-    data_unmounted(task: &str, storage: &str) = "{task} no longer mounts \"{storage}\"";
+    data_unmounted(task: &str, #[quoted] storage: &str) = "{task} no longer mounts \"{storage}\"";
     /// The volume or path of a task no longer exists.
-    data_destroyed(task: &str, storage: &str, node: &str) = "the data of {task} in \"{storage}\" on {node} is gone";
+    data_destroyed(task: &str, #[quoted] storage: &str, node: &str) = "the data of {task} in \"{storage}\" on {node} is gone";
     /// A command was typed on a node whose engine did not answer.
     command_lost(command: CommandLine, node: &str, at_ns: Duration) = "{command}, typed on {node} at {at_ns}, failed";
     /// A command needed the leader of the managers.
@@ -117,7 +117,7 @@ messages! {
     /// Containers have failed their health checks.
     unhealthy(tasks: &[String]) = "{tasks} became unhealthy";
     /// Tasks have failed, with docker's error.
-    failed(tasks: &[String], error: &str) = "{tasks} failed with \"{error}\"";
+    failed(tasks: &[String], #[quoted] error: &str) = "{tasks} failed with \"{error}\"";
     /// The scheduler could not place tasks, with docker's error.
     unplaced(tasks: &[String], error: &str) = "the scheduler answered \"{error}\" for {tasks}";
 

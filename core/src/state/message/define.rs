@@ -16,11 +16,11 @@ pub struct CatalogueEntry {
 }
 
 /// Declares a function for each message, and `CATALOG` with all of them. The code of a message consists
-/// of the names of its file and its function.
+/// of the names of its file and its function. `#[quoted]` marks an argument that may hold the value of a variable.
 macro_rules! messages {
     (in $part:literal; $(
         $(#[doc = $about:literal])+
-        $code:ident($($name:ident: $kind:ty),*) = $english:literal;
+        $code:ident($($(#[$quoted:ident])? $name:ident: $kind:ty),*) = $english:literal;
     )*) => {
         $(
             $(#[doc = $about])+
@@ -29,6 +29,7 @@ macro_rules! messages {
                     code: concat!($part, ".", stringify!($code)),
                     english: $english,
                     names: &[$(stringify!($name)),*],
+                    are_quoted: &[$(!stringify!($($quoted)?).is_empty()),*],
                 };
                 $crate::state::message::Message {
                     wording: &WORDING,
@@ -50,6 +51,7 @@ macro_rules! messages {
                 code: concat!($part, ".", stringify!($code)),
                 english: $english,
                 names: &[$(stringify!($name)),*],
+                are_quoted: &[$(!stringify!($($quoted)?).is_empty()),*],
             },
             shapes: &[$(<$kind as $crate::state::message::Parameter>::SHAPE),*],
         }),*];

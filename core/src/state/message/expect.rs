@@ -48,9 +48,9 @@ messages! {
     /// A claim may be false for a while.
     tolerating(claim: Message, limit_ns: Duration) = "{claim}, except for {limit_ns} at a time";
     /// What a line prints.
-    line(line: CommandLine) = "{line}";
+    line(#[quoted] line: CommandLine) = "{line}";
     /// The page on a port or at an address.
-    page(address: &str) = "page {address}";
+    page(#[quoted] address: &str) = "page {address}";
     /// The requests of a client.
     requests(client: &str) = "requests of {client}";
     /// The requests of a client that one node answers.
@@ -85,5 +85,5 @@ messages! {
     /// An observed percentile of response times.
     latency(what: &str, duration_ns: Duration) = "{what} {duration_ns}";
     /// Anything else: a state, an error, a part of the output.
-    value(what: &str, value: &str) = "{what} {value}";
+    value(what: &str, #[quoted] value: &str) = "{what} {value}";
 }

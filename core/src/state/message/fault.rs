@@ -75,7 +75,7 @@ messages! {
     /// A machine outside of the swarm restarts with an empty disk.
     disk_empty(machine: &str) = "{machine} has an empty disk, and belongs to no swarm";
     /// A real engine refuses its configuration file.
-    engine_config_invalid(machine: &str, why: &str) = "the engine of {machine} does not start: unable to configure the Docker daemon with file /etc/docker/daemon.json: {why}";
+    engine_config_invalid(machine: &str, #[quoted] why: &str) = "the engine of {machine} does not start: unable to configure the Docker daemon with file /etc/docker/daemon.json: {why}";
     /// The file has settings that the model lacks.
     engine_config_unknown(machine: &str, keys: &str) = "the engine of {machine} starts without these settings of /etc/docker/daemon.json, which are not simulated: {keys}";
     /// An engine starts after `/var/lib/docker/swarm` was removed.

@@ -30,7 +30,7 @@ messages! {
     overlap(service: &str, lasting_ns: Duration) =
         "{service} runs twice for {lasting_ns}, because its update starts the new task first";
     /// Two containers of one replica had the same volume or path.
-    two_writers(service: &str, storage: &str, lasting_ns: Duration) =
+    two_writers(service: &str, #[quoted] storage: &str, lasting_ns: Duration) =
         "two tasks of {service} write to {storage} at once for {lasting_ns}";
     /// No majority of the managers could agree.
     quorum_lost(lasting_ns: Duration, managers: &[String], left: u64, total: u64) =
@@ -44,7 +44,7 @@ messages! {
     /// Requests still fail when the cluster has settled.
     route_broken(route: &str) = "{route} keeps failing requests";
     /// The same with the reason.
-    route_cut(route: &str, why: Message) = "{route} is out: {why}";
+    route_cut(#[quoted] route: &str, why: Message) = "{route} is out: {why}";
     /// A manager waits for the unlock key.
     locked(node: &str) = "{node} stays locked after its reboot and needs `docker swarm unlock`";
     /// A node stays away after its reboot.
@@ -61,9 +61,9 @@ messages! {
     /// Tasks have started, and have not been probed yet.
     awaits_health(interval_ns: Duration) = "a new task waits {interval_ns} for its first health check, and gets no requests until then";
     /// The replicas of a database mount the same data.
-    replicas_share_data(service: &str, storage: &str) = "{service} is a database, and two of its tasks can write to {storage} at once";
+    replicas_share_data(service: &str, #[quoted] storage: &str) = "{service} is a database, and two of its tasks can write to {storage} at once";
     /// Two databases do.
-    services_share_data(service: &str, other: &str, storage: &str) = "the databases {service} and {other} can both write to {storage}";
+    services_share_data(service: &str, other: &str, #[quoted] storage: &str) = "the databases {service} and {other} can both write to {storage}";
     /// Restarts are counted for ever.
     no_window(service: &str, attempts: u64) =
         "{service}: `max_attempts` has no `window`, so a task gets {attempts} {attempts?restart|restarts} in all";

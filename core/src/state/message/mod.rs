@@ -35,6 +35,7 @@ use std::fmt;
 
 use serde::ser::{Serialize, SerializeMap, SerializeStruct, Serializer};
 
+use crate::base::mask::ValueMask;
 pub use argument::{AnyOf, Argument, CommandLine, Parameter, UpdateKind};
 pub use define::CatalogueEntry;
 use define::messages;
@@ -56,6 +57,8 @@ struct Wording {
     english: &'static str,
     /// The names of the arguments.
     names: &'static [&'static str],
+    /// For each argument, whether it quotes the user or a program.
+    are_quoted: &'static [bool],
 }
 
 impl Message {
@@ -79,6 +82,30 @@ impl Message {
                 Argument::Messages(all) => all.iter_mut().for_each(|it| it.edit_texts(edit)),
                 Argument::Word(_) | Argument::Count(_) | Argument::Duration(_) => {}
             }
+        }
+    }
+
+    /// Returns it with the values hidden in the arguments that quote the user or a program.
+    #[must_use]
+    pub(crate) fn masked(&self, mask: &ValueMask) -> Self {
+        let args = self
+            .args
+            .iter()
+            .zip(self.wording.are_quoted)
+            .map(|(argument, &is_quoted)| match argument {
+                Argument::Text(text) if is_quoted => Argument::Text(mask.text(text).into_owned()),
+                Argument::CommandLine(line) if is_quoted => {
+                    Argument::CommandLine(mask.text(line).into_owned())
+                }
+                Argument::Message(inner) => Argument::Message(Box::new(inner.masked(mask))),
+                Argument::Messages(all) => {
+                    Argument::Messages(all.iter().map(|it| it.masked(mask)).collect())
+                }
+                other => other.clone(),
+            });
+        Self {
+            wording: self.wording,
+            args: args.collect(),
         }
     }
 

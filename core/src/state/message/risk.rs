@@ -9,14 +9,14 @@ messages! {
     /// A task has moved, and its volume has not.
     data_left_behind(what: &str) = "{what}";
     /// A service mounts another volume at the same place, or none.
-    volume_replaced(volume: &str, target: &str) =
+    volume_replaced(volume: &str, #[quoted] target: &str) =
         "starts without its data: the volume {volume} is no longer mounted at {target}";
     /// A task returns to a node that it has left.
     volume_outdated(volume: &str, new: &str, old: &str) = "finds an older volume {volume} on {new}: what it had last is on {old}";
     /// A task moves to a node that does not have its volume yet.
     volume_empty(volume: &str, new: &str, old: &str) = "finds an empty volume {volume} on {new}: what it had is on {old}";
     /// A volume without a name, which no other task gets.
-    anonymous_volume(target: &str) =
+    anonymous_volume(#[quoted] target: &str) =
         "starts without its data: each task gets a new volume at {target}, as it has no name";
     /// A service is removed, and nothing takes over its volume.
     data_pruned(volume: &str, node: &str) = "is removed, and no task uses its volume {volume} on {node} any more";
@@ -47,15 +47,15 @@ messages! {
     same_node(replicas: u64, node: &str) =
         "all {replicas} tasks are on {node} and fail together with it";
     /// A volume of a node, of a service that may move.
-    local_volume(volume: &str, target: &str, nodes: u64) =
+    local_volume(volume: &str, #[quoted] target: &str, nodes: u64) =
         "the volume {volume} at {target} is local to a node, and {nodes} nodes may run the task: a \
          task that moves finds an empty volume";
     /// The same of several tasks.
-    local_volume_not_shared(volume: &str, target: &str, nodes: u64) =
+    local_volume_not_shared(volume: &str, #[quoted] target: &str, nodes: u64) =
         "the volume {volume} at {target} is local to a node, and {nodes} nodes may run the tasks: a \
          task that moves finds an empty volume, and tasks on different nodes do not share it";
     /// A path that has to exist on several nodes.
-    bind_mount(path: &str, target: &str, nodes: u64) =
+    bind_mount(#[quoted] path: &str, #[quoted] target: &str, nodes: u64) =
         "{path} at {target} has to exist on all {nodes} nodes that may run the task, or the task is \
          rejected";
     /// An update without a task that serves.
@@ -87,7 +87,7 @@ messages! {
         "with `order: start-first` a new task starts before the old one stops, but none of the {nodes} \
          {nodes?node|nodes} that may run it has room for both: an update never ends";
     /// An update during which two tasks write.
-    two_writers(volume: &str) =
+    two_writers(#[quoted] volume: &str) =
         "with `order: start-first` the old and the new task write to {volume} at the same time during an \
          update";
     /// A service that stays away.

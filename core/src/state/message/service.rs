@@ -108,7 +108,7 @@ messages! {
          down, and {lost?counts|count} as running until it is back or removed";
 
     /// A line of docker's client waits for something that cannot happen any more.
-    line_waits(line: CommandLine) = "{line} has not returned";
+    line_waits(#[quoted] line: CommandLine) = "{line} has not returned";
 
     /// What to do about an update that waits for a removed task.
     change_service(update: UpdateKind) = "any change of the service restarts the {update}";

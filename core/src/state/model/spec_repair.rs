@@ -5,6 +5,7 @@ use serde_json::json;
 use super::spec_edit::EditForms;
 use super::{Mount, MountType, RestartCondition, ServiceMode, TaskSpec};
 use crate::base::escape::flag_field;
+use crate::base::mask::ValueMask;
 use crate::shell::quoted;
 
 /// The value of a variable that only the user knows.
@@ -35,6 +36,28 @@ pub(crate) enum SpecRepair {
 }
 
 impl SpecRepair {
+    /// Hides the values in what it has copied from a spec. Afterwards it is only good for a report.
+    pub(crate) fn hide_values(&mut self, mask: &ValueMask) {
+        let texts = match self {
+            Self::Remount {
+                old_target,
+                new,
+                written,
+            } => vec![old_target, &mut new.source, &mut new.target, written],
+            Self::HealthCommand(line) => vec![line],
+            Self::WithoutConstraint(dropped, others) => {
+                others.iter_mut().chain([dropped]).collect()
+            }
+            Self::Variable(_)
+            | Self::FewerReplicas(_)
+            | Self::Reserve { .. }
+            | Self::RestartOnFailure => return,
+        };
+        for text in texts {
+            mask.edit(text);
+        }
+    }
+
     pub(super) fn apply(&self, task: &mut TaskSpec, mode: &mut ServiceMode) {
         match self {
             Self::Variable(name) => {

@@ -1,5 +1,6 @@
 //! Tasks (`api/objects.proto` Task, `api/types.proto` TaskState and TaskStatus).
 
+use std::borrow::Cow;
 use std::fmt;
 use std::sync::Arc;
 
@@ -10,6 +11,7 @@ use super::{
     PublishMode, Service, SpecForm, TaskName, TaskSpec, Text, Version, VolumeAttachment,
 };
 use crate::base::ids::{NodeId, ServiceId, TaskId};
+use crate::base::mask::ValueMask;
 use crate::base::time::SimTime;
 
 /// A task: one container of a service, and the unit of scheduling.
@@ -84,6 +86,15 @@ impl Clone for Task {
 }
 
 impl Task {
+    /// Returns its error for a report. Only that of a task that has ended can quote its spec.
+    pub(crate) fn shown_error(&self, mask: &ValueMask) -> Cow<'_, str> {
+        if self.status.state > TaskState::Running {
+            mask.text(&self.status.err)
+        } else {
+            self.status.err.as_str().into()
+        }
+    }
+
     /// Whether it is on an overlay network, the ingress network included.
     pub(crate) fn has_overlay_address(&self) -> bool {
         self.networks.iter().any(|it| it.address.is_some())

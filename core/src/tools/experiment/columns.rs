@@ -2,6 +2,7 @@
 
 use crate::base::collections::FlatSet;
 use crate::base::diagnostic::{Code, Diagnostic, Diagnostics, Span};
+use crate::base::mask::ValueMask;
 use crate::base::time::format_duration;
 use crate::run::report::what_if::AMENDMENTS;
 use crate::run::scenario::{
@@ -38,15 +39,18 @@ pub(super) struct ExperimentColumn {
 impl ExperimentColumn {
     fn of(scenario: &ParsedScenario, variant: &ScenarioVariant) -> Result<Self, Diagnostics> {
         let edits = variant.edits.iter();
-        let steps = variant
-            .steps
-            .iter()
-            .map(|it| format!("`{}` at {}", it.action.line(), format_duration(it.at.0)));
+        let steps = variant.steps.iter().map(|it| {
+            format!(
+                "`{}` at {}",
+                scenario.mask.text(&it.action.line()),
+                format_duration(it.at.0)
+            )
+        });
         let waiting = edits.clone().filter(|it| it.needs_clients());
         Ok(Self {
             name: variant.name.clone(),
             changes: edits
-                .map(|it| it.setting.to_string())
+                .map(|it| scenario.mask.text(&it.setting.to_string()).into_owned())
                 .chain(steps)
                 .collect(),
             scenario: scenario
@@ -157,6 +161,7 @@ pub(super) fn varied(
     input: &BatchInput,
     variations: &[Variation],
     options: &RunOptions,
+    mask: &ValueMask,
 ) -> Result<Vec<ExperimentColumn>, Invalid> {
     let end = Setting::place(&input.text);
     let too_many = || {
@@ -185,9 +190,10 @@ pub(super) fn varied(
         let at_once = settings
             .iter()
             .filter(|&it| waiting.iter().all(|edit| edit.setting != *it));
-        let scenario = input
+        let mut scenario = input
             .parse(&at_once.cloned().collect::<Vec<_>>())
             .map_err(invalid)?;
+        scenario.set_mask(mask.clone());
         for mut column in of_file(&scenario.with_options(options)).map_err(invalid)? {
             if !settings.is_empty() {
                 let own = (!scenario.variants.is_empty()).then_some(column.name);

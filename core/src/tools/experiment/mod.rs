@@ -32,6 +32,7 @@ pub use crate::run::report::variants::{
 
 use self::columns::ExperimentColumn;
 use crate::base::diagnostic::Diagnostics;
+use crate::base::mask::ValueMask;
 use crate::run::report::outcome::Outcome;
 use crate::run::report::problems::Problem;
 use crate::run::report::verdict::AssumptionKind;
@@ -78,7 +79,17 @@ impl Experiment {
         variations: &[Variation],
         budget: Budget,
     ) -> Result<Self, Invalid> {
-        let columns = columns::varied(input, variations, &input.run_options(budget))?;
+        Self::varying_masked(input, variations, budget, &ValueMask::default())
+    }
+
+    /// The same with a [mask](ParsedScenario::set_mask) for all variants.
+    pub fn varying_masked(
+        input: &BatchInput,
+        variations: &[Variation],
+        budget: Budget,
+        mask: &ValueMask,
+    ) -> Result<Self, Invalid> {
+        let columns = columns::varied(input, variations, &input.run_options(budget), mask)?;
         let title = columns.first().and_then(|it| it.scenario.title.clone());
         Self::new(columns::question(variations).or(title), columns, budget)
     }

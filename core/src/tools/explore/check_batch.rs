@@ -78,7 +78,7 @@ impl CaseBatch {
         Ok(Self {
             ids: input.ids(&json!({ "check": search })),
             order: check.play_order(),
-            mask: ValueMask::of(scenario),
+            mask: ValueMask::of_records(scenario),
             check,
         })
     }

@@ -159,11 +159,12 @@ pub(super) const fn is_lasting(expectation: &Expectation) -> bool {
 /// The expectations of the scenario.
 fn own(scenario: &ParsedScenario) -> Vec<Judged> {
     let own = scenario.expectations.iter().filter(|it| is_lasting(it));
-    own.map(|expectation| Judged {
+    let own = own.map(|it| (it, it.claim.message().masked(&scenario.mask)));
+    own.map(|(expectation, message)| Judged {
         promise: Requirement::Expected {
             line: expectation.span.line,
-            claim: expectation.claim.to_string(),
-            message: expectation.claim.message(),
+            claim: message.to_string(),
+            message,
         },
         expectation: Some(expectation.clone()),
         from: match expectation.when {
@@ -400,7 +401,7 @@ impl Judged {
         if judgement.outcome != ExpectationOutcome::Fails {
             return None;
         }
-        let seen = judgement.observed.clone();
+        let seen = judgement.observed.masked(run.mask());
         let failing_ns = judgement.failing_ns;
         let lasting = Duration(briefly(failing_ns));
         let (size, message) = match &self.promise {

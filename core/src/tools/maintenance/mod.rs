@@ -104,6 +104,8 @@ pub struct Maintenance {
     began_at: SimTime,
     #[serde(skip)]
     script: String,
+    #[serde(skip)]
+    has_hidden_values: bool,
 }
 
 /// The maintenance of one node.
@@ -181,6 +183,11 @@ impl Maintenance {
     /// their quorum.
     pub fn succeeds(&self) -> bool {
         self.verdict.passes
+    }
+
+    /// Whether the script has a value that the mask of the scenario hides. It needs them to recognise the swarm.
+    pub const fn script_has_hidden_values(&self) -> bool {
+        self.has_hidden_values
     }
 
     /// A POSIX shell script that does the maintenance on the real swarm, and stops at the first problem.

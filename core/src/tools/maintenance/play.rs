@@ -4,7 +4,8 @@ use std::sync::Arc;
 
 use super::clients::MaintenanceClients;
 use super::{
-    Maintenance, Managers, NodeMaintenance, OrderBy, Rehearsal, SCHEMA_VERSION, judge, script,
+    Maintenance, Managers, NodeMaintenance, OrderBy, Rehearsal, SCHEMA_VERSION, judge, rehearsed,
+    script,
 };
 use crate::base::ids::NodeId;
 use crate::base::time::SimTime;
@@ -65,6 +66,7 @@ impl Rehearsal {
             began_at,
             verdict,
             script: String::new(),
+            has_hidden_values: rehearsed::has_hidden_values(&self.simulation.swarm().kernel),
         };
         maintenance
             .services
@@ -178,7 +180,9 @@ impl MaintenanceRun<'_> {
             unplaced,
             left_behind: self.left_behind(from),
             managers,
-            refusals: refusals.map(ToString::to_string).collect(),
+            refusals: refusals
+                .map(|it| it.masked(self.simulation.mask()).to_string())
+                .collect(),
             is_back: reboot.is_back,
             is_locked: reboot.was_locked,
             is_cut_short: !has_drained || !has_recovered,

@@ -53,6 +53,17 @@ impl RehearsedState {
     }
 }
 
+/// Whether the rehearsed state has a value that reports hide.
+pub(super) fn has_hidden_values(context: &Context) -> bool {
+    context.store.services().any(|service| {
+        let task = &service.spec.task;
+        let mounts = task.container.mounts.iter().map(mount_word);
+        mounts
+            .chain(task.placement.constraints.iter().cloned())
+            .any(|it| context.mask.text(&it) != it)
+    })
+}
+
 /// A fact about nodes that a constraint asks for. Other labels may change, and may be secret.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 enum ConstrainedFact {

@@ -3,6 +3,7 @@
 use std::fmt;
 
 use super::{CommandPiece, MarkdownPage, PageBlock};
+use crate::base::mask::ValueMask;
 use crate::base::time::SimTime;
 use crate::run::console::state::{GAVE_UP, follow_note};
 use crate::run::console::{CallerRequest, Console};
@@ -16,6 +17,19 @@ pub struct BlockRun {
     pub commands: Vec<TypedCommand>,
     /// Why it is not as the page says.
     pub failure: Option<BlockFailure>,
+}
+
+impl BlockRun {
+    /// Hides values in its commands and their output.
+    pub fn hide_values(&mut self, mask: &ValueMask) {
+        for command in &mut self.commands {
+            mask.edit(&mut command.line);
+            mask.edit(&mut command.text);
+        }
+        if let Some(BlockFailure::Fails(line)) = &mut self.failure {
+            mask.edit(line);
+        }
+    }
 }
 
 /// A command with its output.

@@ -1,6 +1,7 @@
 //! The verdict on a plan: its findings, and what it takes for granted.
 
 use super::{ChangeKind, DeploymentPlan, PlanOptions, RiskKind};
+use crate::base::mask::ValueMask;
 use crate::docker::compose::{self, StackConfig};
 use crate::run::report::finding::{
     FindingKind, FindingSeverity, RatedFinding, ServiceTrouble, SubjectKind, SwarmFinding,
@@ -93,6 +94,7 @@ pub(super) fn judge(
     plan: &mut DeploymentPlan,
     troubles: &[ServiceTrouble],
     observed: Vec<SwarmFinding>,
+    mask: &ValueMask,
 ) {
     let starting = troubles.iter().filter(|it| it.awaits_health);
     plan.starting = starting.map(|it| it.service.clone()).collect();
@@ -105,7 +107,7 @@ pub(super) fn judge(
     findings.extend(
         observed
             .into_iter()
-            .chain(of_routes(plan))
+            .chain(of_routes(plan, mask))
             .chain(of_risks(plan)),
     );
     let findings = findings.into_iter().map(|it| {
@@ -114,6 +116,11 @@ pub(super) fn judge(
         it.at(place.cloned())
     });
     let findings: Vec<RatedFinding> = findings.collect();
+    // Until here, the names with their values have told the routes apart.
+    let cut = plan.cut_routes.iter_mut().map(|it| &mut it.route);
+    for route in plan.routes.iter_mut().map(|it| &mut it.route).chain(cut) {
+        mask.edit(route);
+    }
     let verdict = &mut plan.verdict;
     verdict.fail(plan.refusal.clone());
     verdict.find(&format!("plan/{}", plan.stack), findings);
@@ -192,15 +199,15 @@ fn of_observed(plan: &DeploymentPlan, one: SwarmFinding) -> RatedFinding {
 }
 
 /// The requests that fail meanwhile, and the routes that stay broken.
-fn of_routes(plan: &DeploymentPlan) -> impl Iterator<Item = RatedFinding> {
+fn of_routes(plan: &DeploymentPlan, mask: &ValueMask) -> impl Iterator<Item = RatedFinding> {
     plan.routes.iter().filter_map(|it| {
+        let route = &mask.text(&it.route);
         if !it.stays_broken {
-            return SwarmFinding::requests(&it.route, it.failed_requests, it.requests)
-                .map(Into::into);
+            return SwarmFinding::requests(route, it.failed_requests, it.requests).map(Into::into);
         }
         let cut = plan.cut_routes.iter().find(|cut| cut.route == it.route);
-        let message = cut.map_or_else(|| finding::route_broken(&it.route), |it| it.message.clone());
-        let one = RatedFinding::from(SwarmFinding::new(FindingKind::Route, &it.route, message));
+        let message = cut.map_or_else(|| finding::route_broken(route), |it| it.message.clone());
+        let one = RatedFinding::from(SwarmFinding::new(FindingKind::Route, route, message));
         Some(one.failing(cut.is_some_and(|it| it.fails)))
     })
 }

@@ -58,78 +58,44 @@ const FREE_TEXTS: [&str; 7] = [
     "Test",
 ];
 
-/// Hides passwords and the values of variables. `context` is the cluster before the deployment.
-pub(super) fn hide_values(
-    plan: &mut DeploymentPlan,
-    context: &Context,
-    scenario: &Scenario,
-    question: &Deployment,
-) {
-    let mut values = KnownValues::default();
-    values.add_swarm(context);
-    // The client still has the variables of its last program, which lack a later `export`.
-    let mut client = context.client.clone();
-    client.stand_at(scenario.first_manager());
-    let words = values.read_stack(&client, &question.files, &question.stack);
-    values.add_used_by(scenario);
-    let hidden = HiddenValues {
-        mask: values.mask(),
-        words,
-    };
-    for change in &mut plan.changes {
-        for field in &mut change.fields {
-            hidden.mask_field(&change.name, field);
-        }
-    }
-    hidden.mask_messages(plan);
-}
-
-/// What a plan must not show.
-struct HiddenValues {
-    mask: ValueMask,
+/// What the plan of a stack must not show.
+pub(super) struct HiddenValues {
+    pub(super) mask: ValueMask,
     words: StackWords,
 }
 
 impl HiddenValues {
-    fn mask_messages(&self, plan: &mut DeploymentPlan) {
-        let mask = |text: &mut String| {
-            *text = credentials::masked(&self.mask.text(text), TextKind::Prose);
-        };
-        plan.picture = self.mask.drawing(&plan.picture);
-        let verdict = &mut plan.verdict;
-        verdict.edit_texts(&mask);
-        let mut texts: Vec<&mut String> = plan.refusal.iter_mut().collect();
-        texts.extend(
-            plan.warnings
-                .iter_mut()
-                .chain(&mut plan.unknown)
-                .chain(&mut plan.assumed),
-        );
-        texts.extend(plan.timeline.iter_mut().map(|event| &mut event.text));
-        for route in &mut plan.routes {
-            texts.extend(route.causes.iter_mut().chain([&mut route.route]));
-        }
-        let mut messages: Vec<_> = plan
-            .cut_routes
-            .iter_mut()
-            .map(|it| &mut it.message)
+    /// Returns the values of each stack; all have the same mask. `context` is the cluster before the first is deployed.
+    pub(super) fn of(context: &Context, scenario: &Scenario, stacks: &[Deployment]) -> Vec<Self> {
+        let mut values = KnownValues::default();
+        values.add_swarm(context);
+        // The client still has the variables of its last program, which lack a later `export`.
+        let mut client = context.client.clone();
+        client.stand_at(scenario.first_manager());
+        let words: Vec<StackWords> = stacks
+            .iter()
+            .map(|it| values.read_stack(&client, &it.files, &it.stack))
             .collect();
-        let lost = plan.losses.iter_mut().flat_map(|loss| &mut loss.unplaced);
-        for task in plan.unplaced.iter_mut().chain(lost) {
-            texts.extend(task.remedies.iter_mut().chain([&mut task.why]));
-            messages.extend(&mut task.messages);
+        values.add_used_by(scenario);
+        let mask = values.mask();
+        words
+            .into_iter()
+            .map(|words| Self {
+                mask: mask.clone(),
+                words,
+            })
+            .collect()
+    }
+
+    /// Hides them in what docker has printed, and in the fields that change.
+    pub(super) fn mask_quotes(&self, plan: &mut DeploymentPlan) {
+        for text in plan.refusal.iter_mut().chain(&mut plan.warnings) {
+            *text = credentials::masked(&self.mask.text(text), TextKind::Prose);
         }
-        for short in &mut plan.short {
-            texts.extend([&mut short.why, &mut short.way_out]);
-            messages.extend(short.message.iter_mut().chain(&mut short.remedy));
-        }
-        for risk in &mut plan.risks {
-            texts.extend([&mut risk.text, &mut risk.detail]);
-            messages.push(&mut risk.message);
-        }
-        texts.into_iter().for_each(mask);
-        for message in messages {
-            message.edit_texts(&mask);
+        for change in &mut plan.changes {
+            for field in &mut change.fields {
+                self.mask_field(&change.name, field);
+            }
         }
     }
 

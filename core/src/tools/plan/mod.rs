@@ -346,22 +346,36 @@ impl Deployment {
         scenario: &Scenario,
         options: &PlanOptions,
     ) -> DeploymentPlan {
-        self.plan_and_deploy(simulation, scenario, options).0
+        let (mut plans, _) =
+            plan_in_turn(std::slice::from_ref(self), simulation, scenario, options);
+        plans.remove(0)
     }
+}
 
-    /// The same, with the cluster after the deployment.
-    pub(crate) fn plan_and_deploy(
-        &self,
-        simulation: &Simulation,
-        scenario: &Scenario,
-        options: &PlanOptions,
-    ) -> (DeploymentPlan, Simulation) {
-        let (mut plan, after) = play::play(simulation, scenario, self, options);
-        if !options.shows_values {
-            mask::hide_values(&mut plan, &simulation.swarm().kernel, scenario, self);
+/// Plans each stack on the cluster that those before it leave, up to the first that docker refuses. Also returns the
+/// cluster at the end.
+pub(crate) fn plan_in_turn(
+    stacks: &[Deployment],
+    start: &Simulation,
+    scenario: &Scenario,
+    options: &PlanOptions,
+) -> (Vec<DeploymentPlan>, Simulation) {
+    let hidden = if options.shows_values {
+        Vec::new()
+    } else {
+        mask::HiddenValues::of(&start.swarm().kernel, scenario, stacks)
+    };
+    let mut simulation = start.with_mask(hidden.first().map_or(start.mask(), |it| &it.mask));
+    let mut plans: Vec<DeploymentPlan> = Vec::new();
+    for (index, stack) in stacks.iter().enumerate() {
+        if plans.last().is_some_and(|it| it.refusal.is_some()) {
+            break;
         }
-        (plan, after)
+        let (plan, after) = play::play(&simulation, scenario, stack, options, hidden.get(index));
+        plans.push(plan);
+        simulation = after;
     }
+    (plans, simulation)
 }
 
 pub use crate::compat::in_tools_plan::*;

@@ -1,5 +1,6 @@
 //! Deploys to a fork of the cluster, and collects what happens.
 
+use super::mask::HiddenValues;
 use super::risks::Risk;
 use super::{
     Deployment, DeploymentPlan, Interruption, Loss, PlanEvent, PlanOptions, SCHEMA_VERSION,
@@ -26,12 +27,13 @@ use crate::tools::rehearse::{self, belongs, unplaced};
 /// Beside services that never rest, the others have settled if they have not changed for this long.
 const CALM_NS: u64 = 5 * MINUTE;
 
-/// The plan with all values, and the cluster after the deployment.
+/// The plan, and the cluster after the deployment.
 pub(super) fn play(
     simulation: &Simulation,
     scenario: &Scenario,
     question: &Deployment,
     options: &PlanOptions,
+    hidden: Option<&HiddenValues>,
 ) -> (DeploymentPlan, Simulation) {
     let (stack, before) = (&question.stack, &simulation.swarm().kernel);
     let config = compose::load_files(&before.client, &question.files, Purpose::Deploy);
@@ -72,6 +74,9 @@ pub(super) fn play(
         risks.extend(risks::depends_on(before, stack, config));
     }
     risks::sort(&mut risks);
+    for risk in &mut risks {
+        risk.hide_values(fork.mask());
+    }
     let names = |is_meant: &dyn Fn(&Service) -> bool| -> Vec<String> {
         own()
             .filter(|service| is_meant(service))
@@ -123,11 +128,14 @@ pub(super) fn play(
         unknown,
         verdict: Verdict::of_rehearsal(simulation, fork, &scenario.expectations),
     };
+    if let Some(hidden) = hidden {
+        hidden.mask_quotes(&mut plan);
+    }
     if let Ok(config) = &config {
         judge::assume_unseen(&mut plan, before, scenario, config, options);
     }
     routes::compare(&mut plan, [simulation.swarm(), fork.swarm()]);
-    judge::judge(&mut plan, &troubles, run.findings(simulation));
+    judge::judge(&mut plan, &troubles, run.findings(simulation), fork.mask());
     plan.verdict.note_causes(fork.swarm(), run.begun_at, uptime);
     judge::add_spec_findings(&mut plan, fork, scenario);
     (plan, run.fork)
@@ -249,13 +257,10 @@ impl DeploymentRun {
 
     fn events(&self, scenario: &Scenario) -> Vec<PlanEvent> {
         let store = &self.fork.swarm().kernel.store;
-        let lines = timeline::lines_since(
-            self.fork.records(),
-            self.first,
-            |it: &Record| self.is_own(it),
-            store,
-            scenario,
-        );
+        let lines =
+            timeline::TimelineBuilder::resuming(self.fork.records(), self.first, store, scenario)
+                .masked_by(self.fork.mask().clone())
+                .lines_of(self.own_records());
         lines
             .iter()
             .map(|line| PlanEvent {

@@ -60,8 +60,11 @@ pub(super) fn send(
         return RouteFindings::default();
     }
     let known = before.swarm().entrances(true);
-    let known: FlatSet<(&str, bool)> = known.iter().map(|it| (&*it.name, it.is_broken)).collect();
-    let worked = |entrance: &Entrance| known.contains(&(&*entrance.name, false));
+    let known: FlatSet<(&str, bool)> = known
+        .iter()
+        .map(|it| (&*it.unmasked_name, it.is_broken))
+        .collect();
+    let worked = |entrance: &Entrance| known.contains(&(&*entrance.unmasked_name, false));
     // Proxies first get the time to learn what the cluster has now.
     let wait_ns = |run: &Simulation| proxy_wait_ns(run.swarm()) + CATCH_UP_NS;
     let begins_at = before.moment().time + wait_ns(before);
@@ -93,10 +96,11 @@ pub(super) fn send(
     for (entrance, views) in entrances.iter().zip(traffic::sums(&run).chunks_exact(2)) {
         let probe = &views[1];
         routes.push(RouteResult {
+            route: entrance.unmasked_name.clone(),
             stays_broken: probe.counts.failed() > 0,
             ..RouteResult::of(&views[0])
         });
-        let was_broken = known.contains(&(&*entrance.name, true));
+        let was_broken = known.contains(&(&*entrance.unmasked_name, true));
         let cut = probe
             .upstream
             .iter()
@@ -104,8 +108,8 @@ pub(super) fn send(
         if let Some(cut) = cut.filter(|_| !was_broken) {
             let why = crate::state::message::traffic::off_network(&cut.service);
             broken.push(CutRoute {
-                route: views[0].client.clone(),
-                message: finding::route_cut(&entrance.name, why),
+                route: entrance.unmasked_name.clone(),
+                message: finding::route_cut(&entrance.unmasked_name, why).masked(after.mask()),
                 fails: true,
             });
         }

@@ -5,6 +5,7 @@ use serde::Serialize;
 use super::belongs;
 use super::losses::Loss;
 use crate::base::collections::StableSort as _;
+use crate::base::mask::ValueMask;
 use crate::base::time::format_duration;
 use crate::base::units::Duration;
 use crate::docker::compose::{self, ServiceConfig, StackConfig};
@@ -147,6 +148,15 @@ impl Risk {
     /// A risk whose heading does not say it all.
     pub(super) fn told(kind: RiskKind, subject: &str, message: Message) -> Self {
         Self::new(kind, subject, message.to_string(), message)
+    }
+
+    /// Hides the values in the paths that it quotes.
+    pub(super) fn hide_values(&mut self, mask: &ValueMask) {
+        let message = self.message.masked(mask);
+        if message != self.message {
+            mask.edit(&mut self.detail);
+            (self.text, self.message) = (message.to_string(), message);
+        }
     }
 
     /// Whether both are the same risk, even if their numbers differ.

@@ -125,6 +125,7 @@ pub(super) fn compare(plan: &mut DeploymentPlan, [before, after]: [&Swarm; 2]) {
     let (results, cuts) = (&mut plan.routes, &mut plan.cut_routes);
     let (mut worked, entrances) = (before.entrances(true), after.entrances(true));
     worked.retain(|it| it.upstream.is_some() && !it.is_broken);
+    let mask = &after.kernel.mask;
     let mut add = |name: &str, why: Message, is_mistake: bool| {
         if cuts.iter().any(|it| it.route == name) {
             return;
@@ -135,14 +136,14 @@ pub(super) fn compare(plan: &mut DeploymentPlan, [before, after]: [&Swarm; 2]) {
                 route: name.to_owned(),
                 requests: 0,
                 failed_requests: 0,
-                causes: vec![why.to_string()],
+                causes: vec![why.masked(mask).to_string()],
                 stays_broken: true,
             }),
         }
         cuts.push(CutRoute {
             route: name.to_owned(),
-            message: finding::route_cut(name, why),
-            fails: is_mistake && worked.iter().any(|it| it.name == name),
+            message: finding::route_cut(name, why).masked(mask),
+            fails: is_mistake && worked.iter().any(|it| it.unmasked_name == name),
         });
     };
     let is_own = |it: &Service| belongs(&it.spec.annotations.labels, stack);
@@ -164,7 +165,7 @@ pub(super) fn compare(plan: &mut DeploymentPlan, [before, after]: [&Swarm; 2]) {
             .clone()
             .filter(|_| proxy.is_some_and(|it| is_own(it)))
         {
-            add(&entrance.name, why, true);
+            add(&entrance.unmasked_name, why, true);
         }
     }
     for old in worked
@@ -174,7 +175,7 @@ pub(super) fn compare(plan: &mut DeploymentPlan, [before, after]: [&Swarm; 2]) {
         let service = old.upstream.as_deref().unwrap_or_default();
         // The label may have been removed on purpose, so this does not fail the plan.
         add(
-            &old.name,
+            &old.unmasked_name,
             message::gone(&old.port.published_port.to_string(), service),
             false,
         );
@@ -186,7 +187,10 @@ pub(super) fn compare(plan: &mut DeploymentPlan, [before, after]: [&Swarm; 2]) {
         .any(|it| is_own(it) && ProxyView::runs_traefik(it))
     {
         unproxied.retain(|name| cuts.iter().all(|it| it.route != *name));
-        verdict.assume(AssumptionKind::Proxy, unproxied);
+        verdict.assume(
+            AssumptionKind::Proxy,
+            unproxied.iter().map(|it| mask.text(it).into_owned()),
+        );
     }
     // A report shows only the first few.
     if let Some(assumption) = verdict

@@ -46,7 +46,7 @@ pub struct StackProject {
     /// The stack files in folders that are not deployed.
     left_out: Vec<String>,
     /// The stacks of folders that docker refuses, and why.
-    refused: Vec<(Deployment, String)>,
+    refused: Vec<(Deployment, refusals::StackRefusal)>,
     /// An error for each file of a folder that cannot be read.
     unreadable: FlatSet<String>,
     /// The links and folders in which no stack files were looked for.
@@ -114,7 +114,7 @@ impl StackProject {
     pub fn refusals(&self) -> impl Iterator<Item = &str> {
         self.refused
             .iter()
-            .map(|it| &it.1)
+            .map(|it| &it.1.text)
             .chain(&self.unreadable)
             .map(String::as_str)
     }

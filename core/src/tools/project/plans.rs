@@ -43,7 +43,7 @@ impl StackProject {
         for stack in &self.stacks {
             plan::override_variables(&mut start, &mut cluster, stack, &self.client);
         }
-        let (plans, review) = self.plan_from(start.fork(), &cluster, &options);
+        let (plans, review) = self.plan_from(&start, &cluster, &options);
         Ok(ProjectPlans {
             project: self,
             cluster,
@@ -56,18 +56,11 @@ impl StackProject {
 
     fn plan_from(
         &self,
-        mut simulation: Simulation,
+        start: &Simulation,
         cluster: &ParsedScenario,
         options: &PlanOptions,
     ) -> (Vec<DeploymentPlan>, StackReview<'_>) {
-        let mut plans: Vec<DeploymentPlan> = Vec::new();
-        for stack in &self.stacks {
-            if plans.last().is_none_or(|it| it.refusal.is_none()) {
-                let (plan, after) = stack.plan_and_deploy(&simulation, cluster, options);
-                plans.push(plan);
-                simulation = after;
-            }
-        }
+        let (mut plans, simulation) = plan::plan_in_turn(&self.stacks, start, cluster, options);
         let mut review = StackReview::new(self, simulation);
         review.is_of_deployment = true;
         for plan in &mut plans {
@@ -120,7 +113,7 @@ impl<'p> ProjectPlans<'p> {
                 self.start.swarm(),
                 &|service, edit| {
                     let start = self.start.with_edit(service, edit);
-                    let (plans, _) = self.project.plan_from(start, &self.cluster, &self.options);
+                    let (plans, _) = self.project.plan_from(&start, &self.cluster, &self.options);
                     plans
                         .into_iter()
                         .reduce(DeploymentPlan::followed_by)

@@ -3,6 +3,7 @@
 
 use super::StackProject;
 use crate::base::go_template::is_unsupported;
+use crate::base::mask::ValueMask;
 use crate::base::time::MINUTE;
 use crate::docker::compose::{self, StackText};
 use crate::run::scenario::ParsedScenario;
@@ -13,7 +14,23 @@ use crate::tools::plan::{self, Deployment, PlanOptions};
 /// Variables in ports get the numbers from here on.
 const FIRST_PORT: usize = 18_000;
 
+/// Why a stack is left out.
+#[derive(Clone, Debug)]
+pub(super) struct StackRefusal {
+    pub(super) text: String,
+    /// Where docker's error begins in the text.
+    error_at: usize,
+}
+
 impl StackProject {
+    /// Hides the values that docker quotes in its [refusals](Self::refusals).
+    pub fn mask_refusals(&mut self, mask: &ValueMask) {
+        for (_, refusal) in &mut self.refused {
+            let error = refusal.text.split_off(refusal.error_at);
+            refusal.text += &mask.text(&error);
+        }
+    }
+
     /// On a made-up cluster, gives values to the unset variables of a stack that docker refuses without them. That is for
     /// questions about the running stack: a plan has to show the refusal.
     pub const fn allow_made_up_variables(&mut self) {
@@ -49,13 +66,20 @@ impl StackProject {
             let is_optional = self.stacks.len() > 1 && self.found.contains(&stack.files[0]);
             let why = is_optional.then(|| self.refusal(stack, &self.client))??;
             // Before its last clause, such an error repeats the whole template.
-            let why = match why.rsplit_once(": ").filter(|_| is_unsupported(&why)) {
-                Some((_, what)) => format!("a template in it is not simulated: {what}"),
-                None => format!("docker refuses it: {why}"),
+            let (because, error) = match why.rsplit_once(": ").filter(|_| is_unsupported(&why)) {
+                Some((_, what)) => ("a template in it is not simulated", what),
+                None => ("docker refuses it", why.as_str()),
             };
-            Some(self.relative(&format!("{} is left out, because {why}", stack.files[0])))
+            let beginning = format!(
+                "{} is left out, because {because}: ",
+                self.relative(&stack.files[0])
+            );
+            Some(StackRefusal {
+                error_at: beginning.len(),
+                text: beginning + &self.relative(error),
+            })
         };
-        let all: Vec<Option<String>> = self.stacks.iter().map(refusal).collect();
+        let all: Vec<Option<StackRefusal>> = self.stacks.iter().map(refusal).collect();
         if all.iter().any(Option::is_none) {
             for (stack, why) in std::mem::take(&mut self.stacks).into_iter().zip(all) {
                 match why {

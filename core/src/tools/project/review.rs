@@ -100,6 +100,7 @@ impl StackProject {
             .rfind(|it| it.command.contains("stack deploy") && it.command.ends_with(&last))
         {
             Some(line) => {
+                let line = line.masked(simulation.mask());
                 let hint = line
                     .hint
                     .as_ref()

@@ -170,7 +170,11 @@ fn shared_data(
     } else {
         message::services_share_data(name, other.name(), &mount.source)
     };
-    Some(SwarmFinding::new(FindingKind::SharedData, name, message))
+    Some(SwarmFinding::new(
+        FindingKind::SharedData,
+        name,
+        message.masked(&swarm.kernel.mask),
+    ))
 }
 
 /// The nodes whose tasks may together use more memory than there is, if a service that is meant adds to that.

@@ -412,7 +412,7 @@ fn deployed(
                 .get(index)
                 .map(|stack| stack.stack.clone())
                 .unwrap_or_default(),
-            error: line.error.clone(),
+            error: line.masked(simulation.mask()).error,
         });
     }
     Ok((simulation, grown))

@@ -101,7 +101,7 @@ impl<'s> CauseFinder<'s> {
             .into_iter()
             .flat_map(|it| it.data_losses(service.id, self.since));
         let chains = losses.map(|it| {
-            CauseChain::new(
+            self.chain(
                 EffectKind::Data,
                 service.name(),
                 it.at,
@@ -136,7 +136,7 @@ impl<'s> CauseFinder<'s> {
         sentence: Message,
     ) -> Option<CauseChain> {
         let (triggers, parts) = self.past(period.until)?.explain_period(period);
-        let chain = CauseChain::new(effect, service, period.from, sentence, triggers);
+        let chain = self.chain(effect, service, period.from, sentence, triggers);
         Some(chain.lasting(period.until, period.is_over, parts))
     }
 
@@ -281,7 +281,7 @@ impl<'s> CauseFinder<'s> {
         (!triggers.is_empty()).then(|| CauseChain {
             is_over: finding.kind == FindingKind::RolledBack,
             triggers: merged([past.last_update(culprit, from), triggers.clone()].concat()),
-            ..CauseChain::new(EffectKind::Update, name, from, say(name), triggers)
+            ..self.chain(EffectKind::Update, name, from, say(name), triggers)
         })
     }
 
@@ -317,7 +317,7 @@ impl<'s> CauseFinder<'s> {
             quorum.total as u64,
             quorum.majority() as u64,
         );
-        let chain = CauseChain::new(
+        let chain = self.chain(
             EffectKind::Quorum,
             SWARM,
             from,
@@ -342,6 +342,7 @@ impl<'s> CauseFinder<'s> {
                 return None;
             };
             let past = self.past(at).filter(|_| seen.insert((step, command)))?;
+            let command = &self.swarm.kernel.mask.text(command);
             let (line, host) = (
                 CommandLine::typed(&within_sentence(command)),
                 past.hostname(Some(node)),
@@ -370,27 +371,30 @@ impl<'s> CauseFinder<'s> {
             };
             Some(CauseChain {
                 is_over: true,
-                ..CauseChain::new(EffectKind::Command, command, step.at, sentence, triggers)
+                ..self.chain(EffectKind::Command, command, step.at, sentence, triggers)
             })
         });
         chains.collect()
     }
-}
 
-impl CauseChain {
-    fn new(
+    fn chain(
+        &self,
         effect: EffectKind,
         subject: &str,
         from_ns: SimTime,
         sentence: Message,
         triggers: Vec<Trigger<'_>>,
-    ) -> Self {
+    ) -> CauseChain {
         let blames_node = triggers
             .iter()
             .any(|it| matches!(it.kind, TriggerKind::Node(_)));
-        let triggers = merged(triggers);
+        let mask = &self.swarm.kernel.mask;
+        let (sentence, mut triggers) = (sentence.masked(mask), merged(triggers));
+        for trigger in &mut triggers {
+            trigger.message = trigger.message.masked(mask);
+        }
         let reason = reason(&triggers);
-        Self {
+        CauseChain {
             effect,
             subject: subject.to_owned(),
             from_ns,
@@ -406,7 +410,9 @@ impl CauseChain {
             parts: Vec::new(),
         }
     }
+}
 
+impl CauseChain {
     fn lasting(self, until: SimTime, is_over: bool, parts: Vec<CausePart>) -> Self {
         Self {
             lasting_ns: until.since(self.from_ns),

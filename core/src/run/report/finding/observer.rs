@@ -206,7 +206,7 @@ impl<'s> SwarmObserver<'s> {
             },
             SpellKind::TwoWriters(storage) => finding(
                 FindingKind::TwoWriters,
-                message::two_writers(service, storage, lasting),
+                message::two_writers(service, storage, lasting).masked(self.simulation.mask()),
             ),
             SpellKind::NoQuorum(quorum, away) => {
                 let (left, total) = (quorum.left() as u64, quorum.total as u64);

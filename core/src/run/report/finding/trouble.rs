@@ -164,11 +164,11 @@ impl SwarmObserver<'_> {
         let last = failed.max_by_key(|it| it.status.timestamp)?;
         let mut mistakes = image_mistakes(service.name(), &last.spec.container);
         mistakes.retain(|_| uses_well_known(&context.settings));
-        let error = [finding::task_error(&last.status.err)]
+        let error = [finding::task_error(&last.shown_error(&context.mask))]
             .into_iter()
             .chain(mistakes);
         joined(
-            error.chain(proxy_config::refusal(context, last)),
+            error.chain(proxy_config::refusal(context, last).map(|it| it.masked(&context.mask))),
             placement::reasons,
         )
     }

@@ -1,6 +1,6 @@
-//! Values that reports say anyway. Searching for them would make a report unreadable, and give them away.
+//! Values that docker prints anyway. Searching for them would make its output unreadable, and give them away.
 
-/// The words that JSON uses as values, and the commonest words of reports.
+/// Common words, and those that JSON uses as values: a stored record has to stay readable when it has been searched.
 pub(super) const WORDS: &str = "accepted activate active add-cpu add-memory after again alone also always answered \
     assigned assumed available before best bind bind-mount both bridge bring-back busy-managers by-name cannot change \
     check client cluster command complete config configs confirmed constraint container containers continue copies \

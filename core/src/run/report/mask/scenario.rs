@@ -188,7 +188,7 @@ impl KnownValues {
 
     /// The path of a bind mount is no name: a variable in it stays hidden.
     fn add_mount(&mut self, source: &str, target: &str) {
-        self.add_name(target);
+        self.targets.push(target.to_owned());
         if !source.contains(['/', '\\']) {
             self.add_name(source);
         }

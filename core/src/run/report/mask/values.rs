@@ -1,10 +1,10 @@
 //! Which values are hidden, and how widely each is searched for.
 
-use super::search::{Fit, Needles};
 use super::{ValueMask, ordinary};
-use crate::base::collections::StableSort as _;
+use crate::base::collections::{FlatSet, StableSort as _};
 use crate::base::credentials::{self, MASK};
 use crate::base::escape;
+use crate::base::mask::{Fit, Needles};
 
 /// A shorter value is hidden only where it is set or used.
 const SEARCHED_BYTES_MIN: usize = 4;
@@ -43,6 +43,8 @@ pub struct KnownValues {
     names: Vec<String>,
     /// Texts that stay whole. Unlike the parts of `names`, their parts are still hidden elsewhere.
     kept: Vec<String>,
+    /// The targets of mounts. They count as names, except where a variable has filled them.
+    pub(super) targets: Vec<String>,
     /// Variables whose values stay visible.
     open: Vec<String>,
     /// The commands and labels of the services that exist, by the name of the service.
@@ -86,6 +88,14 @@ impl KnownValues {
         let variables = values
             .iter()
             .filter(|it| it.source == ValueSource::Variable);
+        let filled: FlatSet<String> = variables
+            .clone()
+            .map(|it| it.value.to_ascii_lowercase())
+            .collect();
+        for target in &self.targets {
+            ordinary::add_parts(target, &mut public);
+        }
+        public.retain(|it| !filled.contains(it));
         // `${NAME}` has to survive a second mask.
         public.extend(variables.map(|it| it.name.to_ascii_lowercase()));
         let names = self.names.iter().map(String::as_str);
@@ -105,9 +115,7 @@ impl KnownValues {
                 known.add_to(&mut needles);
             }
         }
-        ValueMask {
-            needles: needles.sorted(),
-        }
+        ValueMask::new(needles)
     }
 
     /// Adds a name, an image or the like, which reports are about.
@@ -316,8 +324,6 @@ impl ValueMask {
                 needles.add(part, fit, &format!("${{{name}}}"));
             }
         }
-        Self {
-            needles: needles.sorted(),
-        }
+        Self::new(needles)
     }
 }

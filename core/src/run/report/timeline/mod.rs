@@ -15,6 +15,7 @@ use std::fmt::Write as _;
 use super::traffic::FailureSpell;
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::base::ids::NodeId;
+use crate::base::mask::ValueMask;
 use crate::base::time::SimTime;
 use crate::docker::cli::print::natural;
 use crate::run::scenario::Scenario;
@@ -45,11 +46,8 @@ pub fn lines_since(
     scenario: &Scenario,
 ) -> Vec<TimelineEntry> {
     let first = first.min(records.len());
-    let mut timeline_builder = TimelineBuilder::resuming(records, first, store, scenario);
-    for record in records[first..].iter().filter(|record| is_told(record)) {
-        timeline_builder.tell(record);
-    }
-    timeline_builder.finish()
+    TimelineBuilder::resuming(records, first, store, scenario)
+        .lines_of(records[first..].iter().filter(|record| is_told(record)))
 }
 
 /// The lines as plain text. Lines of the same time show it once.
@@ -181,6 +179,7 @@ impl Pending {
 #[derive(Clone, Debug)]
 pub struct TimelineBuilder<'s> {
     scenario: &'s Scenario,
+    mask: ValueMask,
     names: ObjectNames,
     /// The number of steps whose notes have been added.
     steps_noted: usize,
@@ -204,6 +203,7 @@ impl<'s> TimelineBuilder<'s> {
     pub fn new(scenario: &'s Scenario) -> Self {
         Self {
             scenario,
+            mask: ValueMask::default(),
             names: ObjectNames::default(),
             steps_noted: 0,
             lines: Vec::new(),
@@ -236,6 +236,13 @@ impl<'s> TimelineBuilder<'s> {
     #[must_use]
     pub fn folding(mut self) -> Self {
         self.fold = Some(Fold::default());
+        self
+    }
+
+    /// Hides values in the commands, outputs and errors that its lines quote.
+    #[must_use]
+    pub fn masked_by(mut self, mask: ValueMask) -> Self {
+        self.mask = mask;
         self
     }
 
@@ -317,7 +324,19 @@ impl<'s> TimelineBuilder<'s> {
         }
     }
 
+    /// Returns the lines of the records that follow those with which it has [resumed](Self::resuming).
+    pub(crate) fn lines_of<'r>(
+        mut self,
+        records: impl Iterator<Item = &'r Record>,
+    ) -> Vec<TimelineEntry> {
+        for record in records {
+            self.tell(record);
+        }
+        self.finish()
+    }
+
     fn tell(&mut self, record: &Record) {
+        let record = &*self.mask.record(record);
         let at = record.at;
         self.now = at;
         let scenario = self.scenario;
@@ -381,7 +400,7 @@ impl<'s> TimelineBuilder<'s> {
                 let Some(expectation) = scenario.expectations.get(*index as usize) else {
                     return;
                 };
-                let (claim, seen) = (expectation.claim.message(), seen.clone());
+                let (claim, seen) = (expectation.claim.message().masked(&self.mask), seen.clone());
                 let (kind, message) = match (holds, &expectation.why) {
                     (true, _) => (EntryKind::Holds, claim),
                     (false, None) => (EntryKind::Fails, expect::fails(claim, seen)),

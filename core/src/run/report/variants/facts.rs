@@ -252,18 +252,20 @@ impl<'r> FactSource<'r> {
                 continue;
             };
             let line = line.trim();
-            let title = compare::value(&shortened(line));
-            let mut fact = OutcomeFact::new(FactTopic::Command, line, title, message::works());
+            let shown = &run.mask().text(line);
+            let title = compare::value(&shortened(shown));
+            let mut fact = OutcomeFact::new(FactTopic::Command, shown, title, message::works());
             fact.place = step.at.0;
             // The list has what went otherwise than its step says.
             let surprise = failed.get(&(step.at, line));
             self.facts
                 .push(if surprise.map_or(step.fails, |it| it.failure.is_some()) {
-                    let error = surprise.map(|it| finding::task_error(&it.error));
+                    let error =
+                        surprise.map(|it| finding::task_error(&it.masked(run.mask()).error));
                     let is_own =
                         |it: &CauseChain| it.effect == EffectKind::Command && it.from_ns == step.at;
                     fact.bad(message::refused(), 0, error)
-                        .because(self.chains.longest(line, &is_own))
+                        .because(self.chains.longest(shown, &is_own))
                 } else if waiting.contains(&line) {
                     fact.bad(message::hangs(), 0, Some(message::never_converges()))
                 } else {

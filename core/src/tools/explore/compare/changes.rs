@@ -10,6 +10,7 @@ use serde_json::{Map, Value};
 
 use crate::base::collections::{CollectTree as _, FlatSet};
 use crate::base::collections::{FlatMap, StableSort as _, VecDeque};
+use crate::base::mask::ValueMask;
 use crate::base::time::{SimTime, format_duration};
 use crate::base::units::Cpus;
 use crate::docker::cli::print::binary_size;
@@ -63,12 +64,15 @@ impl fmt::Display for ScenarioChange {
 
 /// All differences.
 pub(super) fn between(a: &ParsedScenario, b: &ParsedScenario) -> Vec<ScenarioChange> {
-    let mut found = Changes::default();
+    let mut found = Changes {
+        all: Vec::new(),
+        masks: [&a.mask, &b.mask],
+    };
     found.value("seed", &a.seed.to_string(), &b.seed.to_string());
     let values = [a, b].map(|scenario| serde_json::to_value(scenario).unwrap_or_default());
     let [from, to] = values.each_ref().map(Value::as_object);
     let (Some(from), Some(to)) = (from, to) else {
-        return found.0;
+        return found.all;
     };
     found.field("ties", from, to, "by-name");
     found.field("until", from, to, "nothing is left to do");
@@ -122,11 +126,13 @@ pub(super) fn between(a: &ParsedScenario, b: &ParsedScenario) -> Vec<ScenarioCha
     found.field("overrides", from, to, "none");
     found.entries("client", &clients(from), &clients(to));
     found.steps(&steps(a, from), &steps(b, to));
-    found.0
+    found.all
 }
 
-#[derive(Default)]
-struct Changes(Vec<ScenarioChange>);
+struct Changes<'s> {
+    all: Vec<ScenarioChange>,
+    masks: [&'s ValueMask; 2],
+}
 
 /// The time and the text of a step.
 type StepText = (SimTime, String);
@@ -154,9 +160,14 @@ fn steps(scenario: &ParsedScenario, file: &Map<String, Value>) -> Vec<StepText> 
     steps.collect()
 }
 
-impl Changes {
+impl Changes<'_> {
+    /// Returns a text of either scenario without its hidden values.
+    fn quote(&self, text: &str) -> String {
+        self.masks[1].text(&self.masks[0].text(text)).into_owned()
+    }
+
     fn add(&mut self, sign: Sign, text: String) {
-        self.0.push(ScenarioChange { sign, text });
+        self.all.push(ScenarioChange { sign, text });
     }
 
     /// Adds a value if it differs.
@@ -168,7 +179,7 @@ impl Changes {
         let text = if is_long(a) || is_long(b) {
             name.to_owned()
         } else {
-            format!("{name}: {a} → {b}")
+            format!("{name}: {} → {}", self.quote(a), self.quote(b))
         };
         self.add(Sign::Changed, text);
     }
@@ -182,7 +193,10 @@ impl Changes {
     fn entries(&mut self, noun: &str, a: &Map<String, Value>, b: &Map<String, Value>) {
         for (name, old) in a {
             match (old, b.get(name)) {
-                (old, None) => self.add(Sign::Removed, format!("{noun} {name}{}", set(old))),
+                (old, None) => self.add(
+                    Sign::Removed,
+                    format!("{noun} {name}{}", self.quote(&set(old))),
+                ),
                 (Value::Object(old), Some(Value::Object(new))) => {
                     let mut keys: Vec<&String> = old.keys().collect();
                     keys.extend(new.keys().filter(|key| !old.contains_key(*key)));
@@ -198,7 +212,10 @@ impl Changes {
             }
         }
         for (name, new) in b.iter().filter(|(name, _)| !a.contains_key(*name)) {
-            self.add(Sign::Added, format!("{noun} {name}{}", set(new)));
+            self.add(
+                Sign::Added,
+                format!("{noun} {name}{}", self.quote(&set(new))),
+            );
         }
     }
 
@@ -264,17 +281,17 @@ impl Changes {
             match edit {
                 Some((near, edit)) => {
                     new.remove(near);
-                    self.add(Sign::Changed, format!("at {at}  {edit}"));
+                    self.add(Sign::Changed, format!("at {at}  {}", self.quote(&edit)));
                 }
-                None => self.add(Sign::Removed, format!("at {at}  {}", step.1)),
+                None => self.add(Sign::Removed, format!("at {at}  {}", self.quote(&step.1))),
             }
         }
         for (at, words) in new {
-            self.add(Sign::Added, format!("at {at}  {words}"));
+            self.add(Sign::Added, format!("at {at}  {}", self.quote(words)));
         }
         for (later_ns, steps) in moved {
             let text = match steps.as_slice() {
-                [(old, new)] => format!("{}: at {} → at {}", old.1, old.0, new.0),
+                [(old, new)] => format!("{}: at {} → at {}", self.quote(&old.1), old.0, new.0),
                 steps => {
                     let by = u64::try_from(later_ns.unsigned_abs()).unwrap_or(u64::MAX);
                     let word = if later_ns > 0 { "later" } else { "earlier" };

@@ -179,7 +179,8 @@ impl<'s> Comparing<'s> {
         for record in run.simulation.take_records() {
             run.watch.see(&record);
             let pieces = run.timeline_builder.see_alone(&record);
-            self.alignment.see(side, &record, pieces);
+            self.alignment
+                .see(side, &run.scenario.mask.record(&record), pieces);
         }
         true
     }
@@ -263,8 +264,8 @@ impl<'s> ComparedRun<'s> {
         };
         Ok(Self {
             simulation: Simulation::start(&scenario, &options)?,
+            timeline_builder: TimelineBuilder::new(told).masked_by(scenario.mask.clone()),
             scenario,
-            timeline_builder: TimelineBuilder::new(told),
             watch: availability::AvailabilityWatch::without_series(),
             end: None,
         })

@@ -68,7 +68,7 @@ impl SequenceBatch {
     ) -> Result<Self, Diagnostics> {
         let list = CaseList::continuing(first_record);
         let space = SearchSpace::new(scenario, &input.options.into(), search, list)?;
-        Ok(Self::of(input, ValueMask::of(scenario), space))
+        Ok(Self::of(input, ValueMask::of_records(scenario), space))
     }
 
     /// The runs that have to be played before more can be listed. None once all are listed.
@@ -230,10 +230,7 @@ impl SequenceBatch {
 
     fn operations(&self, number: usize) -> Option<Vec<String>> {
         let all = self.tree.runs.get(number)?.operations().into_iter();
-        Some(
-            all.map(|it| self.space.operations[it].to_string())
-                .collect(),
-        )
+        Some(all.map(|it| self.space.name(&[it])).collect())
     }
 }
 

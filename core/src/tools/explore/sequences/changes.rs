@@ -384,7 +384,10 @@ pub(crate) fn restart_window(restart: &RestartPolicy) -> Option<SpecEdit> {
 }
 
 /// A change of a service as a report tells it.
-pub(crate) fn advice_for(swarm: &Swarm, service: &str, edit: SpecEdit) -> Advice {
+pub(crate) fn advice_for(swarm: &Swarm, service: &str, mut edit: SpecEdit) -> Advice {
+    if let SpecEdit::Repair(repair) = &mut edit {
+        repair.hide_values(&swarm.kernel.mask);
+    }
     RemedyChange::Spec(service.to_owned(), edit).advice(swarm)
 }
 

@@ -176,7 +176,11 @@ impl SequenceBatch {
         let mut findings = SequenceFindings {
             schema_version: SCHEMA_VERSION,
             title: space.scenario.title.clone(),
-            operations: space.operations.clone(),
+            operations: space
+                .operations
+                .iter()
+                .map(|it| it.masked(&space.scenario.mask))
+                .collect(),
             lasting_ns: space.search.lasting_ns,
             fault_count_max: space.search.fault_count_max,
             kinds: space

@@ -314,7 +314,8 @@ fn need<'n>(broken: &'n Judged, story: &'n Counterexample) -> RemedyNeed<'n> {
         .flat_map(|it| &it.faults)
         .map(|it| it.mishap.subject.as_str());
     let outages = story
-        .operations()
+        .played
+        .iter()
         .filter(|it| it.kind == OperationKind::Outage);
     RemedyNeed {
         broken,
@@ -350,7 +351,8 @@ fn repeats(
     go_on: GoOn<'_>,
 ) -> (bool, usize) {
     let indexes = story
-        .operations()
+        .played
+        .iter()
         .map(|told| space.operations.iter().position(|it| it == told));
     let Some(indexes) = indexes.collect::<Option<Vec<usize>>>() else {
         return (false, 0);

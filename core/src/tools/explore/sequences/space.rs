@@ -376,7 +376,9 @@ impl SearchSpace {
 
     /// A sequence in words: `maintain w1, outage w2`.
     pub(super) fn name(&self, path: &[usize]) -> String {
-        let names = path.iter().map(|&it| self.operations[it].to_string());
+        let names = path
+            .iter()
+            .map(|&it| self.operations[it].masked(&self.scenario.mask).to_string());
         names.collect::<Vec<_>>().join(", ")
     }
 

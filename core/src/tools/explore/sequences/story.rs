@@ -46,6 +46,9 @@ pub struct Counterexample {
     #[serde(skip)]
     #[deprecated(note = "use `kept`")]
     pub scenario: Scenario,
+    /// The operations with the values that `steps` hide, to play them again.
+    #[serde(skip)]
+    pub(super) played: Vec<Operation>,
     /// When each operation begins in that run.
     #[serde(skip)]
     pub(super) begins: Vec<SimTime>,
@@ -121,7 +124,7 @@ impl StoryStep {
             (service.name().to_owned(), nodes)
         });
         Self {
-            operation: operation.cloned(),
+            operation: operation.map(|it| it.masked(&swarm.kernel.mask)),
             faults: Vec::new(),
             placement: placement.collect_tree(),
         }
@@ -158,6 +161,7 @@ impl Counterexample {
         }
         Self {
             seed: scenario.seed,
+            played: Vec::new(),
             steps,
             effect,
             odds: None,
@@ -269,9 +273,9 @@ impl SearchSpace {
         let mut scenario = self.scenario.edited(|it| {
             it.title = (!title.is_empty()).then(|| title.join(", "));
             it.choices = plot.choices_after(&it.choices);
-            let broken = judged
-                .claim()
-                .map_or(judged.promise.to_string(), ToString::to_string);
+            let broken = judged.claim().map_or(judged.promise.to_string(), |it| {
+                it.message().masked(&self.scenario.mask).to_string()
+            });
             it.variants.clear();
             it.description = Some(format!("What this breaks: {broken}"));
             (it.seed, it.until) = (seed, Some(until));
@@ -310,6 +314,7 @@ impl SearchSpace {
         };
         Counterexample {
             begins,
+            played: operations.into_iter().cloned().collect(),
             faults: plot.faults.clone(),
             choices: plot.choices.iter().map(ToString::to_string).collect(),
             cost: cost.map(|it| it.message),

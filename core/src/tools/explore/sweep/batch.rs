@@ -5,6 +5,7 @@ use serde_json::{Map, Value};
 
 use super::{Summary, Sweep, Variation};
 use crate::base::collections::CollectTree as _;
+use crate::base::mask::ValueMask;
 use crate::run::report::outcome::Outcome;
 use crate::run::report::variants::VariantOutcome;
 use crate::run::scenario::ParsedScenario;
@@ -21,6 +22,7 @@ pub struct SweepBatch {
     input: BatchInput,
     sweep: Sweep,
     pub(crate) budget: Budget,
+    mask: ValueMask,
     /// The values of each variation as JSON.
     values: Vec<Vec<Value>>,
 }
@@ -74,7 +76,14 @@ impl SweepBatch {
             input,
             sweep,
             budget,
+            mask: ValueMask::default(),
         }
+    }
+
+    /// Gives all variants a [mask](ParsedScenario::set_mask).
+    #[must_use]
+    pub fn masked_by(self, mask: ValueMask) -> Self {
+        Self { mask, ..self }
     }
 
     /// The parameters.
@@ -114,7 +123,8 @@ impl Batch for SweepBatch {
         let known = match player.0.take() {
             Some(known) if known.0 == variant => known,
             _ => {
-                let scenario = input.parse(&sweep.settings(number)).map_err(invalid)?;
+                let mut scenario = input.parse(&sweep.settings(number)).map_err(invalid)?;
+                scenario.set_mask(self.mask.clone());
                 let prepared = Prepared::new(&scenario);
                 (variant, scenario, prepared)
             }

@@ -16,7 +16,7 @@ const CUT: char = '…';
 
 /// Where a needle counts as found.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Fit {
+pub(crate) enum Fit {
     /// Anywhere, but not as a part of a public word.
     Anywhere,
     /// Only without a letter or a digit at either side.
@@ -38,7 +38,7 @@ struct Needle {
 
 /// Texts to find. Sorted, they serve as a trie.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Needles {
+pub(crate) struct Needles {
     all: Vec<Needle>,
     /// For each byte, where the needles that begin with it or a later one are in `all`.
     starts: Vec<usize>,
@@ -50,7 +50,7 @@ pub(super) struct Needles {
 
 impl Needles {
     /// `public` is sorted and in lower case.
-    pub(super) const fn apart_from(public: Vec<String>) -> Self {
+    pub(crate) const fn apart_from(public: Vec<String>) -> Self {
         Self {
             all: Vec::new(),
             starts: Vec::new(),
@@ -60,7 +60,7 @@ impl Needles {
     }
 
     /// Leaves these texts whole wherever they stand.
-    pub(super) fn keep(&mut self, texts: &[String]) {
+    pub(crate) fn keep(&mut self, texts: &[String]) {
         let mut kept = Self::default();
         for text in texts {
             kept.push(text, Fit::Exact, 0..text.len(), "");
@@ -73,21 +73,21 @@ impl Needles {
         found.map(|it| it.0).collect()
     }
 
-    pub(super) fn is_kept(&self, text: &str) -> bool {
+    pub(crate) fn is_kept(&self, text: &str) -> bool {
         self.kept_places(text).contains(&(0..text.len()))
     }
 
-    pub(super) fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         self.all.is_empty()
     }
 
-    pub(super) fn is_public(&self, text: &str) -> bool {
+    pub(crate) fn is_public(&self, text: &str) -> bool {
         let lower = text.to_ascii_lowercase();
         self.public.binary_search(&lower).is_ok()
     }
 
     /// Adds a value.
-    pub(super) fn add(&mut self, value: &str, fit: Fit, instead: &str) {
+    pub(crate) fn add(&mut self, value: &str, fit: Fit, instead: &str) {
         if value.len() <= NEEDLE_BYTES_MAX {
             return self.push(value, fit, 0..value.len(), instead);
         }
@@ -100,7 +100,7 @@ impl Needles {
     }
 
     /// Adds a value that is hidden only between these two texts.
-    pub(super) fn add_between(&mut self, [before, value, after]: [&str; 3], instead: &str) {
+    pub(crate) fn add_between(&mut self, [before, value, after]: [&str; 3], instead: &str) {
         let before = before.rsplit('\n').next().unwrap_or_default();
         let from = before.ceil_char_boundary(before.len().saturating_sub(CONTEXT_BYTES_MAX));
         let after = after.split(char::is_whitespace).next().unwrap_or_default();
@@ -130,7 +130,7 @@ impl Needles {
     }
 
     /// Makes it ready to search. Of equal needles, the one that was added first counts.
-    pub(super) fn sorted(mut self) -> Self {
+    pub(crate) fn sorted(mut self) -> Self {
         fn key(it: &Needle) -> (&str, Fit, &str, usize) {
             let written = if it.fit == Fit::Exact {
                 &*it.written
@@ -150,7 +150,7 @@ impl Needles {
     }
 
     /// The places to hide, in order and apart, each with what to show instead.
-    pub(super) fn find(&self, text: &str) -> Vec<(Range<usize>, &str)> {
+    pub(crate) fn find(&self, text: &str) -> Vec<(Range<usize>, &str)> {
         let found = self.find_outside(text, &[]);
         if found.is_empty() {
             return found;
@@ -159,7 +159,7 @@ impl Needles {
     }
 
     /// The same without the needles that lie inside one of the places `kept`, which are in order and apart.
-    pub(super) fn find_outside(
+    pub(crate) fn find_outside(
         &self,
         text: &str,
         kept: &[Range<usize>],

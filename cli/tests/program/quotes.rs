@@ -1,0 +1,195 @@
+//! The mask hides a value where a report quotes it, and changes nothing else.
+
+use std::collections::BTreeSet;
+use std::fmt::Write as _;
+use std::path::Path;
+
+use proptest::prelude::*;
+use proptest::sample::Index;
+use serde_json::Value;
+
+use crate::run_in;
+
+/// Each service goes wrong in a way that makes reports quote its spec.
+const STACK: &str = r#"
+services:
+  web:
+    image: nginx
+    env_file: unused.env
+    deploy:
+      labels:
+      - traefik.http.routers.web.rule=Host(`${WORD}.test`) && PathPrefix(`/${WORD}`)
+      - traefik.http.services.web.loadbalancer.server.port=80
+      - traefik.http.routers.${WORD}.rule=Host(`b.test`)
+      - traefik.http.routers.${WORD}.middlewares=${WORD}
+  proxy:
+    image: traefik:v3.6.1
+    command: --providers.swarm --entrypoints.web.address=:80
+    ports: ["80:80"]
+    volumes: [/var/run/docker.sock:/var/run/docker.sock]
+    deploy: {placement: {constraints: [node.role==manager]}}
+  db:
+    image: postgres:16
+    environment: {POSTGRES_PASSWORD: "${WORD}"}
+    volumes: ["/srv/${WORD}:/var/lib/postgresql/data", "rows:/${WORD}"]
+    deploy: {update_config: {order: start-first}}
+  twin:
+    image: postgres:16
+    environment: {POSTGRES_PASSWORD: "${WORD}"}
+    volumes: ["/srv/${WORD}:/var/lib/postgresql/data"]
+    healthcheck: {test: "${WORD}", interval: 2s}
+  job:
+    image: alpine
+    command: ["${WORD}"]
+    deploy: {restart_policy: {max_attempts: 1}}
+volumes: {rows: {}}
+"#;
+
+/// `@@` stands for the value, written out.
+const SCENARIO: &str = r"
+cluster: {managers: 1, workers: 1}
+environment: {WORD: '@@'}
+until: 90s
+steps:
+- run: docker stack deploy -d -c app.yml app
+- {at: 20s, run: 'docker service update -d --force --env-add A=@@ app_db'}
+- {at: 30s, crash: worker1}
+- {at: 50s, recover: worker1}
+operations: {only: [run], commands: ['docker service update -d --env-add A=@@ app_web']}
+expect:
+- {at: end, output_of: 'echo $WORD @@', lacks: '@@'}
+- {at: end, service: app_db, mounts: [/none]}
+";
+
+/// Its commands fail, wait for ever or reach no leader.
+const FAILING: &str = r"
+cluster: {managers: 3}
+environment: {WORD: '@@'}
+steps:
+- run: docker service create -d --name a --env-file unused.env --user $WORD alpine $WORD
+- run: docker service create --name b -e A=@@ --constraint node.labels.a==b nginx
+- run: docker service create --replicas $WORD nginx
+- run: cat /$WORD
+- {at: 30s, crash: manager2}
+- {at: 30s, crash: manager3}
+- {at: 60s, run: 'docker service create -e A=@@ x'}
+";
+
+const COMMANDS: [&str; 17] = [
+    "plan app.yml --nodes 1+1 @",
+    "plan app.yml --against s.yaml --no-remedies @",
+    "size app.yml --no-remedies @",
+    "check app.yml --nodes 1+1 --kind power --runs 2 --ties by-name @",
+    "check s.yaml --kind power --runs 2 --no-remedies --ties by-name --format jsonl @",
+    "check s.yaml --depth 1 --runs 2 --no-remedies --ties by-name --format jsonl @",
+    "maintain s.yaml --order worker1 @",
+    "run s.yaml @",
+    "run s.yaml --format jsonl",
+    "run s.yaml --vary workers=2 --seeds 1 @",
+    "sweep s.yaml --seeds 1 --format json",
+    "explain s.yaml app_job.1",
+    "run f.yaml @",
+    "run f.yaml --vary managers=5 --seeds 1 @",
+    "sweep f.yaml --seeds 1",
+    "compare s.yaml f.yaml",
+    "compare s.yaml f.yaml --format json",
+];
+
+fn folder(word: &str) -> tempfile::TempDir {
+    let folder = tempfile::tempdir().expect("a folder");
+    for (name, text) in [
+        ("app.yml", STACK),
+        ("s.yaml", SCENARIO),
+        ("f.yaml", FAILING),
+        ("unused.env", ""),
+    ] {
+        std::fs::write(folder.path().join(name), text.replace("@@", word)).expect("a file");
+    }
+    folder
+}
+
+/// Returns the exit code of a command, and all that it prints and reports.
+fn said(folder: &Path, line: &str, word: &str) -> (Option<i32>, String) {
+    let line = line.replace('@', "--report r.md --report r.json");
+    let (out, error, code) = run_in(
+        folder,
+        &line.split(' ').collect::<Vec<_>>(),
+        &[("WORD", word)],
+    );
+    assert!(matches!(code, Some(0 | 1)), "{line}: {error}");
+    let mut all = out + &error;
+    for path in ["r.md", "r.json"].map(|it| folder.join(it)) {
+        all += &std::fs::read_to_string(&path).unwrap_or_default();
+        let _ = std::fs::remove_file(path);
+    }
+    (code, all)
+}
+
+/// Returns the inputs, and all that their runs have printed or stored in specs, in lower case.
+fn quotable(folder: &Path) -> String {
+    let mut all = [STACK, SCENARIO, FAILING].concat();
+    for file in ["s.yaml", "f.yaml"] {
+        let (_, trace) = said(
+            folder,
+            &format!("run {file} --format jsonl --show-values"),
+            "",
+        );
+        for line in trace.lines() {
+            let record: Value = serde_json::from_str(line).expect("JSON");
+            let _ = match record["kind"].as_str() {
+                Some("output") => write!(all, "{}", record["text"]),
+                Some("change") => write!(all, "{}", record["value"]),
+                _ => Ok(()),
+            };
+        }
+    }
+    all.to_lowercase()
+}
+
+/// Fingerprints and the IDs of batches are hashes of the input.
+fn without_hashes(text: &str) -> Vec<&str> {
+    let is_hash =
+        |it: &&str| it.len() == 17 && it.bytes().take(16).all(|it| it.is_ascii_hexdigit());
+    text.split_inclusive(|it: char| !it.is_alphanumeric())
+        .filter(|it| !is_hash(it))
+        .collect()
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig { cases: 1, max_shrink_iters: 0, failure_persistence: None, ..ProptestConfig::default() })]
+
+    /// One case tries 300 values for each command. They are words of its own report.
+    #[test]
+    fn a_variable_that_no_report_quotes_changes_no_output(picks in prop::collection::vec(any::<Index>(), 300).no_shrink()) {
+        let folder = folder("zqmarker");
+        let quotable = quotable(folder.path());
+        for line in COMMANDS {
+            let with = |values: &[&str]| {
+                let lines: Vec<String> = picks.iter().enumerate().map(|(at, it)| format!("V{at}={}", it.get(values))).collect();
+                std::fs::write(folder.path().join("unused.env"), lines.join("\n")).expect("a file");
+                said(folder.path(), line, "zqmarker")
+            };
+            let (code, plain) = with(&["qzneutral"]);
+            let words: BTreeSet<&str> = plain.split(|it: char| !it.is_alphabetic()).filter(|it| it.len() > 3).collect();
+            let words: Vec<&str> = words.into_iter().filter(|it| !quotable.contains(&it.to_lowercase())).collect();
+            let (other_code, other) = with(&words);
+            let (plain, other) = (without_hashes(&plain), without_hashes(&other));
+            let same = plain.iter().zip(&other).take_while(|(a, b)| a == b).count();
+            let near = |all: &[&str]| all[same.saturating_sub(20)..all.len().min(same + 20)].concat();
+            assert_eq!((code, near(&plain)), (other_code, near(&other)), "{line}");
+        }
+    }
+
+    #[test]
+    fn a_quoted_value_is_hidden_and_the_verdict_stays(word in "zq[a-z]{6,10}") {
+        let folder = folder(&word);
+        for line in COMMANDS {
+            let (code, hidden) = said(folder.path(), line, &word);
+            let (open_code, open) = said(folder.path(), &format!("{line} --show-values"), &word);
+            prop_assert!(open.contains(&word), "{line} quotes nothing");
+            prop_assert_eq!(hidden.split(['\n', '{']).find(|it| it.contains(&word)), None, "{}", line);
+            let failing = |text: &str| text.matches("\"fails\": true").count();
+            prop_assert_eq!((code, failing(&hidden)), (open_code, failing(&open)), "{}", line);
+        }
+    }
+}

@@ -1,0 +1,93 @@
+//! Hides known values in a quoted text. `report::mask` collects the values.
+
+mod search;
+
+use std::borrow::Cow;
+use std::ops::Range;
+use std::sync::Arc;
+
+pub(crate) use search::{Fit, Needles};
+
+use super::diagnostic::Diagnostic;
+
+/// Takes the values of variables out of the texts that a report quotes. The default hides nothing.
+///
+/// Give it to a scenario with [`set_mask`](crate::scenario::ParsedScenario::set_mask).
+///
+/// ```
+/// use swarmlab_core::report::mask::ValueMask;
+/// use swarmlab_core::scenario::ParsedScenario;
+///
+/// let text = "
+/// cluster: {managers: 1}
+/// steps: [{run: docker service create --name db -e DB_PASSWORD=hunter2 redis}]";
+/// let (scenario, _) = ParsedScenario::parse(text).unwrap();
+/// let mask = ValueMask::of(&scenario);
+/// assert_eq!(mask.text("db refuses hunter2"), "db refuses ***");
+/// ```
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct ValueMask {
+    needles: Arc<Needles>,
+}
+
+impl ValueMask {
+    pub(crate) fn new(needles: Needles) -> Self {
+        Self {
+            needles: Arc::new(needles.sorted()),
+        }
+    }
+
+    /// Whether it hides nothing.
+    pub fn is_empty(&self) -> bool {
+        self.needles.is_empty()
+    }
+
+    /// A text with `${NAME}` for the value of a variable, and `***` for other values.
+    pub fn text<'t>(&self, text: &'t str) -> Cow<'t, str> {
+        Self::replaced(text, self.needles.find(text))
+    }
+
+    /// The same inside names and paths too, as the files have it that 0.3 has stored.
+    pub(crate) fn text_and_names<'t>(&self, text: &'t str) -> Cow<'t, str> {
+        Self::replaced(text, self.needles.find_outside(text, &[]))
+    }
+
+    fn replaced<'t>(text: &'t str, found: Vec<(Range<usize>, &str)>) -> Cow<'t, str> {
+        if found.is_empty() {
+            return text.into();
+        }
+        let (mut shown, mut from) = (String::new(), 0);
+        for (place, instead) in found {
+            shown.extend([&text[from..place.start], instead]);
+            from = place.end;
+        }
+        (shown + &text[from..]).into()
+    }
+
+    /// The same in place.
+    pub(crate) fn edit(&self, text: &mut String) {
+        if let Cow::Owned(shown) = self.text(text) {
+            *text = shown;
+        }
+    }
+
+    /// A file with a star for each byte of a value, so that the places of diagnostics still fit.
+    pub fn source(&self, text: &str) -> String {
+        let mut bytes = text.as_bytes().to_vec();
+        for (place, _) in self.needles.find(text) {
+            let in_line = bytes[place].iter_mut().filter(|it| **it != b'\n');
+            in_line.for_each(|byte| *byte = b'*');
+        }
+        String::from_utf8_lossy(&bytes).into_owned()
+    }
+
+    /// Hides the values that a diagnostic quotes.
+    pub fn diagnostic(&self, diagnostic: &mut Diagnostic) {
+        let notes = diagnostic.notes.iter_mut().map(|it| &mut it.message);
+        let texts = notes.chain(&mut diagnostic.help);
+        for text in texts.chain([&mut diagnostic.message]) {
+            self.edit(text);
+        }
+    }
+}

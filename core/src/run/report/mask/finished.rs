@@ -1,0 +1,138 @@
+//! Searches results that were made without a mask, such as stored records and the data of a library's caller.
+//!
+//! Such a result no longer tells a quotation from the words around it, so a value is hidden in both.
+
+use std::borrow::Cow;
+
+use super::ValueMask;
+use crate::run::report::document::{Document, DocumentPart};
+use crate::run::report::verdict::Verdict;
+use crate::run::scenario::ParsedScenario;
+
+/// Keys of JSON whose values are the program's own, whatever they look like.
+const OWN_KEYS: [&str; 5] = ["batch", "code", "fingerprint", "job", "kind"];
+
+type HideValues = for<'t> fn(&ValueMask, &'t str) -> Cow<'t, str>;
+
+impl ValueMask {
+    /// Returns the mask that the stored records of a batch may have passed through.
+    pub(crate) fn of_records(scenario: &ParsedScenario) -> Self {
+        if scenario.mask.is_empty() {
+            Self::of(scenario)
+        } else {
+            scenario.mask.clone()
+        }
+    }
+
+    /// Hides the values in a document, before a format wraps and escapes its texts.
+    pub fn document(&self, document: &mut Document) {
+        let mut texts = vec![&mut document.title, &mut document.headline];
+        for case in &mut document.cases {
+            texts.extend([&mut case.name, &mut case.text]);
+            texts.extend(case.place.iter_mut().map(|it| &mut it.file));
+        }
+        for part in &mut document.parts {
+            match part {
+                DocumentPart::Heading(text) | DocumentPart::Paragraph(text) => texts.push(text),
+                DocumentPart::List(items) => {
+                    for item in items {
+                        texts.extend(item.details.iter_mut().chain([&mut item.text]));
+                    }
+                }
+                DocumentPart::Table(table) => {
+                    texts.extend(table.columns.iter_mut().map(|(title, _)| title));
+                    texts.extend(table.rows.iter_mut().flatten());
+                }
+                DocumentPart::Commands(lines) => texts.extend(lines),
+                DocumentPart::Chart(chart) => {
+                    texts.extend(chart.lines.iter_mut().map(|it| &mut it.name));
+                }
+                DocumentPart::Picture { svg, caption } => {
+                    *svg = self.drawing(svg);
+                    texts.push(caption);
+                }
+            }
+        }
+        for text in texts {
+            self.edit(text);
+        }
+    }
+
+    /// Hides the values in a verdict.
+    pub fn verdict(&self, verdict: &mut Verdict) {
+        verdict.edit_texts(&|text| self.edit(text));
+    }
+
+    /// A drawing in SVG with the values hidden in what it says. Its attributes and styles stay.
+    pub fn drawing(&self, svg: &str) -> String {
+        let parts = svg.split_inclusive('<').map(|part| match part.find('>') {
+            Some(end) if !part.starts_with("style") => {
+                let (tag, said) = part.split_at(end);
+                Cow::Owned(format!("{tag}{}", self.text(said)))
+            }
+            _ => Cow::Borrowed(part),
+        });
+        parts.collect()
+    }
+
+    /// JSON, or lines of it, with the values hidden in its strings. All else keeps its bytes, so that stored
+    /// records can pass through.
+    pub fn json<'t>(&self, json: &'t str) -> Cow<'t, str> {
+        self.json_with(json, Self::text)
+    }
+
+    fn json_with<'t>(&self, json: &'t str, hide: HideValues) -> Cow<'t, str> {
+        if self.is_empty() {
+            return json.into();
+        }
+        let (mut shown, mut rest, mut key) = (String::new(), json, "");
+        while let Some((start, end)) = first_string(rest) {
+            let (before, string) = (&rest[..start], &rest[start..end]);
+            let (inner, is_key) = (&string[1..string.len() - 1], rest[end..].starts_with(':'));
+            let is_own = if is_key {
+                key = inner;
+                // Users choose the keys of labels, which have dots.
+                !inner.contains('.')
+            } else {
+                before.trim() == ":" && OWN_KEYS.contains(&key)
+            };
+            let masked = (!is_own).then(|| self.json_string(string, hide)).flatten();
+            shown.extend([before, masked.as_deref().unwrap_or(string)]);
+            rest = &rest[end..];
+        }
+        (shown + rest).into()
+    }
+
+    /// Whether stored data is the same as this, with or without its values.
+    pub(crate) fn matches(&self, own: &serde_json::Value, stored: &serde_json::Value) -> bool {
+        let is_stored =
+            |hide: HideValues| self.json_with(&own.to_string(), hide) == stored.to_string();
+        own == stored || is_stored(Self::text) || is_stored(Self::text_and_names)
+    }
+
+    /// A string of JSON with its quotes. None if it has nothing to hide.
+    fn json_string(&self, string: &str, hide: HideValues) -> Option<String> {
+        let text: Cow<'_, str> = if string.contains('\\') {
+            serde_json::from_str::<String>(string).ok()?.into()
+        } else {
+            string[1..string.len() - 1].into()
+        };
+        let Cow::Owned(shown) = hide(self, &text) else {
+            return None;
+        };
+        let string = serde_json::Value::from(shown).to_string();
+        Some(crate::base::escape::terminal(&string).into_owned())
+    }
+}
+
+/// Where the first string of some JSON begins and ends, with its quotes.
+fn first_string(json: &str) -> Option<(usize, usize)> {
+    let start = json.find('"')?;
+    let mut is_escaped = false;
+    let length = json[start + 1..].bytes().position(|byte| {
+        let is_end = byte == b'"' && !is_escaped;
+        is_escaped = byte == b'\\' && !is_escaped;
+        is_end
+    })?;
+    Some((start, start + length + 2))
+}
