@@ -23,6 +23,7 @@ pub(crate) mod replay;
 mod state;
 pub mod syntax;
 mod system;
+mod variables;
 mod words;
 
 pub(crate) use built::{BuiltPipeline, literal};

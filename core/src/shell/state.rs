@@ -2,12 +2,12 @@
 
 use std::sync::Arc;
 
-use crate::base::collections::FlatMap;
+use super::variables::{Variable, VariableTable};
 
 /// Variables, working directory, arguments and the last exit code.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Shell {
-    variables: Arc<FlatMap<String, Variable>>,
+    variables: VariableTable,
     /// The working directory.
     pub directory: Arc<str>,
     /// `$?`
@@ -25,12 +25,6 @@ pub struct Shell {
     pub user: Option<Arc<str>>,
     /// The machine that it runs on, if it calls the engine of another one.
     pub(crate) client_host: Option<Arc<str>>,
-}
-
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Variable {
-    value: Arc<str>,
-    is_exported: bool,
 }
 
 /// What `set` switches on.
@@ -53,7 +47,7 @@ pub(crate) struct ShellOptions {
 impl Default for Shell {
     fn default() -> Self {
         Self {
-            variables: Arc::default(),
+            variables: VariableTable::default(),
             directory: "/".into(),
             status: 0,
             arguments: Arc::from(["sh".to_owned()]),
@@ -82,25 +76,24 @@ impl Shell {
     /// Sets a variable. It stays exported if it was.
     pub fn set(&mut self, name: &str, value: impl Into<Arc<str>>) {
         let value = value.into();
-        let variables = Arc::make_mut(&mut self.variables);
-        let is_exported = variables.get(name).is_some_and(|own| own.is_exported);
-        variables.insert(name.to_owned(), Variable { value, is_exported });
+        let is_exported = self.variables.get(name).is_some_and(|own| own.is_exported);
+        self.variables
+            .put(name, Some(Variable { value, is_exported }));
     }
 
     /// Exports a variable, and creates it if necessary.
     pub fn export(&mut self, name: &str) {
-        let variables = Arc::make_mut(&mut self.variables);
-        let value = variables.get(name).map(|own| Arc::clone(&own.value));
+        let value = self.variables.get(name).map(|own| Arc::clone(&own.value));
         let variable = Variable {
             value: value.unwrap_or_default(),
             is_exported: true,
         };
-        variables.insert(name.to_owned(), variable);
+        self.variables.put(name, Some(variable));
     }
 
     /// Removes a variable.
     pub fn unset(&mut self, name: &str) {
-        Arc::make_mut(&mut self.variables).remove(name);
+        self.variables.put(name, None);
     }
 
     /// The current state of a variable, for [`Self::put_back`].
@@ -108,28 +101,31 @@ impl Shell {
         self.variables.get(name).cloned()
     }
 
-    pub(super) fn put_back(&mut self, name: String, variable: Option<Variable>) {
-        let variables = Arc::make_mut(&mut self.variables);
-        match variable {
-            Some(variable) => variables.insert(name, variable),
-            None => variables.remove(&name),
-        };
+    pub(super) fn put_back(&mut self, name: &str, variable: Option<Variable>) {
+        self.variables.put(name, variable);
     }
 
     pub(super) fn variable_count(&self) -> u64 {
-        self.variables.len() as u64
+        self.variables.count() as u64
     }
 
     /// All variables, in order of name.
     pub fn variables(&self) -> impl Iterator<Item = (&str, &str)> {
         let variables = self.variables.iter();
-        variables.map(|(name, own)| (name.as_str(), &*own.value))
+        variables.map(|(name, own)| (name, &*own.value))
+    }
+
+    /// The variables that another shell lacks, or has otherwise.
+    pub(crate) fn variables_beyond(&self, other: &Self) -> impl Iterator<Item = (&str, &str)> {
+        self.variables
+            .beyond(&other.variables)
+            .map(|(name, own)| (name, &*own.value))
     }
 
     /// The exported variables, in order of name.
     pub fn environment(&self) -> impl Iterator<Item = (&str, &str)> {
         let exported = self.variables.iter().filter(|(_, own)| own.is_exported);
-        exported.map(|(name, own)| (name.as_str(), &*own.value))
+        exported.map(|(name, own)| (name, &*own.value))
     }
 
     /// Whether both have the same variables and directory.
@@ -146,11 +142,10 @@ impl Shell {
         if after.options == before.options {
             after.options = self.options;
         }
-        if !Arc::ptr_eq(&self.variables, &before.variables) {
-            for name in self.variables.keys().chain(before.variables.keys()) {
-                if after.variables.get(name) == before.variables.get(name) {
-                    after.put_back(name.clone(), self.variable(name));
-                }
+        let (now, then) = (&self.variables, &before.variables);
+        for (name, _) in now.beyond(then).chain(then.beyond(now)) {
+            if after.variables.get(name) == then.get(name) {
+                after.put_back(name, self.variable(name));
             }
         }
         after
@@ -158,9 +153,9 @@ impl Shell {
 
     /// The state that a new shell inherits.
     pub(crate) fn inherited(&self, arguments: Vec<String>) -> Self {
-        let mut variables = Arc::clone(&self.variables);
-        if variables.values().any(|own| !own.is_exported) {
-            Arc::make_mut(&mut variables).retain(|_, own| own.is_exported);
+        let mut variables = self.variables.clone();
+        for (name, _) in self.variables.iter().filter(|(_, own)| !own.is_exported) {
+            variables.put(name, None);
         }
         let mut shell = Self {
             variables,

@@ -22,8 +22,9 @@ use std::sync::Arc;
 use super::expand::{Expander, Stop};
 use super::files::{Files, ReadOnlyPaths};
 use super::programs::{self, OptionError, OptionTable, Outside, ParsedOptions};
-use super::state::{Shell, Variable};
+use super::state::Shell;
 use super::syntax::{Command, CommandKind, Item, ListOperator, Script};
+use super::variables::Variable;
 use crate::base::budget::Expense;
 use crate::base::classified::Classified;
 use expanded::Expanded;
@@ -521,7 +522,7 @@ impl Process {
         self.streams = before.streams;
         self.inputs.truncate(before.inputs);
         for (name, value) in before.assigned {
-            self.shell.put_back(name, value);
+            self.shell.put_back(&name, value);
         }
         if let Some(shell) = before.shell {
             self.shell.restore(shell);

@@ -76,9 +76,10 @@ impl KnownValues {
         let mut mentioned: Vec<&str> = texts.flat_map(expanded_names).collect();
         mentioned.order();
         mentioned.dedup();
-        let mut variables = Vec::new();
+        let (mut variables, mut noted) = (Vec::new(), Shell::default());
         let mut note = |shell: &Shell| {
-            for (name, value) in shell.variables() {
+            let before = std::mem::replace(&mut noted, shell.clone());
+            for (name, value) in shell.variables_beyond(&before) {
                 let is_new = scenario.environment.get(name).is_none_or(|it| it != value);
                 let is_used = is_new || mentioned.binary_search(&name).is_ok();
                 // The variables of loops and the like are no settings.
