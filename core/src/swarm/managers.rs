@@ -131,7 +131,13 @@ impl Swarm {
 
     /// Handles what has happened in the Raft group since the last call.
     pub(super) fn handle_raft_news(&mut self) {
+        self.handle_raft_news_about(None);
+    }
+
+    /// The same after an event that can only have changed the session of this worker, if one is given.
+    pub(super) fn handle_raft_news_about(&mut self, mut worker: Option<NodeId>) {
         for news in self.kernel.raft.take_news() {
+            worker = None;
             match news {
                 RaftNews::Campaigns(member) => self.note_raft(member, RaftStep::Campaigns),
                 RaftNews::Leads(member) => {
@@ -161,7 +167,7 @@ impl Swarm {
         // Members that caught up have also received the current unlock key.
         let key = self.kernel.store.cluster().unlock_key;
         self.kernel.raft.lock_disks(key);
-        self.refresh_sessions();
+        self.refresh_sessions(worker);
         if self.can_act() {
             self.admit_managers();
         }

@@ -355,7 +355,9 @@ impl Swarm {
         } else {
             let (raft, mut around) = self.kernel.raft_mut();
             raft.crash(node, &mut around);
-            self.handle_raft_news();
+            // No session goes through a worker, and a zone may have thousands of them.
+            let is_worker = self.kernel.raft.member_on(node).is_none();
+            self.handle_raft_news_about(is_worker.then_some(node));
         }
     }
 

@@ -410,12 +410,15 @@ impl Swarm {
         chooser.delay_ns(kind, node, [least_ns, most_ns], drawn_ns)
     }
 
-    /// Updates all sessions after a change of the network or of the managers.
-    pub(super) fn refresh_sessions(&mut self) {
+    /// Updates the sessions after a change of the network or of the managers: all, or only that of one node.
+    pub(super) fn refresh_sessions(&mut self, only: Option<NodeId>) {
         if self.kernel.raft.is_empty() {
             return;
         }
         self.note_lost_nodes();
+        if let Some(node) = only {
+            return self.refresh_session(node);
+        }
         let nodes: Vec<NodeId> = self.sessions.of.keys().copied().collect();
         for node in nodes {
             self.refresh_session(node);

@@ -188,8 +188,8 @@ pub struct AvailabilityWatch {
     services: FlatMap<ServiceId, ServiceCounts>,
     /// Services that have changed at the current time.
     changed: FlatSet<ServiceId>,
-    /// The running tasks, with their services and nodes.
-    running: BTreeMap<TaskId, (ServiceId, NodeId)>,
+    /// The running tasks of each node, with their services.
+    running: BTreeMap<(NodeId, TaskId), ServiceId>,
     /// Whether [`Availability::series`] is left empty.
     forgets_series: bool,
 }
@@ -238,7 +238,7 @@ impl AvailabilityWatch {
 
     fn count(&mut self, task: TaskId, (service, node): (ServiceId, NodeId)) {
         if let Some(counts) = self.services.get_mut(&service)
-            && self.running.insert(task, (service, node)).is_none()
+            && self.running.insert((node, task), service).is_none()
         {
             counts.running += 1;
             self.changed.insert(service);
@@ -322,7 +322,7 @@ impl AvailabilityWatch {
         let Some(counts) = self.services.get_mut(&service) else {
             return;
         };
-        if !does_run && self.running.remove(&task.id).is_some() {
+        if !does_run && self.running.remove(&(node, task.id)).is_some() {
             counts.running -= 1;
         }
         if counts.mode == ServiceMode::Global {
@@ -347,16 +347,14 @@ impl AvailabilityWatch {
 
     /// Removes the tasks of a lost node from the running ones.
     fn lose(&mut self, node: NodeId) {
-        let (services, changed) = (&mut self.services, &mut self.changed);
-        self.running.retain(|_, &mut (service, on)| {
-            if on == node {
-                if let Some(counts) = services.get_mut(&service) {
-                    counts.running -= 1;
-                }
-                changed.insert(service);
+        let own = (node, TaskId(0))..=(node, TaskId(u32::MAX));
+        while let Some((&key, &service)) = self.running.range(own.clone()).next() {
+            self.running.remove(&key);
+            if let Some(counts) = self.services.get_mut(&service) {
+                counts.running -= 1;
             }
-            on != node
-        });
+            self.changed.insert(service);
+        }
     }
 
     /// Evaluates the services after all changes of the current time. States in between last no time, so they

@@ -13,7 +13,7 @@ use std::borrow::Cow;
 use std::fmt::Write as _;
 
 use super::traffic::FailureSpell;
-use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
+use crate::base::collections::{BTreeMap, FlatMap, FlatSet, StableSort as _};
 use crate::base::ids::NodeId;
 use crate::base::mask::ValueMask;
 use crate::base::time::SimTime;
@@ -106,18 +106,14 @@ impl Piece {
 /// Turns events into lines. Equal events share a line.
 pub(crate) fn together(pieces: impl IntoIterator<Item = Piece>) -> Vec<TimelineEntry> {
     let mut lines = Vec::new();
-    let mut shared: Vec<Pending> = Vec::new();
+    let mut shared = PendingEvents::default();
     for piece in pieces {
         match piece {
             Piece::Line(line) => lines.push(line),
-            Piece::Shared(pending) => {
-                if let Some(pending) = join(&mut shared, pending) {
-                    shared.push(pending);
-                }
-            }
+            Piece::Shared(pending) => shared.add(pending),
         }
     }
-    lines.extend(shared.into_iter().map(|mut pending| {
+    lines.extend(shared.take().map(|mut pending| {
         // Two tasks of a slot have the same name and can have the same event.
         pending.names.order_by(|a, b| natural(a, b));
         pending.names.dedup();
@@ -126,15 +122,30 @@ pub(crate) fn together(pieces: impl IntoIterator<Item = Piece>) -> Vec<TimelineE
     lines
 }
 
-/// Merges an event with an equal one. Returns it if there is none.
-fn join(all: &mut [Pending], one: Pending) -> Option<Pending> {
-    let same = all
-        .iter_mut()
-        .find(|other| other.at == one.at && other.kind == one.kind && other.what == one.what);
-    let Some(same) = same else { return Some(one) };
-    same.repeat = same.repeat.take().and(one.repeat);
-    same.names.extend(one.names);
-    None
+/// Events in the order in which they first happened. Equal ones are merged.
+#[derive(Clone, Debug, Default)]
+struct PendingEvents {
+    all: Vec<Pending>,
+    /// The place of each in `all`. A moment can have an event for each of 10,000 nodes.
+    places: BTreeMap<String, usize>,
+}
+
+impl PendingEvents {
+    fn add(&mut self, one: Pending) {
+        let key = format!("{:?}", (one.at, one.kind, &one.what));
+        let place = *self.places.entry(key).or_insert(self.all.len());
+        match self.all.get_mut(place) {
+            Some(same) => {
+                same.repeat = same.repeat.take().and(one.repeat);
+                same.names.extend(one.names);
+            }
+            None => self.all.push(one),
+        }
+    }
+
+    fn take(&mut self) -> std::vec::IntoIter<Pending> {
+        std::mem::take(self).all.into_iter()
+    }
 }
 
 /// An event of tasks or nodes that can be merged with equal ones.
@@ -187,7 +198,7 @@ pub struct TimelineBuilder<'s> {
     /// Managers whose campaign has been reported since the last leader was elected.
     campaigning: FlatSet<NodeId>,
     /// Events that can still be merged with later ones.
-    pending: Vec<Pending>,
+    pending: PendingEvents,
     /// Periods of failing requests that are not over, by client number.
     failing: FlatMap<u32, FailureSpell>,
     /// The time of the last record.
@@ -208,7 +219,7 @@ impl<'s> TimelineBuilder<'s> {
             steps_noted: 0,
             lines: Vec::new(),
             campaigning: FlatSet::new(),
-            pending: Vec::new(),
+            pending: PendingEvents::default(),
             failing: FlatMap::new(),
             now: SimTime::ZERO,
             fold: None,
@@ -259,7 +270,7 @@ impl<'s> TimelineBuilder<'s> {
         self.tell(record);
         let lines = self.lines.drain(..).map(Piece::Line);
         lines
-            .chain(self.pending.drain(..).map(Piece::Shared))
+            .chain(self.pending.take().map(Piece::Shared))
             .collect()
     }
 
@@ -310,7 +321,7 @@ impl<'s> TimelineBuilder<'s> {
 
     /// Adds the lines of the pending events, or holds them back if they belong to a loop.
     fn flush_pending(&mut self) {
-        for mut pending in self.pending.drain(..) {
+        for mut pending in self.pending.take() {
             let message = in_swarm(self.swarm, pending.message());
             let line = TimelineEntry::of_message(pending.at, pending.kind, message);
             match (&mut self.fold, pending.repeat) {
@@ -604,12 +615,15 @@ impl<'s> TimelineBuilder<'s> {
             names: vec![name],
             repeat,
         };
-        if let Some(one) = join(&mut self.pending, one) {
-            if self.pending.first().is_some_and(|pending| pending.at != at) {
-                self.flush_pending();
-            }
-            self.pending.push(one);
+        if self
+            .pending
+            .all
+            .first()
+            .is_some_and(|pending| pending.at != at)
+        {
+            self.flush_pending();
         }
+        self.pending.add(one);
     }
 
     /// The event of a changed task, if it deserves a line.
