@@ -186,7 +186,10 @@ impl WellKnownImage {
         let mut official = IMAGES
             .iter()
             .filter(|it| it.name.len() >= MISSPELLED_LENGTH_MIN);
-        official.find(|it| strsim::osa_distance(name, it.name) == 1)
+        // One slip leaves the first or the last letter as it is, which is much faster to compare.
+        let ends = |it: &str| (it.chars().next(), it.chars().next_back());
+        let is_near = |other: &str| ends(other).0 == ends(name).0 || ends(other).1 == ends(name).1;
+        official.find(|it| is_near(it.name) && strsim::osa_distance(name, it.name) == 1)
     }
 
     /// Whether the image of a container has a program, if that is known.

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use serde::Serialize;
 
-use super::{Unplaced, belongs, unplaced};
+use super::{Deployment, Unplaced, belongs, unplaced};
 use crate::base::collections::StableSort as _;
 use crate::run::report::rooms::NodeCapacity;
 use crate::run::simulation::Simulation;
@@ -31,7 +31,7 @@ pub struct Loss {
 
 /// Loses each node in turn and lists the tasks that fit on no other one, and what was not tried. Managers
 /// that the quorum needs have no entry: that is a risk of its own.
-pub(super) fn losses(simulation: &Simulation) -> (Vec<Loss>, Vec<String>) {
+fn losses(simulation: &Simulation) -> (Vec<Loss>, Vec<String>) {
     let store = &simulation.swarm().kernel.store;
     let running_on = |node: &Node| {
         store
@@ -73,29 +73,66 @@ pub(super) fn losses(simulation: &Simulation) -> (Vec<Loss>, Vec<String>) {
     (losses, unknown)
 }
 
-/// The losses without tasks of other stacks that fitted on no other node before the deployment either.
-pub(super) fn of_interest(
-    store: &Store,
-    losses: &[Loss],
-    known: &[Loss],
-    stack: &str,
-) -> Vec<Loss> {
-    let is_own = |one: &Unplaced| {
-        let mut services = store.services();
-        services
-            .any(|own| own.name() == one.service() && belongs(&own.spec.annotations.labels, stack))
-    };
-    let was_known = |node: &str, task: &str| {
-        let mut same = known.iter().filter(|loss| loss.node == node);
-        same.any(|loss| loss.unplaced.iter().any(|one| one.task == task))
-    };
-    let mut told = losses.to_vec();
-    for loss in &mut told {
-        let node = &loss.node;
-        loss.unplaced
-            .retain(|one| is_own(one) || !was_known(node, &one.task));
+/// What the loss of each node does before the first stack of a plan, and after the last. The states in between pass, and
+/// trying each would cost stacks times tasks.
+pub(super) struct PlanLosses<'s> {
+    pub(super) before: Vec<Loss>,
+    pub(super) after: Vec<Loss>,
+    /// What was not tried after the last stack.
+    unknown: Vec<String>,
+    stacks: &'s [Deployment],
+}
+
+impl<'s> PlanLosses<'s> {
+    pub(super) fn of(start: &Simulation, end: &Simulation, stacks: &'s [Deployment]) -> Self {
+        let (after, unknown) = losses(end);
+        Self {
+            before: losses(start).0,
+            after,
+            unknown,
+            stacks,
+        }
     }
-    told
+
+    fn is_last(&self, stack: &str) -> bool {
+        self.stacks.last().is_some_and(|it| it.stack == stack)
+    }
+
+    /// Returns what the plan of a stack has to name as not tried.
+    pub(super) fn unknown_of(&self, stack: &str) -> &[String] {
+        if self.is_last(stack) {
+            &self.unknown
+        } else {
+            &[]
+        }
+    }
+
+    /// Returns the part of some losses that the plan of a stack reports: its own tasks. The last stack also has those
+    /// from outside of the plan that fitted on another node before.
+    pub(super) fn of_interest(&self, store: &Store, losses: &[Loss], stack: &str) -> Vec<Loss> {
+        let is_of = |one: &Unplaced, stack: &str| {
+            store
+                .service_by_name(one.service())
+                .is_some_and(|it| belongs(&it.spec.annotations.labels, stack))
+        };
+        let is_news = |node: &str, one: &Unplaced| {
+            let mut same = self.before.iter().filter(|loss| loss.node == node);
+            !same.any(|loss| loss.unplaced.iter().any(|known| known.task == one.task))
+                && !self.stacks.iter().any(|it| is_of(one, &it.stack))
+        };
+        let told = losses.iter().map(|loss| {
+            let unplaced = loss
+                .unplaced
+                .iter()
+                .filter(|one| is_of(one, stack) || self.is_last(stack) && is_news(&loss.node, one));
+            Loss {
+                node: loss.node.clone(),
+                unplaced: unplaced.cloned().collect(),
+                ..*loss
+            }
+        });
+        told.collect()
+    }
 }
 
 /// The unreserved CPU and memory of all nodes that take tasks.

@@ -40,6 +40,7 @@ pub use document::{document, render};
 pub use external::{assume_external, assume_unread};
 pub use losses::Loss;
 pub(crate) use names::valid_name;
+pub(crate) use play::plan_in_turn;
 pub(crate) use rehearsal::rehearsal_of;
 
 pub use risks::{Risk, RiskKind};
@@ -350,32 +351,6 @@ impl Deployment {
             plan_in_turn(std::slice::from_ref(self), simulation, scenario, options);
         plans.remove(0)
     }
-}
-
-/// Plans each stack on the cluster that those before it leave, up to the first that docker refuses. Also returns the
-/// cluster at the end.
-pub(crate) fn plan_in_turn(
-    stacks: &[Deployment],
-    start: &Simulation,
-    scenario: &Scenario,
-    options: &PlanOptions,
-) -> (Vec<DeploymentPlan>, Simulation) {
-    let hidden = if options.shows_values {
-        Vec::new()
-    } else {
-        mask::HiddenValues::of(&start.swarm().kernel, scenario, stacks)
-    };
-    let mut simulation = start.with_mask(hidden.first().map_or(start.mask(), |it| &it.mask));
-    let mut plans: Vec<DeploymentPlan> = Vec::new();
-    for (index, stack) in stacks.iter().enumerate() {
-        if plans.last().is_some_and(|it| it.refusal.is_some()) {
-            break;
-        }
-        let (plan, after) = play::play(&simulation, scenario, stack, options, hidden.get(index));
-        plans.push(plan);
-        simulation = after;
-    }
-    (plans, simulation)
 }
 
 pub use crate::compat::in_tools_plan::*;

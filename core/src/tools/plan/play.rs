@@ -1,10 +1,11 @@
 //! Deploys to a fork of the cluster, and collects what happens.
 
+use super::losses::PlanLosses;
 use super::mask::HiddenValues;
 use super::risks::Risk;
 use super::{
-    Deployment, DeploymentPlan, Interruption, Loss, PlanEvent, PlanOptions, SCHEMA_VERSION,
-    Shortfall, Unplaced, WATCH_NS, changes, data, judge, losses, networks, requests, risks, routes,
+    Deployment, DeploymentPlan, Interruption, PlanEvent, PlanOptions, SCHEMA_VERSION, Shortfall,
+    Unplaced, WATCH_NS, changes, data, judge, networks, requests, risks, routes,
 };
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::base::ids::ServiceId;
@@ -27,13 +28,63 @@ use crate::tools::rehearse::{self, belongs, unplaced};
 /// Beside services that never rest, the others have settled if they have not changed for this long.
 const CALM_NS: u64 = 5 * MINUTE;
 
-/// The plan, and the cluster after the deployment.
-pub(super) fn play(
+/// Plans each stack on the cluster that those before it leave, up to the first that docker refuses. Also returns the
+/// cluster at the end. Only the last plan has a picture and the losses of nodes.
+pub(crate) fn plan_in_turn(
+    stacks: &[Deployment],
+    start: &Simulation,
+    scenario: &Scenario,
+    options: &PlanOptions,
+) -> (Vec<DeploymentPlan>, Simulation) {
+    let hidden = if options.shows_values {
+        Vec::new()
+    } else {
+        HiddenValues::of(&start.swarm().kernel, scenario, stacks)
+    };
+    let start = start.with_mask(hidden.first().map_or(start.mask(), |it| &it.mask));
+    let (mut simulation, mut count) = (start.fork(), 0);
+    // Each plan needs the cluster at the end. Deploying twice takes less memory than keeping the cluster after each stack.
+    for stack in stacks {
+        let mut run = DeploymentRun::new(&simulation);
+        run.fork
+            .type_line(scenario.first_manager(), &stack.line(scenario, options));
+        let (refusal, _) = said(run.records(), None);
+        run.settle(&simulation, &stack.stack);
+        (simulation, count) = (run.fork, count + 1);
+        if refusal.is_some() {
+            break;
+        }
+    }
+    let losses = PlanLosses::of(&start, &simulation, &stacks[..count]);
+    let (mut simulation, mut plans) = (start, Vec::new());
+    for (index, stack) in stacks[..count].iter().enumerate() {
+        let (mut plan, after) = play(
+            &simulation,
+            scenario,
+            stack,
+            options,
+            hidden.get(index),
+            &losses,
+        );
+        if index + 1 == count {
+            plan.picture =
+                picture::svg_of_change(&simulation.swarm().kernel.store, &after, scenario);
+            plan.losses.clone_from(&losses.after);
+        }
+        plans.push(plan);
+        simulation = after;
+    }
+    (plans, simulation)
+}
+
+/// The plan of one stack, and the cluster after its deployment.
+fn play(
     simulation: &Simulation,
     scenario: &Scenario,
     question: &Deployment,
     options: &PlanOptions,
     hidden: Option<&HiddenValues>,
+    losses: &PlanLosses<'_>,
 ) -> (DeploymentPlan, Simulation) {
     let (stack, before) = (&question.stack, &simulation.swarm().kernel);
     let config = compose::load_files(&before.client, &question.files, Purpose::Deploy);
@@ -48,9 +99,9 @@ pub(super) fn play(
     let (fork, context) = (&run.fork, &run.fork.swarm().kernel);
     let changes = changes::between(&before.store, &deployed, stack, run.records());
 
-    let (losses, mut unknown) = losses::losses(fork);
+    let mut unknown = losses.unknown_of(stack).to_vec();
     unknown.extend(rehearse::unfinished_jobs(fork.swarm(), Some(stack)));
-    let mut risks = compared_risks(simulation, context, &losses, stack);
+    let mut risks = compared_risks(simulation, context, losses, stack);
     let left = context.incidents.left_data(run.begun_at);
     risks.extend(
         left.filter(|it| !run.ignores(&it.service))
@@ -122,9 +173,9 @@ pub(super) fn play(
         short,
         starting: Vec::new(),
         risks,
-        picture: picture::svg_of_change(&before.store, fork, scenario),
+        picture: String::new(),
         reserves: reserves(&context.store),
-        losses,
+        losses: Vec::new(),
         unknown,
         verdict: Verdict::of_rehearsal(simulation, fork, &scenario.expectations),
     };
@@ -308,18 +359,22 @@ fn waiting(before: &Simulation, after: &Simulation, stack: &str) -> Vec<Unplaced
 }
 
 /// The risks after a deployment, each with whether it is new.
-fn compared_risks(before: &Simulation, after: &Context, losses: &[Loss], stack: &str) -> Vec<Risk> {
-    let (known_losses, _) = losses::losses(before);
-    let find = |context: &Context, losses| {
+fn compared_risks(
+    before: &Simulation,
+    after: &Context,
+    losses: &PlanLosses<'_>,
+    stack: &str,
+) -> Vec<Risk> {
+    let find = |context: &Context, all| {
         risks::find(
             context,
-            &losses::of_interest(&context.store, losses, &known_losses, stack),
+            &losses.of_interest(&context.store, all, stack),
             stack,
         )
     };
     let (mut risks, known) = (
-        find(after, losses),
-        find(&before.swarm().kernel, &known_losses),
+        find(after, &losses.after),
+        find(&before.swarm().kernel, &losses.before),
     );
     for risk in &mut risks {
         risk.is_new = !known.iter().any(|other| other.is_same(risk));

@@ -94,7 +94,14 @@ impl StackProject {
     fn refusal(&self, stack: &Deployment, client: &HostShells) -> Option<String> {
         let (mut alone, _) = ParsedScenario::parse("cluster: {managers: 1}").ok()?;
         plan::share_variables(&mut alone, client);
-        alone.files.clone_from(&self.files);
+        let named = compose::file_uses(client, &stack.files)
+            .into_iter()
+            .map(|it| it.0);
+        for path in named.chain(stack.files.iter().cloned()) {
+            alone
+                .files
+                .extend(self.files.get(&path).map(|text| (path, text.clone())));
+        }
         plan::assume_external(&mut alone, client, &stack.files, &[]);
         let mut run = Simulation::start(&alone, &RunOptions::default()).ok()?;
         let process = run.type_line(

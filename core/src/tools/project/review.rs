@@ -8,7 +8,7 @@ use crate::run::report::document::{Document, DocumentPart, FileLocation};
 use crate::run::report::finding::{
     FindingKind, FindingReview, FindingSeverity, RatedFinding, SubjectKind,
 };
-use crate::run::report::verdict::Verdict;
+use crate::run::report::verdict::{Assumption, Verdict};
 use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::{RunOptions, Simulation};
 use crate::shell::quoted;
@@ -47,6 +47,8 @@ pub struct StackReview<'p> {
     pub(super) project: &'p StackProject,
     pub(super) simulation: Simulation,
     entrances: Vec<Entrance>,
+    /// What the project takes for granted. Finding that out parses all its files.
+    assumed: Vec<Assumption>,
     outlines: FlatMap<&'p str, StackOutline>,
     /// By their names in the swarm.
     pub(super) services: FlatMap<String, WrittenService<'p>>,
@@ -136,6 +138,7 @@ impl<'p> StackReview<'p> {
         }
         Self {
             project,
+            assumed: project.assumed(),
             entrances: simulation.swarm().entrances(true),
             simulation,
             outlines,
@@ -186,7 +189,7 @@ impl<'p> StackReview<'p> {
                 ..FindingReview::default()
             }));
         }
-        let later = std::mem::replace(&mut verdict.assumed, project.assumed());
+        let later = std::mem::replace(&mut verdict.assumed, self.assumed.clone());
         for one in later {
             one.merge_into(&mut verdict.assumed);
         }
