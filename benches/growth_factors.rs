@@ -6,6 +6,8 @@
 //! The rows of `check` compare one run of a search instead, which should cost only what it changes.
 //! Names after `--` select kinds; `--write` prints the larger scenarios instead, for a profiler.
 
+mod whole_commands;
+
 use std::fmt::Write as _;
 use std::time::Duration;
 
@@ -476,6 +478,12 @@ fn median(mut pair: impl FnMut() -> [Duration; 2]) -> (f64, [String; 2]) {
 #[expect(clippy::print_stdout, reason = "a bench prints what it measured")]
 fn main() {
     let arguments: Vec<String> = std::env::args().skip(1).collect();
+    if arguments
+        .first()
+        .is_some_and(|it| it == whole_commands::AS_PROGRAM)
+    {
+        return whole_commands::run_as_program();
+    }
     let (flags, names): (Vec<&String>, Vec<&String>) =
         (arguments.iter()).partition(|argument| argument.starts_with("--"));
     let is_chosen =
@@ -505,6 +513,19 @@ fn main() {
         println!(
             "{:34}{:>8}{small:>12}{large:>12}{factor:>9.1}",
             kind.name, kind.size
+        );
+    }
+    for row in whole_commands::ALL
+        .iter()
+        .filter(|it| !writes && is_chosen(it.name))
+    {
+        let (factor, [small, large]) = median(|| {
+            let small = (0..FACTOR).map(|_| row.time(row.size)).sum::<Duration>() / FACTOR;
+            [small, row.time(row.size * FACTOR as usize)]
+        });
+        println!(
+            "{:34}{:>8}{small:>12}{large:>12}{factor:>9.1}",
+            row.name, row.size
         );
     }
     for Comparison { name, prepare } in COMPARISONS.iter().filter(|it| is_chosen(it.name)) {
