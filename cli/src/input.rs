@@ -152,6 +152,14 @@ pub(crate) fn parse_beside(
     });
     if let Ok((scenario, _)) = &mut parsed {
         mask::learn(|values| values.add_scenario(scenario));
+        // The file may also have written out a value that a setting replaces.
+        if !settings.is_empty()
+            && let Ok((mut written, _)) = ParsedScenario::parse(text)
+            && written.environment != scenario.environment
+        {
+            written.files.clone_from(&scenario.files);
+            mask::learn(|values| values.add_scenario(&written));
+        }
         scenario.set_mask(mask::current());
     }
     brought.into_inner().map(|()| parsed)

@@ -494,3 +494,27 @@ until: 1m";
     let (out, err, code) = run_in(folder.path(), &line.split(' ').collect::<Vec<_>>(), &[]);
     assert_eq!(code, Some(0), "{out}{err}");
 }
+
+#[test]
+fn a_password_is_hidden_in_a_mount_beside_a_mistake_and_when_it_is_replaced() {
+    for (step, options) in [
+        (
+            r#"run: docker service create --name a --mount 'src=data,dst=/d,"volume-opt=o=user=u,password=zqplum"' nginx"#,
+            " --format jsonl",
+        ),
+        ("{run: echo zqplum | docker secret create a -, att: 1s}", ""),
+        (
+            "run: echo $WORD zqplum\nenvironment: {WORD: zqplum}",
+            " --set WORD=another",
+        ),
+    ] {
+        let folder = folder_with(
+            "s.yaml",
+            &format!("cluster: {{managers: 1}}\nsteps:\n- {step}"),
+        );
+        let shows = |more: &str| {
+            said(folder.path(), &format!("run s.yaml{options}{more}"), &[]).contains("zqplum")
+        };
+        assert!(shows(" --show-values") && !shows(""), "{step}");
+    }
+}

@@ -11,6 +11,7 @@ use crate::run::simulation::follow_calls;
 use crate::shell::{Call, HostShells, Line, Outside, Shell, WORKING_DIRECTORY, absolute};
 use crate::state::api::ServiceSpec;
 use crate::state::context::Context;
+use crate::state::model::Labels;
 
 /// Variables that say where and who one is. Reports name these places anyway.
 const OF_THE_SHELL: [&str; 8] = [
@@ -34,7 +35,7 @@ const FREE_OPTIONS: [&str; 7] = [
     "opt",
 ];
 /// The options whose values are names.
-const NAME_OPTIONS: [&str; 3] = ["constraint", "image", "placement-pref"];
+const NAME_OPTIONS: [&str; 4] = ["constraint", "image", "log-driver", "placement-pref"];
 
 impl KnownValues {
     /// Adds the values of a scenario: its variables, and those of its services, steps and stack files.
@@ -163,6 +164,12 @@ impl KnownValues {
         }
         for mount in &container.mounts {
             self.add_mount(&mount.source, &mount.target);
+            if let Some(volume) = &mount.volume_options {
+                self.add_labels(&volume.labels);
+                if let Some(driver) = &volume.driver_config {
+                    self.add_labels(&driver.options);
+                }
+            }
         }
         for variable in &container.env {
             self.add_environment(variable);
@@ -185,6 +192,12 @@ impl KnownValues {
             texts.extend((key != LABEL_IMAGE).then(|| value.clone()));
         }
         self.present.push((spec.name.clone(), texts));
+    }
+
+    fn add_labels(&mut self, labels: &Labels) {
+        for (key, value) in labels {
+            self.add_label(key, value);
+        }
     }
 
     /// The path of a bind mount is no name: a variable in it stays hidden.
@@ -245,7 +258,11 @@ impl KnownValues {
             FlagValue::Texts(texts) => texts,
             FlagValue::Network(network, _) => return self.add_name(&network.target),
             FlagValue::Reference(file) => return self.add_name(&file.source),
-            FlagValue::Mount(Ok(mount)) => return self.add_mount(&mount.source, &mount.target),
+            FlagValue::Mount(Ok(mount)) => {
+                self.add_labels(&mount.options.volume_labels);
+                self.add_labels(&mount.options.volume_driver_opts);
+                return self.add_mount(&mount.source, &mount.target);
+            }
             _ => return,
         };
         if FREE_OPTIONS.contains(&option) {

@@ -27,6 +27,7 @@ impl KnownValues {
                 }
             }
             self.add_assignments(content);
+            self.add_piped_secrets(content);
             self.add_patterns(&[content.to_owned()]);
         }
     }
@@ -43,6 +44,21 @@ impl KnownValues {
             .and_then(|it| it.split(QUOTES).next());
         for value in quoted.into_iter().chain([value.trim_matches(QUOTES)]) {
             self.add(ValueSource::Environment, name, value);
+        }
+    }
+
+    /// Adds what `echo` or `printf` pipes into `docker secret create`.
+    fn add_piped_secrets(&mut self, line: &str) {
+        for (writer, reader) in line.split('|').zip(line.split('|').skip(1)) {
+            let written = ["echo ", "printf "]
+                .iter()
+                .find_map(|it| writer.rsplit_once(it));
+            if let Some((_, content)) = written.filter(|_| reader.contains("secret create")) {
+                let content = ["-n ", "%s ", "'%s' ", "\"%s\" "]
+                    .iter()
+                    .fold(content, |rest, it| rest.trim_start_matches(it));
+                self.add_secret(content.trim().trim_matches(QUOTES));
+            }
         }
     }
 
