@@ -77,7 +77,7 @@ impl FolderSearch {
                 self.unsearched.push(path);
             } else if path
                 .extension()
-                .is_some_and(|it| it == "yml" || it == "yaml")
+                .is_some_and(|it| it.eq_ignore_ascii_case("yml") || it.eq_ignore_ascii_case("yaml"))
             {
                 *yaml_count += 1;
                 if *yaml_count > FILE_COUNT_MAX {
@@ -116,8 +116,18 @@ fn candidate_text(path: &Path) -> io::Result<Option<String>> {
     // The keys are ASCII, so they also show in a file that has a code page of Windows.
     let lossy = || String::from_utf8_lossy(bytes.strip_prefix(files::UTF8_MARK).unwrap_or(&bytes));
     match files::text_of(bytes.clone()) {
+        // UTF-32 would pass for a text without any key.
+        Ok(text) if text.chars().take(4).any(|it| it == '\0') => Err(io::Error::other(
+            "it is neither UTF-8 nor UTF-16: save it as UTF-8",
+        )),
         Ok(text) if is_other(&text) => Ok(None),
-        Err(_) if Encoding::of(&bytes) == Encoding::Utf8 && is_other(&lossy()) => Ok(None),
+        Err(_)
+            if Encoding::of(&bytes) == Encoding::Utf8
+                && !bytes.starts_with(&[0])
+                && is_other(&lossy()) =>
+        {
+            Ok(None)
+        }
         _ if size > FILE_BYTES_MAX => Err(io::Error::other(
             "it is over 1 MiB; name the stack files instead",
         )),

@@ -15,16 +15,18 @@ enum FileState {
     /// It ends with these bytes.
     Spoiled(&'static [u8]),
     BrokenUtf16,
+    Utf32,
     Large,
 }
 
 fn folders() -> impl Strategy<Value = BTreeMap<String, FileState>> {
-    let path = r"(a/|b/|a/c/)?(compose|docker-compose|stack|shop)(\.prod|\.dev)?\.ya?ml";
+    let path = r"(a/|b/|a/c/)?(compose|docker-compose|stack|shop)(\.prod|\.dev)?\.(ya?ml|YML)";
     let state = prop_oneof![
         9 => Just(FileState::Sound),
         1 => Just(FileState::Spoiled(b"# f\xfcr die Kasse\n")),
         1 => Just(FileState::Spoiled(b"# \xb0\xe1\xc1\xa6\n")),
         1 => Just(FileState::BrokenUtf16),
+        1 => Just(FileState::Utf32),
         1 => Just(FileState::Large),
     ];
     prop::collection::btree_map(path, state, 1..5)
@@ -45,6 +47,7 @@ proptest! {
                 FileState::Sound => text,
                 FileState::Spoiled(end) => [&text[..], end].concat(),
                 FileState::BrokenUtf16 => text.iter().flat_map(|it| [*it, 0]).chain([0, 0xd8]).collect(),
+                FileState::Utf32 => text.iter().flat_map(|it| [*it, 0, 0, 0]).collect(),
                 FileState::Large => [text, vec![b'#'; 1 << 20]].concat(),
             };
             std::fs::write(project.0.path().join(path), bytes).expect("a file");
@@ -137,5 +140,20 @@ fn the_name_of_a_folder_is_never_read_as_syntax() {
             let plain = Project::of(&[("shop.yml", WEB)]).run(&words.join(" "));
             assert_eq!(code, plain.1, "{command}: {out}{err}");
         }
+    }
+}
+
+#[test]
+fn a_file_that_resembles_a_stack_is_named() {
+    for (text, code) in [
+        ("version: '3'\nservice: {a: {image: a}}", 0),
+        ("a: 1\n---\nservices: {a: {image: a}}", 0),
+        ("\"services\":\n  a: {image: a}\n\t[:", 1),
+    ] {
+        let (out, exit) = Project::of(&[("shop.yml", WEB), ("app.yml", text)]).run("plan . --all");
+        assert!(
+            out.contains("app.yml") && exit == Some(code),
+            "{text}: {out}"
+        );
     }
 }

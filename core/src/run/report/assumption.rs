@@ -111,7 +111,7 @@ assumptions! {
     StandIn "stand-in", "these missing files exist when you deploy; each has a stand-in", "create them";
     OtherFiles "other-files",
         "these stack files are not deployed",
-        "name the files of a stack: `base.yml,override.yml`";
+        "name such a file, or all files of its stack: `base.yml,override.yml`";
     Variants "variants",
         "the experiment counts without its variants",
         "`--set variant=NAME`";

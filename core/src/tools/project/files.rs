@@ -25,7 +25,22 @@ pub fn is_stack_file(text: &str) -> Option<bool> {
 
 /// Whether a YAML file of a folder may be a stack file, by its keys or else by its name.
 pub fn is_stack_candidate(path: &str, text: &str) -> bool {
-    is_stack_file(text).unwrap_or_else(|| plain_rank(path).is_some())
+    is_stack_file(text).unwrap_or_else(|| resembles_stack(path, text))
+}
+
+/// Whether a file without the keys of a stack file may be a broken one: it has the name of one, or it has an image and
+/// a line that begins as those of a stack file do.
+fn resembles_stack(path: &str, text: &str) -> bool {
+    let has = |wanted: &str| {
+        text.lines()
+            .filter_map(|it| it.split_once(':'))
+            .any(|(key, _)| {
+                key.trim_end()
+                    .trim_matches(['{', '"', '\''])
+                    .eq_ignore_ascii_case(wanted)
+            })
+    };
+    plain_rank(path).is_some() || text.contains("image") && (has("services") || has("version"))
 }
 
 impl StackProject {
@@ -119,8 +134,10 @@ impl StackProject {
         }
         files.retain(|(path, text)| {
             let is_stack = is_stack_file(text);
-            if is_stack.is_none() && plain_rank(path).is_some() {
-                match StackOutline::syntax_error(text) {
+            if is_stack.is_none() && resembles_stack(path, text) {
+                // The template of another program may have a `version`, too, and need not be valid YAML.
+                let is_meant = plain_rank(path).is_some() || text.contains("services");
+                match StackOutline::syntax_error(text).filter(|_| is_meant) {
                     Some(why) => self.add_unreadable(path, &why),
                     None => self.left_out.push(path.clone()),
                 }
