@@ -283,7 +283,7 @@ fn reports_have_formats() {
                 <testsuites name="swarmlab" tests="2" failures="1" errors="0">
                     <testsuite name="Maintenance" tests="2" disabled="0" errors="0" failures="1">
                         <testcase name="worker1" classname="Maintenance">
-                            <failure message="db has no running task for 1m33s, with worker1">db has no running task for 1m33s, with worker1
+                            <failure message="db is down for 1m33s, with worker1">db is down for 1m33s, with worker1
                 1 requests fail</failure>
                         </testcase>
                         <testcase name="Assumed" classname="Maintenance">
@@ -298,7 +298,7 @@ fn reports_have_formats() {
             "github",
             expect![[r#"
                 ::error title=Maintenance of 1 node%2C one after the other::db is down for 1m33s; 1 of 945 requests fail. It takes 1m35s.
-                ::error title=worker1::db has no running task for 1m33s, with worker1%0A1 requests fail
+                ::error title=worker1::db is down for 1m33s, with worker1%0A1 requests fail
                 ::warning title=Assumed::these images start within a second and keep running: app:latest → `images.NAME` with `size`, `warm_up` or `exits`%0Athese likely mistakes have no effect: db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set → correct them, or see their effect with `well_known_images: true`
             "#]],
         ),

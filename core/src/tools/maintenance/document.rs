@@ -320,7 +320,17 @@ fn headline(maintenance: &Maintenance) -> String {
         } else {
             ""
         };
-        format!("It takes {takes}. Every service keeps a running task{requests}.")
+        let verdict = &maintenance.verdict;
+        let was_down = verdict
+            .uptime
+            .iter()
+            .any(|it| it.series.first().is_some_and(|it| it.available == 0));
+        let which = if was_down || !verdict.cut_short.is_empty() {
+            " that ran steadily before"
+        } else {
+            ""
+        };
+        format!("It takes {takes}. Every service{which} keeps a running task{requests}.")
     } else {
         format!("{}. It takes {takes}.", troubles.join("; "))
     }
@@ -338,7 +348,7 @@ fn failures(turn: &NodeMaintenance) -> Vec<String> {
     let outages = turn.interruptions.iter().filter(|it| it.running == 0);
     lines.extend(outages.map(|it| {
         format!(
-            "{} has no running task for {}, with {node}",
+            "{} is down for {}, with {node}",
             it.service,
             rounded(it.down_ns)
         )
