@@ -61,10 +61,7 @@ impl FolderSearch {
                 return Ok(());
             }
         };
-        entries.retain(|it| {
-            let name = it.file_name();
-            !name.as_encoded_bytes().starts_with(b".") && !FOREIGN.iter().any(|it| name == *it)
-        });
+        entries.retain(is_own);
         entries.sort_by_key(DirEntry::file_name);
         let mut found = Vec::new();
         for entry in entries {
@@ -72,13 +69,12 @@ impl FolderSearch {
             if kind.is_dir() {
                 if depth < DEPTH_MAX {
                     self.enter(&path, depth + 1, yaml_count)?;
+                } else if has_stack_name(&path, DEPTH_MAX) {
+                    self.unsearched.push(path);
                 }
             } else if kind.is_symlink() && path.is_dir() {
                 self.unsearched.push(path);
-            } else if path
-                .extension()
-                .is_some_and(|it| it.eq_ignore_ascii_case("yml") || it.eq_ignore_ascii_case("yaml"))
-            {
+            } else if is_yaml(&path) {
                 *yaml_count += 1;
                 if *yaml_count > FILE_COUNT_MAX {
                     return Err(io::Error::other(format!(
@@ -99,6 +95,29 @@ impl FolderSearch {
         self.folders.push(found);
         Ok(())
     }
+}
+
+fn is_own(entry: &DirEntry) -> bool {
+    let name = entry.file_name();
+    !name.as_encoded_bytes().starts_with(b".") && !FOREIGN.iter().any(|it| name == *it)
+}
+
+fn is_yaml(path: &Path) -> bool {
+    path.extension()
+        .is_some_and(|it| it.eq_ignore_ascii_case("yml") || it.eq_ignore_ascii_case("yaml"))
+}
+
+/// Whether a file in a folder, or so many folders down, has a usual name of a stack file.
+fn has_stack_name(folder: &Path, depth: usize) -> bool {
+    let entries = fs::read_dir(folder).into_iter().flatten().flatten();
+    entries.filter(is_own).any(|entry| {
+        let path = entry.path();
+        if entry.file_type().is_ok_and(|it| it.is_dir()) {
+            depth > 0 && has_stack_name(&path, depth - 1)
+        } else {
+            is_yaml(&path) && is_stack_candidate(&path.to_string_lossy(), "")
+        }
+    })
 }
 
 /// Reads a file that may be a stack file. Returns `None` if it shows that it is something else.

@@ -157,3 +157,33 @@ fn a_file_that_resembles_a_stack_is_named() {
         );
     }
 }
+
+#[test]
+fn a_conflict_between_stacks_leaves_no_file_unnamed() {
+    let published = "services: {w: {image: nginx, ports: ['80:80']}}";
+    let project = Project::of(&[
+        ("a.yml", published),
+        ("b.yml", published),
+        ("bad.yml", "services: {w: {image: [x]}}"),
+        ("z.yml", WEB),
+        ("1/2/3/4/5/stack.yml", WEB),
+    ]);
+    let out = project.words("plan .");
+    for part in [
+        "what deploying z.yml does: docker has refused the stack b before it",
+        "bad.yml is left out",
+        "1/2/3/4",
+    ] {
+        assert!(out.contains(part), "{part}: {out}");
+    }
+}
+
+#[test]
+fn a_task_without_a_spare_node_is_reported_under_its_own_stack() {
+    let large = "services: {w: {image: nginx, deploy: {resources: {reservations: {memory: 5G}}, placement: {constraints: [node.role==worker]}}}}";
+    let project = Project::of(&[("a.yml", large), ("b.yml", large)]);
+    let (out, _) = project.run("plan . --nodes 1+2 --no-remedies --format json");
+    for id in ["plan/a/node-loss/worker1", "plan/b/node-loss/worker2"] {
+        assert!(out.contains(id), "{id}: {out}");
+    }
+}

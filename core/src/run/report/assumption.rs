@@ -131,7 +131,7 @@ assumptions! {
         "the changes to these system files have no effect on the swarm",
         "try them on a real machine";
     Unsearched "unsearched",
-        "these links and unreadable folders lead to no further stack file",
+        "nothing has to be deployed from these links and folders, which were not searched",
         "name them on the command line";
     Dollar "dollar",
         "a `$` in these lines begins an unset variable, so docker drops a part of the value",

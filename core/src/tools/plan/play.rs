@@ -70,6 +70,14 @@ pub(crate) fn plan_in_turn(
             plan.picture =
                 picture::svg_of_change(&simulation.swarm().kernel.store, &after, scenario);
             plan.losses.clone_from(&losses.after);
+            let untried = stacks[count..].iter().map(|it| {
+                format!(
+                    "what deploying {} does: docker has refused the stack {} before it",
+                    it.files.join(","),
+                    stack.stack
+                )
+            });
+            plan.verdict.cut_short.extend(untried);
         }
         plans.push(plan);
         simulation = after;
@@ -110,12 +118,7 @@ fn play(
     risks.extend(data::of_specs(before, context, stack, &changes));
     risks.extend(requests::port_changes(&before.store, context));
     let (routes, cut_routes) = requests::send(simulation, fork, settled_at, stack, deploy);
-    let own = || {
-        context
-            .store
-            .services()
-            .filter(|it| belongs(&it.spec.annotations.labels, stack))
-    };
+    let own = || services_of(context, stack);
     let places = config
         .as_ref()
         .map(|it| places(stack, it))
@@ -190,6 +193,11 @@ fn play(
     plan.verdict.note_causes(fork.swarm(), run.begun_at, uptime);
     judge::add_spec_findings(&mut plan, fork, scenario);
     (plan, run.fork)
+}
+
+fn services_of<'c>(context: &'c Context, stack: &str) -> impl Iterator<Item = &'c Service> {
+    let services = context.store.services().map(|it| &**it);
+    services.filter(move |it| belongs(&it.spec.annotations.labels, stack))
 }
 
 /// The services that lose available tasks, the longest outage first.
@@ -391,8 +399,7 @@ fn reserves(store: &Store) -> bool {
 
 /// Images of a stack that the scenario does not describe.
 fn undescribed_images(context: &Context, stack: &str) -> Vec<String> {
-    let services = context.store.services();
-    let own = services.filter(|service| belongs(&service.spec.annotations.labels, stack));
+    let own = services_of(context, stack);
     let unknown = own.filter(|service| image_of(&context.settings, &service.spec.task).is_none());
     let mut images: Vec<String> = unknown
         .map(|service| service.spec.task.container.image.clone())

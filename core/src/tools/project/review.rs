@@ -4,7 +4,7 @@ use super::StackProject;
 use crate::base::collections::FlatMap;
 use crate::docker::compose::{self, StackOutline};
 use crate::run::report::brief::Folding;
-use crate::run::report::document::{Document, DocumentPart, FileLocation};
+use crate::run::report::document::{Document, DocumentPart, FileLocation, ListItem, Rating};
 use crate::run::report::finding::{
     FindingKind, FindingReview, FindingSeverity, RatedFinding, SubjectKind,
 };
@@ -284,6 +284,14 @@ impl<'p> StackReview<'p> {
     ) -> (Document, Document) {
         let verdict = match subject {
             ReportSubject::Plan(plan) if plan.refusal.is_some() => {
+                let left_out: Vec<_> = self
+                    .project
+                    .refusals()
+                    .map(|it| ListItem::judged(Rating::Bad, it))
+                    .collect();
+                if !left_out.is_empty() {
+                    document.parts.insert(0, DocumentPart::List(left_out));
+                }
                 return (document.clone(), document);
             }
             ReportSubject::Plan(plan) => &plan.verdict,
