@@ -193,3 +193,46 @@ proptest! {
         }
     }
 }
+
+#[test]
+fn a_route_hides_its_former_path_and_its_unknown_upstream() {
+    let folder = folder("");
+    let write =
+        |name: &str, text: &str| std::fs::write(folder.path().join(name), text).expect("a file");
+    write(
+        "n.conf",
+        "server { listen 80; resolver 127.0.0.11; location / { set $up ${UP}; proxy_pass http://$up; } }",
+    );
+    write("n.yml", "
+services:
+  n: {image: nginx, ports: ['80:80'], environment: [UP=zqformer], configs: [{source: n, target: /etc/nginx/templates/default.conf.template}]}
+configs: {n: {file: n.conf}}");
+    write("old.yaml", "
+cluster:
+  managers: 1
+  services:
+  - Name: app_web
+    Labels:
+      com.docker.stack.namespace: app
+      traefik.http.routers.web.rule: PathPrefix(`/zqformer`)
+      traefik.http.services.web.loadbalancer.server.port: '80'
+    TaskTemplate: {ContainerSpec: {Image: nginx}, Networks: [Target: app_default]}
+  networks: [{Name: app_default, Labels: {com.docker.stack.namespace: app}}]
+steps:
+- run: >
+    docker service create -d --name app_proxy -l com.docker.stack.namespace=app -p 80:80 --network app_default
+    --mount type=bind,src=/var/run/docker.sock,dst=/var/run/docker.sock
+    traefik:v3.6.1 --providers.swarm --entrypoints.web.address=:80");
+    for (line, quote) in [
+        ("plan n.yml @", "zqformer had no serving task"),
+        (
+            "plan app.yml --against old.yaml --no-remedies @",
+            ":80/zqformer",
+        ),
+    ] {
+        let (_, open) = said(folder.path(), &format!("{line} --show-values"), "zqpresent");
+        let (_, hidden) = said(folder.path(), line, "zqpresent");
+        assert!(open.contains(quote), "{open}");
+        assert!(!hidden.contains("zqformer"), "{hidden}");
+    }
+}

@@ -68,7 +68,7 @@ impl Swarm {
                 if !names.insert(entrance.name.clone()) {
                     entrance.name = format!("{} through {}", entrance.name, entrance.service);
                 }
-                entrance.unmasked_name = entrance.name.clone();
+                entrance.unmasked_name.clone_from(&entrance.name);
                 if entrance.upstream.is_some()
                     && let Cow::Owned(shown) = self.kernel.mask.text(&entrance.unmasked_name)
                 {

@@ -83,6 +83,9 @@ pub fn masked_record(plain: &Record, ids: &IdTexts, mask: &ValueMask) -> Value {
             .filter(|(key, _)| !STATE_KEYS.contains(&key.as_str()));
         written.for_each(|(_, value)| mask_spec(value, mask));
     }
+    if let Some(faults) = shown.get_mut("upstream") {
+        mask_spec(faults, mask);
+    }
     shown
 }
 

@@ -82,7 +82,8 @@ impl UpstreamFailure {
                 .text(&format!("{host}{}", client.path.trim_end_matches('/')))
                 .into_owned(),
         };
-        let service = &*fault.service;
+        // It is the name that the proxy was given, which no service need have.
+        let service = &*mask.text(&fault.service);
         let why = match fault.cause {
             Cause::NoTask => message::none_serves(service),
             Cause::NoNetwork => message::off_network(service),

@@ -122,7 +122,7 @@ impl ValueMask {
         let mut shown = record.clone();
         match &mut shown.what {
             RecordKind::Command { line: text, .. } | RecordKind::Output { text, .. } => {
-                self.edit(text)
+                self.edit(text);
             }
             RecordKind::Fault { what: message, .. }
             | RecordKind::Expectation { seen: message, .. } => *message = message.masked(self),

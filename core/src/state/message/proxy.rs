@@ -36,7 +36,7 @@ messages! {
     /// Labels in the wrong place.
     container_labels(service: &str) = "the labels of {service} are on its containers, and Traefik reads those under `deploy`";
     /// A route that a deployment takes away.
-    gone(port: &str, service: &str) = "port {port} no longer leads to {service}";
+    gone(port: &str, #[quoted] service: &str) = "port {port} no longer leads to {service}";
     /// A file of nginx with a missing or stray character.
     syntax(#[quoted] place: &str) = "nginx cannot parse {place}";
     /// A directive with too many or too few words.

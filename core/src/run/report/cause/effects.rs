@@ -105,7 +105,7 @@ impl<'s> CauseFinder<'s> {
                 EffectKind::Data,
                 service.name(),
                 it.at,
-                it.message,
+                it.message.masked(&self.swarm.kernel.mask),
                 it.triggers,
             )
         });
@@ -389,7 +389,7 @@ impl<'s> CauseFinder<'s> {
             .iter()
             .any(|it| matches!(it.kind, TriggerKind::Node(_)));
         let mask = &self.swarm.kernel.mask;
-        let (sentence, mut triggers) = (sentence.masked(mask), merged(triggers));
+        let mut triggers = merged(triggers);
         for trigger in &mut triggers {
             trigger.message = trigger.message.masked(mask);
         }

@@ -1,8 +1,8 @@
 //! The values and the names of stack files.
 
 use super::ordinary;
-use super::values::{KnownValues, ValueSource};
-use crate::base::collections::StableSort as _;
+use super::values::{KnownValues, ValueSource, route_parts};
+use crate::base::collections::{FlatSet, StableSort as _};
 use crate::base::credentials;
 use crate::docker::compose::{self, StackText};
 use crate::shell::HostShells;
@@ -87,10 +87,25 @@ impl KnownValues {
         words
             .hidden
             .retain(|it| open.binary_search(&it.name).is_err());
+        let routes: FlatSet<&str> = texts
+            .iter()
+            .flat_map(|it| route_parts(&it.expanded))
+            .collect();
         for (service, texts) in std::mem::take(&mut self.present) {
             if services.binary_search(&service).is_err() {
                 self.present.push((service, texts));
                 continue;
+            }
+            // Reports name a route that disappears. A variable may have filled it, if one fills the new labels.
+            let mut places = words.hidden.iter().filter_map(|it| it.place.as_ref());
+            if places.any(|(own, key)| *own == service && key == "deploy") {
+                for part in texts
+                    .iter()
+                    .flat_map(|it| route_parts(it))
+                    .filter(|it| !routes.contains(it))
+                {
+                    self.add(ValueSource::Replaced, "", part.trim_matches('/'));
+                }
             }
             let old = texts.iter().flat_map(|it| it.split(is_apart));
             for word in old.filter(|it| !words.has(it)) {

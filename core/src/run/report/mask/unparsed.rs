@@ -42,7 +42,12 @@ impl KnownValues {
         let quoted = value
             .strip_prefix(QUOTES)
             .and_then(|it| it.split(QUOTES).next());
-        for value in quoted.into_iter().chain([value.trim_matches(QUOTES)]) {
+        // YAML takes a value after a star for an alias, and its error quotes the rest.
+        for value in quoted
+            .or(value.strip_prefix('*'))
+            .into_iter()
+            .chain([value.trim_matches(QUOTES)])
+        {
             self.add(ValueSource::Environment, name, value);
         }
     }

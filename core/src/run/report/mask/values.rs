@@ -189,13 +189,16 @@ impl KnownValues {
         self.add_patterns(&[value.to_owned()]);
     }
 
-    /// Adds the hosts and paths in the rule of a proxy, such as ``Host(`shop.test`)``.
+    /// Keeps the hosts and paths of a route visible.
     pub(super) fn add_route(&mut self, label: &str) {
-        if label.contains("(`") {
-            let quoted = label.split('`').skip(1).step_by(2);
-            self.names.extend(quoted.map(str::to_owned));
-        }
+        self.names.extend(route_parts(label).map(str::to_owned));
     }
+}
+
+/// Returns the hosts and paths in the rule of a proxy, such as ``Host(`shop.test`)``.
+pub(super) fn route_parts(label: &str) -> impl Iterator<Item = &str> {
+    let rule = if label.contains("(`") { label } else { "" };
+    rule.split('`').skip(1).step_by(2)
 }
 
 impl KnownValue {
