@@ -21,7 +21,7 @@
   const short = ({ series }: Column) =>
     series.flatMap(({ series: points }) =>
       points.map((one, index) =>
-        one.running < one.desired ? span(one.at_ns, points[index + 1]?.at_ns ?? Infinity) : "",
+        one.available < one.desired ? span(one.at_ns, points[index + 1]?.at_ns ?? Infinity) : "",
       ),
     );
   const failed = ({ pulse }: Column) =>
