@@ -60,13 +60,15 @@ proptest! {
                 prop_assert_eq!(outcome.fingerprint, result.variants[1].fingerprint);
             }
             prop_assert!(result.rows.is_sorted_by_key(|it| !it.differs));
-            prop_assert!(result.rows.iter().all(|it| it.differs == it.cause.is_some()), "{result}");
+            // Bad news that all variants share may have a cause, too.
+            let mut others = result.rows.iter().filter(|it| it.differs || it.cells.iter().any(|it| !it.is_bad));
+            prop_assert!(others.all(|it| it.differs == it.cause.is_some()), "{result}");
         }
     }
 
     #[test]
     fn a_count_is_the_total(cluster in select(&CLUSTERS[..]), managers in 1..9_usize, workers in 0..12_usize) {
-        let changes = [format!("cluster.managers={managers}"), format!("cluster.workers={workers}")];
+        let changes = [format!("managers={managers}"), format!("workers={workers}")];
         let changed = parsed(&format!("cluster: {cluster}{STORY}"), &[&changes[0], &changes[1]]).unwrap();
         let saved = parsed(&changed.to_yaml(), &[]).expect("names and addresses are unique");
         let count = |role| saved.nodes.iter().filter(|it| it.role == role).count();

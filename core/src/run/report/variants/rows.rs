@@ -257,12 +257,14 @@ fn causes(
         .map(|it| if of_own_runs { it.own } else { it.worst() })
         .collect();
     let has_bad_news = facts.iter().any(|&it| is_bad(it));
+    // An equal row only needs a cause that the table does not show.
+    let is_hidden_news =
+        |it: &OutcomeFact| it.is_bad && (it.chain.is_some() || it.topic == FactTopic::Command);
     let mut groups: Vec<(&OutcomeFact, VariantCause)> = Vec::new();
     for (fact, variant) in facts.iter().zip(variants) {
         if let Some(fact) = fact.filter(|it| it.is_bad == has_bad_news)
-&& let Some(cause) = &fact.cause
-// An equal row only needs a cause that the table does not show.
-&& (differs || fact.is_bad && (fact.chain.is_some() || fact.topic == FactTopic::Command))
+            && let Some(cause) = &fact.cause
+            && (differs || is_hidden_news(fact))
         {
             match groups.iter_mut().find(|(_, known)| known.cause == *cause) {
                 Some((_, known)) => known.variants.push(variant.name.clone()),
