@@ -72,9 +72,10 @@ fn stacks(folder: &Path, count: usize) {
         let own = folder.join(format!("s{number}"));
         std::fs::create_dir_all(&own).expect("a folder");
         let services = ["a", "b", "c"].into_iter().map(|name| {
-let variables = format!("[A=first{name}{number}, B=second{name}{number}]");
-format!("  {name}: {{image: 'app{number}:1', deploy: {{replicas: 2}}, environment: {variables}}}")
-});
+            let variables = format!("[A=first{name}{number}, B=second{name}{number}]");
+            let keys = format!("image: 'app{number}:1', deploy: {{replicas: 2}}");
+            format!("  {name}: {{{keys}, environment: {variables}}}")
+        });
         write_lines(&own.join("compose.yml"), "services:", services);
     }
 }
