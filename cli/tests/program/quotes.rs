@@ -41,6 +41,7 @@ services:
   job:
     image: alpine
     command: ["${WORD}"]
+    labels: ["${WORD}=1"]
     deploy: {restart_policy: {max_attempts: 1}}
 volumes: {rows: {}}
 "#;

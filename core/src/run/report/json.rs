@@ -14,6 +14,9 @@ pub const SCHEMA_VERSION: u32 = 1;
 /// The parts of an object that the swarm writes, and not its user.
 const STATE_KEYS: [&str; 4] = ["Description", "DesiredState", "Status", "UpdateStatus"];
 
+/// The endings of the names of maps whose keys the user chooses.
+const FREE_MAPS: [&str; 4] = ["Labels", "Options", "Opts", "Sysctls"];
+
 /// A record as a JSON object: `at_ns`, `kind`, and the fields of that kind. Objects of the swarm have
 /// two ids: the one that docker prints, and the short number by which records refer to each other.
 pub fn record(record: &Record, ids: &IdTexts) -> Value {
@@ -81,25 +84,28 @@ pub fn masked_record(plain: &Record, ids: &IdTexts, mask: &ValueMask) -> Value {
         let written = fields
             .iter_mut()
             .filter(|(key, _)| !STATE_KEYS.contains(&key.as_str()));
-        written.for_each(|(_, value)| mask_spec(value, mask));
+        written.for_each(|(_, value)| mask_spec(value, false, mask));
     }
     if let Some(faults) = shown.get_mut("upstream") {
-        mask_spec(faults, mask);
+        mask_spec(faults, false, mask);
     }
     shown
 }
 
-fn mask_spec(spec: &mut Value, mask: &ValueMask) {
+fn mask_spec(spec: &mut Value, has_free_keys: bool, mask: &ValueMask) {
     match spec {
         Value::String(text) => mask.edit(text),
-        Value::Array(items) => items.iter_mut().for_each(|it| mask_spec(it, mask)),
+        Value::Array(items) => items.iter_mut().for_each(|it| mask_spec(it, false, mask)),
         Value::Object(fields) => {
             for (mut key, mut value) in std::mem::take(fields) {
-                // Users choose the keys of labels, which have dots.
-                if key.contains('.') {
+                if has_free_keys {
                     mask.edit(&mut key);
                 }
-                mask_spec(&mut value, mask);
+                mask_spec(
+                    &mut value,
+                    FREE_MAPS.iter().any(|it| key.ends_with(it)),
+                    mask,
+                );
                 fields.insert(key, value);
             }
         }

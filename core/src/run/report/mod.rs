@@ -11,7 +11,8 @@
 //!
 //! `timeline` is for people, `json` for programs; `stalls` has what waits for ever, and `life` and `why` explain one task.
 //! `document` has a result as headings, tables and charts, and
-//! writes it in each format; `mask` keeps the values of variables out of what they quote. `view`, `reasons`, `notices`, `mechanism` and `incremental` serve the page.
+//! writes it in each format; `mask` keeps the values of variables out of what they quote.
+//! `view`, `reasons`, `notices`, `mechanism` and `incremental` serve the page.
 
 pub mod accepted;
 mod assumption;

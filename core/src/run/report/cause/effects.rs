@@ -7,7 +7,7 @@ use super::past::{SwarmPast, TaskPast};
 use super::replicas::LackingPeriod;
 use super::triggers::{Trigger, TriggerKind, merged};
 use super::waits::WaitList;
-use super::{CauseChain, CausePart, DataFate, EffectKind, reason, rounded};
+use super::{CauseChain, CausePart, CauseTrigger, DataFate, EffectKind, reason, rounded};
 use crate::base::collections::{FlatSet, StableSort as _};
 use crate::base::ids::ServiceId;
 use crate::base::time::SimTime;
@@ -280,7 +280,7 @@ impl<'s> CauseFinder<'s> {
         triggers.retain(|it| !matches!(it.kind, TriggerKind::Spec(_)));
         (!triggers.is_empty()).then(|| CauseChain {
             is_over: finding.kind == FindingKind::RolledBack,
-            triggers: merged([past.last_update(culprit, from), triggers.clone()].concat()),
+            triggers: self.shown([past.last_update(culprit, from), triggers.clone()].concat()),
             ..self.chain(EffectKind::Update, name, from, say(name), triggers)
         })
     }
@@ -377,6 +377,15 @@ impl<'s> CauseFinder<'s> {
         chains.collect()
     }
 
+    /// Merges triggers, and hides values in the errors of tasks that they quote.
+    fn shown(&self, triggers: Vec<Trigger<'_>>) -> Vec<CauseTrigger> {
+        let mut shown = merged(triggers);
+        for trigger in &mut shown {
+            trigger.message = trigger.message.masked(&self.swarm.kernel.mask);
+        }
+        shown
+    }
+
     fn chain(
         &self,
         effect: EffectKind,
@@ -388,11 +397,7 @@ impl<'s> CauseFinder<'s> {
         let blames_node = triggers
             .iter()
             .any(|it| matches!(it.kind, TriggerKind::Node(_)));
-        let mask = &self.swarm.kernel.mask;
-        let mut triggers = merged(triggers);
-        for trigger in &mut triggers {
-            trigger.message = trigger.message.masked(mask);
-        }
+        let triggers = self.shown(triggers);
         let reason = reason(&triggers);
         CauseChain {
             effect,
