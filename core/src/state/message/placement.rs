@@ -78,7 +78,7 @@ messages! {
     /// The service reserves more than is free.
     reserve_less_memory(memory: &str) = "lower the memory reservation to {memory}";
     /// What gives an engine a plugin.
-    install_plugin(kind: &str, plugin: &str, node: &str) =
+    install_plugin(kind: &str, #[quoted] plugin: &str, node: &str) =
         "install the {kind} plugin {plugin} on {node}";
     /// What meets a constraint on a node label. The label has a value: `disk=ssd`.
     add_label(node: &str, label: &str) = "label {node} {label}";

@@ -25,7 +25,7 @@ messages! {
         "the volume {volume} exists on {nodes} with another driver or other driver_opts, and keeps them. Give it \
          another name";
     /// A name that two services answer to.
-    name_taken(name: &str, network: &str, other: &str) =
+    name_taken(#[quoted] name: &str, network: &str, other: &str) =
         "answers to {name} on {network}, as {other} does: callers of that name reach either";
     /// A network that docker does not update.
     network_kept(keys: &[&str]) =

@@ -3,7 +3,6 @@
 use serde::Serialize;
 
 use super::belongs;
-use crate::manager::scheduler::explain::remedy::Remedy;
 use crate::run::report::stalls;
 use crate::run::simulation::Simulation;
 use crate::state::message::{Message, check};
@@ -75,7 +74,7 @@ pub(crate) fn remedies(simulation: &Simulation, task: &str, is_loss: bool) -> (V
                     .node(it.node)
                     .is_some_and(|node| node.status.state == NodeState::Down))
     });
-    let mut messages: Vec<Message> = safe.map(Remedy::message).collect();
+    let mut messages: Vec<Message> = safe.map(|it| it.message().masked(&context.mask)).collect();
     if messages.is_empty() && is_loss && has_local_data(&task.spec) {
         messages.push(check::share_data());
     }

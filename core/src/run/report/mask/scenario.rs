@@ -35,7 +35,7 @@ const FREE_OPTIONS: [&str; 7] = [
     "opt",
 ];
 /// The options whose values are names.
-const NAME_OPTIONS: [&str; 4] = ["constraint", "image", "log-driver", "placement-pref"];
+const NAME_OPTIONS: [&str; 3] = ["constraint", "image", "placement-pref"];
 
 impl KnownValues {
     /// Adds the values of a scenario: its variables, and those of its services, steps and stack files.

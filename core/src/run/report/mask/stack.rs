@@ -196,10 +196,7 @@ fn is_open(path: &[String]) -> bool {
     let has = |key: &str| path.iter().skip(2).any(|own| own == key);
     let is_free = has("labels") || has("driver_opts");
     match key_of(path) {
-        Some("logging") => path[3..] == ["driver"],
         Some(key) => OPEN_KEYS.contains(&key) && !is_free || key == "networks" && path.len() == 3,
-        None => {
-            (has("name") || has("file") || has("driver")) && !is_free && !path[0].starts_with("x-")
-        }
+        None => (has("name") || has("file")) && !is_free && !path[0].starts_with("x-"),
     }
 }
