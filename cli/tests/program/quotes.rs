@@ -62,7 +62,7 @@ expect:
 - {at: end, service: app_db, mounts: [/none]}
 ";
 
-/// Its commands fail, wait for ever or reach no leader.
+/// A scenario whose commands fail, wait for ever or reach no leader.
 const FAILING: &str = r"
 cluster: {managers: 3}
 environment: {WORD: '@@'}

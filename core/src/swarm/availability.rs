@@ -133,7 +133,7 @@ impl Swarm {
             .endpoint
             .as_ref()
             .is_some_and(|it| !it.ports.is_empty());
-        // A worker that nobody connects to does its job without listening.
+        // A background task, such as the consumer of a queue, is available without listening.
         let is_server = is_published || serving.is_some_and(|it| *it != Serving::default());
         let mut outlook = TaskOutlook {
             container,

@@ -1,4 +1,4 @@
-//! What was done to nodes, services and containers, by which step, and what became of each task.
+//! Logs the events of each task, and each change to a node, service or container with its step.
 //!
 //! `report::cause` builds chains of causes from this log. A run without a trace keeps none, so the runs of a search pay
 //! nothing for it.

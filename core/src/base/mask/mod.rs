@@ -38,7 +38,7 @@ impl ValueMask {
         }
     }
 
-    /// Whether it hides nothing.
+    /// Whether the mask hides nothing.
     pub fn is_empty(&self) -> bool {
         self.needles.is_empty()
     }
@@ -48,7 +48,7 @@ impl ValueMask {
         Self::replaced(text, self.needles.find(text))
     }
 
-    /// The same inside names and paths too, as the files have it that 0.3 has stored.
+    /// Hides values inside names and paths too, to match the files that 0.3 has stored.
     pub(crate) fn text_and_names<'t>(&self, text: &'t str) -> Cow<'t, str> {
         Self::replaced(text, self.needles.find_outside(text, &[]))
     }
@@ -65,7 +65,7 @@ impl ValueMask {
         (shown + &text[from..]).into()
     }
 
-    /// The same in place.
+    /// Hides the values of a text in place.
     pub(crate) fn edit(&self, text: &mut String) {
         if let Cow::Owned(shown) = self.text(text) {
             *text = shown;

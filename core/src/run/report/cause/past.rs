@@ -17,12 +17,12 @@ pub(super) struct SetbackPeriod<'s> {
     pub(super) node: &'s Node,
     pub(super) kind: NodeSetback,
     pub(super) step: Option<StepOrigin>,
-    /// It ends at [`SimTime::MAX`] while there is no repair.
+    /// The setback lasts until [`SimTime::MAX`] if it has not been repaired.
     pub(super) time: Range<SimTime>,
 }
 
 impl SetbackPeriod<'_> {
-    /// Whether it keeps the node from talking to the managers.
+    /// Whether the setback keeps the node from talking to the managers.
     pub(super) const fn silences(&self) -> bool {
         use NodeSetback::{Changed, DataBlocked, Drained, GossipBlocked, Paused};
         !matches!(

@@ -142,7 +142,7 @@ impl<'s> SwarmObserver<'s> {
         let finding = |message| {
             SwarmFinding::new(FindingKind::Outage, name, message).rated(FindingSeverity::High)
         };
-        // More replicas do not help tasks that run and answer nobody.
+        // More replicas do not help if running tasks accept no connections.
         let is_deaf = self.has_waited
             && shortage.is_none()
             && history.available_since().is_none()

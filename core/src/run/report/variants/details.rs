@@ -1,4 +1,4 @@
-//! What stands beside a fact that has no [chain of causes](crate::run::report::cause): counts and settings of its run.
+//! The details of a fact that has no [chain of causes](crate::run::report::cause): counts and settings of its run.
 
 use crate::base::collections::FlatMap;
 use crate::base::units::Duration;
