@@ -10,6 +10,7 @@ use super::{Quorum, Swarm};
 use crate::base::collections::SharedLog;
 use crate::base::ids::{NodeId, ServiceId, TaskId};
 use crate::base::time::SimTime;
+use crate::manager::orchestrator::constraint_enforcer::ERR_REJECTED;
 use crate::state::context::Context;
 use crate::state::model::{
     Availability, Node, NodeState, Service, Task, TaskSpec, TaskState, Text, UpdateState,
@@ -324,9 +325,15 @@ impl CauseLog {
                 note(TaskEvent::Prepared);
             }
             (TaskState::Running, _) => note(TaskEvent::Running),
-            // Only the constraint enforcer rejects a task that runs.
-            (TaskState::Rejected, _) if before == TaskState::Running => {
+            // The constraint enforcer does not wait for the container, which may be running or starting.
+            (TaskState::Rejected, _)
+                if before == TaskState::Running
+                    || (before >= TaskState::Assigned && status.err == ERR_REJECTED) =>
+            {
                 note(TaskEvent::Unwanted(ShutdownReason::Unsuited));
+                if before < TaskState::Running {
+                    note(TaskEvent::Ended(status.state, status.err.clone()));
+                }
             }
             (state, _) if state > TaskState::Running => {
                 note(TaskEvent::Ended(state, status.err.clone()));

@@ -113,7 +113,9 @@ impl<'s> SwarmPast<'s> {
                     .map(Into::into),
             );
         };
+        let is_rejected = matches!(life.ended(), Some((_, (TaskState::Rejected, _))));
         self.why_stopped(life, at)
+            .filter(|it| !it.is_empty() || !is_rejected)
             .unwrap_or_else(|| match life.ended() {
                 Some((_, (TaskState::Complete, _))) => {
                     self.why_failed(life, at, TriggerKind::Exited(0))
