@@ -146,13 +146,12 @@ impl Answer {
     }
 }
 
-/// The script compares the cluster with what was rehearsed, so nothing can be hidden in it.
+/// Returns the report, with Python's way to a script that it leaves out.
 fn maintenance_report(result: &maintenance::Maintenance) -> Document {
-    if !result.script_has_hidden_values() {
-        return maintenance::document(result, &[]);
-    }
-    let mut document = maintenance::document_without_script(result, &[]);
-    let why = "The script is left out, because it has the value of a variable. `render(show_values=True)` shows it.";
-    document.parts.push(DocumentPart::Paragraph(why.to_owned()));
+    let mut document = maintenance::document(result, &[]);
+    let hint = || DocumentPart::Paragraph("`render(show_values=True)` shows it.".to_owned());
+    document
+        .parts
+        .extend(result.script_has_hidden_values().then(hint));
     document
 }

@@ -100,7 +100,6 @@ fn with_script(
     others: &[Maintenance],
     script: Option<&Path>,
 ) -> io::Result<Document> {
-    // The script compares the cluster with what was rehearsed, so nothing can be hidden in it.
     let has_values = best.script_has_hidden_values();
     Ok(match script {
         Some(script) => {
@@ -112,12 +111,11 @@ fn with_script(
             )));
             document
         }
-        None if has_values => {
-            let mut document = maintenance::document_without_script(best, others);
-            let why = "The script is left out, because it has the value of a variable: --script FILE writes it.";
-            document.parts.push(DocumentPart::Paragraph(why.to_owned()));
+        None => {
+            let mut document = maintenance::document(best, others);
+            let hint = || DocumentPart::Paragraph("--script FILE writes it.".to_owned());
+            document.parts.extend(has_values.then(hint));
             document
         }
-        None => maintenance::document(best, others),
     })
 }

@@ -13,8 +13,16 @@ use crate::state::model::TaskName;
 use crate::tools::plan::Shortfall;
 
 /// The document of a maintenance. `others` are the orders that were tried as well.
+///
+/// A script with a value that the mask hides is left out. It compares the cluster with what was rehearsed, so nothing
+/// can be hidden in it.
 pub fn document(maintenance: &Maintenance, others: &[Maintenance]) -> Document {
     let mut document = document_without_script(maintenance, others);
+    if maintenance.script_has_hidden_values() {
+        let why = "The script is left out, because it has the value of a variable.";
+        document.parts.push(DocumentPart::Paragraph(why.to_owned()));
+        return document;
+    }
     document.parts.extend([
         DocumentPart::Heading("Commands".to_owned()),
         DocumentPart::Commands(maintenance.script.lines().map(str::to_owned).collect()),
