@@ -57,7 +57,7 @@ pub(crate) struct Run {
     /// Print only failures and the fingerprint
     #[arg(long, short)]
     pub(crate) quiet: bool,
-    /// Also fail if the cluster refuses a command, or if a service lacks tasks at the end
+    /// Also fail if the cluster refuses a command, a service lacks tasks at the end, or a page gets a warning
     #[arg(long)]
     pub(crate) strict: bool,
     /// For a page: add the steps that it leaves out, choose values for its placeholders, and name each

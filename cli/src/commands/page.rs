@@ -33,22 +33,25 @@ pub(super) fn run(
     let Some((page, mut console)) = opened else {
         return Ok(ExitCode::Input);
     };
-    let loader = input::loader().beside(path);
-    let play = if arguments.repair {
-        MarkdownPage::play_with_repairs
-    } else {
-        MarkdownPage::play
-    };
-    let mut runs = play(&page, &mut console, &mut |console, line| {
-        let mut asked = BTreeSet::new();
-        while let Some(name) = input::first_new(console.files_of(line), &mut asked) {
-            if let Some(text) = loader.read(&name).map_err(|why| why.for_program())? {
-                console.try_bring(line, &name, &text)?;
+    let mut spare = console.clone();
+    let mut runs = play(&page, path, &mut console, arguments.repair);
+    mask::learn(|values| values.add_scenario(&console.saved()));
+    let has_expectations = !console.source().expectations.is_empty();
+    drop(console);
+    let has_hints = runs
+        .iter()
+        .any(|it| it.failure.is_some() && repairs(it).next().is_some());
+    let is_over_budget = runs
+        .iter()
+        .any(|it| matches!(it.failure, Some(BlockFailure::OverBudget(_))));
+    if has_hints && !arguments.repair && !is_over_budget {
+        // A repair is only worth a hint if its block passes with it.
+        for (run, repaired) in runs.iter_mut().zip(play(&page, path, &mut spare, true)) {
+            if repaired.failure.is_some() {
+                (run.chosen, run.repairs) = Default::default();
             }
         }
-        Ok(())
-    });
-    mask::learn(|values| values.add_scenario(&console.saved()));
+    }
     for run in &mut runs {
         run.hide_values(&mask::current());
     }
@@ -66,9 +69,41 @@ pub(super) fn run(
             blocks(page.text_block_count as usize)
         )?;
     }
-    if !console.source().expectations.is_empty() {
+    if has_expectations {
         writeln!(out, "not judged: `expect` of the cluster")?;
     }
+    write_verdict(out, path, &runs, arguments)
+}
+
+fn play(
+    page: &MarkdownPage,
+    path: &Path,
+    console: &mut Console,
+    takes_repairs: bool,
+) -> Vec<BlockRun> {
+    let loader = input::loader().beside(path);
+    let play = if takes_repairs {
+        MarkdownPage::play_with_repairs
+    } else {
+        MarkdownPage::play
+    };
+    play(page, console, &mut |console, line| {
+        let mut asked = BTreeSet::new();
+        while let Some(name) = input::first_new(console.files_of(line), &mut asked) {
+            if let Some(text) = loader.read(&name).map_err(|why| why.for_program())? {
+                console.try_bring(line, &name, &text)?;
+            }
+        }
+        Ok(())
+    })
+}
+
+fn write_verdict(
+    out: &mut SafeStdout,
+    path: &Path,
+    runs: &[BlockRun],
+    arguments: &Run,
+) -> io::Result<ExitCode> {
     let failures = || runs.iter().filter_map(|it| it.failure.as_ref());
     let counts = [
         (
@@ -104,7 +139,11 @@ pub(super) fn run(
     } else {
         format!(" ({})", counts.join(", "))
     };
-    let (name, all, failed) = (path.display(), blocks(runs.len()), failures().count());
+    let (name, all) = (path.display(), blocks(runs.len()));
+    let failed = runs
+        .iter()
+        .filter(|it| it.failure.is_some() || (arguments.strict && !it.warnings.is_empty()))
+        .count();
     if failed > 0 {
         writeln!(out, "✗ {name}: {failed} of {all} not as expected{details}")?;
         return Ok(ExitCode::Failed);
@@ -122,7 +161,6 @@ fn unusable_option(it: &Run) -> Option<&'static str> {
     let options = [
         ("--format", it.format != Format::Text),
         ("--report", !it.report.is_empty()),
-        ("--strict", it.strict),
         ("--vary", !it.vary.is_empty()),
         ("--seeds", it.seeds.is_some()),
         ("--what-if", it.what_if),
@@ -141,7 +179,7 @@ fn open(path: &Path, arguments: &Run, color: Color) -> io::Result<Option<(Markdo
     let refuse = |why: &str| io::Error::other(format!("{}: {why}", path.display()));
     if let Some(option) = unusable_option(arguments) {
         return Err(refuse(&format!(
-            "{option} is for scenarios; a page takes --quiet, --repair, --seed, --set and --budget"
+            "{option} is for scenarios; a page takes --quiet, --repair, --strict, --seed, --set and --budget"
         )));
     }
     let text = files::read(path)?;
@@ -201,6 +239,14 @@ fn write_inferred(
         }
         if run.has_moved && run.nodes.len() > 1 {
             add(format!("the block runs on {}", run.nodes.join(", then ")));
+        }
+        for (name, values) in run.values().iter().filter(|(_, values)| values.len() > 1) {
+            add(format!("{name} stands for {}", values.join(", then for ")));
+        }
+        if let Some((name, _)) = block.file.as_ref().zip(block.extended_file.as_ref()) {
+            add(format!(
+                "the block is added to {name}, at the end of `services`"
+            ));
         }
         if run.waited_seconds > 0 {
             add(format!(

@@ -357,3 +357,85 @@ fn a_numbered_terminal_is_that_node_and_a_mistyped_plain_block_is_named() {
         "{out}"
     );
 }
+
+#[test]
+fn strict_fails_a_page_that_sends_its_reader_to_the_wrong_machine() {
+    for (before, is_wrong) in [
+        ("On swarm-worker1, run:\n```sh", true),
+        ("Run this on a worker.\n```sh", true),
+        ("worker1에서 실행한다.\n```sh", true),
+        ("```sh\n# on swarm-worker1", true),
+        (
+            "```sh\ndocker swarm init --advertise-addr 10.4.0.1\ndocker swarm join --token <token> 10.4.0.9:2377",
+            true,
+        ),
+        ("See what runs on worker1:\n```sh", false),
+        ("On the manager, look at worker1:\n```sh", false),
+        ("worker1에서 실행 중인 태스크를 본다.\n```sh", false),
+    ] {
+        let markdown = format!("{before}\ndocker node ls\n```");
+        assert_eq!(play(&markdown, &[]).1, Some(0), "{markdown}");
+        let (out, code) = play(&markdown, &["--strict"]);
+        assert_eq!(code, Some(is_wrong.into()), "{markdown}\n{out}");
+    }
+}
+
+#[test]
+fn a_block_runs_on_each_machine_that_the_prose_names() {
+    for (prose, expected) in [
+        ("On both workers:", "worker1 worker2"),
+        (
+            "Wait. Then run the following on every node.",
+            "manager worker1 worker2",
+        ),
+        ("On worker2 and worker1:", "worker2 worker1"),
+        ("각 워커 노드에서 실행한다.", "worker1 worker2"),
+        ("On worker1, look for worker2:", "worker1"),
+        ("On worker1 or worker2:", "worker1"),
+        ("A task runs on every node.", "manager"),
+    ] {
+        let (out, _) = play(&format!("{prose}\n```sh\nhostname\n```"), &[]);
+        let names: Vec<_> = out
+            .lines()
+            .filter_map(|it| it.strip_prefix("swarm-"))
+            .collect();
+        assert_eq!(names.join(" "), expected, "{prose}");
+    }
+}
+
+#[test]
+fn a_node_stays_the_same_in_a_block_and_other_placeholders_list_their_values() {
+    let blocks = [
+        "docker node promote swarm-worker1\ndocker service create -d --name web nginx\necho a | docker config create site -",
+        "docker node promote <node>\ndocker node inspect <node> | grep swarm-worker2",
+        "docker service rm <name>\ndocker config rm <name>",
+    ];
+    let out = passed(&blocks, &[]);
+    assert!(
+        out.contains("<name> stands for web, then for site"),
+        "{out}"
+    );
+}
+
+#[test]
+fn an_addition_to_a_stack_file_keeps_the_rest_of_it() {
+    let markdown = "Save s.yml:\n```yaml\nservices:\n  web: {image: nginx}\nnetworks: {back: {}}\n```\n\
+        Add to it:\n```yaml\n  db: {image: redis, networks: [back]}\n```\n\
+        ```sh\ndocker stack deploy -c s.yml a\ndocker service ps a_db a_web\n```";
+    let (out, code) = play(markdown, &[]);
+    assert!(
+        code == Some(0) && out.contains("is added to s.yml"),
+        "{out}"
+    );
+}
+
+#[test]
+fn a_repair_is_suggested_only_if_the_block_passes_with_it() {
+    for (flag, helps) in [("--prune", true), ("--prnue", false)] {
+        let (out, _) = play(
+            &page(&[&format!("docker stack deploy {flag} -c none.yml a")]),
+            &[],
+        );
+        assert_eq!(out.contains("--repair writes"), helps, "{out}");
+    }
+}

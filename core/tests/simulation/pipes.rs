@@ -103,7 +103,7 @@ fn what_people_type_between_pipes() {
 
         $ openssl rand -base64 20 | docker secret create random -
         exit 1
-        2|openssl: keys and certificates are not simulated; any text will do as a secret: `echo TEXT | docker secret create NAME -`
+        2|openssl: keys, certificates and random data are not simulated; any text will do as a secret: `echo TEXT | docker secret create NAME -`
         2|error reading from STDIN: data is empty
 
         $ docker service ls -q | xargs docker service rm

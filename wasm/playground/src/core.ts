@@ -189,12 +189,18 @@ export interface CommandContext {
   file: PageFile | null;
   /** Whether an earlier command of its block has chosen the machine, as `ssh` does. */
   is_logged_in: boolean;
+  /** Whether it repeats the command before it on another machine. */
+  is_repeat: boolean;
   /** Whether it counts on all machines being in the swarm. */
   needs_nodes: boolean;
   /** The machine that the page names for it. */
   node: string | null;
   /** The shell in which it is typed, if the page tells. */
   shell: PageShell | null;
+  /** The machine at which a comment or the prose says to type it, even if that cannot work. */
+  stated_node: string | null;
+  /** The address that it joins, if the page has created its swarm at another one. */
+  stray_address: string | null;
 }
 
 /** A part of a command: literal text, or something that the reader has to replace. */
@@ -2732,6 +2738,8 @@ export interface PageBlock {
   contexts: CommandContext[];
   /** Its index in version 0.3, if [`MarkdownPage::parse_stored`] has read a page of that version. */
   earlier_index: number | null;
+  /** The whole file, if the page says to add its text to a file that it has shown before. */
+  extended_file: string | null;
   /** Whether one of its commands is meant to fail. */
   fails: boolean;
   /** The name of the file that it is. */
@@ -2811,6 +2819,8 @@ export interface PageStep {
   filled: unknown[][];
   /** The machine of the console before the step. */
   home: string;
+  /** The values among these that hold for the rest of the block. The caller adds them to its `values`. */
+  kept: Record<string, string>;
   /** Whether it is meant for a container in which no shell is open, so that it cannot be typed. */
   lacks_container: boolean;
   /** Whether `exit` has to leave a container first. */

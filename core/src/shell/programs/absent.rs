@@ -14,7 +14,7 @@ const ABSENT: [(&str, &str, &str); 13] = [
     ),
     (
         "openssl ssh-keygen htpasswd",
-        "keys and certificates are",
+        "keys, certificates and random data are",
         "any text will do as a secret: `echo TEXT | docker secret create NAME -`",
     ),
     (

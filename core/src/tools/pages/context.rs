@@ -1,8 +1,10 @@
 //! Follows the commands of a page in order, and notes for each what the rest of the page says about it.
 
+use std::net::Ipv4Addr;
+
 use serde::{Deserialize, Serialize};
 
-use super::call::{WrittenCall, names};
+use super::call::{WrittenCall, addresses, names};
 use super::cluster::{PageMachine, sounds_like_manager};
 use super::draft::{DraftBlock, is_stack_file};
 use super::placeholders::PlaceholderFinder;
@@ -30,6 +32,12 @@ pub struct CommandContext {
     pub needs_nodes: bool,
     /// Whether it or a later command lets a machine join.
     pub awaits_join: bool,
+    /// The machine at which a comment or the prose says to type it, even if that cannot work.
+    pub stated_node: Option<String>,
+    /// Whether it repeats the command before it on another machine.
+    pub is_repeat: bool,
+    /// The address that it joins, if the page has created its swarm at another one.
+    pub stray_address: Option<String>,
 }
 
 /// Where a command is typed after a shell was opened in a container.
@@ -71,6 +79,8 @@ struct ContextReader<'p> {
     outside: Vec<usize>,
     has_opened_shell: bool,
     has_left: bool,
+    /// The addresses that the commands so far have advertised.
+    advertised: BTreeSet<Ipv4Addr>,
 }
 
 /// The blocks that do something, with their commands. Without machines, none is guessed.
@@ -108,6 +118,8 @@ impl<'p> ContextReader<'p> {
             .and_then(|it| places::named(it, machines));
         let around = places::of_block(draft, machines).filter(|_| block.file.is_none());
         let mut is_logged_in = false;
+        let mut stated = places::stated(&draft.prose, machines);
+        let is_repeatable = block.node.is_none() && places::is_repeatable(draft);
         for (index, entry) in draft.entries.iter().enumerate() {
             self.later = &self.later[1..];
             let named = self
@@ -116,16 +128,30 @@ impl<'p> ContextReader<'p> {
                 .or_else(|| places::of_command(entry, machines))
                 .or(around.filter(|_| index == 0));
             let mut nodes = vec![named.filter(|_| block.node.is_none())];
+            if !entry.comment.is_empty() {
+                let own = places::stated(&entry.comment, machines);
+                if !own.is_empty() || places::of_command(entry, machines).is_some() {
+                    stated = own;
+                }
+            }
+            if is_repeatable && stated.len() > 1 {
+                nodes = stated.iter().copied().map(Some).collect();
+            }
+            let is_unplaced = block.node.is_none() && entry.host().is_none() && !is_logged_in;
             let context = CommandContext {
                 is_logged_in,
+                stated_node: stated
+                    .first()
+                    .filter(|_| is_unplaced)
+                    .map(|&it| machines[it].name.clone()),
                 ..self.context(entry, index == 0 && block.node.is_some())
             };
+            let remote = entry
+                .call
+                .remote
+                .as_ref()
+                .and_then(|it| places::named(it, machines));
             if entry.call.is_swarm("join") && !block.fails && context.error.is_none() {
-                let remote = entry
-                    .call
-                    .remote
-                    .as_ref()
-                    .and_then(|it| places::named(it, machines));
                 let chosen = remote.or(marked).or(named).or(around);
                 if chosen.is_none() && !is_logged_in && entry.call.word(0) == "docker" {
                     nodes = self.joiners(entry, &draft.prose);
@@ -134,12 +160,7 @@ impl<'p> ContextReader<'p> {
                     .retain(|&it| chosen != Some(it) && !nodes.contains(&Some(it)));
             }
             self.note_names(entry);
-            for node in nodes {
-                let remote = entry
-                    .call
-                    .remote
-                    .as_ref()
-                    .and_then(|it| places::named(it, machines));
+            for (turn, node) in nodes.into_iter().enumerate() {
                 let is_manager = remote
                     .or(marked)
                     .or(node)
@@ -160,6 +181,7 @@ impl<'p> ContextReader<'p> {
                 let node = node.map(|it| machines[it].name.clone());
                 block.contexts.push(CommandContext {
                     node,
+                    is_repeat: turn > 0,
                     ..context.clone()
                 });
             }
@@ -200,12 +222,31 @@ impl<'p> ContextReader<'p> {
                 },
             ),
             needs_nodes: needs_nodes && !awaits_join,
+            stray_address: self.stray_address(call),
             awaits_join,
             ..CommandContext::default()
         };
+        self.advertised.extend(
+            call.flag("advertise-addr")
+                .and_then(|it| addresses(&it.text).next()),
+        );
         self.has_opened_shell |= call.opens_shell();
         self.has_left |= call.is_swarm("leave") || call.path == ["node", "rm"];
         context
+    }
+
+    fn stray_address(&self, call: &WrittenCall) -> Option<String> {
+        let target = call
+            .operands
+            .first()
+            .filter(|_| call.is_swarm("join") && !self.advertised.is_empty())?;
+        let address = addresses(&target.text).next()?;
+        let is_known = self.advertised.contains(&address)
+            || self
+                .machines
+                .iter()
+                .any(|it| [it.address, it.public_address].contains(&Some(address)));
+        (!is_known).then(|| address.to_string())
     }
 
     fn shell(&self, entry: &TranscriptEntry, is_marked: bool) -> Option<PageShell> {

@@ -111,6 +111,7 @@ pub(super) fn read(blocks: &mut [DraftBlock]) -> Result<Vec<ShownLine>, PageErro
     }
     follow_logins(blocks);
     name_files(blocks);
+    super::additions::extend_files(blocks);
     Ok(shown)
 }
 

@@ -10,6 +10,7 @@
 //! Running a page needs a console. `step` decides where and with which values (`choices`) a command is typed, and
 //! `repairs` lists the steps that a page leaves out. The playground asks these two, and so does `play`.
 
+mod additions;
 mod call;
 mod choices;
 mod cluster;
@@ -185,6 +186,8 @@ pub struct PageBlock {
     pub is_file_guessed: bool,
     /// Its index in version 0.3, if [`MarkdownPage::parse_stored`] has read a page of that version.
     pub earlier_index: Option<u32>,
+    /// The whole file, if the page says to add its text to a file that it has shown before.
+    pub extended_file: Option<String>,
 }
 
 /// A mistake in a page.

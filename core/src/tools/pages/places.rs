@@ -5,6 +5,7 @@ use super::cluster::PageMachine;
 use super::draft::DraftBlock;
 use super::printed;
 use super::transcript::TranscriptEntry;
+use crate::base::collections::BTreeSet;
 
 /// Only so many words before a block are compared with the names of machines.
 pub(super) const WORD_COUNT_MAX: usize = 100;
@@ -58,6 +59,124 @@ pub(super) fn mentioned(text: &str, machines: &[PageMachine], takes_roles: bool)
             })
     });
     found.collect()
+}
+
+/// The machines at which a text tells its reader to type, as in "On both workers:" or "Run this on node2 and node3".
+pub(super) fn stated(text: &str, machines: &[PageMachine]) -> Vec<usize> {
+    let text =
+        text[text.floor_char_boundary(text.len().saturating_sub(TEXT_BYTES_MAX))..].to_lowercase();
+    let sentence = text
+        .trim()
+        .rsplit('\n')
+        .flat_map(|it| it.rsplit(". "))
+        .next()
+        .unwrap_or_default()
+        .trim();
+    let Some(phrase) = place_phrase(sentence) else {
+        return Vec::new();
+    };
+    let mut found = mentioned(phrase, machines, false);
+    let has = |words: &[&str]| {
+        words.iter().any(|word| {
+            if word.is_ascii() {
+                names(phrase).any(|it| it == *word)
+            } else {
+                phrase.contains(word)
+            }
+        })
+    };
+    if has(&["except", "but", "other", "remaining", "제외", "나머지"]) {
+        return Vec::new();
+    }
+    if has(&["or", "one", "any", "either", "또는", "하나"]) {
+        found.truncate(1);
+    } else if has(&["all", "both", "each", "every", "모든", "각"])
+        && !phrase.contains(char::is_numeric)
+    {
+        let workers = has(&["worker", "workers", "워커"]);
+        let managers = has(&["manager", "managers", "매니저"]);
+        let all = !workers
+            && !managers
+            && has(&[
+                "node", "nodes", "machine", "machines", "host", "hosts", "노드", "서버",
+            ]);
+        return (0..machines.len())
+            .filter(|&it| {
+                all || if machines[it].is_manager {
+                    managers
+                } else {
+                    workers
+                }
+            })
+            .collect();
+    }
+    if found.is_empty() {
+        found.extend(mentioned(phrase, machines, true).first());
+    }
+    let mut seen = BTreeSet::new();
+    found.retain(|&it| seen.insert(it));
+    found
+}
+
+/// The words of a sentence that say where to type. "Start a task on worker1" has none: it is about the task.
+fn place_phrase(sentence: &str) -> Option<&str> {
+    if let Some((place, rest)) = sentence.split_once("에서") {
+        let rest = rest.trim_matches([' ', ':', '.']);
+        let is_order = matches!(rest, "" | "실행")
+            || [
+                "실행한다",
+                "실행합",
+                "실행하",
+                "실행해",
+                "입력",
+                "다음",
+                "아래",
+            ]
+            .iter()
+            .any(|it| rest.starts_with(it));
+        return is_order.then_some(place);
+    }
+    let rest = sentence.strip_prefix("on ").or_else(|| {
+        let (before, rest) = sentence.split_once(" on ")?;
+        let is_order = matches!(
+            before.trim_end_matches(','),
+            "then" | "now" | "next" | "run"
+        ) || [
+            "run this",
+            "run these",
+            "the following",
+            "command",
+            "commands",
+        ]
+        .iter()
+        .any(|it| before.ends_with(it));
+        is_order.then_some(rest)
+    })?;
+    // The place ends where the sentence goes on, as in "On node1, ping node2".
+    let words = rest.split_inclusive(' ').take_while(|word| {
+        let word = word.trim_matches(|it: char| !it.is_alphanumeric());
+        word.contains(char::is_numeric)
+            || ["work", "manag", "master", "node", "machine", "host"].iter().any(|it| word.contains(it))
+            || "a all and any both but each either every except of one or other remaining swarm the three two your".split(' ').any(|it| it == word)
+    });
+    // The first word can be any hostname.
+    let first = rest.find(' ').unwrap_or(rest.len());
+    Some(&rest[..words.map(str::len).sum::<usize>().max(first)])
+}
+
+/// Whether a block can be typed at one machine after the other.
+pub(super) fn is_repeatable(block: &DraftBlock) -> bool {
+    block.entries.iter().all(|it| {
+        let call = &it.call;
+        it.host().is_none()
+            && call.remote.is_none()
+            && !call.changes_machine()
+            && !call.opens_shell()
+            && is_local(it)
+            && !is_about_others(it)
+            && !call.is_swarm("join")
+            && call.word(0) != "exit"
+    })
 }
 
 /// Whether text before a command names the node that it is about, and not the one that runs it.

@@ -2,7 +2,8 @@
 
 use super::call::WrittenCall;
 use super::{
-    BlockFailure, BlockRun, MarkdownPage, PageBlock, PageRepair, PageStep, TypedCommand, printed,
+    BlockFailure, BlockRun, CommandContext, MarkdownPage, PageBlock, PageRepair, PageStep,
+    TypedCommand, members, printed,
 };
 use crate::base::budget::{Expense, Meter};
 use crate::base::time::SimTime;
@@ -11,6 +12,7 @@ use crate::run::console::{CallerRequest, Console};
 use crate::run::report::problems::{self, Problem};
 use crate::run::simulation::{OVERTIME_NS, excess_of};
 use crate::shell::{COMMAND_BYTES_MAX, quoted};
+use crate::state::model::NodeRole;
 
 /// Gives a console the files that a line reads, or says why it cannot.
 type BringFiles<'f> = &'f mut dyn FnMut(&mut Console, &str) -> Result<(), String>;
@@ -149,13 +151,9 @@ impl<'p> PagePlayer<'p> {
             let mut step = self.prepare(&mut block, index)?;
             *is_away |= step.node.is_some();
             self.go_to(&step)?;
-            if let Some(named) = context.node.as_ref().filter(|it| *it != step.machine())
-                && WrittenCall::of(&step.line).needs_manager()
-            {
-                self.run.warnings.push(format!("{named} is not a manager and would refuse a command of this block, so it ran on {}", step.machine()));
-            }
+            self.warn_of_changes(&context, &step);
             if let Some(name) = &block.file {
-                self.write(name, &block.text)?;
+                self.write(name, block.extended_file.as_ref().unwrap_or(&block.text))?;
                 break;
             }
             (self.bring)(self.console, &step.line).map_err(BlockFailure::Impossible)?;
@@ -190,6 +188,26 @@ impl<'p> PagePlayer<'p> {
             return Err(BlockFailure::Succeeds);
         }
         Ok(())
+    }
+
+    /// Warns if a command runs otherwise than its page says, so that a reader would see it fail.
+    fn warn_of_changes(&mut self, context: &CommandContext, step: &PageStep) {
+        if let Some(named) = context.node.as_ref().or(context.stated_node.as_ref())
+            && named != step.machine()
+            && members::role(self.console, named) != Some(NodeRole::Manager)
+            && WrittenCall::of(&step.line).needs_manager()
+        {
+            self.run.warnings.push(format!("{named} is not a manager and would refuse a command of this block, so it ran on {}", step.machine()));
+        }
+        if let Some((written, used)) = step
+            .filled
+            .iter()
+            .find(|(it, _)| context.stray_address.as_ref() == Some(it))
+        {
+            self.run.warnings.push(format!(
+                "no machine has the address {written}, so the block joined {used}"
+            ));
+        }
     }
 
     /// Compares the end of the last line with what the page expects.
@@ -228,7 +246,8 @@ impl<'p> PagePlayer<'p> {
                 self.run.waited_seconds += step.wait_seconds;
             }
             let Some(open) = step.open.take() else {
-                self.run.filled.append(&mut step.filled);
+                self.run.filled.extend(step.filled.iter().cloned());
+                block.values.extend(std::mem::take(&mut step.kept));
                 return Ok(step);
             };
             let first = step.choices.into_iter().next().map(|it| it.value);

@@ -57,20 +57,29 @@ impl BlockRun {
             block
                 .file
                 .iter()
-                .filter(|_| block.is_file_guessed)
+                .filter(|_| block.is_file_guessed && block.extended_file.is_none())
                 .map(|it| format!("file={}", quoted(it))),
         );
         marks.extend(self.fails_as_printed.then(|| "fails".to_owned()));
-        for mark in self
-            .filled
-            .iter()
-            .map(|(name, value)| value_mark(name, value))
-        {
-            if !marks.contains(&mark) {
-                marks.push(mark);
+        for (name, values) in self.values() {
+            if let [value] = values[..] {
+                marks.push(value_mark(name, value));
             }
         }
         marks
+    }
+
+    /// Each filled placeholder with its different values, in order. A mark can state only one.
+    pub fn values(&self) -> Vec<(&str, Vec<&str>)> {
+        let mut all: Vec<(&str, Vec<&str>)> = Vec::new();
+        for (name, value) in &self.filled {
+            match all.iter_mut().find(|(own, _)| own == name) {
+                Some((_, values)) if values.contains(&value.as_str()) => {}
+                Some((_, values)) => values.push(value),
+                None => all.push((name, vec![value])),
+            }
+        }
+        all
     }
 
     /// Hides values in its commands and their output.

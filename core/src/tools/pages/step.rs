@@ -11,6 +11,7 @@ use super::{
     PlaceholderKind, members,
 };
 use crate::base::budget::Expense;
+use crate::base::collections::BTreeMap;
 use crate::run::console::Console;
 use crate::shell::{COMMAND_BYTES_MAX, quoted};
 use crate::state::model::NodeRole;
@@ -39,6 +40,8 @@ pub struct PageStep {
     pub line: String,
     /// The placeholders that have only one sensible value, each with that value.
     pub filled: Vec<(String, String)>,
+    /// The values among these that hold for the rest of the block. The caller adds them to its `values`.
+    pub kept: BTreeMap<String, String>,
     /// The first placeholder for which the reader has to choose. The line cannot be typed before that.
     pub open: Option<CommandPiece>,
     /// The values for that placeholder, the most likely first.
@@ -107,6 +110,15 @@ impl PageBlock {
                 .is_some_and(|it| it.error.is_none())
     }
 
+    /// Whether a placeholder is a node in all commands. It stays that node when a command changes the node's role.
+    fn means_one_node(&self, name: &str) -> bool {
+        use PlaceholderKind::{Manager, Node, Worker};
+        let mut same = self.commands.iter().flatten().filter(|it| it.text == name);
+        same.all(|it| {
+            matches!(it.placeholder, Some(Manager | Node | Worker)) && it.target.is_none()
+        })
+    }
+
     fn immediate_step(&self, index: usize, finder: &mut ChoiceFinder<'_>) -> PageStep {
         let console = finder.console;
         let pieces = self.commands.get(index).map_or(&[][..], Vec::as_slice);
@@ -143,6 +155,12 @@ impl PageBlock {
                 break;
             }
         }
+        step.kept = step
+            .filled
+            .iter()
+            .filter(|(name, _)| self.means_one_node(name))
+            .cloned()
+            .collect();
         step.file = context
             .file
             .filter(|it| console.read_file_at(step.machine(), &it.name).is_none());
@@ -170,6 +188,8 @@ fn suitable<'c>(
         None
     } else if call.needs_manager() && role != Some(NodeRole::Manager) {
         members::manager(console)
+    } else if call.needs_manager() && !console.simulation().has_engine(machine) {
+        members::with_role(console, role).find(|it| context.stated_node.as_deref() == Some(it))
     } else if context.node.is_some() || call.word(0) != "docker" {
         None
     } else if call.is_swarm("join") && role.is_some() {

@@ -22,6 +22,7 @@
   /** Empty for the container in which the console is. */
   let machine = $derived(chosen ?? block.node ?? player.machine);
   let name = $derived(block.file);
+  let content = $derived(block.extended_file ?? block.text);
   let edited = $state<string | null>(null);
   /** The values of this run. IDs change, so each run asks again. */
   let values: Record<string, string> = {};
@@ -36,7 +37,7 @@
 
   async function begin() {
     [stop, values] = [undefined, {}];
-    if (name !== null) return start([], { name, text: edited ?? block.text });
+    if (name !== null) return start([], { name, text: edited ?? content });
     if (edited === null) return proceed(block.values);
     const { commands, rest } = await player.sim.ask("paste", edited);
     return start([...commands, rest].filter(Boolean));
@@ -93,7 +94,7 @@
     </span>
     {#if block.is_node_guessed && chosen === null && runs.length === 0}<span class="muted">{texts.guessed}</span>{/if}
     <span class="rest muted">
-      <button aria-pressed={edited !== null} onclick={() => (edited = edited === null ? block.text : null)}>
+      <button aria-pressed={edited !== null} onclick={() => (edited = edited === null ? content : null)}>
         {texts.edit}
       </button>
       {#if runs.length > 0}

@@ -64,7 +64,7 @@
 <div class="output" bind:this={box} aria-busy={!isOver}>
   {#if file}
     <p class="muted">{texts.saved(file.line)}</p>
-    {#if block.file === null}<pre class="echo muted">{file.text}</pre>{/if}
+    {#if block.file === null || block.extended_file}<pre class="echo muted">{file.text}</pre>{/if}
   {/if}
   {#each commands as { line, text, from, to, hasFailed }, place (place)}
     {#if from <= now}

@@ -9,7 +9,10 @@ export interface Stop {
   step: PageStep;
 }
 
-/** Runs up to the next open placeholder: the commands before it may create what it stands for. */
+/**
+ * Runs up to the next open placeholder: the commands before it may create what it stands for.
+ * Adds the values that hold for later commands to those of the block.
+ */
 export async function typeSteps(player: Player, keyboard: Keyboard, block: PageBlock, from?: Stop) {
   let [home, stop]: [string?, Stop?] = [];
   async function go(node: string | null, here: string) {
@@ -24,7 +27,10 @@ export async function typeSteps(player: Player, keyboard: Keyboard, block: PageB
     if (here !== from.step.home) await go(from.step.home, here);
   }
   for (let index = from?.index ?? 0; index < block.commands.length; index += 1) {
+    // The reader has chosen one machine for a block that the page runs on several.
+    if (block.contexts[index]?.is_repeat && !block.is_node_guessed && block.node !== null) continue;
     const step = await prepare(index);
+    Object.assign(block.values, step.kept);
     if (step.wait_seconds > 0) await keyboard.enter(`sleep ${step.wait_seconds}`);
     if (step.open || step.lacks_container) {
       stop = { index, step };
