@@ -357,3 +357,31 @@ fn the_chain_of_a_counterexample_is_that_of_its_kept_scenario() {
         Some(cause::of(&run)[0].to_string())
     );
 }
+
+#[test]
+fn a_changed_label_is_blamed_before_the_first_health_check_too() {
+    check(
+        "--mode global -p mode=host,published=80,target=80 --constraint node.hostname==worker1 --constraint node.labels.off!=1 checked
+- {at: 10s, run: docker node update --label-add off=1 worker1}",
+        &expect![[r#"
+            lines [6]: web has been down for 1m18.9s because the labels or the role of worker1 changed at 10s.
+              1m18.9s  so far, and no task has replaced web.worker1
+        "#]],
+    );
+}
+
+#[test]
+fn a_node_that_had_no_place_for_a_pending_task_is_not_blamed_for_it() {
+    check(
+        "--replicas 3 --replicas-max-per-node 1 nginx
+- {at: 10s, run: docker node update --availability pause worker2}
+- {at: 20s, kill: web.1}",
+        &expect![[r#"
+            lines [7]: web had 1/3 replicas available for 5.6s because web.1 was killed at 20s.
+               5.1s  until the restart delay was over
+              500ms  until web.1 had started on worker1
+            lines []: web has had 2/3 replicas available since 25.6s.
+              1m4.4s  so far, and web.3 is pending with "no suitable node (2 nodes not available for new tasks; max replicas per node limit exceed)"
+        "#]],
+    );
+}

@@ -149,6 +149,24 @@ impl<'s> TaskPast<'s> {
         })
     }
 
+    /// Returns the error of the scheduler that the task has had longest before it got a node.
+    pub(super) fn longest_error(&self) -> Option<&'s str> {
+        let mut until = self.assigned_at()?;
+        let errors = self
+            .events
+            .iter()
+            .rev()
+            .filter_map(|&(at, event)| match event {
+                TaskEvent::Unplaced(error) => {
+                    Some((std::mem::replace(&mut until, at).since(at), error.as_str()))
+                }
+                _ => None,
+            });
+        errors
+            .max_by_key(|(lasting_ns, _)| *lasting_ns)
+            .map(|(_, error)| error)
+    }
+
     /// Returns the last change of its availability up to a moment, with the obstacle if it was a loss.
     pub(super) fn last_change(&self, by: SimTime) -> Option<(SimTime, Option<TaskObstacle>)> {
         let mut earlier = self.events.iter().rev().filter(|(at, _)| *at <= by);

@@ -130,7 +130,7 @@ impl<'p, 's> WaitList<'p, 's> {
 
     fn await_start(&mut self, old: Option<&TaskPast<'s>>, life: &TaskPast<'s>) {
         let name = &self.past.task_name(life);
-        if let Some(((_, error), assigned_at)) = life.unplaced().zip(life.assigned_at())
+        if let Some((error, assigned_at)) = life.longest_error().zip(life.assigned_at())
             && let Some(setback) = self
                 .past
                 .silence(life.node, self.reached)
@@ -155,8 +155,8 @@ impl<'p, 's> WaitList<'p, 's> {
         let Some(assigned_at) = life.assigned_at() else {
             return;
         };
-        match life.unplaced() {
-            Some((_, error)) => self.reach(assigned_at, message::until_placed(name, error)),
+        match life.longest_error() {
+            Some(error) => self.reach(assigned_at, message::until_placed(name, error)),
             None => self.await_leader(assigned_at),
         }
         if let Some(at) = life.time_of(|it| matches!(it, TaskEvent::Released)) {
