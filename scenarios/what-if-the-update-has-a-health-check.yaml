@@ -24,7 +24,7 @@ steps:
 variants:
   - name: no health check
     expect: [{at: end, traffic: people, refused: {at_least: 80}}]
-  - name: start-first
+  - name: start-first, no check
     set: [shop.update-order=start-first]
     expect: [{at: end, traffic: people, refused: {at_least: 40}}]
   - name: health check

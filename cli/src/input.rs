@@ -235,7 +235,12 @@ pub(crate) fn again(path: &Path, seed: u64, overrides: &Overrides) -> String {
 
 /// The file and its overrides as command-line arguments.
 pub(crate) fn named(path: &Path, overrides: &Overrides) -> String {
-    let mut line = quoted(&path.display().to_string());
+    quoted(&path.display().to_string()) + &flags(overrides)
+}
+
+/// The overrides as command-line arguments, each after a space.
+pub(crate) fn flags(overrides: &Overrides) -> String {
+    let mut line = String::new();
     if let Some(seed) = overrides.seed {
         let _ = write!(line, " --seed {seed}");
     }

@@ -174,6 +174,13 @@ impl StackReader {
     }
 }
 
+/// Whether an argument names stacks. Pipes can be read only once, so they do not count.
+pub(crate) fn names_stacks(path: &Path) -> bool {
+    path.is_dir()
+        || group(path).is_some_and(|(_, paths)| paths.iter().all(|it| it.exists()))
+        || (path.is_file() && files::read(path).is_ok_and(|it| is_stack_file(&it) == Some(true)))
+}
+
 /// The name and the files of `NAME=base.yml,override.yml`, unless a file is called that.
 fn group(argument: &Path) -> Option<(Option<&str>, Vec<PathBuf>)> {
     let text = argument

@@ -1,13 +1,14 @@
-//! The one reader of `plan`, `check`, `maintain`, `size` and `sweep`: a scenario, an import or a real engine gives the
+//! The one reader of `run`, `plan`, `check`, `maintain`, `size` and `sweep`: a scenario, an import or a real engine gives the
 //! cluster, and stack files are deployed to it or to a made-up one.
 
 use std::io;
 use std::path::{Path, PathBuf};
 
+use swarmlab_core::diagnostic::Diagnostics;
 use swarmlab_core::explore::batch::BatchInput;
 use swarmlab_core::project::{StackProject, StackReview};
 use swarmlab_core::scenario::{ParsedScenario, Setting};
-use swarmlab_core::simulation::Budget;
+use swarmlab_core::simulation::{Budget, RunOptions};
 
 use crate::args::{Color, Inputs, MadeUp, Overrides};
 use crate::cluster::{self, ClusterText};
@@ -138,6 +139,18 @@ pub(crate) struct Subject {
 impl Subject {
     /// `varied` has a value for each parameter of a sweep. `None` if the errors have been printed.
     pub(crate) fn read(
+        inputs: (&Inputs, MadeUp),
+        overrides: &Overrides,
+        varied: &[Setting],
+        budget: Budget,
+        color: Color,
+    ) -> io::Result<Option<Self>> {
+        Self::read_with(|_, _| Ok(()), inputs, overrides, varied, budget, color)
+    }
+
+    /// Like [`Self::read`]. `finish` changes the scenario that deploys stack files, before the settings do.
+    pub(crate) fn read_with(
+        finish: fn(&mut ParsedScenario, &RunOptions) -> Result<(), Diagnostics>,
         (inputs, made_up): (&Inputs, MadeUp),
         overrides: &Overrides,
         varied: &[Setting],
@@ -164,9 +177,12 @@ impl Subject {
                     return Ok(None);
                 };
                 let variables: Vec<&str> = settings.iter().map(stacks::variable_of).collect();
-                let scenario = project.deployed_on(&ground, &budget.into(), &variables);
+                let mut scenario = project
+                    .deployed_on(&ground, &budget.into(), &variables)
+                    .map_err(mask::error_of)?;
+                finish(&mut scenario, &budget.into()).map_err(mask::error_of)?;
                 // Settings change the text of a scenario, and a batch is known by it.
-                let text = scenario.map_err(mask::error_of)?.to_yaml();
+                let text = scenario.to_yaml();
                 (text, Path::new(DEPLOYMENT).to_owned(), None)
             }
         };

@@ -26,8 +26,10 @@ Examples:
       the three outcomes side by side
   swarmlab run --set update=web --vary down=worker2@update cluster.yaml
       an update, with and without a node that dies during it
-  swarmlab run --set 'variant=5 managers' experiment.yaml
-      the timeline of one variant
+  swarmlab run docker-compose.yml --vary down=worker1
+      a stack on a made-up cluster, with and without the loss of a node
+  swarmlab run --replay '5 managers' what-if-two-managers-fail
+      the timeline of one variant of an example
   swarmlab run --what-if scenario.yaml
       would a health check or start-first have prevented failed requests?
   swarmlab run --format jsonl scenario.yaml | grep '\"kind\":\"fault\"'
@@ -36,16 +38,20 @@ Examples:
 Changes for --set and --vary:
   managers=5  workers=+1  add-worker=NODE  remove-node=NODE
   traffic=10x  slow-image=30s  skip=TIME
-  down=NODE  down=zone=a  drain=NODE  update=SERVICE   (then @30s or @update)
-  SERVICE.replicas=3  SERVICE.update-order=start-first  SERVICE.health-check=on
-  SERVICE.constraint=node.role==worker  SERVICE.max-per-node=1, and more";
+  down=NODE  down=zone=a  down=leader  reboot=NODE  partition=NODE  drain=NODE
+  update=SERVICE  'run=docker ...'  and any other step
+      then @30s, @30s..2m or @update
+  SERVICE.replicas=3  SERVICE.update-delay=10s  SERVICE.health-check=on
+      and any other flag of docker service create or update";
 
 #[derive(Debug, Args)]
 #[expect(clippy::struct_excessive_bools, reason = "each is a flag")]
+#[command(mut_arg("files", |it| it.help("Scenario files, Markdown pages or names of examples; or stack files and folders of them. - is standard input")))]
 pub(crate) struct Run {
-    /// Scenario files, Markdown pages, or - for standard input
-    #[arg(required = true, value_name = "FILE")]
-    pub(crate) files: Vec<PathBuf>,
+    #[command(flatten)]
+    pub(crate) inputs: super::Inputs,
+    #[command(flatten)]
+    pub(crate) made_up: super::MadeUp,
     #[command(flatten)]
     pub(crate) overrides: Overrides,
     /// Output format
@@ -64,11 +70,14 @@ pub(crate) struct Run {
     #[arg(long)]
     pub(crate) repair: bool,
     /// Play each value side by side; a single one with and without
-    #[arg(long, value_name = "NAME=VALUES", conflicts_with_all = ["what_if", "show", "picture"])]
+    #[arg(long, value_name = "NAME=VALUES", conflicts_with = "what_if")]
     pub(crate) vary: Vec<Variation>,
     /// Play each variant with this many more seeds, for the odds [default: up to 100]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(..=i64::from(Experiment::SEED_COUNT_MAX)))]
     pub(crate) seeds: Option<u16>,
+    /// Print the timeline of one variant: its own run, or that with one of the further seeds
+    #[arg(long, value_name = "VARIANT[#SEED]", allow_hyphen_values = true)]
+    pub(crate) replay: Option<String>,
     /// Rerun with other service settings and show how many requests would fail
     #[arg(long)]
     pub(crate) what_if: bool,

@@ -2,14 +2,13 @@
 
 use std::borrow::Cow;
 use std::io;
-use std::path::Path;
 
 use serde::Serialize;
 use swarmlab_core::experiment::{Experiment, ExperimentResult};
-use swarmlab_core::explore::batch::BatchInput;
 use swarmlab_core::explore::sweep::Variation;
 use swarmlab_core::report::json::SCHEMA_VERSION;
 
+use super::run_input::RunInput;
 use crate::args::{Color, Live, ReportFormat, Run};
 use crate::exit_code::ExitCode;
 use crate::output::{SafeStdout, complain};
@@ -32,15 +31,16 @@ pub(crate) struct Record<'r> {
 
 /// Plays the variants of a file, and writes them side by side.
 pub(super) fn run(
-    path: &Path,
-    mut input: BatchInput,
+    source: &mut RunInput,
     arguments: &Run,
     color: Color,
     out: &mut SafeStdout,
 ) -> io::Result<ExitCode> {
-    if arguments.what_if || !arguments.show.is_empty() || !arguments.picture.is_empty() {
+    let (path, input) = (&source.path, &mut source.batch);
+    let is_for_one_run = !arguments.show.is_empty() || !arguments.picture.is_empty();
+    if arguments.what_if || (is_for_one_run && arguments.replay.is_none()) {
         complain!(
-            "swarmlab: --show, --picture and --what-if are for one run, and {} has variants: choose one with --set variant=NAME",
+            "swarmlab: --show, --picture and --what-if are for one run, and {} has variants: choose one with --set variant=NAME or --replay NAME",
             path.display()
         );
         return Ok(ExitCode::Input);
@@ -61,7 +61,7 @@ pub(super) fn run(
         }
     }
     let experiment = match Experiment::varying_masked(
-        &input,
+        input,
         &arguments.vary,
         arguments.limits.budget(),
         &mask::current(),
@@ -78,7 +78,10 @@ pub(super) fn run(
             return Ok(ExitCode::Input);
         }
     };
-    let result = play(experiment, arguments);
+    if arguments.replay.is_some() {
+        return replay(&experiment, source, arguments, color, out);
+    }
+    let result = play(experiment, source, arguments);
     let record = Record {
         schema_version: SCHEMA_VERSION,
         kind: "experiment",
@@ -104,12 +107,51 @@ pub(super) fn run(
     })
 }
 
+/// Plays the run that `--replay` names, as a plain scenario.
+pub(super) fn replay(
+    experiment: &Experiment,
+    source: &RunInput,
+    arguments: &Run,
+    color: Color,
+    out: &mut SafeStdout,
+) -> io::Result<ExitCode> {
+    let wanted = arguments.replay.as_deref().unwrap_or_default();
+    let found = experiment.replay(wanted, None).or_else(|| {
+        let (name, seed) = wanted.rsplit_once('#')?;
+        experiment.replay(name, Some(seed.parse().ok()?))
+    });
+    let Some(run) = found else {
+        let names: Vec<String> = experiment
+            .variants()
+            .map(|(name, _)| format!("`{name}`"))
+            .collect();
+        complain!(
+            "swarmlab: --replay: there is no variant `{wanted}`; the variants are {}",
+            names.join(", ")
+        );
+        return Ok(ExitCode::Input);
+    };
+    super::run::play(source, run, arguments, color, out)
+}
+
+/// Returns the command that has the same variants.
+pub(super) fn command(source: &RunInput, arguments: &Run) -> String {
+    source.command(&arguments.overrides, arguments)
+        + if arguments.what_if { " --what-if" } else { "" }
+}
+
 /// Plays all runs, on all processors.
-pub(super) fn play(mut experiment: Experiment, arguments: &Run) -> ExperimentResult {
+pub(super) fn play(
+    mut experiment: Experiment,
+    source: &RunInput,
+    arguments: &Run,
+) -> ExperimentResult {
     experiment = experiment.strict(arguments.strict);
     if let Some(count) = arguments.seeds {
         experiment = experiment.seeds(count);
     }
     let numbers: Vec<usize> = (0..experiment.run_count()).collect();
-    experiment.result(&many::map(&numbers, |&it| experiment.play(it)))
+    let mut result = experiment.result(&many::map(&numbers, |&it| experiment.play(it)));
+    result.command = Some(command(source, arguments));
+    result
 }

@@ -18,6 +18,7 @@ mod page;
 pub(crate) mod plan;
 pub(crate) mod playground;
 pub(crate) mod run;
+mod run_input;
 pub(crate) mod schema;
 pub(crate) mod serve;
 pub(crate) mod shell;

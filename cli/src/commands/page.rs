@@ -164,6 +164,7 @@ fn unusable_option(it: &Run) -> Option<&'static str> {
         ("--vary", !it.vary.is_empty()),
         ("--seeds", it.seeds.is_some()),
         ("--what-if", it.what_if),
+        ("--replay", it.replay.is_some()),
         ("--show", !it.show.is_empty()),
         ("--picture", !it.picture.is_empty()),
         ("--ties", it.overrides.ties.is_some()),

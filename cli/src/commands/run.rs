@@ -16,16 +16,17 @@ use swarmlab_core::report::outcome_document::{self, Story};
 use swarmlab_core::report::problems::Problem;
 use swarmlab_core::report::timeline::{EntryKind, TimelineBuilder, TimelineEntry};
 use swarmlab_core::report::view::{RaftView, raft, raft_table};
-use swarmlab_core::report::what_if::{self, Cases};
+use swarmlab_core::report::what_if::Cases;
 use swarmlab_core::report::{json, picture, traffic, uptime};
 use swarmlab_core::scenario::ParsedScenario;
+use swarmlab_core::shell::quoted;
 use swarmlab_core::simulation::RunOptions;
 use swarmlab_core::simulation::{End, Simulation};
 use swarmlab_core::time::SimTime;
 
 use super::experiment;
-use crate::args::{Color, Format, Live, Picture, ReportFormat, Run, Show};
-use crate::batch;
+use super::run_input::{self, RunInput};
+use crate::args::{Color, Format, Live, Overrides, Picture, ReportFormat, Run, Show};
 use crate::exit_code::ExitCode;
 use crate::files;
 use crate::input::{self, Past};
@@ -40,24 +41,45 @@ const EVENTS_PER_TURN: u64 = 256;
 const REQUEST_COUNT_MAX: usize = 20;
 
 pub(crate) fn run(arguments: &Run, color: Color) -> io::Result<ExitCode> {
-    if !arguments.picture.is_empty() && arguments.files.len() > 1 {
+    let mut out = output::stdout(color);
+    if run_input::is_one_cluster(arguments) {
+        let code = dispatch(
+            RunInput::of_cluster(arguments, color),
+            true,
+            arguments,
+            color,
+            &mut out,
+        )?;
+        return out.flush().map(|()| code);
+    }
+    let files = &arguments.inputs.files;
+    if !arguments.picture.is_empty() && files.len() > 1 {
         complain!("swarmlab: --picture draws one scenario, and there are several: run it alone");
         return Ok(ExitCode::Input);
     }
     let is_one_document = matches!(arguments.format, Format::Html | Format::Junit);
-    if (is_one_document || !arguments.report.is_empty()) && arguments.files.len() > 1 {
+    if (is_one_document || !arguments.report.is_empty()) && files.len() > 1 {
         complain!("swarmlab: a report has one scenario, and there are several: run it alone");
         return Ok(ExitCode::Input);
     }
-    let mut out = output::stdout(color);
     let mut tally = Tally::default();
-    for (index, path) in arguments.files.iter().enumerate() {
+    for (index, path) in files.iter().enumerate() {
         let is_first = index == 0;
         mask::next_file();
-        tally.count(open(path, is_first, arguments, color, &mut out)?);
+        tally.count(if super::page::is_page(path) {
+            super::page::run(path, arguments, color, &mut out)?
+        } else {
+            dispatch(
+                RunInput::of_file(path, arguments, color),
+                is_first,
+                arguments,
+                color,
+                &mut out,
+            )?
+        });
         out.flush()?;
     }
-    if arguments.files.len() > 1 && arguments.format == Format::Text {
+    if files.len() > 1 && arguments.format == Format::Text {
         writeln!(out, "\n{tally}")?;
     }
     out.flush()?;
@@ -107,51 +129,65 @@ fn timeline_builder<'s>(scenario: &'s ParsedScenario, arguments: &Run) -> Timeli
     }
 }
 
-/// Reads a file, and plays it: alone, or as an experiment.
-fn open(
-    path: &Path,
+/// Plays an input: alone, or as an experiment.
+fn dispatch(
+    loaded: io::Result<Option<RunInput>>,
     is_first: bool,
     arguments: &Run,
     color: Color,
     out: &mut SafeStdout,
 ) -> io::Result<ExitCode> {
-    if super::page::is_page(path) {
-        return super::page::run(path, arguments, color, out);
-    }
-    if arguments.repair {
-        complain!(
-            "swarmlab: {}: --repair is for Markdown pages; run a scenario without it",
-            path.display()
-        );
-        return Ok(ExitCode::Input);
-    }
-    let loaded = batch::load(path, &arguments.overrides, color).unwrap_or_else(|error| {
-        complain!("swarmlab: {error}");
-        None
-    });
-    let Some((input, scenario)) = loaded else {
+    let Ok(Some(mut source)) = loaded.inspect_err(|error| complain!("swarmlab: {error}")) else {
         return Ok(ExitCode::Input);
     };
+    let name = source.path.display();
+    if arguments.repair {
+        complain!("swarmlab: {name}: --repair is for Markdown pages; run a scenario without it");
+        return Ok(ExitCode::Input);
+    }
     if !is_first && arguments.format == Format::Text {
         writeln!(out)?;
     }
-    if !arguments.vary.is_empty() || scenario.variant_names().next().is_some() {
-        return experiment::run(path, input, arguments, color, out);
-    }
-    if arguments.seeds.is_some() && !arguments.what_if {
+    let code = if !arguments.vary.is_empty() || source.scenario.variant_names().next().is_some() {
+        experiment::run(&mut source, arguments, color, out)?
+    } else if arguments.replay.is_some() {
+        match usual_changes(arguments, &source.scenario) {
+            Some(variants) => experiment::replay(&variants, &source, arguments, color, out)?,
+            None => {
+                return Err(io::Error::other(format!(
+                    "--replay is for variants, and {name} has none: add --vary"
+                )));
+            }
+        }
+    } else if arguments.seeds.is_some() && !arguments.what_if {
         complain!(
-            "swarmlab: --seeds is for variants, and {} has none: add --vary, or use `swarmlab sweep --seeds`",
-            path.display()
+            "swarmlab: --seeds is for variants, and {name} has none: add --vary, or use `swarmlab sweep --seeds`"
         );
-        return Ok(ExitCode::Input);
-    }
-    play((path, &input.text), &scenario, arguments, color, out)
+        ExitCode::Input
+    } else {
+        play(
+            &source,
+            (&source.scenario, options(arguments)),
+            arguments,
+            color,
+            out,
+        )?
+    };
+    Ok(if source.lacks_stacks {
+        code.max(ExitCode::Failed)
+    } else {
+        code
+    })
+}
+
+fn options(arguments: &Run) -> RunOptions {
+    Past::Kept.options(&arguments.overrides, arguments.limits.budget())
 }
 
 /// Plays a scenario. Prints its events as they happen, and writes reports at the end.
-fn play(
-    (path, text): (&Path, &str),
-    scenario: &ParsedScenario,
+pub(super) fn play(
+    source: &RunInput,
+    (scenario, mut options): (&ParsedScenario, RunOptions),
     arguments: &Run,
     color: Color,
     out: &mut SafeStdout,
@@ -166,9 +202,9 @@ fn play(
         kept: Vec::new(),
         last: None,
     };
-    let past = telling.past(live);
-    let budget = arguments.limits.budget();
-    let mut options = past.options(&arguments.overrides, budget);
+    let (path, text) = (&source.path, &source.batch.text);
+    options.forget_past = true;
+    options.hand_over_records = telling.past(live) == Past::Passing;
     options.notes_choices = arguments.show.contains(&Show::Choices);
     let started = Simulation::start(scenario, &options).map_err(|why| {
         input::report_with(
@@ -227,11 +263,11 @@ fn play(
     let mut outcome = Outcome::of(scenario, &simulation, end, services, traffic);
     outcome.verdict = outcome.verdict_for(arguments.strict);
     let played = Played {
-        path,
+        source,
         title: scenario.title.as_deref(),
         simulation: &simulation,
         outcome,
-        what_if: what_if(arguments, scenario),
+        what_if: what_if(arguments, source),
     };
     played.write(out, live, arguments)?;
     if telling.keeps {
@@ -293,19 +329,23 @@ impl Telling {
     }
 }
 
-/// The result of `--what-if`, if it is asked for.
-fn what_if(arguments: &Run, scenario: &ParsedScenario) -> Option<(Cases, ExperimentResult)> {
-    let mut options = RunOptions::from(input::options(&arguments.overrides));
-    options.budget = arguments.limits.budget();
-    // The scenario has been played once, so this cannot fail.
-    let cases = arguments.what_if.then(|| {
-        let variants = Experiment::of_usual_changes(scenario, &options).ok()?;
-        Some((
-            what_if::try_changes(scenario, &options).ok()?,
-            experiment::play(variants, arguments),
-        ))
-    });
-    cases.flatten()
+/// The variants of `--what-if`, if it is given.
+fn usual_changes(arguments: &Run, scenario: &ParsedScenario) -> Option<Experiment> {
+    arguments
+        .what_if
+        .then(|| Experiment::of_usual_changes(scenario, &options(arguments)).ok())?
+}
+
+/// The result of `--what-if`, unless one of its runs is replayed.
+fn what_if(arguments: &Run, source: &RunInput) -> Option<(Cases, ExperimentResult)> {
+    let variants = arguments
+        .replay
+        .is_none()
+        .then(|| usual_changes(arguments, &source.scenario))??;
+    Some((
+        variants.usual_cases(),
+        experiment::play(variants, source, arguments),
+    ))
 }
 
 fn write_json(out: &mut SafeStdout, record: &Record<'_>) -> io::Result<()> {
@@ -368,7 +408,7 @@ pub(crate) struct Record<'r> {
 
 /// A scenario that has been played to the end.
 struct Played<'p> {
-    path: &'p Path,
+    source: &'p RunInput,
     title: Option<&'p str>,
     simulation: &'p Simulation,
     /// Its services are unknown if the run kept no records (`--quiet`).
@@ -575,7 +615,20 @@ impl Played<'_> {
             End::TooManyEvents => "over its budget",
         };
         writeln!(out, "{DIM}ended at {now}: {why}{DIM:#}")?;
-        let again = input::again(self.path, self.seed(), &arguments.overrides);
+        let again = match &arguments.replay {
+            Some(run) => format!(
+                "{} --replay {}",
+                experiment::command(self.source, arguments),
+                quoted(run)
+            ),
+            None => self.source.command(
+                &Overrides {
+                    seed: Some(self.seed()),
+                    ..arguments.overrides.clone()
+                },
+                arguments,
+            ),
+        };
         let fingerprint = self.outcome.fingerprint;
         writeln!(
             out,
@@ -588,7 +641,7 @@ impl Played<'_> {
         Record {
             outcome: &self.outcome,
             schema_version: json::SCHEMA_VERSION,
-            file: self.path.to_string_lossy(),
+            file: self.source.path.to_string_lossy(),
             title: self.title,
             seed: self.seed(),
             failed: self.outcome.failed().count(),

@@ -27,28 +27,44 @@ fn a_count_is_a_total_and_the_report_names_the_machines() {
         &expect![[r#"
             What if cluster.workers=3, 2 or 5?
 
-                                       workers=3   workers=2   workers=5
-              web at the end           3 of 3 run  2 of 3 run  3 of 3 run
-              expected web: serving 3  holds       fails       holds
-              quorum                   kept        kept        kept
-              web                      stays up    stays up    stays up
-              requests                 none fail   none fail   none fail
+                                       workers=3                  workers=2
+              web at the end           3/3                        2/3
+              placement of web         1 on w1, 1 on w2, 1 on w3  1 on w1, 1 on w2
+              expected web: serving 3  holds                      fails
+              web by zone              1 in a, 1 in b, 1 in c     1 in a, 1 in b
+              quorum                   kept                       kept
+              web                      stays up                   stays up
+              requests                 none fail                  none fail
+
+                                       workers=5
+              web at the end           3/3
+              placement of web         1+1+1 on 3 nodes
+              expected web: serving 3  holds
+              web by zone              1 in a, 1 in b, 1 in c (2 of 3)
+                                       or 2 in a, 1 in b (1 of 3)
+              quorum                   kept
+              web                      stays up
+              requests                 none fail
 
             Why:
               web at the end — workers=2: web has had 2/3 replicas available since 2s
                   59s so far, and web.3 is pending with "no suitable node (max replicas per node limit exceed; 1
                     node not available for new tasks)"
-              expected web: serving 3 — workers=2: serving 2
+              expected web: serving 3, but seen — workers=2: serving 2
 
             Machines:
               workers=2: -w3 (zone=c)
               workers=5: +w4 (zone=a), +w5 (zone=b)
 
+            Notes:
+              `cluster.workers=3` changes nothing: the scenario says so already
+
             Assumed:
               each of these gets 10 requests per second, without retries, through the nodes that answer: web:80
                   → clients under `traffic`
 
-            ✓ 2 outcomes differ. In 3 more runs, no cell changes.
+            ! 4 outcomes differ in 3 runs of each variant.
+              workers=2 — web at the end: 2/3.
         "#]],
     );
     assert_eq!(
@@ -66,11 +82,11 @@ fn more_traffic_says_what_it_does_not_know() {
         &expect![[r#"
             What if traffic=10x?
 
-                              as it is    traffic=10x
-              quorum          kept        kept
-              web             stays up    stays up
-              requests        none fail   none fail
-              web at the end  3 of 3 run  3 of 3 run
+                              as it is   traffic=10x
+              quorum          kept       kept
+              web             stays up   stays up
+              requests        none fail  none fail
+              web at the end  3/3        3/3
 
             Assumed:
               each of these gets 10 requests per second, without retries, through the nodes that answer: web:80
@@ -79,7 +95,7 @@ fn more_traffic_says_what_it_does_not_know() {
                 nginx:latest
                   → `images.NAME.capacity` and `service_time`
 
-            ✓ Nothing differs. Each variant was played once: a real swarm may decide otherwise.
+            ✓ Nothing differs. The table has one run of each variant: a real swarm may decide otherwise.
         "#]],
     );
 }
@@ -109,7 +125,7 @@ fn mistakes_in_variants_have_a_place() {
     let (_, error, code) = run(&["run", "-"], &format!("{STORY}{variants}"));
     let lines: Vec<&str> = error.lines().filter(|it| !it.contains('|')).collect();
     expect![[r#"
-        -:12:19: error[E0007]: a variant cannot change `manager`
+        -:12:19: error[E0007]: `manager` is neither a change nor a variable that the scenario uses
            = help: did you mean `managers`?
         -:12:30: error[E0007]: there is no setting of a service `replica`
            = help: did you mean `replicas`?
@@ -187,15 +203,21 @@ variants: [{name: a}, {name: b, set: [slow-image=30s]}]";
     expect_test::expect![[r#"
         What if?
 
-                                      a            b
-          quorum                      kept         kept
-          web                         stays up     stays up
-          web at the end              1 of 1 runs  1 of 1 runs
-          expected manager1: tasks 1  holds *      holds *
+                                      a                    b
+          quorum                      kept                 kept
+          web                         stays up             stays up
+          web at the end              1/1                  1/1
+          expected manager1: tasks 1  fails (10 of 20)     fails (10 of 20)
+                                      or holds (10 of 20)  or holds (10 of 20)
 
-        * By chance:
-          expected manager1: tasks 1 — a: holds in 10 of 20 runs; otherwise fails
-          expected manager1: tasks 1 — b: holds in 10 of 20 runs; otherwise fails
+        Why:
+          expected manager1: tasks 1, but seen — in a typical such run, tasks 0
+
+        To play such a run:
+          # expected manager1: tasks 1: fails
+          swarmlab run - --replay 'a#14'
+          # expected manager1: tasks 1: fails
+          swarmlab run - --replay 'b#14'
 
         Not known:
           ! b: what a slow image does: no task starts after the first ones; add an update or a failure
@@ -204,7 +226,8 @@ variants: [{name: a}, {name: b, set: [slow-image=30s]}]";
           these images start within a second and keep running: app:latest
               → `images.NAME` with `size`, `warm_up` or `exits`
 
-        ! Nothing differs. In 20 more runs, only cells with * change.
+        ! Nothing differs in 20 runs of each variant.
+          every variant — expected manager1: tasks 1: fails (in 10 of 20 runs).
     "#]].assert_eq(&out);
     assert_eq!(code, Some(0));
 }

@@ -76,7 +76,7 @@ fn mistakes_in_arguments() {
         &["man", "rum"],
         &["diagnostic", "E9999"],
         &["example", "drain-and-retur"],
-        &["run", "first-cluster"],
+        &["compare", "first-cluster"],
     ] {
         let (stdout, stderr, code) = run(arguments, "");
         assert_eq!((code, stdout.as_str()), (Some(2), ""), "{arguments:?}");
@@ -179,7 +179,7 @@ fn files_that_are_no_scenarios() {
         "",
         2,
         &expect![[r#"
-            swarmlab: .: Is a directory
+            swarmlab: .: this directory has no stack file: expected a .yml or .yaml file with `services`, at most 3 folders down
         "#]],
     );
 }

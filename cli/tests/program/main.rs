@@ -40,6 +40,7 @@ mod sweep;
 mod tutorials;
 #[cfg(target_os = "linux")]
 mod unanswered;
+mod what_if;
 
 use std::io::Write as _;
 use std::process::{Command, Stdio};

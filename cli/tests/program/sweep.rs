@@ -38,37 +38,55 @@ fn what_depends_on_the_values_is_a_table() {
         &expect![[r#"
             Twelve tasks  -
 
-                                       expect            web                            run
-            cluster.workers  REPLICAS  line 11  line 12  unplaced  lowest    short for  at rest
-            2                8         holds    fails    4         4 of 8    300ms      31.6s
-            2                12        fails    fails    8         4 of 8    300ms      31.6s
-            3                8         holds    holds    0         6 of 8    550ms      32.2s
-            3                12        holds    fails    4         8 of 12   300ms      31.6s
-            4                8         holds    holds    0         6 of 8    550ms      32.2s
-            4                12        holds    holds    0         9 of 12   550ms      32.2s
-            5                8         holds    holds    0         6 of 8    550ms      32.2s
-            5                12        holds    holds    0         10 of 12  550ms      32.2s
+            cluster.workers  REPLICAS  web at the end  web at worst     placement of web
+            2                8         4/8             4/8 available    4 on worker1
+            2                12        4/12            4/12 available   4 on worker1
+            3                8         8/8             6/8 available    4 on worker1, 4 on worker3
+            3                12        8/12            8/12 available   4 on worker1, 4 on worker3
+            4                8         8/8             6/8 available    3 on worker1, 3 on worker3,
+                                                                        2 on worker4
+            4                12        12/12           9/12 available   4 on worker1, 4 on worker3,
+                                                                        4 on worker4
+            5                8         8/8             6/8 available    2 on worker1, 2 on worker3,
+                                                                        2 on worker4, 2 on worker5
+            5                12        12/12           10/12 available  3 on worker1, 3 on worker3,
+                                                                        3 on worker4, 3 on worker5
 
-            line 11: web: pending 0
-            line 12: web: pending 0
+            cluster.workers  REPLICAS  expected web: pending 0  expected web: pending 0
+            2                8         holds                    fails
+            2                12        fails                    fails
+            3                8         holds                    holds
+            3                12        holds                    fails
+            4                8         holds                    holds
+            4                12        holds                    holds
+            5                8         holds                    holds
+            5                12        holds                    holds
+
+            5 outcomes differ.
+
+            Equal in all variants:
+              quorum: kept
+              web: stays up
 
             Findings:
               short of web (high) for cluster.workers 2 with any REPLICAS; cluster.workers 3 with REPLICAS 12,
-                  in 3 of 8 runs
+                in 3 of 8 runs
 
             For example:
-              cluster.workers=2, REPLICAS=8, web at the end: 4 of 8 run — web has had 4/8 replicas available
-                  since 31.3s because worker2 was drained at 30s (300ms so far, and web.2 is pending with "no
-                  suitable node (2 nodes not available for new tasks; insufficient resources on 1 node)")
-              cluster.workers=2, REPLICAS=12, web at the end: 4 of 12 run — web has had 4/12 replicas available
-                  since 31.3s because web was scaled at 10s and worker2 was drained at 30s (300ms so far, and
-                  web.2 is pending with "no suitable node (2 nodes not available for new tasks; insufficient
-                  resources on 1 node)")
-              cluster.workers=3, REPLICAS=12, web at the end: 8 of 12 run — web has had 8/12 replicas available
-                  since 31.3s because worker2 was drained at 30s (300ms so far, and web.2 is pending with "no
-                  suitable node (2 nodes not available for new tasks; insufficient resources on 2 nodes)")
+              cluster.workers=2, REPLICAS=8, web at the end: 4/8
+                  web has had 4/8 replicas available since 31.3s because worker2 was drained at 30s (300ms so
+                    far, and web.2 is pending with "no suitable node (2 nodes not available for new tasks;
+                    insufficient resources on 1 node)")
+              cluster.workers=2, REPLICAS=12, web at the end: 4/12
+                  web has had 4/12 replicas available since 31.3s because web was scaled at 10s and worker2 was
+                    drained at 30s (300ms so far, and web.2 is pending with "no suitable node (2 nodes not
+                    available for new tasks; insufficient resources on 1 node)")
+              cluster.workers=3, REPLICAS=12, web at the end: 8/12
+                  web has had 8/12 replicas available since 31.3s because worker2 was drained at 30s (300ms so
+                    far, and web.2 is pending with "no suitable node (2 nodes not available for new tasks;
+                    insufficient resources on 2 nodes)")
 
-            All 3 expectations hold for
+            All 3 expectations hold for:
               cluster.workers 3 with REPLICAS 8
               cluster.workers 4 or 5 with any REPLICAS
 
@@ -84,21 +102,17 @@ fn what_depends_on_the_values_is_a_table() {
         &expect![[r#"
             Twelve tasks  -
 
-            expect   web                           run
-            line 12  unplaced  lowest   short for  at rest
-            fails    4         8 of 12  300ms      31.6s
-
-            line 12: web: pending 0
-
-            Numbers are the median of 5 seeds (and the worst of them).
+            quorum  web       web at the end  web at worst    expected web: pending 0
+            kept    stays up  8/12            8/12 available  fails
 
             Findings:
               short of web (high), in 5 of 5 runs
 
             For example:
-              web at the end: 8 of 12 run — web has had 8/12 replicas available since 31.3s because worker2 was
-                  drained at 30s (300ms so far, and web.2 is pending with "no suitable node (2 nodes not
-                  available for new tasks; insufficient resources on 2 nodes)")
+              web at the end: 8/12
+                  web has had 8/12 replicas available since 31.3s because worker2 was drained at 30s (300ms so
+                    far, and web.2 is pending with "no suitable node (2 nodes not available for new tasks;
+                    insufficient resources on 2 nodes)")
 
             A run that fails, in full: swarmlab run - --seed 1 --ties seeded
         "#]],

@@ -14,5 +14,6 @@ mod members;
 pub(crate) mod modules;
 mod names;
 mod plain_errors;
+mod what_if;
 
 pub(crate) use names::*;

@@ -268,6 +268,7 @@ pub(crate) mod in_run_report_view {
 
 pub(crate) mod in_run_report_what_if {
     pub use crate::compat::entry_points::cases;
+    pub use crate::compat::what_if::try_changes;
     #[doc(hidden)]
     pub use crate::run::report::what_if::WhatIfCase as Case;
 }

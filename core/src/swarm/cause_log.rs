@@ -356,7 +356,8 @@ impl CauseLog {
     }
 }
 
-fn leader_of(swarm: &Swarm) -> Option<NodeId> {
+/// Returns the leader, if it has a quorum.
+pub(crate) fn leader_of(swarm: &Swarm) -> Option<NodeId> {
     let acting = swarm.acting().filter(|_| swarm.can_act())?;
     Some(swarm.kernel.raft.seat_of(acting)?.host)
 }

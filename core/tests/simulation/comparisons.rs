@@ -78,8 +78,7 @@ fn an_additional_worker() {
             A  one
             B  other
 
-            Above all, placement of web: on 3 nodes in A, on 4 nodes in B.
-              A: it has 5 tasks, and may use 3 nodes; B: it has 5 tasks, and may use 4 nodes
+            Above all, placement of web: 2 on worker1, 2 on worker2, 1 on worker3 in A, 1 on worker1, 1 on worker2, 1 on worker3, 2 on worker4 in B.
 
             How the scenarios differ:
               + node worker4
@@ -96,8 +95,9 @@ fn an_additional_worker() {
               B   30.050s  worker4: it has fewer tasks of the service (0) than worker1 (1)
 
             Results:
-                                   A                      B
-              web       tasks on   worker1 2, worker2 2   worker1 1, worker2 1, worker4 2
+                                A                            B
+              placement of web  2 on worker1, 2 on worker2,  1 on worker1, 1 on worker2,
+                                1 on worker3                 1 on worker3, 2 on worker4
         "#]],
     );
 }
@@ -108,32 +108,35 @@ fn another_constraint() {
         "node.role==worker",
         "node.hostname!=worker2",
         &expect![[r#"
-        A  one
-        B  other
+            A  one
+            B  other
 
-        How the scenarios differ:
-          ~ at 1.000s  docker service create: --constraint node.role==worker → --constraint node.hostname!=worker2
+            Above all, placement of web: 2 on worker1, 2 on worker2, 1 on worker3 in A, 2 on manager1, 2 on worker1, 1 on worker3 in B.
 
-        Everything is the same before 1.000s.
+            How the scenarios differ:
+              ~ at 1.000s  docker service create: --constraint node.role==worker → --constraint node.hostname!=worker2
 
-        Different actions:
-          A    1.000s    manager1$ docker service create -d --name web --replicas 3 --reserve-memory 1GiB --constraint node.role==worker nginx
-          B    1.000s    manager1$ docker service create -d --name web --replicas 3 --reserve-memory 1GiB --constraint node.hostname!=worker2 nginx
+            Everything is the same before 1.000s.
 
-        The first difference:
-          A    1.050s  · web.1  assigned to worker1
-          A    1.050s  · web.2  assigned to worker2
-          B    1.050s  · web.1  assigned to manager1
-          B    1.050s  · web.2  assigned to worker1
+            Different actions:
+              A    1.000s    manager1$ docker service create -d --name web --replicas 3 --reserve-memory 1GiB --constraint node.role==worker nginx
+              B    1.000s    manager1$ docker service create -d --name web --replicas 3 --reserve-memory 1GiB --constraint node.hostname!=worker2 nginx
 
-        Why web.1 goes elsewhere:
-          A    1.050s  worker1: manager1 cannot take it: node.role==worker, but it is "manager" here
-          B    1.050s  manager1: it is as good as worker1, and the tie is broken by name
+            The first difference:
+              A    1.050s  · web.1  assigned to worker1
+              A    1.050s  · web.2  assigned to worker2
+              B    1.050s  · web.1  assigned to manager1
+              B    1.050s  · web.2  assigned to worker1
 
-        Results:
-                               A           B
-          web       tasks on   worker2 2   manager1 2
-    "#]],
+            Why web.1 goes elsewhere:
+              A    1.050s  worker1: manager1 cannot take it: node.role==worker, but it is "manager" here
+              B    1.050s  manager1: it is as good as worker1, and the tie is broken by name
+
+            Results:
+                                A                            B
+              placement of web  2 on worker1, 2 on worker2,  2 on manager1, 2 on worker1,
+                                1 on worker3                 1 on worker3
+        "#]],
     );
 }
 
@@ -147,8 +150,7 @@ fn a_service_that_uses_up_the_resources() {
             A  one
             B  other
 
-            Above all, db at the end: - in A, 1 of 1 runs in B.
-              B: the swarm was asked for 1
+            Above all, placement of web: 2 on worker1, 2 on worker2, 1 on worker3 in A, 1 on worker1, 2 on worker2, 2 on worker3 in B.
 
             How the scenarios differ:
               + at 10.000s  docker service create -d --name db --reserve-memory 3GiB --constraint node.role==worker postgres
@@ -169,10 +171,10 @@ fn a_service_that_uses_up_the_resources() {
               B   30.050s  worker2: worker1 cannot take it: needs 1 GiB of memory, 0 B free
 
             Results:
-                                        A                      B
-              db        running tasks   -                      1
-                        tasks on        -                      worker1 1
-              web       tasks on        worker1 2, worker3 1   worker1 1, worker3 2
+                                A                            B
+              placement of web  2 on worker1, 2 on worker2,  1 on worker1, 2 on worker2,
+                                1 on worker3                 2 on worker3
+              db at the end     -                            1/1
         "#]],
     );
 }
@@ -187,8 +189,7 @@ fn a_task_that_cannot_be_scheduled() {
             A  one
             B  other
 
-            Above all, web at the end: 5 of 5 run in A, 3 of 5 run in B.
-              B: web has had 3/5 replicas available since 30s because web was scaled at 30s (5s so far, and web.4 is pending with "no suitable node (insufficient resources on 3 nodes; scheduling constraints not satisfied on 1 node)")
+            Above all, web at the end: 5/5 in A, 3/5 in B.
 
             How the scenarios differ:
               ~ at 1.000s  docker service create: --reserve-memory 1GiB → --reserve-memory 3GiB
@@ -209,13 +210,19 @@ fn a_task_that_cannot_be_scheduled() {
               B   30.050s  nowhere: worker1 cannot take it: needs 3 GiB of memory, 1 GiB free
 
             Results:
-                                               A                      B
-              web              running tasks   5                      3
-                               tasks on        worker1 2, worker2 2   worker1 1, worker2 1
-              web: running 5   expected        ✓                      ✗ running 3
-                               expected        ✓                      ✗ running 3
-              web waits:
-                B  web.4, web.5 wait for a node: no suitable node (insufficient resources on 3 nodes; scheduling constraints not satisfied on 1 node)
+                                       A                            B
+              web at the end           5/5                          3/5
+              placement of web         2 on worker1, 2 on worker2,  1 on worker1, 1 on worker2,
+                                       1 on worker3                 1 on worker3
+              expected web: running 5  holds                        fails
+              expected web: running 5  holds                        fails
+
+            Why:
+              web at the end — B: web has had 3/5 replicas available since 30s because web was scaled at 30s
+                  5s so far, and web.4 is pending with "no suitable node (insufficient resources on 3 nodes;
+                    scheduling constraints not satisfied on 1 node)"
+              expected web: running 5, but seen — B: running 3
+              expected web: running 5, but seen — B: running 3
         "#]],
     );
     check_step(
@@ -225,7 +232,6 @@ fn a_task_that_cannot_be_scheduled() {
             B  other
 
             Above all, web at worst: loses no replica in A, 4/5 available in B.
-              B: web had 4/5 replicas available for 550ms because worker3 was drained at 30s (550ms until web.3 had started on worker1)
 
             How the scenarios differ:
               + at 30.000s  docker node update --availability drain worker3
@@ -245,10 +251,14 @@ fn a_task_that_cannot_be_scheduled() {
               B   30.050s  worker2: it has fewer tasks of the service (1) than worker1 (2)
 
             Results:
-                                         A                      B
-              web       tasks on         worker1 2, worker3 1   worker1 3
-                        short of tasks   never                  550ms
-                        fewest tasks     -                      4 of 5
+                                A                            B
+              web at worst      loses no replica             4/5 available
+              placement of web  2 on worker1, 2 on worker2,  3 on worker1, 2 on worker2
+                                1 on worker3
+
+            Why:
+              web at worst — B: web had 4/5 replicas available for 550ms because worker3 was drained at 30s
+                  550ms until web.3 had started on worker1
         "#]],
     );
 }
@@ -276,7 +286,6 @@ fn a_label_that_comes_in_one_alone() {
             B  other
 
             Above all, db: never up in A, up only after 11s in B.
-              A: db has never been available (25s so far, and db.1 is pending with "no suitable node (scheduling constraints not satisfied on 4 nodes)"); B: db took 11s to become available (10s until a node could take db.1, which was pending with "no suitable node (scheduling constraints not satisfied on 4 nodes)", 1s until db.1 had started on worker2)
 
             How the scenarios differ:
               + at 20.000s  docker node update --label-add disk=ssd worker2
@@ -294,12 +303,21 @@ fn a_label_that_comes_in_one_alone() {
               B   20.050s  worker2: it can take it
 
             Results:
-                                        A                      B
-              db        running tasks   0                      1
-                        tasks on        -                      worker2 1
-              web       tasks on        worker2 2, worker3 1   worker2 1, worker3 2
-              db waits:
-                A  db.1 waits for a node: no suitable node (scheduling constraints not satisfied on 4 nodes)
+                                A                            B
+              db                never up                     up only after 11s
+              db at the end     0/1                          1/1
+              placement of web  2 on worker1, 2 on worker2,  2 on worker1, 1 on worker2,
+                                1 on worker3                 2 on worker3
+              placement of db   nowhere                      1 on worker2
+
+            Why:
+              db — A: db has never been available
+                  25s so far, and db.1 is pending with "no suitable node (scheduling constraints not satisfied
+                    on 4 nodes)"
+              db — B: db took 11s to become available
+                  10s until a node could take db.1, which was pending with "no suitable node (scheduling
+                    constraints not satisfied on 4 nodes)"
+                  1s until db.1 had started on worker2
         "#]],
     );
 }
@@ -313,7 +331,6 @@ fn a_node_that_crashes() {
             B  other
 
             Above all, web at worst: loses no replica in A, 3/5 available in B.
-              B: web had 3/5 replicas available for 15.4s because worker1 lost power at 40s (9.9s until the managers marked worker1 as down, 5s until the restart delay was over, 500ms until web.1 had started on worker3)
 
             How the scenarios differ:
               + at 40.000s  crash worker1
@@ -329,13 +346,14 @@ fn a_node_that_crashes() {
               B   49.935s  · web.1, web.4  created; will wait in the state ready
 
             Results:
-                                                A                      B
-              web              tasks on         worker1 2, worker3 1   worker3 3
-                               short of tasks   never                  15.4s
-                               fewest tasks     -                      3 of 5
-              web: running 5   expected         ✓                      ✗ running 7
-              web notice:
-                B  docker shows 7/5 replicas: 2 tasks ran on worker1 when it went down, and count as running until it is back or removed
+                                       A                            B
+              web at worst             loses no replica             3/5 available
+              placement of web         2 on worker1, 2 on worker2,  2 on worker2, 3 on worker3
+                                       1 on worker3
+              expected web: running 5  holds                        fails
+
+            Why:
+              expected web: running 5, but seen — B: running 7
         "#]],
     );
 }
@@ -359,26 +377,28 @@ fn the_same_later() {
               B   32.000s    manager1$ docker service scale -d web=5
 
             No result differs.
+
             The same: web
         "#]],
     );
     check_step(
         "at: 50s, run: docker node ls",
         &expect![[r#"
-        A  one
-        B  other
+            A  one
+            B  other
 
-        How the scenarios differ:
-          + at 50.000s  docker node ls
+            How the scenarios differ:
+              + at 50.000s  docker node ls
 
-        Everything is the same before 50.000s.
+            Everything is the same before 50.000s.
 
-        Different actions:
-          B   50.000s    manager1$ docker node ls
+            Different actions:
+              B   50.000s    manager1$ docker node ls
 
-        No result differs.
-        The same: web
-    "#]],
+            No result differs.
+
+            The same: web
+        "#]],
     );
 }
 
@@ -393,8 +413,7 @@ fn a_different_end() {
             A  one
             B  other
 
-            Above all, web at the end: 5 of 5 run in A, 3 of 3 run in B.
-              B: the swarm was asked for 3; A: the swarm was asked for 5
+            Above all, placement of web: 2 on worker1, 2 on worker2, 1 on worker3 in A, 1 on worker1, 1 on worker2, 1 on worker3 in B.
 
             How the scenarios differ:
               ~ until: nothing is left to do → 20s
@@ -402,11 +421,15 @@ fn a_different_end() {
             The swarm has the same events at the same times, until one run ends.
 
             Different results:
-                                               A                      B
-              web              running tasks   5                      3
-                               tasks on        worker1 2, worker2 2   worker1 1, worker2 1
-              web: running 5   expected        ✓                      ✗ running 3
-                               expected        ✓                      ✗ running 3
+                                       A                            B
+              placement of web         2 on worker1, 2 on worker2,  1 on worker1, 1 on worker2,
+                                       1 on worker3                 1 on worker3
+              expected web: running 5  holds                        fails
+              expected web: running 5  holds                        fails
+
+            Why:
+              expected web: running 5, but seen — B: running 3
+              expected web: running 5, but seen — B: running 3
         "#]],
     );
 }
@@ -420,6 +443,8 @@ fn chance() {
         &expect![[r#"
             A  one
             B  other
+
+            Above all, placement of web: 1 on worker1, 2 on worker2, 2 on worker3 in A, 2 on worker1, 1 on worker2, 2 on worker3 in B.
 
             How the scenarios differ:
               ~ seed: 1 → 3
@@ -437,8 +462,9 @@ fn chance() {
               B    1.050s  worker3: it is as good as worker2, and the tie is broken at random
 
             Results:
-                                   A                      B
-              web       tasks on   worker1 1, worker2 2   worker1 2, worker2 1
+                                A                            B
+              placement of web  1 on worker1, 2 on worker2,  2 on worker1, 1 on worker2,
+                                2 on worker3                 2 on worker3
         "#]],
     );
 }
@@ -454,6 +480,8 @@ fn lines_that_fail_and_images_that_are_slow() {
             A  one
             B  other
 
+            Above all, start of web: takes 1s in A, takes 3.6s in B.
+
             How the scenarios differ:
               + image nginx (start 3s)
 
@@ -467,8 +495,9 @@ fn lines_that_fail_and_images_that_are_slow() {
               B    4.700s  · web.2  running on worker2
               B    4.700s  · web.3  running on worker3
 
-            No result differs.
-            The same: web
+            Results:
+                            A         B
+              start of web  takes 1s  takes 3.6s
         "#]],
     );
     check_step(
@@ -478,7 +507,6 @@ fn lines_that_fail_and_images_that_are_slow() {
             B  other
 
             Above all, scale web=5: works in A, refused in B.
-              B: web: Error response from daemon: service web not found
 
             How the scenarios differ:
               + at 20.000s  docker service rm web
@@ -493,11 +521,16 @@ fn lines_that_fail_and_images_that_are_slow() {
               B   20.000s  · web.1, web.2, web.3  to be removed
 
             Results:
-                                               A                                 B
-              web              running tasks   5                                 -
-                               tasks on        worker1 2, worker2 2, worker3 1   -
-              web: running 5   expected        ✓                                 ✗ there is no service web
-                               expected        ✓                                 ✗ there is no service web
+                                       A      B
+              scale web=5              works  refused
+              web at the end           5/5    -
+              expected web: running 5  holds  fails
+              expected web: running 5  holds  fails
+
+            Why:
+              scale web=5 — B: web: Error response from daemon: service web not found
+              expected web: running 5, but seen — B: there is no service web
+              expected web: running 5, but seen — B: there is no service web
         "#]],
     );
 }
@@ -521,7 +554,6 @@ fn clients_whose_requests_fail() {
             B  other
 
             Above all, web: down for 2.6s in A, stays up in B.
-              A: web was down for 2.6s because web was updated at 20s (2.1s until the old container of web.1 had stopped, 500ms until web.1 had started on manager1)
 
             How the scenarios differ:
               ~ at 20.000s  docker service update: --update-order stop-first → --update-order start-first
@@ -547,15 +579,21 @@ fn clients_whose_requests_fail() {
               B   20.050s  worker1: it has fewer tasks of the service (0) than manager1 (1)
 
             Results:
-                                          A                      B
-              web       tasks on          manager1 1             worker1 1
-                        short of tasks    2.6s                   never
-                        fewest tasks      0 of 1                 -
-                        last update       9.1s                   6.1s
-              users     failed requests   58 of 700              0 of 700
-              web       finding           web is down for 2.6s   -
-              web finding:
-                B  web runs twice for 3.4s, because its update starts the new task first
+                                A               B
+              web               down for 2.6s   stays up
+              requests          58 of 700 fail  none fail
+              update of web     takes 9.1s      takes 6.1s
+              copies of web     -               two for 3.4s
+              placement of web  1 on manager1   1 on worker1
+
+            Why:
+              web — A: web was down for 2.6s because web was updated at 20s
+                  2.1s until the old container of web.1 had stopped
+                  500ms until web.1 had started on manager1
+              requests — A: 58 arrived while no task accepted connections
+              update of web — A: it replaces 1 task, 1 at a time, and stops each old one first
+              update of web — B: it replaces 1 task, 1 at a time, and starts each new one first
+              copies of web — B: web runs twice for 3.4s, because its update starts the new task first
         "#]],
     );
 }

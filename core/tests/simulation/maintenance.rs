@@ -67,7 +67,7 @@ fn a_route_is_asked_if_a_turn_ends_its_tasks_on_other_nodes() {
     let flags = "--health-cmd 'curl -f db' --health-interval 2s --health-retries 2";
     expect![[r#"
         web:80: 9208 of 10104
-          9200 found no node that answers the load balancer
+          9200 found no node that answered on the published port
           8 arrived while no task accepted connections (more replicas, on several nodes)
         by turn: [9, 9217, 26]
     "#]]

@@ -468,7 +468,7 @@ fn a_maintenance_reports_each_route_and_each_global_service_that_is_out() {
     assert_eq!(maintenance.verdict.failed.iter().filter(is_out).count(), 1);
     expect![[r#"
         shop.example.com: [
-            "260 found no node that answers the load balancer",
+            "260 found no node that answered on the published port",
             "6 arrived while no task accepted connections (more replicas, on several nodes)",
             "3 went to a node that was down or cut off",
             "2 went to a node whose engine was away or had just started",
@@ -477,7 +477,7 @@ fn a_maintenance_reports_each_route_and_each_global_service_that_is_out() {
             "shop.example.com: 502 for 500ms, because of the calls to shop_web, 5 went to a task that was shutting down",
         ]
         edge:81: [
-            "250 found no node that answers the load balancer",
+            "250 found no node that answered on the published port",
             "5 arrived while no task accepted connections (more replicas, on several nodes)",
             "2 went to a task that was shutting down",
         ]

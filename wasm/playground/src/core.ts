@@ -138,6 +138,24 @@ export interface CauseView {
   what: Message;
 }
 
+/** What some runs of a variant have in common. */
+export interface CellOutcome {
+  /** Why it is so in that run, if that is known. */
+  cause: Message | null;
+  /** Whether that is bad news. */
+  is_bad: boolean;
+  /** The least `amount` of their facts. */
+  least: number;
+  /** The greatest `amount` of their facts. */
+  most: number;
+  /** The number of these runs. */
+  runs: number;
+  /** The seed of a typical one. Absent if the variant's own run is like them. */
+  seed: number | null;
+  /** What has happened, with the range of its times or numbers. */
+  value: Message;
+}
+
 /** What "holds" means in the result of a search. */
 export interface Certainty {
   /** For which choices it is known. */
@@ -376,12 +394,16 @@ export type ExperimentEdit = {
 
 /** A question, and its variants side by side. */
 export interface ExperimentResult {
+  /** The changes that have had no effect, and the variants that were left out. */
+  notes: string[];
   /** The title of the scenario. */
   question: string | null;
   /** Those that differ come first. Of the others, it has those that are bad news, and a few more. */
   rows: OutcomeRow[];
   /** How many further seeds were played of each variant, to see what depends on chance. */
   runs: number;
+  /** The changes that all variants have. */
+  shared_changes: string[];
   /** The run of each variant with the scenario's own seed. */
   variants: VariantOutcome[];
   /** It passes if no variant has failed. Each of its lines begins with the name of a variant. */
@@ -399,7 +421,7 @@ export interface ExperimentView {
 }
 
 /** What a fact is about, the most important first. */
-export type FactTopic = "data" | "quorum" | "outage" | "requests" | "command" | "tasks" | "fewest" | "update" | "copies" | "notice" | "latency" | "nodes" | "pitfall" | "expectation" | "start";
+export type FactTopic = "data" | "quorum" | "outage" | "requests" | "command" | "tasks" | "fewest" | "update" | "copies" | "notice" | "latency" | "nodes" | "pitfall" | "expectation" | "start" | "zones" | "shortage";
 
 /** The result of requests at the end of their second. */
 export type Fate = "ok" | "refused" | "reset" | "open";
@@ -1129,7 +1151,7 @@ export interface MessageArgs {
    * @example placement of {service} */
   "experiment.nodes_of": { service: string };
   /** A row: any other finding about something.
-   * @example notice about {subject} */
+   * @example warning about {subject} */
   "experiment.notice_of": { subject: string };
   /** A row: an expectation.
    * @example expected {claim} */
@@ -1195,11 +1217,8 @@ export interface MessageArgs {
    * @example 99% within {latency_ns} */
   "experiment.within": { latency_ns: number };
   /** So many of the wanted tasks run.
-   * @example {running} of {wanted} {running?runs|run} */
+   * @example {running}/{wanted} */
   "experiment.running": { running: number; wanted: number };
-  /** Its tasks are on so many nodes.
-   * @example on {count} {count?node|nodes} */
-  "experiment.on_nodes": { count: number };
   /** An update has completed.
    * @example takes {lasting_ns} */
   "experiment.takes": { lasting_ns: number };
@@ -1248,9 +1267,6 @@ export interface MessageArgs {
   /** A cause that only some variants have.
    * @example {variants}: {cause} */
   "experiment.in_variants": { variants: string[]; cause: Message };
-  /** A cause from another run than the one that the table shows.
-   * @example in the worst of the other runs, {cause} */
-  "experiment.in_worst_run": { cause: Message };
   /** The causes of several variants.
    * @example {first}; {rest} */
   "experiment.causes": { first: Message; rest: Message };
@@ -1272,18 +1288,93 @@ export interface MessageArgs {
   /** Another one.
    * @example {cause}, with {delay_ns} more for each start */
   "experiment.with_slow_image": { cause: Message; delay_ns: number };
-  /** Why a service has so many tasks.
-   * @example the swarm was asked for {count} */
-  "experiment.wanted": { count: number };
-  /** Why its tasks are on so many nodes.
-   * @example it has {tasks} {tasks?task|tasks}, and may use {nodes} {nodes?node|nodes} */
-  "experiment.eligible": { tasks: number; nodes: number };
-  /** The same if they could be on more.
-   * @example {nodes} nodes could take its tasks, but none that runs is moved */
+  /** Why the tasks of a service are spread unevenly.
+   * @example {nodes} nodes could take its tasks now, but Swarm does not move a running task to even out the load */
   "experiment.not_rebalanced": { nodes: number };
   /** A difference that other seeds do not show.
    * @example chance, not the change: in {runs} runs of each, the variants do alike */
   "experiment.only_chance": { runs: number };
+  /** A row: the tasks of a service by the label of their nodes.
+   * @example {service} by {label} */
+  "experiment.zones_of": { service: string; label: string };
+  /** A row: the time with fewer available tasks than a service has had.
+   * @example {service} lacks replicas for */
+  "experiment.shortage_of": { service: string };
+  /** The tasks of a service by node or zone.
+   * @example {places} */
+  "experiment.tasks_at": { places: Message[] };
+  /** The tasks on one node.
+   * @example {count} on {place} */
+  "experiment.count_at": { count: number; place: string };
+  /** The numbers of tasks on nodes that are not named, such as `2+1`.
+   * @example {counts} on {places} {places?node|nodes} */
+  "experiment.spread_as": { counts: string; places: number };
+  /** The numbers of tasks in zones that are not named.
+   * @example {counts} in {places} {places?zone|zones} */
+  "experiment.zoned_as": { counts: string; places: number };
+  /** No task of a service runs.
+   * @example nowhere */
+  "experiment.nowhere": Record<never, never>;
+  /** A number without words.
+   * @example {count} */
+  "experiment.number": { count: number };
+  /** The least and the most of several runs.
+   * @example {least} to {most} */
+  "experiment.span": { least: Message; most: Message };
+  /** The quorum came back, after a time that varies.
+   * @example lost for {span} */
+  "experiment.lost_span": { span: Message };
+  /** An outage whose time varies.
+   * @example down for {span} */
+  "experiment.down_span": { span: Message };
+  /** Several outages whose total varies.
+   * @example down repeatedly, {span} in total */
+  "experiment.down_often_span": { span: Message };
+  /** An outage at the end whose time varies.
+   * @example down for the last {span} */
+  "experiment.down_at_end_span": { span: Message };
+  /** A service was off on purpose, for a time that varies.
+   * @example off for {span} */
+  "experiment.off_span": { span: Message };
+  /** A first start was held up, for a time that varies.
+   * @example up only after {span} */
+  "experiment.up_after_span": { span: Message };
+  /** Response times that vary.
+   * @example 99% within {span} */
+  "experiment.within_span": { span: Message };
+  /** An update or a start whose time varies.
+   * @example takes {span} */
+  "experiment.takes_span": { span: Message };
+  /** One replica had two containers, for a time that varies.
+   * @example two for {span} */
+  "experiment.two_span": { span: Message };
+  /** Failed requests whose number varies, as that of all requests does.
+   * @example {span} fail */
+  "experiment.fail_span": { span: Message };
+  /** Failed requests whose number varies.
+   * @example {span} of {sent} fail */
+  "experiment.fail_span_of": { span: Message; sent: number };
+  /** A bad answer, with other bad news that lasts.
+   * @example {answer}, and {other} */
+  "experiment.and": { answer: Message; other: Message };
+  /** The usual outcome, and a frequent bad one of the same row.
+   * @example {answer} or {other} */
+  "experiment.or": { answer: Message; other: Message };
+  /** A cause from a run with another seed than the scenario's own.
+   * @example in a typical such run, {cause} */
+  "experiment.in_other_run": { cause: Message };
+  /** The delay as a further reason for the time of an update.
+   * @example {cause}, with a delay of {delay_ns} after each task */
+  "experiment.with_update_delay": { cause: Message; delay_ns: number };
+  /** The tasks in one zone.
+   * @example {count} in {place} */
+  "experiment.count_in": { count: number; place: string };
+  /** Why one replica had two containers.
+   * @example the managers gave up {task} because {reason}, but could not stop its container on {node} */
+  "experiment.ran_on": { task: string; node: string; reason: Message };
+  /** A step names `leader` while there is none.
+   * @example no machine is the leader, so the step does nothing */
+  "fault.no_leader_to_strike": Record<never, never>;
   /** A node crashes.
    * @example {node} loses power */
   "fault.power_lost": { node: string };
@@ -2038,7 +2129,7 @@ export interface MessageArgs {
    * @example {requests} failed in a proxy or in a service that was called */
   "traffic.upstream": { requests: number };
   /** The load balancer has no node to send to.
-   * @example {requests} found no node that answers the load balancer */
+   * @example {requests} found no node that answered on the published port */
   "traffic.no_node": { requests: number };
   /** A service without a task that accepts connections.
    * @example {requests} arrived while no task accepted connections */
@@ -2688,6 +2779,8 @@ export interface OutcomeCell {
   chance: Message | null;
   /** Whether that is bad news. */
   is_bad: boolean;
+  /** The outcomes of those runs, the commonest first. Without other seeds, that of its own run. */
+  outcomes: CellOutcome[];
   /** In how many of the runs with other seeds the same happens, though perhaps for another time. */
   same_runs: number;
   /** The value in its own run; `-` if that has no such fact. */
@@ -2714,6 +2807,9 @@ export interface OutcomeFact {
   value: Message;
 }
 
+/** How much the variants differ in a row. */
+export type OutcomeGap = "none" | "chance" | "small" | "clear";
+
 /** One fact of each variant. */
 export interface OutcomeRow {
   /** Why they differ, or why all have the same bad news, in a sentence. */
@@ -2722,6 +2818,8 @@ export interface OutcomeRow {
   cells: OutcomeCell[];
   /** Whether the variants differ in it: in their own runs, or in their odds. */
   differs: boolean;
+  /** How much the `outcomes` of its cells differ. */
+  gap: OutcomeGap;
   /** The subject of its facts. */
   subject: string;
   /** Both in words. */
@@ -3137,6 +3235,18 @@ export interface RowMessages {
   when: Message;
 }
 
+/** A stretch of time in a run. */
+export interface RunPeriod {
+  /** When it began. */
+  from_ns: SimTime;
+  /** The service; empty for the quorum. */
+  subject: string;
+  /** `outage`, `shortage`, `quorum` for its loss, or `update` for the last one of a service. */
+  topic: FactTopic;
+  /** When it ended; absent if it had not by the end of the run. */
+  until_ns: SimTime | null;
+}
+
 /** A time in which no task of a service was available. */
 export interface ServiceOutage {
   /** When it began. */
@@ -3419,6 +3529,10 @@ export interface VariantOutcome {
   machines: string[];
   /** Its name. */
   name: string;
+  /** When services were down or short of replicas, the quorum was lost, and updates went on. */
+  periods: RunPeriod[];
+  /** The seed of the run. */
+  seed: number;
 }
 
 /** One of them. */

@@ -9,9 +9,10 @@ use super::service::{complete_environment, complete_mounts};
 use super::wait::Wait;
 use super::{Execution, find};
 use crate::docker::cli::CommandOutput;
-use crate::docker::cli::service::{ServiceRollback, ServiceUpdate};
+use crate::docker::cli::service::{ServiceFlags, ServiceRollback, ServiceUpdate};
 use crate::manager::control;
-use crate::state::context::Context;
+use crate::state::context::{Context, SpecChange};
+use crate::state::model::ServiceSpec;
 
 /// `docker service update`
 pub(super) fn update(context: &mut Context, command: &ServiceUpdate) -> Execution {
@@ -86,5 +87,15 @@ fn answer(name: &str, detach: bool, notice: String, wait: Wait) -> Execution {
         printed.into()
     } else {
         Execution::Waits(printed, vec![wait])
+    }
+}
+
+impl SpecChange for ServiceFlags {
+    fn changed(&self, context: &Context, spec: &ServiceSpec) -> Result<ServiceSpec, String> {
+        let id_of = |name: &str| Ok(context.ids.text(find::network(context, name)?.id));
+        let mut spec = self.applied(spec, &id_of).map_err(|it| it.error)?;
+        complete_mounts(&context.client, &mut spec);
+        look_up_references(context, &mut spec).map_err(|it| CommandOutput::from(it).error)?;
+        Ok(spec)
     }
 }

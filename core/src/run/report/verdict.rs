@@ -17,10 +17,10 @@ use crate::base::credentials::{TextKind, masked};
 use crate::base::time::format_unix;
 use crate::docker::cli::Failure;
 use crate::node::agent::is_well_known;
-use crate::run::scenario::written_override;
 use crate::run::scenario::{Expectation, ParsedScenario};
 use crate::run::simulation::Simulation;
 use crate::shell::is_inert_system_file;
+use crate::state::context::OverrideEffect;
 use crate::state::context::{Context, GapKind};
 use crate::state::observed::INFO;
 use crate::state::registry::{assumed_version, doubts, image_of, uses_well_known};
@@ -188,11 +188,23 @@ impl Verdict {
             verdict.abort(format!("what happens after {at}: {why}"));
         }
         let context = &simulation.swarm().kernel;
-        for unused in context.overrides.specs.iter().filter(|it| !it.is_used) {
-            let (change, service) = (written_override(unused), &unused.service);
-            let change = context.mask.text(&change);
+        for one in &context.overrides.specs {
+            let why = match &one.effect {
+                OverrideEffect::NoService => {
+                    let names: Vec<&str> = context.store.services().map(|it| it.name()).collect();
+                    let others = if names.is_empty() {
+                        String::new()
+                    } else {
+                        format!(", only {}", crate::state::message::listed(&names))
+                    };
+                    format!("the run creates no service `{}`{others}", one.service)
+                }
+                OverrideEffect::Refused(why) => context.mask.text(why).into_owned(),
+                OverrideEffect::Unchanged | OverrideEffect::Changed => continue,
+            };
             verdict.abort(format!(
-                "`{change}` was not tried: the run creates no service `{service}` that can have it"
+                "`{}` was not tried: {why}",
+                context.mask.text(&one.written)
             ));
         }
         verdict.assume(

@@ -10,6 +10,11 @@ use crate::base::time::{SECOND, format_duration, parse_duration};
 use crate::base::units::Duration;
 use crate::state::message::{AnyOf, Message, check as message};
 
+/// In a step, this names the leader of that moment, unless a machine has this name.
+pub(crate) const LEADER: &str = "leader";
+/// In a reboot, the engine has this long to stop its containers before the power goes.
+pub(crate) const SHUTDOWN_NS: u64 = SECOND;
+
 /// The action of a step.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Action {

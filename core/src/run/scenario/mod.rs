@@ -42,10 +42,10 @@ mod variant;
 use serde::{Deserialize, Serialize};
 
 pub use action::{Action, FaultKind, FaultTarget};
-pub(crate) use action::{Operand, Verb};
+pub(crate) use action::{LEADER, Operand, SHUTDOWN_NS, Verb};
 pub(crate) use cluster::default_address;
 pub use cluster::{ClusterBuilder, NodeBuilder, node};
-pub(crate) use edit::{ScenarioEdit, is_zone_name, twin, written_override};
+pub(crate) use edit::{ScenarioEdit, is_zone_name, twin};
 pub use existing::{Existing, Located};
 pub use expect::{
     Claim, Expectation, NodeClaim, OutputClaim, PageClaim, PlacementClaim, ServiceClaim, TaskClaim,

@@ -17,7 +17,7 @@ use crate::state::engine::ALL_OTHER_IMAGES;
 use crate::state::model::NodeRole;
 
 /// Top-level keys with a plain value.
-const KEYS: [&str; 3] = ["seed", "ties", "until"];
+const KEYS: [&str; 4] = ["seed", "ties", "until", "well_known_images"];
 
 /// Selects one variant of an experiment.
 const VARIANT: &str = "variant";
@@ -94,7 +94,9 @@ impl Setting {
             later.variant = Some(self.value.clone());
             return Ok(());
         }
-        if let Some(edit) = ScenarioEdit::parse(self).map_err(|it| it.at(end))? {
+        if !names_file(document, name)
+            && let Some(edit) = ScenarioEdit::parse(self).map_err(|it| it.at(end))?
+        {
             // The text is changed where the path names a count in it, or where that gives the total. So its steps may
             // name the new machines.
             let is_path = name.starts_with("cluster.");
@@ -124,7 +126,7 @@ impl Setting {
     /// The error for an unknown name, with a suggestion.
     fn unknown(&self, text: &str, variables: &BTreeSet<String>) -> (String, String) {
         let name = &self.name;
-        let message = format!("no line and no file of the scenario uses a variable `{name}`");
+        let message = format!("`{name}` is neither a change nor a variable that the scenario uses");
         let known = || variables.iter().map(String::as_str);
         let key = ["cluster", "timing"].iter().find_map(|parent| {
             let name = format!("{parent}.{name}");
@@ -137,7 +139,7 @@ impl Setting {
         });
         let near = nearest(
             name,
-            known().chain(KEYS).chain(edit::NAMES).chain([VARIANT]),
+            known().chain(KEYS).chain(edit::names()).chain([VARIANT]),
         );
         let help = match key.as_deref().or(near) {
             Some(near) => format!("did you mean `{near}`?"),
@@ -151,6 +153,21 @@ impl Setting {
         };
         (message, help)
     }
+}
+
+/// Whether `files.config` means a file that the scenario has or reads, and not a flag of the service `files`.
+fn names_file(document: &YamlDocument<'_>, name: &str) -> bool {
+    name.strip_prefix("files.").is_some_and(|file| {
+        document
+            .root()
+            .get("files")
+            .is_some_and(|it| it.get(file).is_some())
+            || document
+                .source()
+                .text()
+                .split_whitespace()
+                .any(|it| it == file)
+    })
 }
 
 /// Whether a cluster has a number for a role, as in `workers: 3`.

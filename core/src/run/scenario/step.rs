@@ -1,6 +1,6 @@
 //! Steps: commands and faults, with their times.
 
-use super::action::{Action, StepFile, Verb};
+use super::action::{Action, LEADER, StepFile, Verb};
 use super::check::{Checker, DefinedNames};
 use crate::base::collections::{BTreeMap, StableSort as _};
 use crate::base::diagnostic::{Code, Span, quoted_list};
@@ -148,7 +148,7 @@ fn action(
         return None;
     }
     let Some(verb) = verb else {
-        if let Some(on) = &file.on {
+        if let Some(on) = file.on.as_ref().filter(|it| *it != LEADER) {
             names.check_node(on, tree.value_span("on"), checker);
         }
         let on = file.on.as_ref().unwrap_or(&names.first_manager).clone();
@@ -166,7 +166,7 @@ fn action(
     let words = verb.words(value, |letter| letter == ',');
     match verb.action(words.clone()) {
         Ok(action) => {
-            for name in verb.nodes(&words) {
+            for name in verb.nodes(&words).filter(|it| *it != LEADER) {
                 names.check_node(name, span, checker);
             }
             Some((action, key))

@@ -14,6 +14,9 @@ use crate::base::yaml::NodeRef;
 /// The most variants of an experiment, and the most changes of each.
 pub(crate) const VARIANT_COUNT_MAX: usize = 32;
 
+/// Each path of a key takes as long as reading the file.
+const PATH_COUNT_MAX: usize = 64;
+
 /// One column of an experiment.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -22,8 +25,8 @@ pub(crate) const VARIANT_COUNT_MAX: usize = 32;
 pub(super) struct VariantFile {
     /// The heading of its column.
     name: String,
-    /// Its changes, such as `managers=5` or `web.update-order=start-first`, and new values for the variables of
-    /// `environment`. `docs/guides/experiments.md` lists them.
+    /// Its changes, as `--set` takes them: `managers=5`, `web.update-order=start-first`, variables and the paths of keys.
+    /// `docs/guides/experiments.md` lists them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     set: Vec<String>,
     /// Steps that only this variant has.
@@ -153,6 +156,7 @@ pub(super) fn lower(
         return Vec::new();
     }
     let mut all: Vec<ScenarioVariant> = Vec::new();
+    let mut path_count = 0;
     for (file, tree) in files.iter().zip(tree.elements()) {
         if file.name.trim().is_empty() || file.name.contains(char::is_control) {
             let message = "the name of a variant is one line, such as `5 managers`";
@@ -165,6 +169,13 @@ pub(super) fn lower(
         let places = tree.get("set").into_iter().flat_map(NodeRef::elements);
         for (text, place) in file.set.iter().zip(places) {
             let made = ScenarioEdit::of_variant(text, story).and_then(|edit| {
+                path_count += usize::from(edit.is_path());
+                if edit.is_path() && path_count > PATH_COUNT_MAX {
+                    return Err(EditError::new(
+                        format!("the variants set more than {PATH_COUNT_MAX} keys by their paths"),
+                        "`swarmlab sweep` takes more",
+                    ));
+                }
                 if !edit.needs_clients() {
                     changed.change(&edit)?;
                 }

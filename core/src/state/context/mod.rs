@@ -20,7 +20,7 @@ pub use choices::{Choices, RecordedSlot, Replay, StartFailure, TaskChoice};
 pub use event::Event;
 pub(crate) use gaps::{GapKind, Gaps};
 pub(crate) use incidents::{Incidents, LeftData};
-pub(crate) use overrides::{ServiceOverrides, SpecOverride};
+pub(crate) use overrides::{OverrideEffect, ServiceOverrides, SpecChange, SpecOverride};
 pub use recent::RecentChanges;
 pub use record::{RaftStep, Record, RecordKind, Trace};
 pub use settings::{Amendment, Components, Settings, Ties};

@@ -1,11 +1,13 @@
 //! What a what-if changes while a run goes on, because only the run knows the services. No counterpart upstream.
 
+use std::fmt::Debug;
+use std::panic::RefUnwindSafe;
 use std::sync::Arc;
 
 use super::Context;
 use crate::base::ids::TaskId;
 use crate::base::time::SECOND;
-use crate::state::model::{ServiceMode, ServiceSpec, SpecEdit};
+use crate::state::model::ServiceSpec;
 
 /// The first tasks of a service are created within this time.
 const FIRST_TASKS_NS: u64 = SECOND;
@@ -18,30 +20,50 @@ pub(crate) struct ServiceOverrides {
     pub(crate) start_delay_ns: u64,
 }
 
-/// A change to a service, as if its `service create` or its stack file had it.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct SpecOverride {
-    pub(crate) service: String,
-    pub(crate) edit: SpecEdit,
-    /// Whether the run has had a service for it.
-    pub(crate) is_used: bool,
+/// Changes a spec. The parser of docker's flags is in a higher layer.
+pub(crate) trait SpecChange: Debug + Send + Sync + RefUnwindSafe {
+    /// Returns the changed spec, or docker's error.
+    fn changed(&self, context: &Context, spec: &ServiceSpec) -> Result<ServiceSpec, String>;
 }
 
-impl ServiceOverrides {
-    #[inline(never)]
-    fn apply(&mut self, spec: &mut ServiceSpec) {
-        for one in &mut self.specs {
-            let is_count = matches!(one.edit, SpecEdit::Replicas(..));
-            if one.service == spec.annotations.name
-                && (!is_count || matches!(spec.mode, ServiceMode::Replicated { .. }))
-            {
-                one.is_used = true;
-                if is_count || one.edit.is_for(spec) {
-                    one.edit.apply(spec);
-                }
-            }
-        }
+/// A change to a service, as if its `service create` or its stack file had it.
+#[derive(Clone, Debug)]
+pub(crate) struct SpecOverride {
+    pub(crate) service: String,
+    /// `SERVICE.FLAG=VALUE`.
+    pub(crate) written: String,
+    /// The same as flags of `docker service update`. None if only `create` has them.
+    pub(crate) update_flags: Option<String>,
+    pub(crate) change: Arc<dyn SpecChange>,
+    pub(crate) effect: OverrideEffect,
+}
+
+impl PartialEq for SpecOverride {
+    fn eq(&self, other: &Self) -> bool {
+        (&self.written, &self.effect) == (&other.written, &other.effect)
     }
+}
+
+impl Eq for SpecOverride {}
+
+/// What an override has done in a run. Of several deployments, the greatest counts.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum OverrideEffect {
+    NoService,
+    Refused(String),
+    Unchanged,
+    Changed,
+}
+
+/// Writes out the defaults that a flag would, so that a flag with a default value is no difference.
+fn with_defaults(spec: &ServiceSpec) -> ServiceSpec {
+    let mut spec = spec.clone();
+    spec.update.get_or_insert_default();
+    spec.rollback.get_or_insert_default();
+    Arc::make_mut(&mut spec.task)
+        .restart
+        .get_or_insert_default();
+    spec
 }
 
 impl Context {
@@ -49,7 +71,31 @@ impl Context {
     /// last word.
     pub(crate) fn override_spec(&mut self, spec: &mut ServiceSpec) {
         if !self.overrides.specs.is_empty() {
-            Arc::make_mut(&mut self.overrides).apply(spec);
+            self.apply_overrides(spec);
+        }
+    }
+
+    #[inline(never)]
+    fn apply_overrides(&mut self, spec: &mut ServiceSpec) {
+        for index in 0..self.overrides.specs.len() {
+            let one = &self.overrides.specs[index];
+            if one.service != spec.annotations.name {
+                continue;
+            }
+            let effect = match one.change.changed(self, spec) {
+                Ok(new) => {
+                    let old = std::mem::replace(spec, new);
+                    if with_defaults(&old) == with_defaults(spec) {
+                        OverrideEffect::Unchanged
+                    } else {
+                        OverrideEffect::Changed
+                    }
+                }
+                Err(why) => OverrideEffect::Refused(why),
+            };
+            if effect > one.effect {
+                Arc::make_mut(&mut self.overrides).specs[index].effect = effect;
+            }
         }
     }
 

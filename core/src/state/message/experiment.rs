@@ -31,7 +31,7 @@ messages! {
     /// A row: how many nodes have its tasks at the end.
     nodes_of(service: &str) = "placement of {service}";
     /// A row: any other finding about something.
-    notice_of(subject: &str) = "notice about {subject}";
+    notice_of(subject: &str) = "warning about {subject}";
     /// A row: an expectation.
     expected(claim: Message) = "expected {claim}";
 
@@ -76,9 +76,7 @@ messages! {
     /// The time within which 99 of 100 requests were answered.
     within(latency_ns: Duration) = "99% within {latency_ns}";
     /// So many of the wanted tasks run.
-    running(running: u64, wanted: u64) = "{running} of {wanted} {running?runs|run}";
-    /// Its tasks are on so many nodes.
-    on_nodes(count: u64) = "on {count} {count?node|nodes}";
+    running(running: u64, wanted: u64) = "{running}/{wanted}";
     /// An update has completed.
     takes(lasting_ns: Duration) = "takes {lasting_ns}";
     /// It waits for ever.
@@ -113,8 +111,6 @@ messages! {
 
     /// A cause that only some variants have.
     in_variants(variants: &[String], cause: Message) = "{variants}: {cause}";
-    /// A cause from another run than the one that the table shows.
-    in_worst_run(cause: Message) = "in the worst of the other runs, {cause}";
     /// The causes of several variants.
     causes(first: Message, rest: Message) = "{first}; {rest}";
     /// Why a service was off.
@@ -131,12 +127,69 @@ messages! {
     with_health_check(cause: Message) = "{cause}, waiting for each health check";
     /// Another one.
     with_slow_image(cause: Message, delay_ns: Duration) = "{cause}, with {delay_ns} more for each start";
-    /// Why a service has so many tasks.
-    wanted(count: u64) = "the swarm was asked for {count}";
-    /// Why its tasks are on so many nodes.
-    eligible(tasks: u64, nodes: u64) = "it has {tasks} {tasks?task|tasks}, and may use {nodes} {nodes?node|nodes}";
-    /// The same if they could be on more.
-    not_rebalanced(nodes: u64) = "{nodes} nodes could take its tasks, but none that runs is moved";
+    /// Why the tasks of a service are spread unevenly.
+    not_rebalanced(nodes: u64) = "{nodes} nodes could take its tasks now, but Swarm does not move a running task to even out the load";
     /// A difference that other seeds do not show.
     only_chance(runs: u64) = "chance, not the change: in {runs} runs of each, the variants do alike";
+
+    /// A row: the tasks of a service by the label of their nodes.
+    zones_of(service: &str, label: &str) = "{service} by {label}";
+    /// A row: the time with fewer available tasks than a service has had.
+    shortage_of(service: &str) = "{service} lacks replicas for";
+    /// The tasks of a service by node or zone.
+    tasks_at(places: Vec<Message>) = "{places}";
+    /// The tasks on one node.
+    count_at(count: u64, place: &str) = "{count} on {place}";
+    /// The numbers of tasks on nodes that are not named, such as `2+1`.
+    spread_as(counts: &str, places: u64) = "{counts} on {places} {places?node|nodes}";
+    /// The numbers of tasks in zones that are not named.
+    zoned_as(counts: &str, places: u64) = "{counts} in {places} {places?zone|zones}";
+    /// No task of a service runs.
+    nowhere() = "nowhere";
+    /// A number without words.
+    number(count: u64) = "{count}";
+    /// The least and the most of several runs.
+    span(least: Message, most: Message) = "{least} to {most}";
+    /// The quorum came back, after a time that varies.
+    lost_span(span: Message) = "lost for {span}";
+    /// An outage whose time varies.
+    down_span(span: Message) = "down for {span}";
+    /// Several outages whose total varies.
+    down_often_span(span: Message) = "down repeatedly, {span} in total";
+    /// An outage at the end whose time varies.
+    down_at_end_span(span: Message) = "down for the last {span}";
+    /// A service was off on purpose, for a time that varies.
+    off_span(span: Message) = "off for {span}";
+    /// A first start was held up, for a time that varies.
+    up_after_span(span: Message) = "up only after {span}";
+    /// Response times that vary.
+    within_span(span: Message) = "99% within {span}";
+    /// An update or a start whose time varies.
+    takes_span(span: Message) = "takes {span}";
+    /// One replica had two containers, for a time that varies.
+    two_span(span: Message) = "two for {span}";
+    /// Failed requests whose number varies, as that of all requests does.
+    fail_span(span: Message) = "{span} fail";
+    /// Failed requests whose number varies.
+    fail_span_of(span: Message, sent: u64) = "{span} of {sent} fail";
+    /// A bad answer, with other bad news that lasts.
+    and(answer: Message, other: Message) = "{answer}, and {other}";
+    /// The usual outcome, and a frequent bad one of the same row.
+    or(answer: Message, other: Message) = "{answer} or {other}";
+    /// A cause from a run with another seed than the scenario's own.
+    in_other_run(cause: Message) = "in a typical such run, {cause}";
+    /// The delay as a further reason for the time of an update.
+    with_update_delay(cause: Message, delay_ns: Duration) = "{cause}, with a delay of {delay_ns} after each task";
+    /// The tasks in one zone.
+    count_in(count: u64, place: &str) = "{count} in {place}";
+    /// Why one replica had two containers.
+    ran_on(task: &str, node: &str, reason: Message) = "the managers gave up {task} because {reason}, but could not stop its container on {node}";
+    /// A service no longer exists at the end.
+    removed() = "removed";
+    /// A service has had several outages, and its tasks are still in a restart loop.
+    down_in_loop() = "down again and again";
+    /// A placement whose nodes vary, with the commonest ones.
+    most_often(shape: Message, placement: Message) = "{shape}, most often {placement}";
+    /// A row: one of several expectations with the same claim.
+    expected_in(claim: Message, line: u64) = "expected {claim} (line {line})";
 }

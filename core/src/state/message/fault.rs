@@ -6,6 +6,9 @@ use crate::base::units::Duration;
 messages! {
     in "fault";
 
+    /// A step names `leader` while there is none.
+    no_leader_to_strike() = "no machine is the leader, so the step does nothing";
+
     /// A node crashes.
     power_lost(node: &str) = "{node} loses power";
     /// A node cannot crash, because it has crashed already.

@@ -42,7 +42,7 @@ messages! {
     /// A task that has accepted a request and could not answer it.
     upstream(requests: u64) = "{requests} failed in a proxy or in a service that was called";
     /// The load balancer has no node to send to.
-    no_node(requests: u64) = "{requests} found no node that answers the load balancer";
+    no_node(requests: u64) = "{requests} found no node that answered on the published port";
     /// A service without a task that accepts connections.
     no_task(requests: u64) = "{requests} arrived while no task accepted connections";
     /// A port on which the process does not listen.

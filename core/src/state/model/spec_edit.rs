@@ -1,4 +1,4 @@
-//! Small changes to the spec of a service: what a remedy or a what-if tries.
+//! Small changes to the spec of a service: what a remedy tries.
 
 use std::sync::Arc;
 
@@ -11,10 +11,6 @@ use super::{
 use crate::base::time::{SECOND, format_duration};
 use crate::shell::quoted;
 
-/// A health check that passes as soon as the process listens.
-const LISTENS: &str = "netstat -ltn | grep LISTEN";
-const LISTENS_RETRIES: u64 = 60;
-
 /// A change to the spec of a service.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum SpecEdit {
@@ -24,7 +20,6 @@ pub(crate) enum SpecEdit {
     RestartAlways,
     RollBackOnFailure,
     ContinueOnFailure,
-    PauseOnFailure,
     PerNode(u64),
     /// Over a label such as `node.labels.zone`.
     Spread(String),
@@ -55,6 +50,10 @@ pub(crate) struct EditForms {
 }
 
 impl SpecEdit {
+    /// A health check that passes as soon as the process listens.
+    pub(crate) const LISTENS: &str = "netstat -ltn | grep LISTEN";
+    pub(crate) const LISTENS_RETRIES: u64 = 60;
+
     /// Whether a spec that is sent lacks it. One more replica is for the spec that has one less: others come from scaling.
     pub(crate) fn is_for(&self, spec: &ServiceSpec) -> bool {
         match self {
@@ -102,9 +101,6 @@ impl SpecEdit {
             Self::ContinueOnFailure => {
                 (configs.take(1)).for_each(|it| it.failure_action = FailureAction::Continue);
             }
-            Self::PauseOnFailure => {
-                (configs.take(1)).for_each(|it| it.failure_action = FailureAction::Pause);
-            }
             Self::RestartWindow(window_ns) => {
                 let restart = &mut Arc::make_mut(task).restart;
                 restart.get_or_insert_default().window_ns = window_ns;
@@ -132,9 +128,9 @@ impl SpecEdit {
             }
             Self::HealthCheck => {
                 Arc::make_mut(task).container.healthcheck = Some(HealthConfig {
-                    test: vec!["CMD-SHELL".to_owned(), LISTENS.to_owned()],
+                    test: vec!["CMD-SHELL".to_owned(), Self::LISTENS.to_owned()],
                     interval_ns: SECOND,
-                    retries: LISTENS_RETRIES,
+                    retries: Self::LISTENS_RETRIES,
                     ..HealthConfig::default()
                 });
             }
@@ -188,13 +184,6 @@ impl SpecEdit {
                 (
                     "--update-failure-action continue".to_owned(),
                     deploy("update_config: {failure_action: continue}"),
-                ),
-            ),
-            Self::PauseOnFailure => (
-                format!("pause an update of {name} if a task fails"),
-                (
-                    "--update-failure-action pause".to_owned(),
-                    deploy("update_config: {failure_action: pause}"),
                 ),
             ),
             Self::NoHealthCheck => (
@@ -273,12 +262,14 @@ impl SpecEdit {
                 format!("a health check for {name}"),
                 (
                     format!(
-                        "--health-cmd {} --health-interval 1s --health-retries {LISTENS_RETRIES}",
-                        quoted(LISTENS)
+                        "--health-cmd {} --health-interval 1s --health-retries {}",
+                        quoted(Self::LISTENS),
+                        Self::LISTENS_RETRIES
                     ),
                     format!(
-                        "healthcheck: {{test: {}, interval: 1s, retries: {LISTENS_RETRIES}}}",
-                        json!(LISTENS)
+                        "healthcheck: {{test: {}, interval: 1s, retries: {}}}",
+                        json!(Self::LISTENS),
+                        Self::LISTENS_RETRIES
                     ),
                 ),
             ),
@@ -373,7 +364,6 @@ mod tests {
             SpecEdit::RestartWindow(30 * SECOND),
             SpecEdit::RollBackOnFailure,
             SpecEdit::ContinueOnFailure,
-            SpecEdit::PauseOnFailure,
             SpecEdit::NoHealthCheck,
             SpecEdit::PerNode(2),
             SpecEdit::Spread("node.labels.zone".to_owned()),

@@ -4,19 +4,24 @@ use crate::base::collections::FlatSet;
 use crate::base::diagnostic::{Code, Diagnostic, Diagnostics, Span};
 use crate::base::mask::ValueMask;
 use crate::base::time::format_duration;
+use crate::run::report::cause::EffectKind;
+use crate::run::report::outcome::Outcome;
+use crate::run::report::problems::Problem;
 use crate::run::report::what_if::AMENDMENTS;
 use crate::run::scenario::{
     ExistingTask, ParsedScenario, ScenarioEdit, ScenarioVariant, Setting, VARIANT_COUNT_MAX,
     is_zone_name,
 };
-use crate::run::simulation::{Budget, RunOptions};
-use crate::state::context::{Amendment, Context};
+use crate::run::simulation::{Budget, RunOptions, Simulation};
+use crate::state::context::{Amendment, Context, OverrideEffect};
 use crate::swarm::local_data::has_local_data;
 use crate::tools::explore::batch::{BatchInput, Invalid};
 use crate::tools::explore::sweep::Variation;
 
 /// The name of a variant without changes.
 const UNCHANGED: &str = "as it is";
+/// At most so many faults without an effect are named for a variant.
+const IDLE_COUNT_MAX: usize = 3;
 
 /// A variant as it is played.
 #[derive(Clone, Debug, Default)]
@@ -34,6 +39,8 @@ pub(super) struct ExperimentColumn {
     pub(super) added_clients: Vec<String>,
     /// What no client can tell.
     pub(super) unknown: Vec<String>,
+    /// What has had no effect, or was left out.
+    pub(super) notes: Vec<String>,
 }
 
 impl ExperimentColumn {
@@ -88,6 +95,72 @@ impl ExperimentColumn {
         {
             self.unknown.push("what a slow image does: no task starts after the first ones; add an update or a failure".to_owned());
         }
+    }
+
+    /// Notes the changes and the faults that have done nothing in its own run.
+    pub(super) fn note_idle_changes(&mut self, run: &Simulation) {
+        let (name, mask) = (&self.name, &self.scenario.mask);
+        let unchanged = run
+            .swarm()
+            .kernel
+            .overrides
+            .specs
+            .iter()
+            .filter(|it| it.effect == OverrideEffect::Unchanged);
+        self.notes.extend(unchanged.map(|it| {
+            format!(
+                "`{}` changes nothing in the spec of {}",
+                mask.text(&it.written),
+                it.service
+            )
+        }));
+        self.notes
+            .extend(run.idle_faults().iter().take(IDLE_COUNT_MAX).map(|it| {
+                format!(
+                    "{name}: the step at {} changes nothing ({})",
+                    format_duration(it.at_ns.0),
+                    it.why
+                )
+            }));
+    }
+
+    /// Notes that its changes have left the scenario as it was, if they have.
+    fn note_if_same(&mut self, unchanged: &ParsedScenario) {
+        let saved = |scenario: &ParsedScenario| {
+            scenario
+                .edited(|it| it.expectations.clear())
+                .shared_story()
+                .to_yaml()
+        };
+        if !self.changes.is_empty()
+            && self.traffic_edits.is_empty()
+            && saved(&self.scenario) == saved(unchanged)
+        {
+            self.notes.push(format!(
+                "`{}` changes nothing: the scenario says so already",
+                self.changes.join(", ")
+            ));
+        }
+    }
+
+    /// Returns the refusal of a stack by a working swarm, unless the scenario expects it.
+    pub(super) fn refused_stack<'o>(&self, outcome: &'o Outcome) -> Option<&'o Problem> {
+        outcome.problems.iter().find(|problem| {
+            let Problem::Line(line) = problem else {
+                return false;
+            };
+            line.failure.is_some()
+                && self.scenario.steps.iter().any(|it| {
+                    it.at == line.at_ns
+                        && line.line.is_none_or(|own| own == it.span.line)
+                        && it.deploys_stack()
+                })
+                && !outcome
+                    .verdict
+                    .causes
+                    .iter()
+                    .any(|it| it.effect == EffectKind::Command && it.from_ns == line.at_ns)
+        })
     }
 
     pub(super) fn options(&self, budget: Budget) -> RunOptions {
@@ -178,6 +251,8 @@ pub(super) fn varied(
         }
     };
     let mut columns = Vec::new();
+    let unchanged = input.parse(&[]).ok().map(|it| it.with_options(options));
+    let overruled = unchanged.as_ref().and_then(|it| overruled(it, variations));
     for settings in combinations(variations).ok_or_else(too_many)? {
         let invalid = |diagnostics| Invalid {
             settings: settings.clone(),
@@ -194,6 +269,9 @@ pub(super) fn varied(
             .parse(&at_once.cloned().collect::<Vec<_>>())
             .map_err(invalid)?;
         scenario.set_mask(mask.clone());
+        if overruled.is_some() {
+            scenario = scenario.shared_story();
+        }
         for mut column in of_file(&scenario.with_options(options)).map_err(invalid)? {
             if !settings.is_empty() {
                 let own = (!scenario.variants.is_empty()).then_some(column.name);
@@ -207,7 +285,14 @@ pub(super) fn varied(
                 column
                     .traffic_edits
                     .extend(waiting.iter().map(|it| (it.clone(), end)));
-                (column.is_trial, column.settings) = (true, settings.clone());
+                column.settings.clone_from(&settings);
+            }
+            column.is_trial = !variations.is_empty() && input.settings.len() + settings.len() > 0;
+            column.notes.extend(overruled.map(|name| {
+                format!("the variants of the file are left out, because they set `{name}` too")
+            }));
+            if let Some(unchanged) = &unchanged {
+                column.note_if_same(unchanged);
             }
             columns.push(column);
         }
@@ -215,7 +300,65 @@ pub(super) fn varied(
             return Err(too_many());
         }
     }
+    if let Some(unchanged) = unchanged.filter(|_| !variations.is_empty()) {
+        end_together(&mut columns, &unchanged, variations);
+    }
     Ok(columns)
+}
+
+/// A late step prolongs its run. The other variants then go on as long, or their totals could not be compared.
+fn end_together(
+    columns: &mut [ExperimentColumn],
+    unchanged: &ParsedScenario,
+    variations: &[Variation],
+) {
+    let edits = unchanged
+        .variants
+        .iter()
+        .flat_map(|it| &it.edits)
+        .map(|it| &it.setting.name);
+    if variations
+        .iter()
+        .map(|it| &it.name)
+        .chain(edits)
+        .any(|it| it.rsplit('.').next() == Some("until"))
+    {
+        return;
+    }
+    let until = columns.iter().filter_map(|it| it.scenario.until).max();
+    for column in &mut *columns {
+        column.scenario.until = until;
+    }
+    for index in 0..unchanged.traffic.len() {
+        let until = columns
+            .iter()
+            .filter_map(|it| Some(it.scenario.traffic.get(index)?.until))
+            .max();
+        for client in columns
+            .iter_mut()
+            .filter_map(|it| it.scenario.traffic.get_mut(index))
+        {
+            client.until = until.unwrap_or(client.until);
+        }
+    }
+}
+
+/// Returns the name of a variation that a variant of the file would overrule.
+fn overruled<'v>(scenario: &ParsedScenario, variations: &'v [Variation]) -> Option<&'v str> {
+    let found = variations.iter().find(|variation| {
+        let mut own = variation
+            .settings()
+            .take(VARIANT_COUNT_MAX)
+            .filter_map(|it| ScenarioEdit::of_variant(&it.to_string(), scenario).ok());
+        own.any(|own| {
+            scenario
+                .variants
+                .iter()
+                .flat_map(|it| &it.edits)
+                .any(|it| it.overrules(&own))
+        })
+    });
+    found.map(|it| it.name.as_str())
 }
 
 /// None if there are none, or too many.

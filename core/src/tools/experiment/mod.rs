@@ -27,7 +27,8 @@ mod editor;
 pub use editor::{ExperimentEdit, ExperimentView, VariantView};
 
 pub use crate::run::report::variants::{
-    ExperimentResult, FactTopic, OutcomeCell, OutcomeFact, OutcomeRow, VariantOutcome,
+    CellOutcome, ExperimentResult, FactTopic, OutcomeCell, OutcomeFact, OutcomeGap, OutcomeRow,
+    RunPeriod, VariantOutcome,
 };
 
 use self::columns::ExperimentColumn;
@@ -36,6 +37,7 @@ use crate::base::mask::ValueMask;
 use crate::run::report::outcome::Outcome;
 use crate::run::report::problems::Problem;
 use crate::run::report::verdict::AssumptionKind;
+use crate::run::report::what_if::{AMENDMENTS, Cases, WhatIfCase};
 use crate::run::scenario::{ParsedScenario, VARIANT_COUNT_MAX};
 use crate::run::simulation::{Budget, Prepared, RunOptions, Simulation};
 use crate::state::context::Ties;
@@ -59,6 +61,7 @@ pub struct Experiment {
     budget: Budget,
     seed_count: usize,
     is_strict: bool,
+    shared_changes: Vec<String>,
 }
 
 impl Experiment {
@@ -91,7 +94,14 @@ impl Experiment {
     ) -> Result<Self, Invalid> {
         let columns = columns::varied(input, variations, &input.run_options(budget), mask)?;
         let title = columns.first().and_then(|it| it.scenario.title.clone());
-        Self::new(columns::question(variations).or(title), columns, budget)
+        Ok(Self {
+            shared_changes: input
+                .settings
+                .iter()
+                .map(|it| mask.text(&it.to_string()).into_owned())
+                .collect(),
+            ..Self::new(columns::question(variations).or(title), columns, budget)?
+        })
     }
 
     /// A scenario with the usual remedies for failed requests, as `swarmlab run --what-if`.
@@ -121,6 +131,7 @@ impl Experiment {
                 Outcome::with_simulation(&column.scenario, &prepared, &column.options(budget));
             let (outcome, simulation) = played.map_err(|it| column.invalid(it))?;
             column.note_gaps(&first, &simulation.swarm().kernel);
+            column.note_idle_changes(&simulation);
             let requests: u64 = outcome.traffic.iter().map(|it| it.counts.sent).sum();
             let tasks = simulation.swarm().kernel.store.task_count() as u64;
             work += outcome.events + requests / REQUESTS_PER_EVENT + tasks * TASK_WORK;
@@ -134,6 +145,7 @@ impl Experiment {
             budget,
             seed_count: usize::try_from((WORK_MAX / work).min(SEED_COUNT)).unwrap_or(0),
             is_strict: false,
+            shared_changes: Vec::new(),
         })
     }
 
@@ -158,6 +170,45 @@ impl Experiment {
             .map(|(it, _)| (it.name.as_str(), &it.scenario))
     }
 
+    /// The scenario and the options that repeat a run of a variant: its own, or the one with a further seed.
+    pub fn replay(
+        &self,
+        variant: &str,
+        seed: Option<u64>,
+    ) -> Option<(&ParsedScenario, RunOptions)> {
+        let (column, _) = self.columns.iter().find(|(it, _)| it.name == variant)?;
+        Some((
+            &column.scenario,
+            seed.map_or_else(
+                || column.options(self.budget),
+                |seed| self.drawn_options(column, seed),
+            ),
+        ))
+    }
+
+    fn drawn_options(&self, column: &ExperimentColumn, seed: u64) -> RunOptions {
+        RunOptions {
+            seed: Some(seed),
+            ties: (!column.scenario.fixes_ties).then_some(Ties::Seeded),
+            ..column.options(self.budget)
+        }
+    }
+
+    /// The requests and the updates in the own runs of [`Self::of_usual_changes`], without the clients that it has added.
+    pub fn usual_cases(&self) -> Cases {
+        let runs = AMENDMENTS.iter().zip(&self.columns).zip(&self.own);
+        let cases = runs.map(|(((change, _), (column, _)), (outcome, _))| WhatIfCase {
+            change,
+            traffic: if column.added_clients.is_empty() {
+                outcome.traffic.clone()
+            } else {
+                Vec::new()
+            },
+            updates: outcome.updates.clone(),
+        });
+        Cases(cases.collect())
+    }
+
     /// The number of runs.
     pub const fn run_count(&self) -> usize {
         self.columns.len() * (1 + self.seed_count)
@@ -169,11 +220,7 @@ impl Experiment {
         let (column, prepared) = &self.columns[index];
         let scenario = &column.scenario;
         let drawn = round.checked_sub(1).map(|offset| {
-            let options = RunOptions {
-                seed: Some(scenario.seed.wrapping_add(offset as u64)),
-                ties: (!scenario.fixes_ties).then_some(Ties::Seeded),
-                ..column.options(self.budget)
-            };
+            let options = self.drawn_options(column, scenario.seed.wrapping_add(offset as u64));
             Outcome::with_simulation(scenario, prepared, &options)
                 .expect("it has started with another seed")
         });
@@ -186,6 +233,16 @@ impl Experiment {
                 it.is_mistake() && matches!(it, Problem::Line(line) if line.failure.is_some())
             };
             verdict.add_problems(outcome.problems.iter().filter(is_mistake));
+        }
+        // Variants without their stack would all be alike.
+        if self
+            .columns
+            .iter()
+            .zip(&self.own)
+            .all(|((it, _), (outcome, _))| it.refused_stack(outcome).is_some())
+            && !self.is_strict
+        {
+            verdict.add_problems(column.refused_stack(outcome).filter(|it| !it.is_mistake()));
         }
         verdict.assume(
             AssumptionKind::Clients,
@@ -207,7 +264,14 @@ impl Experiment {
 
     /// The result of the first runs, in the order of their numbers.
     pub fn result(&self, played: &[VariantOutcome]) -> ExperimentResult {
-        ExperimentResult::of(self.question.clone(), played, self.columns.len())
+        let mut result = ExperimentResult::of(self.question.clone(), played, self.columns.len());
+        result.shared_changes.clone_from(&self.shared_changes);
+        for note in self.columns.iter().flat_map(|(it, _)| &it.notes) {
+            if !result.notes.contains(note) {
+                result.notes.push(note.clone());
+            }
+        }
+        result
     }
 
     /// Plays all runs, one after the other.

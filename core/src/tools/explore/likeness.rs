@@ -60,8 +60,8 @@ fn edit_flags(scenario: &ParsedScenario) -> impl Iterator<Item = String> {
         .overrides
         .specs
         .iter()
-        .map(|it| it.edit.forms(&it.service));
-    remedies.chain(what_ifs).map(|it| it.flags)
+        .filter_map(|it| it.update_flags.clone());
+    remedies.map(|it| it.flags).chain(what_ifs)
 }
 
 /// What a scenario cannot tell apart. `scaled` are the services whose slots matter to its operations.

@@ -17,6 +17,10 @@ use crate::base::collections::{BTreeMap, BTreeSet};
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "each is an independent fact about the command"
+)]
 pub struct CommandContext {
     /// The machine that the page names for it.
     pub node: Option<String>,

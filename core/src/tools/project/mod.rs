@@ -19,11 +19,13 @@ pub use review::{ReportSubject, StackReview};
 use crate::base::collections::{BTreeMap, FlatSet};
 use crate::base::diagnostic::Diagnostics;
 use crate::base::time::SimTime;
+use crate::base::time::{MINUTE, SECOND};
 use crate::docker::compose::{self, FileUse};
 use crate::run::report::mask::KnownValues;
 use crate::run::report::verdict::{Assumption, AssumptionKind, Verdict};
 use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::RunOptions;
+use crate::run::simulation::{RunLimit, Simulation};
 use crate::shell::{HostShells, absolute, directory, quoted};
 use crate::state::message::listed;
 use crate::tools::plan::{self, Deployment, PlanOptions, SettledCluster};
@@ -247,6 +249,23 @@ impl StackProject {
             .environment
             .extend(own.map(|(name, value)| (name.clone(), value.clone())));
         scenario
+    }
+
+    /// Ends a deployment with `docker service ls` once its tasks have started, so that a change without a time meets
+    /// running services. Tasks that keep failing get three minutes.
+    pub fn list_when_started(
+        deployment: &mut ParsedScenario,
+        options: &RunOptions,
+    ) -> Result<(), Diagnostics> {
+        let from = deployment.last_step_at();
+        let mut run = Simulation::start(
+            &deployment.edited(|it| (it.until, it.traffic) = (None, Vec::new())),
+            options,
+        )?;
+        run.run_while(RunLimit::until(from + 3 * MINUTE), |it| !it.is_settled());
+        let at = SimTime((run.moment().time.max(from).0 + 1).next_multiple_of(SECOND));
+        deployment.add_command(at, None, "docker service ls".to_owned());
+        Ok(())
     }
 
     /// What any answer about these files takes for granted.

@@ -6,6 +6,7 @@ use crate::base::ids::{NodeId, ServiceId};
 use crate::base::time::{MINUTE, SECOND, SimTime};
 use crate::run::report::stalls;
 use crate::run::scenario::Action;
+use crate::run::scenario::SHUTDOWN_NS;
 use crate::run::simulation::Simulation;
 use crate::shell::quoted;
 use crate::state::ca;
@@ -16,8 +17,6 @@ use crate::swarm::{ServiceStatus, Swarm};
 pub(crate) const PATIENCE_NS: u64 = 15 * MINUTE;
 /// How often an operator looks at a cluster that never comes to rest.
 const POLL_NS: u64 = SECOND;
-/// How long an engine has to shut down before its machine is off.
-const SHUTDOWN_NS: u64 = SECOND;
 
 /// A simulation that takes commands and faults: a branch of a search, a session, or a maintenance.
 pub(crate) trait SwarmOperator {

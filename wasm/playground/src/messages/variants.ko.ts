@@ -4,6 +4,7 @@ export const variants = new Map([
   ["2 replicas", "레플리카 2개"],
   ["stop-first", "먼저 중지 (stop-first)"],
   ["start-first", "먼저 시작 (start-first)"],
+  ["start-first, no check", "먼저 시작, 헬스 체크 없음"],
   ["1 manager", "매니저 1대"],
   ["3 managers", "매니저 3대"],
   ["4 managers", "매니저 4대"],

@@ -81,11 +81,13 @@ fn changes_updates(matches: &Matches) -> bool {
     matches.changed_family("update") || matches.changed_family("rollback")
 }
 
-fn mode(matches: &Matches) -> Result<ServiceMode, CommandOutput> {
-    const REPLICAS: &str = "replicas can only be used with replicated or replicated-job mode";
-    const MAX_PER_NODE: &str =
-        "replicas-max-per-node can only be used with replicated or replicated-job mode";
-    const CONCURRENT: &str = "max-concurrent can only be used with replicated-job mode";
+pub(super) const REPLICAS: &str =
+    "replicas can only be used with replicated or replicated-job mode";
+const MAX_PER_NODE: &str =
+    "replicas-max-per-node can only be used with replicated or replicated-job mode";
+pub(super) const CONCURRENT: &str = "max-concurrent can only be used with replicated-job mode";
+
+pub(super) fn mode(matches: &Matches) -> Result<ServiceMode, CommandOutput> {
     let refuse_if = |wrong: bool, message: &str| {
         if wrong {
             Err(CommandOutput::refused(message))

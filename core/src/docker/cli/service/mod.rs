@@ -2,6 +2,7 @@
 //!
 //! Upstream: docker/cli `cli/command/service`. `spec` has the flags that `create` and `update` share.
 
+mod change;
 mod create;
 mod inspect;
 mod logs;
@@ -13,6 +14,7 @@ mod scale;
 mod spec;
 mod update;
 
+pub(crate) use change::ServiceFlags;
 pub use create::ServiceCreate;
 pub use inspect::ServiceInspect;
 pub use logs::ServiceLogs;

@@ -14,7 +14,7 @@ use crate::base::time::SimTime;
 use crate::run::report::command_name::within_sentence;
 use crate::run::report::finding::{FindingKind, RatedFinding, SWARM};
 use crate::run::report::uptime::ServiceUptime;
-use crate::state::message::{CommandLine, Message, cause as message};
+use crate::state::message::{CommandLine, Message, cause as message, experiment};
 use crate::state::model::Service;
 use crate::swarm::cause_log::{CauseEntry, NodeSetback, ShutdownReason, SpecEvent};
 use crate::swarm::local_data::has_local_data;
@@ -86,6 +86,25 @@ impl<'s> CauseFinder<'s> {
     /// Returns what has become of the local data of a service. None if it has had none, or the log is not complete.
     pub(crate) fn data_fate(&self, service: &Service) -> Option<DataFate> {
         self.past_of_data(service)?.data_fate(service.id)
+    }
+
+    /// Explains a second container of a replica, if the managers gave up a task on a node that was only out of reach.
+    pub(crate) fn of_copies(&self, service: &Service) -> Option<Message> {
+        use NodeSetback::{CutOff, EngineKilled, Frozen, Stalled};
+        let past = self.past(self.swarm.kernel.now)?;
+        let mut tasks = past.services.get(&service.id)?.slots.values().flatten();
+        tasks.find_map(|life| {
+            let (at, ShutdownReason::NodeDown) = life.ran_at().and(life.unwanted())? else {
+                return None;
+            };
+            let setback =
+                past.setback_at(life.node, at, &[CutOff, EngineKilled, Frozen, Stalled])?;
+            Some(experiment::ran_on(
+                &past.task_name(life),
+                past.hostname(life.node),
+                reason(&self.shown(vec![setback]))?,
+            ))
+        })
     }
 
     fn past_of_data(&self, service: &Service) -> Option<&SwarmPast<'s>> {

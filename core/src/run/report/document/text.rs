@@ -13,7 +13,21 @@ const DETAIL: &str = "      ";
 pub fn text(document: &Document, width: usize) -> String {
     let mut text = String::new();
     wrap(&mut text, &document.title, "", "", width);
-    for part in document.written_parts() {
+    write_parts(&mut text, &mut document.written_parts(), "  ", width);
+    text.push('\n');
+    let mark = format!("{} ", document.verdict.mark());
+    wrap(&mut text, &document.headline, &mark, "  ", width);
+    text
+}
+
+/// Appends parts to a text. `margin` stands before the lines of tables.
+pub(crate) fn write_parts(
+    text: &mut String,
+    parts: &mut dyn Iterator<Item = &DocumentPart>,
+    margin: &str,
+    width: usize,
+) {
+    for part in parts {
         // A part follows its heading directly.
         if !text.ends_with(":\n") {
             text.push('\n');
@@ -22,9 +36,9 @@ pub fn text(document: &Document, width: usize) -> String {
             DocumentPart::Heading(heading) => {
                 let _ = writeln!(text, "{heading}:");
             }
-            DocumentPart::Paragraph(paragraph) => wrap(&mut text, paragraph, "", "", width),
-            DocumentPart::List(items) => items.iter().for_each(|item| list(&mut text, item, width)),
-            DocumentPart::Table(table) => text.push_str(&aligned(table)),
+            DocumentPart::Paragraph(paragraph) => wrap(text, paragraph, "", "", width),
+            DocumentPart::List(items) => items.iter().for_each(|item| list(text, item, width)),
+            DocumentPart::Table(table) => text.push_str(&aligned(table, margin)),
             DocumentPart::Commands(lines) => {
                 for line in lines {
                     let _ = writeln!(text, "  {line}");
@@ -34,10 +48,6 @@ pub fn text(document: &Document, width: usize) -> String {
             DocumentPart::Picture { .. } => {}
         }
     }
-    text.push('\n');
-    let mark = format!("{} ", document.verdict.mark());
-    wrap(&mut text, &document.headline, &mark, "  ", width);
-    text
 }
 
 fn list(text: &mut String, item: &ListItem, width: usize) {
@@ -60,7 +70,7 @@ pub fn wrapped(text: &str, indent: &str, width: usize) -> String {
 }
 
 /// Writes a paragraph, wrapped at words. Lines of their own stay apart.
-pub(crate) fn wrap(text: &mut String, paragraph: &str, first: &str, next: &str, width: usize) {
+fn wrap(text: &mut String, paragraph: &str, first: &str, next: &str, width: usize) {
     let mut indent = first;
     for line in paragraph.lines() {
         let mut column = indent.chars().count();
@@ -85,7 +95,7 @@ pub(crate) fn wrap(text: &mut String, paragraph: &str, first: &str, next: &str, 
     }
 }
 
-fn aligned(table: &Table) -> String {
+fn aligned(table: &Table, margin: &str) -> String {
     let titles: Vec<String> = table
         .columns
         .iter()
@@ -107,7 +117,7 @@ fn aligned(table: &Table) -> String {
                 write!(line, "  {cell:<width$}")
             };
         }
-        text.extend([line.trim_end(), "\n"]);
+        text.extend([line.replacen("  ", margin, 1).trim_end(), "\n"]);
     }
     text
 }

@@ -30,7 +30,7 @@ use crate::base::time::SimTime;
 use crate::state::message::Message;
 
 /// The name of the subject of findings about the whole swarm.
-pub(super) const SWARM: &str = "swarm";
+pub(crate) const SWARM: &str = "swarm";
 
 /// What a finding is about, under the name that the user has given it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]

@@ -43,8 +43,20 @@ impl KnownValues {
         for (name, value) in &scenario.environment {
             self.add_variable(name, value);
         }
-        let operations: Vec<Line> = scenario.operations.commands().map(Line::from).collect();
-        self.add_lines(scenario, &operations);
+        let flags = scenario
+            .overrides
+            .specs
+            .iter()
+            .filter_map(|it| it.update_flags.as_ref());
+        let updates =
+            flags.map(|it| Line::from(format!("docker service update {it} SERVICE").as_str()));
+        let lines: Vec<Line> = scenario
+            .operations
+            .commands()
+            .map(Line::from)
+            .chain(updates)
+            .collect();
+        self.add_lines(scenario, &lines);
         for name in scenario.variant_names() {
             self.keep(name);
         }

@@ -1,15 +1,15 @@
 //! The details of a fact that has no [chain of causes](crate::run::report::cause): counts and settings of its run.
 
-use crate::base::collections::FlatMap;
+use crate::base::collections::{FlatMap, StableSort as _};
 use crate::base::units::Duration;
 use crate::run::report::finding::RatedFinding;
 use crate::run::report::traffic::{RequestFailure, TrafficView};
-use crate::state::message::{Argument, Message, experiment as message};
+use crate::state::message::{Argument, Message, experiment as message, joined};
 use crate::state::model::{Service, UpdateOrder};
 use crate::state::registry::image_of;
 use crate::swarm::{ServiceStatus, Swarm};
 
-/// The commonest way in which requests have failed.
+/// The commonest ways in which requests have failed.
 pub(super) fn of_requests(clients: &[TrafficView]) -> Option<Message> {
     let mut sums: FlatMap<u8, RequestFailure> = FlatMap::new();
     for &one in clients.iter().flat_map(|it| &it.failures) {
@@ -18,9 +18,9 @@ pub(super) fn of_requests(clients: &[TrafficView]) -> Option<Message> {
             .or_insert_with(|| RequestFailure { count: 0, ..one });
         sum.count += one.count;
     }
-    sums.values()
-        .max_by_key(|it| it.count)
-        .map(|it| it.message())
+    let mut sums: Vec<RequestFailure> = sums.into_values().collect();
+    sums.order_by_key(|it| std::cmp::Reverse(it.count));
+    joined(sums.iter().take(3).map(|it| it.message()), message::causes)
 }
 
 /// The reason in a finding about a service, without its name and its counts, which the row has.
@@ -53,22 +53,11 @@ pub(super) fn of_update(swarm: &Swarm, service: &Service) -> Message {
     if own.map_or_else(of_image, |it| it != "NONE") {
         cause = message::with_health_check(cause);
     }
+    if config.delay_ns > 0 {
+        cause = message::with_update_delay(cause, Duration(config.delay_ns));
+    }
     match swarm.kernel.overrides.start_delay_ns {
         0 => cause,
         delay_ns => message::with_slow_image(cause, Duration(delay_ns)),
-    }
-}
-
-/// Why so many tasks are on `used` nodes.
-pub(super) fn of_placement(swarm: &Swarm, service: &Service, tasks: u64, used: u64) -> Message {
-    let (nodes, task) = (
-        swarm.eligible_nodes(service).count() as u64,
-        &service.spec.task,
-    );
-    let is_free = task.placement.preferences.is_empty() && task.resources.reservations.is_empty();
-    if is_free && used < nodes.min(tasks) && ServiceStatus::of(swarm, service).running == tasks {
-        message::not_rebalanced(nodes)
-    } else {
-        message::eligible(tasks, nodes)
     }
 }

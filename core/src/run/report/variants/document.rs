@@ -1,18 +1,19 @@
-//! Variants side by side as a document: the table first, then the causes and the odds.
+//! Variants side by side as a document: the table first, then the strips and the causes.
 
 use std::fmt;
 use std::iter::once;
 
-use super::{ExperimentResult, OutcomeCell, OutcomeRow, VariantOutcome};
-use crate::run::report::document::{
-    self, Document, DocumentPart, ListItem, Rating, Table, TestCase,
-};
+use super::{ExperimentResult, FactTopic, OutcomeGap, OutcomeRow, VariantOutcome, strip, table};
+use crate::run::report::document::{self, Document, DocumentPart, ListItem, Rating, TestCase};
+use crate::shell::quoted;
 use crate::state::message::listed;
 
 /// A document has at most so many rows. The data has all.
-const ROW_COUNT_MAX: usize = 16;
+pub(super) const ROW_COUNT_MAX: usize = 16;
 /// The width of a table, and of the text that `Display` writes.
 const WIDTH: usize = 100;
+/// The headline has at most so many answers, and the document so many commands.
+const ANSWER_COUNT_MAX: usize = 4;
 
 impl ExperimentResult {
     /// The result for people, in any [format](document).
@@ -20,15 +21,16 @@ impl ExperimentResult {
         self.verdict.sign(self.with_parts(self.parts()))
     }
 
-    /// The same with only the rows that differ, and what has failed or is not known.
+    /// The result with only the rows that differ or are bad news, and what has failed or is not known.
     pub fn brief_document(&self) -> Document {
-        let rows = self.shown_rows();
-        let mut document =
-            self.with_parts(self.tables(&rows[..rows.partition_point(|it| it.differs)]));
+        let rows = self
+            .shown_rows()
+            .filter(|it| it.gap >= OutcomeGap::Small || it.has_bad_news());
+        let mut document = self.with_parts(self.tables(&rows.cloned().collect::<Vec<_>>()));
         let mut verdict = self.verdict.clone();
         let kinds: Vec<String> = verdict.assumed.drain(..).map(|it| it.kind).collect();
         if !kinds.is_empty() {
-            document.headline = format!("{} Assumed: {}.", document.headline, kinds.join(", "));
+            document.headline = format!("{}\nAssumed: {}.", document.headline, kinds.join(", "));
         }
         verdict.sign(document)
     }
@@ -39,6 +41,19 @@ impl ExperimentResult {
             .failed
             .iter()
             .map(|it| ListItem::judged(Rating::Bad, it));
+        if !self.shared_changes.is_empty() {
+            parts.insert(
+                0,
+                DocumentPart::Paragraph(format!(
+                    "All variants have {}.",
+                    self.shared_changes.join(", ")
+                )),
+            );
+        }
+        parts.extend(titled(
+            "Notes",
+            self.notes.iter().map(ListItem::new).collect(),
+        ));
         parts.extend(titled("Problems", failed.collect()));
         Document {
             title: self
@@ -46,7 +61,11 @@ impl ExperimentResult {
                 .clone()
                 .unwrap_or_else(|| "What if?".to_owned()),
             headline: self.headline(),
-            verdict: Rating::Good,
+            verdict: if self.variants.iter().any(|it| it.is_bad) {
+                Rating::Warning
+            } else {
+                Rating::Good
+            },
             parts,
             cases: self
                 .variants
@@ -59,15 +78,12 @@ impl ExperimentResult {
 
     /// A test report has no tables, so each row that differs is a case with a warning.
     fn differences(&self) -> impl Iterator<Item = TestCase> {
-        self.shown_rows().iter().filter(|it| it.differs).map(|row| {
-            let cells =
-                row.cells
-                    .iter()
-                    .zip(&self.variants)
-                    .map(|(cell, variant)| match &cell.chance {
-                        Some(chance) => format!("{}: {} ({chance})", variant.name, cell.value),
-                        None => format!("{}: {}", variant.name, cell.value),
-                    });
+        self.shown_rows().filter(|it| it.differs).map(|row| {
+            let cells = row
+                .cells
+                .iter()
+                .zip(&self.variants)
+                .map(|(cell, variant)| format!("{}: {}", variant.name, cell.lines().join(" ")));
             let lines: Vec<String> = cells
                 .chain(row.cause.iter().map(ToString::to_string))
                 .collect();
@@ -80,25 +96,38 @@ impl ExperimentResult {
         })
     }
 
-    fn shown_rows(&self) -> &[OutcomeRow] {
-        &self.rows[..self.rows.len().min(ROW_COUNT_MAX)]
+    /// An expectation that fails in every variant alike is among the problems if it counts.
+    fn worthy_rows(&self) -> impl Iterator<Item = &OutcomeRow> {
+        self.rows.iter().filter(|it| {
+            it.topic != FactTopic::Expectation || it.differs || it.cells[0].outcomes.len() > 1
+        })
     }
 
-    /// A column for each variant; or a line for each, if that takes fewer tables.
+    fn shown_rows(&self) -> impl Iterator<Item = &OutcomeRow> {
+        self.worthy_rows().take(ROW_COUNT_MAX)
+    }
+
+    /// A column for each variant; or a line for each, if that takes half as many tables.
     fn tables(&self, rows: &[OutcomeRow]) -> Vec<DocumentPart> {
         if rows.is_empty() {
             return Vec::new();
         }
-        let lines = self.lines(rows);
-        let turned =
-            (0..lines[0].len()).map(|column| lines.iter().map(|it| it[column].clone()).collect());
-        let (upright, turned) = (split(&lines), split(&turned.collect::<Vec<_>>()));
-        let mut parts = if turned.len() < upright.len() {
+        let names: Vec<String> = self.variants.iter().map(|it| it.name.clone()).collect();
+        let upright = table::by_column(rows, &names, WIDTH);
+        let turned = table::by_line(
+            rows,
+            once(String::new())
+                .chain(names)
+                .map(|it| vec![it])
+                .collect(),
+            WIDTH,
+        );
+        let mut parts = if turned.len() * 2 <= upright.len() {
             turned
         } else {
             upright
         };
-        let (shown, all) = (rows.len(), self.rows.len());
+        let (shown, all) = (rows.len(), self.worthy_rows().count());
         if shown == ROW_COUNT_MAX && shown < all {
             parts.push(DocumentPart::Paragraph(format!(
                 "These are {shown} of {all} rows; `--format json` has all."
@@ -107,39 +136,26 @@ impl ExperimentResult {
         parts
     }
 
-    /// The table, the causes and the odds, to be a part of another document.
+    /// The table, the strips and the causes, to be a part of another document.
     pub fn parts(&self) -> Vec<DocumentPart> {
-        let rows = self.shown_rows();
+        let rows = &self.shown_rows().cloned().collect::<Vec<_>>();
         let mut parts = self.tables(rows);
-        // One chain can explain several rows.
-        let mut told = Vec::new();
-        let causes = rows
+        let periods = self
+            .variants
             .iter()
-            .flat_map(|row| row.causes.iter().map(move |it| (row, it)))
-            .filter_map(|(row, cause)| {
-                let is_new = cause.chain.is_none() || !told.contains(&cause);
-                told.push(cause);
-                let parts = cause.chain.iter().flat_map(|it| it.part_lines());
-                is_new.then(|| {
-                    ListItem::new(format!("{} — {}", row.title, cause.headline())).with(parts)
-                })
-            });
-        parts.extend(titled("Why", causes.collect()));
-        let odds = rows.iter().flat_map(|row| {
-            row.cells
-                .iter()
-                .zip(&self.variants)
-                .filter_map(|(cell, variant)| {
-                    let (title, name, chance) = (&row.title, &variant.name, cell.chance.as_ref()?);
-                    let value = if cell.same_runs < self.runs {
-                        format!("{} ", cell.value)
-                    } else {
-                        String::new()
-                    };
-                    Some(ListItem::new(format!("{title} — {name}: {value}{chance}")))
-                })
-        });
-        parts.extend(titled("* By chance", odds.collect()));
+            .zip(&self.usual_periods)
+            .map(|(it, (periods, end))| (it.name.as_str(), &periods[..], *end));
+        let heading = if self.runs == 0 {
+            "Over time"
+        } else {
+            "Over time, in a usual run"
+        };
+        parts.extend(verbatim(
+            heading,
+            strip::lines(&periods.collect::<Vec<_>>()),
+        ));
+        parts.extend(titled("Why", causes(rows)));
+        parts.extend(verbatim("To play such a run", self.replays()));
         let changed = self.variants.iter().filter(|it| !it.machines.is_empty());
         let machines =
             changed.map(|it| ListItem::new(format!("{}: {}", it.name, listed(&it.machines))));
@@ -147,23 +163,40 @@ impl ExperimentResult {
         parts
     }
 
-    /// The names of the variants, and then each row.
-    fn lines(&self, rows: &[OutcomeRow]) -> Vec<Vec<String>> {
-        let names = self.variants.iter().map(|it| it.name.clone());
-        let cell = |it: &OutcomeCell| {
-            format!(
-                "{}{}",
-                it.value,
-                if it.chance.is_some() { " *" } else { "" }
-            )
+    /// The rows that differ and their causes, to be a part of another report.
+    pub(crate) fn differing_parts(&self) -> Vec<DocumentPart> {
+        let rows: Vec<OutcomeRow> = self
+            .shown_rows()
+            .filter(|it| it.gap >= OutcomeGap::Small)
+            .cloned()
+            .collect();
+        [self.tables(&rows), titled("Why", causes(&rows))].concat()
+    }
+
+    /// Returns a command for each frequent bad outcome that depends on chance.
+    fn replays(&self) -> Vec<String> {
+        let Some(command) = &self.command else {
+            return Vec::new();
         };
-        let rows = rows.iter().map(|row| {
-            once(row.title.to_string())
-                .chain(row.cells.iter().map(cell))
-                .collect()
-        });
-        once(once(String::new()).chain(names).collect())
-            .chain(rows)
+        let mut runs: Vec<(String, String)> = Vec::new();
+        for row in self.shown_rows().filter(|it| it.topic != FactTopic::Fewest) {
+            for (cell, variant) in row.cells.iter().zip(&self.variants) {
+                for outcome in cell
+                    .frequent_bad()
+                    .filter(|_| cell.outcomes.len() > 1 || !cell.is_bad)
+                {
+                    let run = outcome.seed.map_or_else(
+                        || variant.name.clone(),
+                        |seed| format!("{}#{seed}", variant.name),
+                    );
+                    if runs.iter().all(|(known, _)| *known != run) {
+                        runs.push((run, format!("# {}: {}", row.title, outcome.value)));
+                    }
+                }
+            }
+        }
+        let runs = runs.into_iter().take(ANSWER_COUNT_MAX);
+        runs.flat_map(|(run, comment)| [comment, format!("{command} --replay {}", quoted(&run))])
             .collect()
     }
 
@@ -173,28 +206,61 @@ impl ExperimentResult {
             .iter()
             .filter(|it| !it.failed.is_empty())
             .count();
-        let result = match (failed, self.rows.iter().filter(|it| it.differs).count()) {
-            (0, 0) => "Nothing differs".to_owned(),
-            (0, 1) => "1 outcome differs".to_owned(),
-            (0, count) => format!("{count} outcomes differ"),
+        let result = match failed {
+            0 => OutcomeRow::summary(&self.rows),
             _ => format!("{failed} of {} variants fail", self.variants.len()),
         };
-        let has_odds = self
-            .rows
-            .iter()
-            .flat_map(|it| &it.cells)
-            .any(|it| it.chance.is_some());
-        match self.runs {
-            0 => format!(
-                "{result}. Each variant was played once: a real swarm may decide otherwise."
+        let mut lines = vec![match self.runs {
+            0 | 1 => format!(
+                "{result}. The table has one run of each variant: a real swarm may decide otherwise."
             ),
-            1 => format!(
-                "{result}. Each variant was played only twice: a real swarm may decide otherwise."
-            ),
-            runs if has_odds => {
-                format!("{result}. In {runs} more runs, only cells with * change.")
+            runs => format!("{result} in {runs} runs of each variant."),
+        }];
+        let mut answers: Vec<(Vec<&str>, String)> = Vec::new();
+        for variant in self.variants.iter().filter(|it| it.is_bad) {
+            let answer = variant.answer.to_string();
+            match answers.iter_mut().find(|(_, known)| *known == answer) {
+                Some((names, _)) => names.push(&variant.name),
+                None => answers.push((vec![&variant.name], answer)),
             }
-            runs => format!("{result}. In {runs} more runs, no cell changes."),
+        }
+        lines.extend(
+            answers
+                .iter()
+                .take(ANSWER_COUNT_MAX)
+                .map(|(names, answer)| {
+                    let names = if names.len() == self.variants.len() {
+                        "every variant".to_owned()
+                    } else {
+                        listed(names)
+                    };
+                    format!("{names} — {answer}.")
+                }),
+        );
+        lines.extend(
+            (answers.len() > ANSWER_COUNT_MAX)
+                .then(|| "The table has more bad outcomes.".to_owned()),
+        );
+        lines.join("\n")
+    }
+}
+
+impl OutcomeRow {
+    /// Says how much some rows differ, as a sentence without its full stop.
+    pub(crate) fn summary(rows: &[Self]) -> String {
+        let count = |gap| rows.iter().filter(|it| it.gap == gap).count();
+        let differ = |count| match count {
+            1 => "1 outcome differs".to_owned(),
+            count => format!("{count} outcomes differ"),
+        };
+        match (count(OutcomeGap::Clear), count(OutcomeGap::Small)) {
+            (0, 0) if count(OutcomeGap::Chance) > 0 => {
+                "The variants differ no more than chance explains".to_owned()
+            }
+            (0, 0) => "Nothing differs".to_owned(),
+            (0, small) => format!("{} by a small amount", differ(small)),
+            (clear, 0) if count(OutcomeGap::Chance) == 0 => differ(clear),
+            (clear, _) => format!("{} clearly", differ(clear)),
         }
     }
 }
@@ -205,33 +271,46 @@ impl fmt::Display for ExperimentResult {
     }
 }
 
-/// Tables that each have the first column, and as many others as fit: at least two. The first line has the headings.
-fn split(lines: &[Vec<String>]) -> Vec<DocumentPart> {
-    let width = |column: usize| {
-        2 + lines
-            .iter()
-            .map(|it| it[column].chars().count())
-            .max()
-            .unwrap_or(0)
-    };
-    let (mut tables, mut first, count) = (Vec::new(), 1, lines[0].len());
-    while first < count {
-        let fits = |&end: &usize| once(0).chain(first..end).map(width).sum::<usize>() <= WIDTH;
-        let end = (first + 2..=count)
-            .take_while(fits)
-            .last()
-            .unwrap_or(count.min(first + 2));
-        let part = |line: &Vec<String>| [&line[..1], &line[first..end]].concat();
-        tables.push(DocumentPart::Table(Table {
-            columns: part(&lines[0]).into_iter().map(|it| (it, false)).collect(),
-            rows: lines[1..].iter().map(part).collect(),
-        }));
-        first = end;
+fn causes(rows: &[OutcomeRow]) -> Vec<ListItem> {
+    let (mut items, mut told) = (Vec::new(), Vec::new());
+    let has_worse = rows
+        .iter()
+        .any(|it| it.topic != FactTopic::Fewest && !it.causes.is_empty());
+    for row in rows
+        .iter()
+        .filter(|it| it.topic != FactTopic::Fewest || !has_worse)
+    {
+        for cause in &row.causes {
+            // One chain can explain several rows.
+            let (headline, chain) = (cause.headline(), &cause.outcome.chain);
+            if chain.is_none() || !told.contains(&headline) {
+                let seen = if row.topic == FactTopic::Expectation {
+                    ", but seen"
+                } else {
+                    ""
+                };
+                items.push(
+                    ListItem::new(format!("{}{seen} — {headline}", row.title))
+                        .with(chain.iter().flat_map(|it| it.part_lines())),
+                );
+                told.push(headline);
+            }
+        }
     }
-    tables
+    items
 }
 
-fn titled(heading: &str, items: Vec<ListItem>) -> Vec<DocumentPart> {
+fn verbatim(heading: &str, lines: Vec<String>) -> Vec<DocumentPart> {
+    if lines.is_empty() {
+        return Vec::new();
+    }
+    vec![
+        DocumentPart::Heading(heading.to_owned()),
+        DocumentPart::Commands(lines),
+    ]
+}
+
+pub(crate) fn titled(heading: &str, items: Vec<ListItem>) -> Vec<DocumentPart> {
     if items.is_empty() {
         return Vec::new();
     }

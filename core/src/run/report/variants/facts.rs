@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
-use super::details;
+use super::{details, placement};
 use crate::base::collections::{CollectTree as _, FlatMap, FlatSet, StableSort as _};
-use crate::base::time::{SimTime, briefly};
+use crate::base::time::{SECOND, SimTime, briefly};
 use crate::base::units::Duration;
 use crate::run::report::cause::{CauseChain, CauseFinder, ChainIndex, DataFate, EffectKind};
 use crate::run::report::command_name::shortened;
@@ -16,12 +16,12 @@ use crate::run::report::traffic::TrafficView;
 use crate::run::report::uptime::ServiceUptime;
 use crate::run::scenario::{Action, Scenario};
 use crate::run::simulation::{ExpectationOutcome, Simulation};
-use crate::state::message::{Message, compare, experiment as message, finding};
-use crate::state::model::{Service, ServiceMode, TaskState};
+use crate::state::message::{Argument, Message, compare, experiment as message, finding};
+use crate::state::model::Service;
 use crate::swarm::ServiceStatus;
 
 /// What a fact is about, the most important first.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
@@ -56,6 +56,10 @@ pub enum FactTopic {
     Expectation,
     /// How many nanoseconds it took until a service was first available.
     Start,
+    /// In how many zones a service runs at the end.
+    Zones,
+    /// For how many nanoseconds a service had fewer available tasks than before.
+    Shortage,
 }
 
 /// One thing that has become of a variant.
@@ -82,11 +86,17 @@ pub struct OutcomeFact {
     pub chain: Option<Arc<CauseChain>>,
     /// Tells apart the steps with one command, and the expectations with one claim.
     #[serde(skip)]
-    pub(super) place: u64,
+    pub(crate) place: u64,
+    /// A placement without the names of its nodes or zones.
+    #[serde(skip)]
+    pub(crate) shape: Option<Message>,
+    /// Whether a service ends with just the number of tasks that it has always wanted.
+    #[serde(skip)]
+    pub(crate) is_as_created: bool,
 }
 
 impl OutcomeFact {
-    fn new(topic: FactTopic, subject: &str, title: Message, value: Message) -> Self {
+    pub(crate) fn new(topic: FactTopic, subject: &str, title: Message, value: Message) -> Self {
         Self {
             topic,
             subject: subject.to_owned(),
@@ -97,6 +107,8 @@ impl OutcomeFact {
             cause: None,
             chain: None,
             place: 0,
+            shape: None,
+            is_as_created: false,
         }
     }
 
@@ -116,6 +128,19 @@ impl OutcomeFact {
             cause: chain.as_ref().map(|it| it.summary()).or(self.cause),
             chain,
             ..self
+        }
+    }
+
+    /// Returns its amount, with a time rounded as its value has it.
+    pub(crate) fn stated_amount(&self) -> u64 {
+        let is_time = self
+            .value
+            .args()
+            .any(|(_, it)| matches!(it, Argument::Duration(_)));
+        if is_time {
+            briefly(self.amount)
+        } else {
+            self.amount
         }
     }
 
@@ -183,10 +208,21 @@ pub(super) fn of(
             );
             source.replicas(uptime);
         }
-        source.end(service);
+        source.end(service, uptime.get(&service.id).copied());
         source.update(service);
         source.data(service, &finder);
     }
+    let removed = namesakes
+        .keys()
+        .filter(|it| !simulation.swarm().kernel.store.has_service_named(it));
+    source.facts.extend(removed.map(|name| {
+        OutcomeFact::new(
+            FactTopic::Tasks,
+            name,
+            message::tasks_of(name),
+            message::removed(),
+        )
+    }));
     source.expectations(outcome);
     let FactSource {
         untold, mut facts, ..
@@ -204,7 +240,15 @@ pub(super) fn of(
         );
         OutcomeFact {
             place: kind as u64,
-            ..fact.bad(message::yes(), 0, Some(finding.message.clone()))
+            ..fact.bad(
+                if kind == FindingKind::Pitfall {
+                    message::yes()
+                } else {
+                    compare::value(kind.as_str())
+                },
+                0,
+                Some(finding.message.clone()),
+            )
         }
     }));
     facts.order_by_key(|it| it.topic);
@@ -353,6 +397,13 @@ impl<'r> FactSource<'r> {
                     _ if stays_down => message::stays_down(),
                     1 if last.until_ns.is_none() => message::down_at_end(lasting(down_ns)),
                     1 => message::down_for(lasting(down_ns)),
+                    _ if has(FindingKind::Loop)
+                        && last
+                            .until_ns
+                            .is_none_or(|it| self.simulation.moment().time < it + LOOP_NS) =>
+                    {
+                        message::down_in_loop()
+                    }
                     count => message::down_often(count as u64, lasting(down_ns)),
                 };
                 let is_meant = |it: &CauseChain| {
@@ -399,14 +450,31 @@ impl<'r> FactSource<'r> {
                 .bad(value, lowest.available, None)
                 .because(self.chains.longest(name, &is_lowest));
         }
-        self.facts.extend([start, fewest]);
+        let shortage = OutcomeFact::new(
+            FactTopic::Shortage,
+            name,
+            message::shortage_of(name),
+            compare::duration(lasting(uptime.short_ns)),
+        );
+        self.facts.extend([
+            start,
+            fewest,
+            OutcomeFact {
+                amount: uptime.short_ns,
+                ..shortage
+            },
+        ]);
     }
 
-    fn end(&mut self, service: &'r Service) {
+    fn end(&mut self, service: &'r Service, uptime: Option<&ServiceUptime>) {
         let (name, swarm) = (service.name(), self.simulation.swarm());
         let status = ServiceStatus::of(swarm, service);
         let (count, short) = (
-            status.present().min(status.wanted),
+            status.present().min(if status.is_job {
+                status.wanted
+            } else {
+                u64::MAX
+            }),
             self.take(&SHORTAGES, name),
         );
         let value = if status.is_job {
@@ -420,15 +488,17 @@ impl<'r> FactSource<'r> {
             message::tasks_of(name),
             value(count, status.wanted),
         );
-        let asked = (count == status.wanted).then(|| match service.spec.mode {
-            ServiceMode::Global => message::eligible(count, count),
-            _ => message::wanted(count),
-        });
         self.facts.push(
             OutcomeFact {
                 amount: count,
                 is_bad: short.is_some(),
-                cause: short.map(details::of_finding).or(asked),
+                is_as_created: uptime.is_some_and(|it| {
+                    it.series
+                        .iter()
+                        .skip_while(|it| it.desired == 0)
+                        .all(|it| it.desired == count)
+                }),
+                cause: short.map(details::of_finding),
                 ..fact
             }
             .because(
@@ -437,27 +507,8 @@ impl<'r> FactSource<'r> {
                     .and_then(|it| it.cause.clone()),
             ),
         );
-        let tasks = swarm.kernel.store.tasks_of_service(service.id);
-        let running = tasks.filter(|it| {
-            it.is_wanted() && it.status.state == TaskState::Running && swarm.is_alive(it)
-        });
-        let node_count = running.map(|it| it.node_id).collect::<FlatSet<_>>().len() as u64;
         if !status.is_job {
-            self.facts.push(OutcomeFact {
-                amount: node_count,
-                cause: Some(details::of_placement(
-                    swarm,
-                    service,
-                    status.wanted,
-                    node_count,
-                )),
-                ..OutcomeFact::new(
-                    FactTopic::Nodes,
-                    name,
-                    message::nodes_of(name),
-                    message::on_nodes(node_count),
-                )
-            });
+            self.facts.extend(placement::facts(swarm, service));
         }
     }
 
@@ -484,7 +535,9 @@ impl<'r> FactSource<'r> {
             let mut fact = fact
                 .bad(value, 0, Some(detail.clone()))
                 .because(found.cause.clone());
-            if found.kind == FindingKind::UpdateStuck && fact.chain.is_some() {
+            if found.kind == FindingKind::UpdateStuck
+                && fact.chain.as_ref().is_some_and(|it| it.blames_node)
+            {
                 // The finding says why the update does not get over it.
                 fact.cause = fact.cause.map(|it| message::causes(it, detail));
             }
@@ -549,15 +602,28 @@ impl<'r> FactSource<'r> {
                 message::copies_of(name),
                 value.clone(),
             );
-            self.facts
-                .push(fact.bad(value, it.lasting_ns, Some(it.message.clone())));
+            self.facts.push(
+                fact.bad(
+                    value,
+                    it.lasting_ns,
+                    finder
+                        .of_copies(service)
+                        .or_else(|| Some(it.message.clone())),
+                ),
+            );
         }
     }
 
     fn expectations(&mut self, outcome: &Outcome) {
         let mut counts: FlatMap<&str, u64> = FlatMap::new();
+        let totals =
+            placement::counted(&mut outcome.expectations.iter().map(|it| it.claim.as_str()));
         for one in &outcome.expectations {
-            let title = message::expected(one.message.clone());
+            let title = if totals[one.claim.as_str()] > 1 {
+                message::expected_in(one.message.clone(), one.line.into())
+            } else {
+                message::expected(one.message.clone())
+            };
             let mut fact =
                 OutcomeFact::new(FactTopic::Expectation, &one.claim, title, message::holds());
             let count = counts.entry(&one.claim).or_default();
@@ -591,12 +657,15 @@ fn unavailable_ns(services: &[&ServiceUptime], now: SimTime) -> u64 {
     total_ns + covered.map_or(0, |until| now.since(until))
 }
 
+/// A restart loop still causes outages if the last one is no older than this.
+const LOOP_NS: u64 = 10 * SECOND;
+
 const SHORTAGES: [FindingKind; 3] = [
     FindingKind::Loop,
     FindingKind::RestartsUsedUp,
     FindingKind::Short,
 ];
 
-fn lasting(duration_ns: u64) -> Duration {
+pub(super) fn lasting(duration_ns: u64) -> Duration {
     Duration(briefly(duration_ns))
 }

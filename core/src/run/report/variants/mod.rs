@@ -1,21 +1,35 @@
 //! The outcomes of variants, side by side: of an experiment, a sweep, a comparison or `--what-if`.
 //!
 //! A [`VariantOutcome`] is one run as a list of `facts`, each with its chain of causes or other `details`.
-//! `rows` puts several beside each other, and `document` writes the [`ExperimentResult`].
+//! `sample` groups the runs of a variant and has the rule of equality. `cell` and `rows` put variants beside each other,
+//! `causes` and `answer` choose what to say, and `document` writes the [`ExperimentResult`] with a `table` and a `strip`.
 
+mod answer;
+mod causes;
+mod cell;
 mod details;
 mod document;
 mod facts;
+mod placement;
 mod rows;
+mod sample;
+mod strip;
+pub(crate) mod table;
 
 use serde::Serialize;
 
+pub use cell::{CellOutcome, OutcomeCell};
+pub(crate) use document::titled;
 pub use facts::{FactTopic, OutcomeFact};
-pub use rows::{OutcomeCell, OutcomeRow};
+pub use rows::OutcomeRow;
+pub(crate) use rows::VariantRuns;
+pub use sample::OutcomeGap;
+pub use strip::RunPeriod;
 
 use super::outcome::Outcome;
 use super::verdict::{Assumption, Verdict};
 use crate::base::kernel::Fingerprint;
+use crate::base::time::SimTime;
 use crate::run::scenario::Scenario;
 use crate::run::simulation::Simulation;
 use crate::state::message::{Message, experiment as message};
@@ -45,6 +59,13 @@ pub struct VariantOutcome {
     pub assumed: Vec<Assumption>,
     /// Identifies everything that happened.
     pub fingerprint: Fingerprint,
+    /// The seed of the run.
+    pub seed: u64,
+    /// When services were down or short of replicas, the quorum was lost, and updates went on.
+    pub periods: Vec<RunPeriod>,
+    /// Up to when these are known: for ever, if nothing was left to happen.
+    #[serde(skip)]
+    pub(crate) known_until: SimTime,
 }
 
 impl VariantOutcome {
@@ -73,6 +94,13 @@ impl VariantOutcome {
             cut_short: [&verdict.cut_short[..], &verdict.unfollowed].concat(),
             assumed: verdict.assumed.clone(),
             fingerprint: outcome.fingerprint,
+            seed: simulation.swarm().kernel.settings.seed,
+            known_until: if simulation.is_settled() {
+                SimTime::MAX
+            } else {
+                outcome.ended_at_ns
+            },
+            periods: strip::periods(simulation.swarm(), outcome),
             facts,
         }
     }
@@ -100,6 +128,16 @@ pub struct ExperimentResult {
     pub runs: usize,
     /// It passes if no variant has failed. Each of its lines begins with the name of a variant.
     pub verdict: Verdict,
+    /// The changes that all variants have.
+    pub shared_changes: Vec<String>,
+    /// The changes that have had no effect, and the variants that were left out.
+    pub notes: Vec<String>,
+    /// The command line that has asked the question. With it, a document says how to replay frequent bad outcomes.
+    #[serde(skip)]
+    pub command: Option<String>,
+    /// For each variant, the periods of a run with its usual outcomes.
+    #[serde(skip)]
+    usual_periods: Vec<(Vec<RunPeriod>, SimTime)>,
 }
 
 impl ExperimentResult {
@@ -107,16 +145,26 @@ impl ExperimentResult {
     pub(crate) fn of(question: Option<String>, played: &[VariantOutcome], count: usize) -> Self {
         let (own, drawn) = played.split_at(count.min(played.len()));
         let runs = drawn.len().checked_div(count).unwrap_or(0);
-        let rows = rows::of(own, &drawn[..runs * count]);
+        let drawn = &drawn[..runs * count];
+        let rows = OutcomeRow::shown(&all_rows(own, drawn));
+        let usual = own
+            .iter()
+            .enumerate()
+            .map(|(column, own)| most_usual(&rows, column, own, drawn))
+            .map(|it| (it.periods.clone(), it.known_until));
         let mut variants = own.to_vec();
         for (index, variant) in variants.iter_mut().enumerate() {
-            if let Some(answer) = rows::answer(&rows, index, runs) {
+            if let Some(answer) = answer::of(&rows, index) {
                 (variant.answer, variant.is_bad) = answer;
             }
         }
         Self {
             question,
-            verdict: verdict(&variants, &drawn[..runs * count], &rows),
+            verdict: verdict(&variants, drawn, &rows),
+            usual_periods: usual.collect(),
+            shared_changes: Vec::new(),
+            notes: Vec::new(),
+            command: None,
             variants,
             rows,
             runs,
@@ -127,6 +175,51 @@ impl ExperimentResult {
     pub fn variant(&self, name: &str) -> Option<&VariantOutcome> {
         self.variants.iter().find(|it| it.name == name)
     }
+}
+
+/// Returns a row for each fact. `drawn` has rounds of runs, each with one run of every variant.
+pub(crate) fn all_rows(own: &[VariantOutcome], drawn: &[VariantOutcome]) -> Vec<OutcomeRow> {
+    let variants = own.iter().enumerate().map(|(column, variant)| VariantRuns {
+        name: &variant.name,
+        own: variant.facts.iter().collect(),
+        drawn: drawn
+            .iter()
+            .skip(column)
+            .step_by(own.len())
+            .map(|it| (it.seed, it.facts.iter().collect()))
+            .collect(),
+    });
+    OutcomeRow::all(&variants.collect::<Vec<_>>())
+}
+
+/// Returns the first run of a variant that has its usual outcome in the most important rows.
+fn most_usual<'r>(
+    rows: &[OutcomeRow],
+    column: usize,
+    own: &'r VariantOutcome,
+    drawn: &'r [VariantOutcome],
+) -> &'r VariantOutcome {
+    let runs = [own].into_iter().chain(
+        drawn
+            .iter()
+            .skip(column)
+            .step_by(rows.first().map_or(1, |it| it.cells.len())),
+    );
+    let departures = |run: &&VariantOutcome| -> Vec<bool> {
+        let rows = rows
+            .iter()
+            .filter(|it| it.topic != FactTopic::Requests)
+            .take(document::ROW_COUNT_MAX);
+        rows.map(|row| {
+            let usual = row.cells[column].usual();
+            run.fact(row.topic, &row.subject)
+                .map_or(!usual.is_absent, |it| {
+                    it.is_bad != usual.is_bad || !(usual.least..=usual.most).contains(&it.amount)
+                })
+        })
+        .collect()
+    };
+    runs.min_by_key(departures).unwrap_or(own)
 }
 
 /// `drawn` has rounds of runs with other seeds. They do not decide it, but it says where they would have.

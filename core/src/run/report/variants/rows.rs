@@ -1,25 +1,18 @@
-//! Puts the facts of several variants into rows: which differ, why, and what other seeds make of them.
+//! Puts the facts of several variants into rows, and chooses the rows that are worth showing.
 
-use std::sync::Arc;
+use std::cmp::Reverse;
 
 use serde::Serialize;
 
-use super::{FactTopic, OutcomeFact, VariantOutcome};
-use crate::base::collections::{CollectTree as _, FlatMap, StableSort as _};
+use super::causes::{self, VariantCause};
+use super::sample::{self, FactSample, OutcomeGap};
+use super::{CellOutcome, FactTopic, OutcomeCell, OutcomeFact};
+use crate::base::collections::{FlatMap, StableSort as _};
 use crate::base::time::SECOND;
-use crate::run::report::cause::CauseChain;
-use crate::state::message::{Argument, Message, compare, experiment as message, joined};
+use crate::state::message::{Message, experiment as message, joined};
 
-/// Durations and numbers of requests are alike if they differ by at most the smaller one divided by this. Response
-/// times are only known to a sixteenth, and chance decides which task gets a request.
-const TOLERANCE_PART: u64 = 8;
-const TOLERANCE_MIN: u64 = 2;
-/// Durations that are further apart differ, however long they are.
-const TOLERANCE_MAX_NS: u64 = 10 * SECOND;
 /// Up to this many rows of one topic are shown although they are good news and do not differ.
-const CALM_COUNT_MAX: usize = 3;
-/// A row shows the chains of at most this many variants.
-const CHAIN_COUNT_MAX: usize = 4;
+const EQUAL_COUNT_MAX: usize = 3;
 /// First starts get a row if they are further apart. Any health check makes a smaller difference.
 const START_GAP_MIN_NS: u64 = 10 * SECOND;
 
@@ -36,6 +29,8 @@ pub struct OutcomeRow {
     pub title: Message,
     /// Whether the variants differ in it: in their own runs, or in their odds.
     pub differs: bool,
+    /// How much the `outcomes` of its cells differ.
+    pub gap: OutcomeGap,
     /// One for each variant.
     pub cells: Vec<OutcomeCell>,
     /// Why they differ, or why all have the same bad news, in a sentence.
@@ -43,424 +38,204 @@ pub struct OutcomeRow {
     /// The causes that `cause` consists of.
     #[serde(skip)]
     pub(super) causes: Vec<VariantCause>,
-    /// Whether only their own runs differ, and not those with other seeds.
+    /// Whether it only repeats the numbers of replicas with which the variants create a service.
     #[serde(skip)]
-    is_by_chance: bool,
+    is_as_created: bool,
 }
 
-/// A cause that some variants have in a row.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct VariantCause {
-    /// Empty if all variants have it.
-    variants: Vec<String>,
-    /// Whether it is from a run with another seed than the one that the table shows.
-    is_of_other_seed: bool,
-    cause: Message,
-    pub(super) chain: Option<Arc<CauseChain>>,
+/// The runs of a variant.
+pub(crate) struct VariantRuns<'r> {
+    pub(crate) name: &'r str,
+    pub(crate) own: Vec<&'r OutcomeFact>,
+    /// The runs that are counted, each with its seed. If there are none, the own one is.
+    pub(crate) drawn: Vec<(u64, Vec<&'r OutcomeFact>)>,
 }
 
-impl VariantCause {
-    /// Returns the cause without the parts of its chain, which documents put on lines of their own.
-    pub(super) fn headline(&self) -> Message {
-        let chain = self.chain.as_ref().filter(|it| !it.parts.is_empty());
-        self.attributed(chain.map_or(&self.cause, |it| &it.message).clone())
-    }
-
-    fn attributed(&self, mut cause: Message) -> Message {
-        if self.is_of_other_seed {
-            cause = message::in_worst_run(cause);
-        }
-        match &self.variants[..] {
-            [] => cause,
-            names => message::in_variants(names, cause),
-        }
-    }
-}
-
-/// What has become of a variant in a row.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-#[non_exhaustive]
-pub struct OutcomeCell {
-    /// The value in its own run; `-` if that has no such fact.
-    pub value: Message,
-    /// Whether that is bad news.
-    pub is_bad: bool,
-    /// In how many of the runs with other seeds the same happens, though perhaps for another time.
-    pub same_runs: usize,
-    /// What those runs give, unless they all agree with it.
-    pub chance: Option<Message>,
-    #[serde(skip)]
-    is_absent: bool,
-}
-
-/// A fact that a run may lack.
-type MaybeFact<'f> = Option<&'f OutcomeFact>;
-
-/// One fact of one variant in all its runs.
-#[derive(Clone)]
-struct FactSample<'f> {
-    own: MaybeFact<'f>,
-    /// Sorted, the best first.
-    drawn: Vec<MaybeFact<'f>>,
-}
-
-/// `drawn` has whole rounds of runs, each with one of every variant.
-pub(super) fn of(own: &[VariantOutcome], drawn: &[VariantOutcome]) -> Vec<OutcomeRow> {
-    let count = own.len();
-    let empty = FactSample {
-        own: None,
-        drawn: vec![None; drawn.len().checked_div(count).unwrap_or(0)],
-    };
-    let (mut places, mut all) = (FlatMap::new(), Vec::new());
-    for (number, run) in own.iter().chain(drawn).enumerate() {
-        for fact in &run.facts {
-            let place = *places
-                .entry((fact.topic, &fact.subject, fact.place))
-                .or_insert_with(|| {
-                    all.push((fact, vec![empty.clone(); count]));
-                    all.len() - 1
-                });
-            let sample = &mut all[place].1[number % count];
-            match (number / count).checked_sub(1) {
-                Some(round) => sample.drawn[round] = Some(fact),
-                None => sample.own = Some(fact),
-            }
-        }
-    }
-    let mut topics: FlatMap<FactTopic, usize> = FlatMap::new();
-    for (model, _) in &all {
-        *topics.entry(model.topic).or_default() += 1;
-    }
-    let rows = all.into_iter().filter_map(|(model, mut samples)| {
-        for sample in &mut samples {
-            sample.drawn.order_by_key(|&it| harm(it));
-        }
-        let has_bad_news = samples
-            .iter()
-            .any(|it| is_bad(it.own) || it.bad_count() > 0);
-        let row = row(model, &samples, own);
-        let is_shown = match model.topic {
-            // A step or an expectation that only one variant has is a change, and no outcome.
-            FactTopic::Command | FactTopic::Fewest => has_bad_news,
-            FactTopic::Expectation if samples.iter().all(|it| it.own.is_some()) => has_bad_news,
-            FactTopic::Expectation => samples.iter().any(|it| is_bad(it.own)),
-            FactTopic::Latency | FactTopic::Nodes => row.differs && !row.is_by_chance,
-            FactTopic::Pitfall => row.differs,
-            FactTopic::Start => {
-                let times = || samples.iter().filter_map(|it| Some(it.own?.amount));
-                times().max() > times().min().map(|it| it + START_GAP_MIN_NS)
-            }
-            // That a variant lacks a service shows in the row of its tasks.
-            FactTopic::Data | FactTopic::Outage if row.differs => {
-                has_bad_news || samples.iter().all(|it| it.own.is_some())
-            }
-            topic => {
-                has_bad_news
-                    || row.differs
-                    || model.subject.is_empty()
-                    || topics.get(&topic).is_some_and(|&it| it <= CALM_COUNT_MAX)
-            }
-        };
-        is_shown.then_some(row)
-    });
-    let mut rows: Vec<OutcomeRow> = rows.collect();
-    let differing = rows.iter().filter(|it| it.differs && !it.is_by_chance);
-    let differing = differing
-        .map(|it| ((it.topic, it.subject.clone()), it.cause.clone()))
-        .collect_tree();
-    rows.retain(|it| !is_implied(it, &differing));
-    rows.order_by_key(|it| {
-        // Another number of tasks is mostly the change itself, and unused data follows from an outage.
-        let is_as_asked = matches!(it.topic, FactTopic::Tasks | FactTopic::Data)
-            && it.cells.iter().all(|it| !it.is_bad);
-        (
-            !it.differs,
-            it.is_by_chance,
-            if is_as_asked {
-                FactTopic::Nodes
-            } else {
-                it.topic
-            },
-        )
-    });
-    rows
-}
-
-/// Whether a row would only repeat, in other numbers, one of those that differ. These come with their causes.
-fn is_implied(row: &OutcomeRow, differing: &FlatMap<(FactTopic, String), Option<Message>>) -> bool {
-    let differs = |topic, subject: &str| differing.contains_key(&(topic, subject.to_owned()));
-    match row.topic {
-        FactTopic::Fewest => {
-            differs(FactTopic::Outage, &row.subject)
-                || differs(FactTopic::Tasks, &row.subject)
-                    && row.cells.iter().all(|it| it.value == row.cells[0].value)
-        }
-        FactTopic::Tasks | FactTopic::Start => {
-            row.cause.is_some()
-                && differing.get(&(FactTopic::Outage, row.subject.clone())) == Some(&row.cause)
-        }
-        FactTopic::Latency => differs(FactTopic::Requests, ""),
-        FactTopic::Nodes | FactTopic::Pitfall => {
-            differing.keys().next().is_some_and(|it| it.0 < row.topic)
-        }
-        _ => false,
-    }
-}
-
-fn row(model: &OutcomeFact, samples: &[FactSample<'_>], variants: &[VariantOutcome]) -> OutcomeRow {
-    let any_pair = |differ: &dyn Fn(&FactSample<'_>, &FactSample<'_>) -> bool| {
-        samples.iter().any(|a| samples.iter().any(|b| differ(a, b)))
-    };
-    let own_differ = any_pair(&|a, b| !are_alike(a.own, b.own));
-    let odds_differ = any_pair(&|a, b| a.has_other_odds(b));
-    // Unless the seeds of one variant give what another has had, they have not shown that chance can.
-    let is_by_chance = own_differ && !odds_differ && !any_pair(&|a, b| !a.may_give(b.own));
-    let causes = causes(
-        samples,
-        variants,
-        own_differ || !odds_differ,
-        own_differ || odds_differ,
-    );
-    let chance = is_by_chance.then(|| VariantCause {
-        variants: Vec::new(),
-        is_of_other_seed: false,
-        cause: message::only_chance(samples[0].drawn.len() as u64),
-        chain: None,
-    });
-    let causes = chance.map_or(causes, |it| vec![it]);
-    OutcomeRow {
-        topic: model.topic,
-        subject: model.subject.clone(),
-        title: model.title.clone(),
-        differs: own_differ || odds_differ,
-        cells: samples.iter().map(FactSample::cell).collect(),
-        cause: joined(
-            causes.iter().map(|it| it.attributed(it.cause.clone())),
-            message::causes,
-        ),
-        causes,
-        is_by_chance,
-    }
-}
-
-/// Returns the cause of the worst cell of a row, and those of other cells that add something. They are from the
-/// variants' own runs, or else from their worst ones.
-fn causes(
-    samples: &[FactSample<'_>],
-    variants: &[VariantOutcome],
-    of_own_runs: bool,
-    differs: bool,
-) -> Vec<VariantCause> {
-    let facts: Vec<MaybeFact<'_>> = samples
-        .iter()
-        .map(|it| if of_own_runs { it.own } else { it.worst() })
-        .collect();
-    let has_bad_news = facts.iter().any(|&it| is_bad(it));
-    // An equal row only needs a cause that the table does not show.
-    let is_hidden_news =
-        |it: &OutcomeFact| it.is_bad && (it.chain.is_some() || it.topic == FactTopic::Command);
-    let mut groups: Vec<(&OutcomeFact, VariantCause)> = Vec::new();
-    for (fact, variant) in facts.iter().zip(variants) {
-        if let Some(fact) = fact.filter(|it| it.is_bad == has_bad_news)
-            && let Some(cause) = &fact.cause
-            && (differs || is_hidden_news(fact))
-        {
-            match groups.iter_mut().find(|(_, known)| known.cause == *cause) {
-                Some((_, known)) => known.variants.push(variant.name.clone()),
-                None => groups.push((
-                    fact,
-                    VariantCause {
-                        variants: vec![variant.name.clone()],
-                        is_of_other_seed: !of_own_runs && fact.is_bad,
-                        cause: cause.clone(),
-                        chain: fact.chain.clone(),
-                    },
-                )),
-            }
-        }
-    }
-    if let [(_, common)] = &mut groups[..]
-        && common.variants.len() == variants.len()
-    {
-        // Settings that all variants have explain no difference.
-        if !has_bad_news {
-            return Vec::new();
-        }
-        common.variants.clear();
-    }
-    groups.order_by_key(|(fact, _)| std::cmp::Reverse(harm(Some(fact))));
-    groups.dedup_by(|(fact, a), (_, b)| {
-        fact.topic == FactTopic::Requests && a.cause.code() == b.cause.code()
-    });
-    // Between the worst and the mildest, only a few chains are worth their lines.
-    let last = groups.len().saturating_sub(1);
-    let told = groups.into_iter().map(|(_, cause)| cause).enumerate();
-    let told = told.filter(|(index, it)| {
-        [0, last].contains(index) || it.chain.is_some() && *index < CHAIN_COUNT_MAX - 1
-    });
-    told.map(|(_, cause)| cause).collect()
-}
-
-/// The answer of the variant in a column, and whether it is bad news. All variants answer with the same row.
-pub(super) fn answer(rows: &[OutcomeRow], column: usize, runs: usize) -> Option<(Message, bool)> {
-    let mut own = rows.iter().map(|row| (row, &row.cells[column]));
-    let (row, cell) = own.find(|(row, cell)| {
-        !cell.is_absent
-            && (row.differs || row.cells.iter().any(|it| it.is_bad || it.same_runs < runs))
-    })?;
-    let mut answer = message::answer(row.title.clone(), cell.value.clone());
-    if cell.same_runs < runs {
-        answer = message::by_chance(answer, cell.same_runs as u64, runs as u64);
-    }
-    let lasting = own.find(|(row, it)| {
-        it.is_bad && !cell.is_bad && matches!(row.topic, FactTopic::Data | FactTopic::Tasks)
-    });
-    Some(match lasting {
-        Some((row, it)) => (
-            message::but(answer, message::answer(row.title.clone(), it.value.clone())),
-            true,
-        ),
-        None => (answer, cell.is_bad),
-    })
-}
-
-impl<'f> FactSample<'f> {
-    fn bad_count(&self) -> usize {
-        self.drawn.iter().filter(|&&it| is_bad(it)).count()
-    }
-
-    fn count_like(&self, fact: MaybeFact<'_>) -> usize {
-        self.drawn
-            .iter()
-            .filter(|&&it| are_of_a_kind(it, fact))
-            .count()
-    }
-
-    /// The runs a quarter, a half and three quarters of the way from the best to the worst.
-    fn quartiles(&self) -> [MaybeFact<'f>; 3] {
-        [1, 2, 3].map(|part| {
-            self.drawn
-                .get(self.drawn.len() * part / 4)
-                .copied()
-                .flatten()
-        })
-    }
-
-    fn worst(&self) -> MaybeFact<'f> {
-        self.drawn.last().copied().unwrap_or(self.own)
-    }
-
-    /// Whether some seed gives this, or something on either side of it.
-    fn may_give(&self, fact: MaybeFact<'_>) -> bool {
-        let all = || {
-            self.drawn
-                .iter()
-                .copied()
-                .chain([self.own])
-                .filter(|&it| are_of_a_kind(it, fact))
-        };
-        all().any(|it| are_alike(it, fact))
-            || all().any(|it| harm(it) < harm(fact)) && all().any(|it| harm(it) > harm(fact))
-    }
-
-    /// Whether the seeds tell two variants apart: by how often something happens, or by how much.
-    fn has_other_odds(&self, other: &FactSample<'_>) -> bool {
-        let ([low, middle, high], [_, others, _]) = (self.quartiles(), other.quartiles());
-        let counts = [
-            (self.bad_count(), other.bad_count()),
-            (self.count_like(middle), other.count_like(middle)),
-        ];
-        let runs = self.drawn.len() as u128;
-        // More than three standard errors of the difference of two shares.
-        let are_apart = |(a, b): (usize, usize)| {
-            let (gap, sum) = (a.abs_diff(b) as u128, (a + b) as u128);
-            gap * gap * 2 * runs > 9 * sum * (2 * runs - sum)
-        };
-        counts.into_iter().any(are_apart)
-            || are_of_a_kind(middle, others)
-                && !are_alike(middle, others)
-                && !(harm(low)..=harm(high)).contains(&harm(others))
-    }
-
-    fn cell(&self) -> OutcomeCell {
-        let (runs, same_runs) = (self.drawn.len(), self.count_like(self.own));
-        let others: Vec<_> = self
-            .drawn
-            .iter()
-            .filter(|&&it| !are_of_a_kind(it, self.own))
-            .collect();
-        let chance = match (others.get(others.len() / 2), &self.drawn[..]) {
-            (Some(&&other), _) => Some(message::often(same_runs as u64, runs as u64, value(other))),
-            (None, &[best, .., worst])
-                if !are_alike(best, self.own) || !are_alike(worst, self.own) =>
+impl OutcomeRow {
+    /// Returns a row for each fact. Those that differ most come first.
+    pub(crate) fn all(variants: &[VariantRuns<'_>]) -> Vec<Self> {
+        let (mut places, mut all) = (FlatMap::new(), Vec::new());
+        for (column, variant) in variants.iter().enumerate() {
+            let runs = [&variant.own]
+                .into_iter()
+                .chain(variant.drawn.iter().map(|(_, facts)| facts));
+            for (number, fact) in runs
+                .enumerate()
+                .flat_map(|(number, facts)| facts.iter().map(move |it| (number, *it)))
             {
-                Some(message::between(value(best), value(worst), runs as u64))
+                let place = *places
+                    .entry((fact.topic, &fact.subject, fact.place))
+                    .or_insert_with(|| {
+                        let empty: Vec<_> = variants
+                            .iter()
+                            .map(|it| vec![None; it.drawn.len() + 1])
+                            .collect();
+                        all.push((fact, empty));
+                        all.len() - 1
+                    });
+                all[place].1[column][number] = Some(fact);
             }
-            (None, _) => None,
+        }
+        let rows = all.into_iter().map(|(model, facts)| {
+            let samples: Vec<_> = facts
+                .iter()
+                .map(|it| FactSample::new(it[0], &it[1..]))
+                .collect();
+            Self::new(model, &samples, variants)
+        });
+        let mut rows: Vec<Self> = rows.filter(Self::is_outcome).collect();
+        rows.order_by_key(|it| {
+            // Unused data follows from an outage.
+            let is_side_effect =
+                matches!(it.topic, FactTopic::Tasks | FactTopic::Data) && !it.has_bad_news();
+            (
+                !it.differs,
+                Reverse(it.gap),
+                if is_side_effect {
+                    FactTopic::Nodes
+                } else {
+                    it.topic
+                },
+            )
+        });
+        rows
+    }
+
+    fn new(model: &OutcomeFact, samples: &[FactSample<'_>], variants: &[VariantRuns<'_>]) -> Self {
+        let gap = sample::greatest_gap(samples);
+        let own = || samples.iter().map(|it| it.own);
+        let best = own().min_by_key(|it| sample::harm(*it)).flatten();
+        let differs =
+            gap == OutcomeGap::Clear || own().any(|it| sample::gap(it, best) == OutcomeGap::Clear);
+        let cells = samples.iter().zip(variants).map(|(sample, variant)| {
+            OutcomeCell::of(sample, &|index| Some(variant.drawn.get(index)?.0))
+        });
+        let mut row = Self {
+            topic: model.topic,
+            subject: model.subject.clone(),
+            title: model.title.clone(),
+            differs,
+            gap,
+            cells: cells.collect(),
+            cause: None,
+            causes: Vec::new(),
+            is_as_created: samples
+                .iter()
+                .flat_map(|it| &it.groups)
+                .all(|it| it.fact().is_some_and(|it| it.is_as_created)),
         };
-        OutcomeCell {
-            value: value(self.own),
-            is_bad: is_bad(self.own),
-            same_runs,
-            chance,
-            is_absent: self.own.is_none(),
+        if gap == OutcomeGap::Clear
+            && model.shape.is_some()
+            && row
+                .cells
+                .iter()
+                .all(|it| it.usual().value == row.cells[0].usual().value)
+        {
+            row.cells
+                .iter_mut()
+                .zip(samples)
+                .for_each(|(cell, sample)| cell.name_usual_nodes(sample));
+        }
+        row.causes = causes::of(&row, variants);
+        row.cause = if differs && gap < OutcomeGap::Small {
+            Some(message::only_chance(samples[0].run_count() as u64))
+        } else {
+            joined(
+                row.causes.iter().map(VariantCause::message),
+                message::causes,
+            )
+        };
+        row
+    }
+
+    fn outcomes(&self) -> impl Iterator<Item = &CellOutcome> {
+        self.cells.iter().flat_map(|it| &it.outcomes)
+    }
+
+    pub(crate) fn has_bad_news(&self) -> bool {
+        self.cells.iter().any(|it| it.is_bad) || self.outcomes().any(|it| it.is_bad)
+    }
+
+    pub(super) fn is_in_all(&self) -> bool {
+        self.outcomes().all(|it| !it.is_absent)
+    }
+
+    /// A step or an expectation that only some variants have is a change, and no outcome unless it fails.
+    fn is_outcome(&self) -> bool {
+        match self.topic {
+            FactTopic::Expectation if !self.is_in_all() => self.cells.iter().any(|it| it.is_bad),
+            FactTopic::Command | FactTopic::Expectation => self.has_bad_news(),
+            _ => true,
         }
     }
-}
 
-fn is_bad(fact: MaybeFact<'_>) -> bool {
-    fact.is_some_and(|it| it.is_bad)
-}
-
-fn value(fact: MaybeFact<'_>) -> Message {
-    fact.map_or_else(|| compare::value("-"), |it| it.value.clone())
-}
-
-/// The greater, the worse.
-fn harm(fact: MaybeFact<'_>) -> (bool, u64) {
-    fact.map_or((false, 0), |it| {
-        (
-            it.is_bad,
-            if is_exact(it) {
-                u64::MAX - it.amount
-            } else {
-                it.amount
-            },
-        )
-    })
-}
-
-/// Whether it counts tasks or nodes, of which each one matters.
-const fn is_exact(fact: &OutcomeFact) -> bool {
-    matches!(
-        fact.topic,
-        FactTopic::Tasks | FactTopic::Fewest | FactTopic::Nodes
-    )
-}
-
-/// Whether the same has happened, though perhaps for another time or to more requests.
-fn are_of_a_kind(a: MaybeFact<'_>, b: MaybeFact<'_>) -> bool {
-    match (a, b) {
-        (Some(a), Some(b)) => {
-            a.is_bad == b.is_bad
-                && a.value.code() == b.value.code()
-                && (!is_exact(a) || a.value == b.value)
+    /// Leaves out the rows that repeat the change or another row. If any row differs, one that is left differs as much.
+    pub(crate) fn shown(all: &[Self]) -> Vec<Self> {
+        let by_subject: FlatMap<_, _> = all
+            .iter()
+            .map(|it| ((it.topic, it.subject.as_str()), it))
+            .collect();
+        let mut counts: FlatMap<FactTopic, usize> = FlatMap::new();
+        for row in all {
+            *counts.entry(row.topic).or_default() += 1;
         }
-        (a, b) => a.is_none() && b.is_none(),
+        let is_news = |row: &Self| row.is_news(&by_subject, counts[&row.topic] <= EQUAL_COUNT_MAX);
+        let greatest = all
+            .iter()
+            .filter(|it| is_news(it))
+            .map(|it| it.gap)
+            .fold(OutcomeGap::Chance, Ord::max);
+        all.iter()
+            .filter(|it| is_news(it) || it.gap > greatest)
+            .cloned()
+            .collect()
     }
-}
 
-fn are_alike(a: MaybeFact<'_>, b: MaybeFact<'_>) -> bool {
-    are_of_a_kind(a, b)
-        && a.zip(b).is_none_or(|(a, b)| {
-            // What lasts to the end has no time of its own.
-            let has_amount = a
-                .value
-                .args()
-                .any(|it| matches!(it.1, Argument::Count(_) | Argument::Duration(_)));
-            let tolerance =
-                (a.amount.min(b.amount) / TOLERANCE_PART).clamp(TOLERANCE_MIN, TOLERANCE_MAX_NS);
-            !has_amount || a.amount.abs_diff(b.amount) <= tolerance
-        })
+    fn is_news(&self, all: &FlatMap<(FactTopic, &str), &Self>, is_one_of_few: bool) -> bool {
+        let other = |topic| all.get(&(topic, self.subject.as_str())).copied();
+        let is_clear = |row: &Self| row.gap == OutcomeGap::Clear;
+        let repeats_outage = self.cause.is_some()
+            && other(FactTopic::Outage).is_some_and(|it| it.cause == self.cause);
+        match self.topic {
+            FactTopic::Fewest => self.outcomes().any(|it| it.is_bad && it.most > 0),
+            FactTopic::Tasks if is_clear(self) => !self.is_as_created,
+            FactTopic::Latency => {
+                is_clear(self)
+                    && self.is_in_all()
+                    && !all
+                        .get(&(FactTopic::Requests, ""))
+                        .is_some_and(|it| is_clear(it))
+            }
+            FactTopic::Nodes | FactTopic::Zones => {
+                (is_clear(self) && self.is_in_all()) || self.cause.is_some() && !self.differs
+            }
+            FactTopic::Pitfall => {
+                is_clear(self) && !all.values().any(|it| is_clear(it) && it.topic < self.topic)
+            }
+            FactTopic::Start => {
+                let times = || {
+                    self.cells
+                        .iter()
+                        .map(OutcomeCell::usual)
+                        .filter(|it| !it.is_absent)
+                        .map(|it| it.least)
+                };
+                !repeats_outage && times().max() > times().min().map(|it| it + START_GAP_MIN_NS)
+            }
+            FactTopic::Shortage => {
+                is_clear(self)
+                    && other(FactTopic::Fewest)
+                        .is_some_and(|it| !is_clear(it) && it.is_news(all, false))
+                    && !other(FactTopic::Tasks).is_some_and(Self::has_bad_news)
+            }
+            // The row of its tasks shows that a variant lacks a service.
+            FactTopic::Data | FactTopic::Outage if !self.is_in_all() => self.has_bad_news(),
+            _ => {
+                self.has_bad_news()
+                    || self.gap >= OutcomeGap::Small
+                    || self.subject.is_empty()
+                    || is_one_of_few
+            }
+        }
+    }
 }

@@ -1,40 +1,45 @@
 //! Changes to a scenario in the user's words: `managers=5`, `web.update-order=start-first`, `down=zone=a@30s`.
 //!
-//! `--set`, `--vary` and variants take them. This file reads them, and `service` those of a service. `story` makes them,
-//! and `machines` those of the cluster.
+//! `--set`, `--vary` and variants take them. This file reads them, and `service` those of a service. `story` makes them:
+//! `events` adds steps, `machines` changes the cluster, and `path` any key for a variant.
 
+mod events;
 mod machines;
+mod path;
 mod service;
 mod story;
 
 use std::fmt;
 
 pub(crate) use machines::{is_zone_name, twin};
-pub(crate) use service::written as written_override;
+
 pub(super) use service::{lower_overrides, raise_overrides};
 
-use super::Setting;
+use self::service::ServiceEdit;
+use super::{Action, Setting, Verb};
 use crate::base::diagnostic::{Code, Diagnostic, Span, nearest, quoted_list};
 use crate::base::time::{DAY, SimTime, parse_duration};
-use crate::state::model::{NodeRole, SpecEdit};
+use crate::state::model::NodeRole;
 
 const SLOW_IMAGE: &str = "slow-image";
 
-/// The names of the changes that are not about one service.
-pub(super) const NAMES: [&str; 10] = [
+/// The names of the changes that are neither about one service nor a fault of a step.
+const NAMES: [&str; 12] = [
     "managers",
     "workers",
     "add-worker",
     "remove-node",
     "down",
     "drain",
+    "reboot",
+    "run",
     "update",
     "skip",
     SLOW_IMAGE,
     "traffic",
 ];
 
-/// The keys of the file below which a path can go on. No service is meant by these.
+/// The keys of the file below which a path can go on.
 const SECTIONS: [&str; 14] = [
     "calls",
     "choices",
@@ -71,8 +76,12 @@ enum EditKind {
     /// One like the node with this name.
     AddWorker(String),
     RemoveNode(String),
-    /// A node or a label.
-    Down(String),
+    /// Any other setting of a variant.
+    Path,
+    Fault(Action),
+    /// A command line.
+    Run(String),
+    Reboot(String),
     Drain(String),
     Update(String),
     Skip(SimTime),
@@ -80,7 +89,7 @@ enum EditKind {
     SlowImage(u64),
     /// A factor.
     Traffic(u64),
-    Spec(String, SpecEdit),
+    Spec(ServiceEdit),
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -94,6 +103,8 @@ enum MachineCount {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum EditMoment {
     At(SimTime),
+    /// The change is taken back at the second time.
+    Between(SimTime, SimTime),
     DuringUpdate,
 }
 
@@ -153,9 +164,17 @@ impl From<EditError> for String {
 impl ScenarioEdit {
     /// None if the name is that of no change: it may be a variable, or the path of a key.
     pub(super) fn parse(setting: &Setting) -> Result<Option<Self>, EditError> {
-        let (value, moment) = match setting.value.rsplit_once('@') {
-            Some((value, moment)) => (value.trim(), Some(moment.trim())),
-            None => (setting.value.trim(), None),
+        // Images and commands can have an `@` of their own.
+        let is_free_text = setting.name == "run" || setting.name.contains('.');
+        let (value, moment) = match setting
+            .value
+            .rsplit_once('@')
+            .map(|(value, it)| (value, moment(it.trim())))
+        {
+            Some((value, moment)) if moment.is_ok() || !is_free_text => {
+                (value.trim(), Some(moment))
+            }
+            _ => (setting.value.trim(), None),
         };
         let name = || value.to_owned();
         let kind = match setting.name.as_str() {
@@ -163,36 +182,41 @@ impl ScenarioEdit {
             "workers" | "cluster.workers" => EditKind::Count(NodeRole::Worker, count(value)?),
             "add-worker" => EditKind::AddWorker(name()),
             "remove-node" => EditKind::RemoveNode(name()),
-            "down" => EditKind::Down(name()),
+            "reboot" => EditKind::Reboot(name()),
+            "run" if value.is_empty() => {
+                return Err(EditError::value(
+                    value,
+                    "a command",
+                    "`docker service ls` or the like",
+                ));
+            }
+            "run" => EditKind::Run(name()),
             "drain" => EditKind::Drain(name()),
             "update" => EditKind::Update(name()),
             "skip" => EditKind::Skip(SimTime(duration_ns(value)?)),
             SLOW_IMAGE => EditKind::SlowImage(duration_ns(value)?),
             "traffic" => EditKind::Traffic(factor(value)?),
-            path => {
-                let first = path.split('.').next().unwrap_or_default();
-                match path.rsplit_once('.').filter(|_| !SECTIONS.contains(&first)) {
-                    // A mistyped section is reported as that.
-                    Some((name, key))
-                        if service::KEYS.contains(&key) || nearest(first, SECTIONS).is_none() =>
-                    {
-                        EditKind::Spec(name.to_owned(), service::parse(key, value)?)
-                    }
-                    _ => return Ok(None),
-                }
+            word if let Some(verb) = Verb::find(if word == "down" { "crash" } else { word }) => {
+                let words = verb.words(value, |it| matches!(it, ',' | '+' | ' '));
+                let usage = |why| {
+                    EditError::new(why, format!("expected `{word}={}`", verb.operand.usage()))
+                };
+                EditKind::Fault(verb.action(words).map_err(usage)?)
             }
+            path => match service_and_key(path) {
+                Some((service, key)) => EditKind::Spec(service::parse(service, key, value)?),
+                None => return Ok(None),
+            },
         };
-        let moment = match moment {
-            None => None,
-            Some(_) if !kind.can_wait() => {
-                let message = format!("`{}` holds from the start", setting.name);
-                return Err(EditError::new(message, "leave out the `@` and the time"));
-            }
-            Some("update") => Some(EditMoment::DuringUpdate),
-            Some(time) => Some(EditMoment::At(SimTime(duration_ns(time).map_err(
-                |_| EditError::value(time, "a moment", "`@30s` or the like, or `@update`"),
-            )?))),
-        };
+        if moment.is_some() && !kind.can_wait() {
+            let message = format!("`{}` holds from the start", setting.name);
+            return Err(EditError::new(message, "leave out the `@` and the time"));
+        }
+        let moment = moment.transpose()?;
+        if matches!(moment, Some(EditMoment::Between(..))) && !kind.can_end() {
+            let message = format!("`{}` cannot be taken back", setting.name);
+            return Err(EditError::new(message, "give one time, such as `@30s`"));
+        }
         Ok(Some(Self {
             setting: setting.clone(),
             kind,
@@ -200,7 +224,7 @@ impl ScenarioEdit {
         }))
     }
 
-    /// Reads `NAME=VALUE` in a variant. That has no paths of keys, because they would not survive saving.
+    /// Reads `NAME=VALUE` in a variant.
     pub(crate) fn of_variant(text: &str, scenario: &super::Scenario) -> Result<Self, EditError> {
         let setting: Setting = (text.parse())
             .map_err(|_| EditError::value(text, "a change", "`managers=5` or the like"))?;
@@ -213,17 +237,40 @@ impl ScenarioEdit {
                 setting,
             });
         }
-        Self::parse(&setting)?.ok_or_else(|| {
-            let known = scenario.environment.keys().map(String::as_str).chain(NAMES);
-            let help = match nearest(name, known) {
-                Some(near) => format!("did you mean `{near}`?"),
-                None => format!(
-                    "expected a variable of `environment`, `SERVICE.replicas` or the like, {}",
-                    quoted_list(NAMES)
-                ),
-            };
-            EditError::new(format!("a variant cannot change `{name}`"), help)
-        })
+        if matches!(name.split('.').next(), Some("variant" | "variants")) {
+            return Err(EditError::new(
+                format!("a variant cannot change `{name}`"),
+                "repeat the changes of the other variant",
+            ));
+        }
+        Ok(Self::parse(&setting)?.unwrap_or(Self {
+            setting,
+            kind: EditKind::Path,
+            moment: None,
+        }))
+    }
+
+    /// Whether it has to write and read the whole scenario.
+    pub(super) const fn is_path(&self) -> bool {
+        matches!(self.kind, EditKind::Path)
+    }
+
+    /// Whether it sets the same thing as an earlier change, which then has no effect.
+    pub(crate) fn overrules(&self, earlier: &Self) -> bool {
+        match (&self.kind, &earlier.kind) {
+            (EditKind::Count(a, MachineCount::Total(_)), EditKind::Count(b, _)) => a == b,
+            (EditKind::Variable(a), EditKind::Variable(b)) => a == b,
+            (EditKind::Path | EditKind::SlowImage(_), _) => {
+                self.setting.name == earlier.setting.name
+            }
+            (EditKind::Spec(a), EditKind::Spec(b)) => {
+                let is_list = a.flag.ends_with("-add") || a.flag.ends_with("-rm");
+                let is_same = self.setting.name == earlier.setting.name
+                    || (&a.from_start.service, a.flag) == (&b.from_start.service, b.flag);
+                is_same && !is_list && self.moment == earlier.moment
+            }
+            _ => false,
+        }
     }
 
     /// The change of a setting, if that is about the clients.
@@ -246,13 +293,57 @@ impl ScenarioEdit {
 }
 
 impl EditKind {
-    /// Whether it can be made in the middle of a story.
-    const fn can_wait(&self) -> bool {
+    /// Whether it adds a step even without a time.
+    const fn is_event(&self) -> bool {
         matches!(
             self,
-            Self::AddWorker(_) | Self::Down(_) | Self::Drain(_) | Self::Update(_) | Self::Spec(..)
+            Self::Fault(_) | Self::Run(_) | Self::Reboot(_) | Self::Drain(_) | Self::Update(_)
         )
     }
+
+    /// Whether it can be made in the middle of a run.
+    const fn can_wait(&self) -> bool {
+        match self {
+            Self::Spec(edit) => edit.from_start.update_flags.is_some(),
+            _ => self.is_event() || matches!(self, Self::AddWorker(_)),
+        }
+    }
+
+    fn can_end(&self) -> bool {
+        match self {
+            Self::Fault(action) => events::inverse(action).is_some(),
+            _ => matches!(self, Self::Drain(_) | Self::Reboot(_)),
+        }
+    }
+}
+
+/// The names of all changes that are not about one service.
+pub(super) fn names<'n>() -> impl Iterator<Item = &'n str> + Clone {
+    NAMES.into_iter().chain(Verb::ALL.iter().map(|it| it.key))
+}
+
+/// Splits `web.replicas`. None if the name is rather the path of a key, perhaps with a mistyped section.
+fn service_and_key(path: &str) -> Option<(&str, &str)> {
+    let ((first, _), (service, key)) = (path.split_once('.')?, path.rsplit_once('.')?);
+    let is_service = if SECTIONS.contains(&first) {
+        service == first && first != "environment" && service::is_key(key)
+    } else {
+        service::is_key(key) || nearest(first, SECTIONS).is_none()
+    };
+    is_service.then_some((service, key))
+}
+
+fn moment(text: &str) -> Result<EditMoment, EditError> {
+    let time = |text| duration_ns(text).ok().map(SimTime);
+    let moment = match text.split_once("..") {
+        Some((from, until)) => time(from)
+            .zip(time(until))
+            .filter(|(from, until)| from < until)
+            .map(|(from, until)| EditMoment::Between(from, until)),
+        None if text == "update" => Some(EditMoment::DuringUpdate),
+        None => time(text).map(EditMoment::At),
+    };
+    moment.ok_or_else(|| EditError::value(text, "a moment", "`@30s`, `@30s..2m` or `@update`"))
 }
 
 fn count(value: &str) -> Result<MachineCount, EditError> {

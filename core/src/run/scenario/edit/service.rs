@@ -1,100 +1,126 @@
-//! `SERVICE.KEY=VALUE`: the edits of remedies as users write them, and the key `overrides`, which keeps them in a file.
+//! `SERVICE.FLAG=VALUE`: a flag of `docker service` as a change, and the key `overrides`, which keeps it in a file.
+
+use std::sync::Arc;
 
 use super::{EditError, EditKind, SLOW_IMAGE, ScenarioEdit, duration_ns};
-use crate::base::diagnostic::Diagnostics;
+use crate::base::diagnostic::{Diagnostics, nearest};
 use crate::base::time::format_duration;
 use crate::base::yaml::NodeRef;
-use crate::state::context::{ServiceOverrides, SpecOverride};
-use crate::state::model::{SpecEdit, UpdateOrder};
+use crate::docker::cli::flags::{Flag, FlagKind};
+use crate::docker::cli::service::ServiceFlags;
+use crate::shell::quoted;
+use crate::state::context::{OverrideEffect, ServiceOverrides, SpecOverride};
+use crate::state::model::SpecEdit;
 
-/// What can be changed of a service.
-pub(super) const KEYS: [&str; 13] = [
-    "replicas",
-    "update-order",
-    "health-check",
-    "health-start-period",
-    "constraint",
-    "max-per-node",
-    "spread",
-    "update-parallelism",
-    "update-failure-action",
-    "stop-grace-period",
-    "restart-window",
-    "restart-condition",
-    "restart-max-attempts",
-];
+/// Names that docker does not have.
+const ALIASES: [&str; 3] = ["health-check", "max-per-node", "spread"];
 
-pub(super) fn parse(key: &str, value: &str) -> Result<SpecEdit, EditError> {
-    let wrong = |example: &str| EditError::value(value, &format!("a value of `{key}`"), example);
-    let number = || {
-        value
-            .parse::<u32>()
-            .map(u64::from)
-            .map_err(|_| wrong("a number"))
+/// A change to a service, in the forms that a scenario needs.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct ServiceEdit {
+    pub(super) from_start: SpecOverride,
+    /// The name of its first flag.
+    pub(super) flag: &'static str,
+    /// Whether an update with it is forced, because it would move no task otherwise.
+    pub(super) is_forced: bool,
+}
+
+impl ServiceEdit {
+    /// Whether the scheduler might have placed the tasks elsewhere with it.
+    pub(super) fn may_move_tasks(&self) -> bool {
+        [
+            "constraint",
+            "generic-resource",
+            "mode",
+            "placement-pref",
+            "replicas-max",
+            "reserve",
+        ]
+        .iter()
+        .any(|it| self.flag.starts_with(it))
+    }
+}
+
+pub(super) fn is_key(key: &str) -> bool {
+    ALIASES.contains(&key) || ServiceFlags::find(key).is_some()
+}
+
+/// Returns the flags that a key stands for. Stored experiments rely on these.
+fn expanded<'k>(key: &'k str, value: &str) -> Result<Vec<(&'k str, String)>, EditError> {
+    let wrong = |example: &str| {
+        Err(EditError::value(
+            value,
+            &format!("a value of `{key}`"),
+            example,
+        ))
     };
-    Ok(match (key, value) {
-        ("replicas", _) => SpecEdit::Replicas(number()?, None),
-        ("update-order", "start-first") => SpecEdit::Order(UpdateOrder::StartFirst),
-        ("update-order", "stop-first") => SpecEdit::Order(UpdateOrder::StopFirst),
-        ("update-order", _) => return Err(wrong("`start-first` or `stop-first`")),
-        ("health-check", "on") => SpecEdit::HealthCheck,
-        ("health-check", "off") => SpecEdit::NoHealthCheck,
-        ("health-check", _) => return Err(wrong("`on` or `off`")),
-        ("constraint", _) if value.contains("==") || value.contains("!=") => {
-            SpecEdit::Constraint(value.to_owned())
-        }
-        ("constraint", _) => return Err(wrong("`node.labels.zone==a` or the like")),
-        ("max-per-node", _) => SpecEdit::PerNode(number()?),
+    let same = |names: &[&'k str]| Ok(names.iter().map(|it| (*it, value.to_owned())).collect());
+    match (key, value) {
+        ("health-check", "on") => Ok(vec![
+            ("health-cmd", SpecEdit::LISTENS.to_owned()),
+            ("health-interval", "1s".to_owned()),
+            ("health-retries", SpecEdit::LISTENS_RETRIES.to_string()),
+        ]),
+        ("health-check", "off") => Ok(vec![("no-healthcheck", "true".to_owned())]),
+        ("health-check", _) => wrong("`on` or `off`"),
+        ("max-per-node", _) => same(&["replicas-max-per-node"]),
         ("spread", _)
             if value.starts_with("node.labels.") || value.starts_with("engine.labels.") =>
         {
-            SpecEdit::Spread(value.to_owned())
+            Ok(vec![("placement-pref", format!("spread={value}"))])
         }
-        ("spread", _) => return Err(wrong("`node.labels.zone` or the like")),
-        ("update-parallelism", _) => SpecEdit::Parallelism(number()?),
-        ("update-failure-action", "rollback") => SpecEdit::RollBackOnFailure,
-        ("update-failure-action", "continue") => SpecEdit::ContinueOnFailure,
-        ("update-failure-action", "pause") => SpecEdit::PauseOnFailure,
-        ("update-failure-action", _) => return Err(wrong("`pause`, `continue` or `rollback`")),
-        ("health-start-period", _) => SpecEdit::StartPeriod(duration_ns(value)?),
-        ("stop-grace-period", _) => SpecEdit::StopGrace(duration_ns(value)?),
-        ("restart-window", _) => SpecEdit::RestartWindow(duration_ns(value)?),
-        ("restart-condition", "any") => SpecEdit::RestartAlways,
-        ("restart-condition", _) => return Err(wrong("`any`")),
-        ("restart-max-attempts", "0") => SpecEdit::UnlimitedRestarts,
-        ("restart-max-attempts", _) => return Err(wrong("`0`, which lifts the limit")),
-        _ => {
-            return Err(EditError::unknown(
-                "setting of a service",
-                key,
-                KEYS.into_iter(),
-            ));
+        ("spread", _) => wrong("`node.labels.zone` or the like"),
+        ("constraint", _) if !value.contains("==") && !value.contains("!=") => {
+            wrong("`node.labels.zone==a` or the like")
         }
+        ("update-order", _) => same(&[key, "rollback-order"]),
+        ("update-parallelism", _) => same(&[key, "rollback-parallelism"]),
+        _ => same(&[key]),
+    }
+}
+
+pub(super) fn parse(service: &str, key: &str, value: &str) -> Result<ServiceEdit, EditError> {
+    let mut given = Vec::new();
+    for (name, value) in expanded(key, value)? {
+        let flag = ServiceFlags::find(name).ok_or_else(|| unknown(key))?;
+        // A scenario has more ways to write a duration than Go has.
+        let lasting_ns = duration_ns(&value)
+            .ok()
+            .filter(|_| matches!(flag.kind, FlagKind::Duration | FlagKind::SignedDuration));
+        given.push((flag, lasting_ns.map_or(value, format_duration)));
+    }
+    let mut flags = ServiceFlags::parse(&given).map_err(|why| {
+        EditError::new(
+            why,
+            "`docker service create --help` has the values of each flag",
+        )
+    })?;
+    flags.replaces_health_check = key == "health-check";
+    let typed = |(flag, value): &(Flag, String)| match (flag.stands_alone(), value.as_str()) {
+        (true, "true") => format!("--{}", flag.name),
+        (true, _) => format!("--{}={value}", flag.name),
+        (false, _) => format!("--{} {}", flag.name, quoted(value)),
+    };
+    Ok(ServiceEdit {
+        from_start: SpecOverride {
+            service: service.to_owned(),
+            written: format!("{service}.{key}={value}"),
+            update_flags: ServiceFlags::can_update(&given[0].0)
+                .then(|| given.iter().map(typed).collect::<Vec<_>>().join(" ")),
+            change: Arc::new(flags),
+            effect: OverrideEffect::NoService,
+        },
+        flag: given[0].0.name,
+        is_forced: matches!(key, "max-per-node" | "spread"),
     })
 }
 
-/// The text that [`parse`] has read.
-pub(crate) fn written(it: &SpecOverride) -> String {
-    let (key, value) = match &it.edit {
-        SpecEdit::Replicas(count, _) => ("replicas", count.to_string()),
-        SpecEdit::Order(order) => ("update-order", order.to_string()),
-        SpecEdit::HealthCheck => ("health-check", "on".to_owned()),
-        SpecEdit::NoHealthCheck => ("health-check", "off".to_owned()),
-        SpecEdit::Constraint(constraint) => ("constraint", constraint.clone()),
-        SpecEdit::PerNode(most) => ("max-per-node", most.to_string()),
-        SpecEdit::Spread(label) => ("spread", label.clone()),
-        SpecEdit::Parallelism(count) => ("update-parallelism", count.to_string()),
-        SpecEdit::RollBackOnFailure => ("update-failure-action", "rollback".to_owned()),
-        SpecEdit::ContinueOnFailure => ("update-failure-action", "continue".to_owned()),
-        SpecEdit::PauseOnFailure => ("update-failure-action", "pause".to_owned()),
-        SpecEdit::StartPeriod(ns) => ("health-start-period", format_duration(*ns)),
-        SpecEdit::StopGrace(ns) => ("stop-grace-period", format_duration(*ns)),
-        SpecEdit::RestartWindow(ns) => ("restart-window", format_duration(*ns)),
-        SpecEdit::Repair(_) => return it.edit.forms(&it.service).words,
-        SpecEdit::RestartAlways => ("restart-condition", "any".to_owned()),
-        SpecEdit::UnlimitedRestarts => ("restart-max-attempts", "0".to_owned()),
+fn unknown(key: &str) -> EditError {
+    let help = match nearest(key, ServiceFlags::all().iter().map(|it| it.name).chain(ALIASES)) {
+        Some(near) => format!("did you mean `{near}`?"),
+        None => "expected a flag of `docker service create` or `update` that describes the service, such as `update-delay`".to_owned(),
     };
-    format!("{}.{key}={value}", it.service)
+    EditError::new(format!("there is no setting of a service `{key}`"), help)
 }
 
 #[inline(never)]
@@ -107,11 +133,7 @@ pub(in crate::run::scenario) fn lower_overrides(
     for (text, tree) in texts.iter().zip(tree.elements()) {
         let edit = text.parse().map_or(Ok(None), |it| ScenarioEdit::parse(&it));
         match edit.map(|edit| edit.filter(|it| it.moment.is_none()).map(|it| it.kind)) {
-            Ok(Some(EditKind::Spec(service, edit))) => all.specs.push(SpecOverride {
-                service,
-                edit,
-                is_used: false,
-            }),
+            Ok(Some(EditKind::Spec(edit))) => all.specs.push(edit.from_start),
             Ok(Some(EditKind::SlowImage(delay_ns))) => all.start_delay_ns = delay_ns,
             Ok(_) => {
                 let example = "`web.replicas=3` or the like, or `slow-image=30s`";
@@ -126,5 +148,9 @@ pub(in crate::run::scenario) fn lower_overrides(
 pub(in crate::run::scenario) fn raise_overrides(all: &ServiceOverrides) -> Vec<String> {
     let delay = (all.start_delay_ns > 0)
         .then(|| format!("{SLOW_IMAGE}={}", format_duration(all.start_delay_ns)));
-    all.specs.iter().map(written).chain(delay).collect()
+    all.specs
+        .iter()
+        .map(|it| it.written.clone())
+        .chain(delay)
+        .collect()
 }

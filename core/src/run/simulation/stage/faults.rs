@@ -73,6 +73,7 @@ impl Stage {
     pub(super) fn services_of_fault(&self, step: usize) -> Option<Vec<ServiceId>> {
         let later = || self.later_steps.get(step - self.steps.len());
         match &self.steps.get(step).or_else(later)?.step.action {
+            action if self.names_leader(action) => None,
             Action::Crash { node }
             | Action::Recover { node }
             | Action::KillEngine { node }

@@ -20,6 +20,7 @@ impl HasFuture for Stage {
             later_steps: _,
             room: _,
             step: _,
+            struck_leader: _,
             machines: _,
             // Only commands change these files, and the operations of a search have none that do.
             directories: _,

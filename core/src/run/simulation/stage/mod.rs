@@ -7,6 +7,7 @@ mod faults;
 mod future;
 mod handlers;
 mod late_files;
+mod leader;
 mod origins;
 mod pending_lines;
 mod planes;
@@ -100,6 +101,8 @@ pub struct Stage {
     pub(super) lines: Lines,
     /// The scenario step being executed.
     step: Option<usize>,
+    /// The machine that the last fault for `leader` has struck.
+    struck_leader: Option<Machine>,
     pub(super) account: Account,
     pub(super) serving_rule: ServingRule,
 }
@@ -124,6 +127,7 @@ impl Stage {
             swarm,
             steps,
             later_steps: Vec::new(),
+            struck_leader: None,
             room,
             machines,
             directories: swarm_directory::SwarmDirectories::default(),
@@ -243,6 +247,10 @@ impl Stage {
 
     fn carry_out(&mut self, StagedStep { step, line, .. }: &StagedStep) {
         match (&step.action, line) {
+            (action, _) if self.names_leader(action) => match self.with_leader(action) {
+                Some(action) => self.act(&action),
+                None => self.note_idle_fault(crate::state::message::fault::no_leader_to_strike()),
+            },
             (Action::Run { on, .. }, Some(line)) => self.type_line(on, line),
             (action, _) => self.act(action),
         }

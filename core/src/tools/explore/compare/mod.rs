@@ -28,7 +28,7 @@ use crate::base::time::SimTime;
 use crate::run::report::outcome::Outcome;
 use crate::run::report::problems::Problem;
 use crate::run::report::timeline::{TimelineBuilder, TimelineEntry};
-use crate::run::report::variants::{ExperimentResult, VariantOutcome};
+use crate::run::report::variants::{ExperimentResult, VariantOutcome, all_rows};
 use crate::run::report::verdict::Verdict;
 use crate::run::report::{availability, traffic};
 use crate::run::scenario::ParsedScenario;
@@ -210,7 +210,7 @@ impl<'s> Comparing<'s> {
             .and_then(|placed| reason::explain(placed, &scenarios, &options));
         let changes = changes::between(scenarios.a, scenarios.b);
         let ends = runs.map(ComparedRun::into_end);
-        let (results, same) = results::compare(&ends);
+
         let variants = [("A", &ends.a), ("B", &ends.b)].map(|(name, it)| {
             VariantOutcome::of(
                 name,
@@ -219,6 +219,11 @@ impl<'s> Comparing<'s> {
                 &it.outcome.verdict,
             )
         });
+        let clients = [&ends.a, &ends.b]
+            .into_iter()
+            .flat_map(|it| &it.outcome.traffic)
+            .map(|it| it.client.as_str());
+        let (results, same) = results::of(&all_rows(&variants, &[]), &clients.collect());
         Comparison {
             outcomes: ExperimentResult::of(None, &variants, variants.len()),
             schema_version: SCHEMA_VERSION,

@@ -2,9 +2,9 @@
 
 use std::fmt::Write as _;
 
-use super::results::{Difference, NOTHING};
 use super::{Both, Comparison, Parting};
-use crate::docker::cli::print::TextTable;
+use crate::run::report::document::write_parts;
+
 use crate::run::report::timeline::TimelineEntry;
 use crate::state::message::listed;
 
@@ -12,10 +12,7 @@ use crate::state::message::listed;
 const CHANGE_COUNT_MAX: usize = 8;
 /// The maximum number of lines of each run where the two diverge.
 const LINE_COUNT_MAX: usize = 6;
-/// The maximum number of results.
-const RESULT_COUNT_MAX: usize = 40;
-/// Longer values are printed below the table.
-const CELL_WIDTH_MAX: usize = 36;
+const WIDTH: usize = 100;
 
 /// Renders a comparison. `names` are the names of the two runs.
 pub fn render(comparison: &Comparison, names: Both<&str>) -> String {
@@ -49,9 +46,14 @@ pub fn render(comparison: &Comparison, names: Both<&str>) -> String {
         (false, false) => "Different results:",
     };
     let _ = writeln!(text, "\n{heading}");
-    write_results(&mut text, &comparison.results);
+    write_parts(
+        &mut text,
+        &mut comparison.outcomes.differing_parts().iter(),
+        "  ",
+        WIDTH,
+    );
     if !comparison.same.is_empty() {
-        let _ = writeln!(text, "The same: {}", listed(&comparison.same));
+        let _ = writeln!(text, "\nThe same: {}", listed(&comparison.same));
     }
     write_common(&mut text, comparison);
     text
@@ -65,26 +67,29 @@ fn write_answer(text: &mut String, comparison: &Comparison) {
     if let [a, b] = &row.cells[..] {
         let _ = writeln!(
             text,
-            "\nAbove all, {}: {} in A, {} in B.",
+            "\nAbove all, {}: {} in A; {} in B.",
             row.title, a.value, b.value
         );
     }
-    if let Some(cause) = &row.cause {
-        let _ = writeln!(text, "  {cause}");
-    }
 }
 
-/// Writes the findings that both runs have, in the words of the first.
+/// Writes the findings that both runs have, each in its own words if these differ.
 fn write_common(text: &mut String, comparison: &Comparison) {
     let Both { a, b } = &comparison.verdicts;
-    let common = a.findings.iter().filter(|one| {
+    let common = a.findings.iter().filter_map(|one| {
         let mut others = b.findings.iter();
-        others.any(|it| it.weakness() == one.weakness() && it.severity == one.severity)
+        let other =
+            others.find(|it| it.weakness() == one.weakness() && it.severity == one.severity)?;
+        Some(if one.text == other.text {
+            one.text.clone()
+        } else {
+            format!("A: {}\n    B: {}", one.text, other.text)
+        })
     });
     let common: Vec<_> = common.collect();
     for (index, one) in common.iter().take(CHANGE_COUNT_MAX).enumerate() {
         let heading = if index == 0 { "\nIn both runs:\n" } else { "" };
-        let _ = writeln!(text, "{heading}  ! {}", one.text);
+        let _ = writeln!(text, "{heading}  ! {one}");
     }
     write_rest(text, common.len(), CHANGE_COUNT_MAX);
 }
@@ -160,39 +165,4 @@ fn write_lines(text: &mut String, parting: &Parting) {
         }
         write_rest(text, lines.len(), LINE_COUNT_MAX);
     }
-}
-
-fn write_results(text: &mut String, results: &[Difference]) {
-    let is_long = |value: &str| value.chars().count() > CELL_WIDTH_MAX;
-    let (long, short): (Vec<&Difference>, Vec<&Difference>) = results
-        .iter()
-        .take(RESULT_COUNT_MAX)
-        .partition(|row| is_long(&row.subject) || is_long(&row.values.a) || is_long(&row.values.b));
-    if !short.is_empty() {
-        let mut table = TextTable::new(["", "", "A", "B"]);
-        let mut last = "";
-        for row in short {
-            let subject = if row.subject == last {
-                ""
-            } else {
-                &row.subject
-            };
-            last = &row.subject;
-            table.line([subject, &row.what, &row.values.a, &row.values.b]);
-        }
-        for line in table.render().lines() {
-            let _ = writeln!(text, "  {line}");
-        }
-    }
-    for row in long {
-        let _ = writeln!(text, "  {} {}:", row.subject, row.what);
-        for (name, value) in [("A", &row.values.a), ("B", &row.values.b)] {
-            let mut name = name;
-            for line in value.lines().filter(|_| value != NOTHING) {
-                let _ = writeln!(text, "    {name}  {}", line.trim_end());
-                name = " ";
-            }
-        }
-    }
-    write_rest(text, results.len(), RESULT_COUNT_MAX);
 }

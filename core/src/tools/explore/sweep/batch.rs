@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
+use super::facts::FactPool;
 use super::{Summary, Sweep, Variation};
 use crate::base::collections::CollectTree as _;
 use crate::base::mask::ValueMask;
@@ -29,7 +30,10 @@ pub struct SweepBatch {
 
 /// Keeps the scenario of the last variant, so that it is parsed once for all seeds.
 #[derive(Debug, Default)]
-pub struct SweepPlayer(Option<(usize, ParsedScenario, Prepared)>);
+pub struct SweepPlayer {
+    last: Option<(usize, ParsedScenario, Prepared)>,
+    facts: FactPool,
+}
 
 /// A run.
 #[derive(Debug, Serialize)]
@@ -120,7 +124,7 @@ impl Batch for SweepBatch {
             diagnostics,
         };
         let variant = number / sweep.runs_per_variant();
-        let known = match player.0.take() {
+        let known = match player.last.take() {
             Some(known) if known.0 == variant => known,
             _ => {
                 let mut scenario = input.parse(&sweep.settings(number)).map_err(invalid)?;
@@ -129,7 +133,7 @@ impl Batch for SweepBatch {
                 (variant, scenario, prepared)
             }
         };
-        let (_, scenario, prepared) = player.0.insert(known);
+        let (_, scenario, prepared) = player.last.insert(known);
         let mut options = input.run_options(self.budget);
         let offset = (number % sweep.runs_per_variant()) as u64;
         let seed = options.seed.unwrap_or(scenario.seed).wrapping_add(offset);
@@ -149,8 +153,15 @@ impl Batch for SweepBatch {
             &outcome.verdict,
         );
         variant.changes = changes;
-        variant.facts.retain(|it| it.is_bad);
-        let summary = Summary::of(seed, &outcome).answered(&variant);
+        let mut summary = Summary::of(seed, &outcome).answered(&variant);
+        let bad = variant
+            .facts
+            .iter()
+            .filter(|it| it.is_bad)
+            .cloned()
+            .collect();
+        let all = std::mem::replace(&mut variant.facts, bad);
+        summary.facts = all.into_iter().map(|it| player.facts.keep(it)).collect();
         if let Some(records) = records {
             let values = sweep.choices(number).zip(&self.values);
             let values =

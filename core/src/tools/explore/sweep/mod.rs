@@ -4,6 +4,7 @@
 //! ([`Sweep::table`]) or records for other programs ([`Sweep::csv_rows`]).
 
 mod batch;
+mod facts;
 mod measure;
 mod run;
 mod summary;

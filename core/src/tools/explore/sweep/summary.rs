@@ -2,11 +2,11 @@
 
 use serde::{Deserialize, Serialize};
 
+use super::facts::KeptFact;
 use super::measure::distinct;
 use crate::run::report::finding::{FindingKind, FindingSeverity};
 use crate::run::report::outcome::Outcome;
 use crate::run::report::stalls::StallKind;
-use crate::run::report::uptime::ServiceUptime;
 use crate::run::report::variants::VariantOutcome;
 use crate::run::report::verdict::Assumption;
 use crate::run::simulation::End;
@@ -28,9 +28,9 @@ pub struct Summary {
     pub(super) failed_lines: u32,
     /// Docker's count of running tasks, which the CSV has.
     pub(super) services: Vec<(String, ShortageTotals)>,
-    /// The available tasks, which the table has. Records from before version 0.4 lack them.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(super) uptime: Option<Vec<(String, UptimeTotals)>>,
+    /// What the table shows. Records from before version 0.4 have none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(super) facts: Vec<KeptFact>,
     pub(super) unplaced: Vec<(String, u64)>,
     pub(super) updates: Vec<(String, Took)>,
     pub(super) clients: Vec<(String, RequestTotals)>,
@@ -78,28 +78,6 @@ pub(super) struct RequestTotals {
     pub(super) sent: u64,
     pub(super) failed: u64,
     pub(super) p99_ns: u64,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct UptimeTotals {
-    pub(super) down_ns: u64,
-    pub(super) shortage: ShortageTotals,
-}
-
-impl UptimeTotals {
-    fn of(service: &ServiceUptime) -> (String, Self) {
-        let shortage = ShortageTotals {
-            short_ns: service.short_ns,
-            lowest: service.lowest.map(|it| (it.available, it.expected)),
-        };
-        (
-            service.service.clone(),
-            Self {
-                down_ns: service.down_ns,
-                shortage,
-            },
-        )
-    }
 }
 
 impl Summary {
@@ -154,14 +132,7 @@ impl Summary {
         Self {
             seed,
             answer: None,
-            uptime: Some(
-                outcome
-                    .verdict
-                    .uptime
-                    .iter()
-                    .map(UptimeTotals::of)
-                    .collect(),
-            ),
+            facts: Vec::new(),
             quorum_lost: quorum.map(|it| {
                 if it.is_over {
                     Took::Ns(it.lasting_ns)

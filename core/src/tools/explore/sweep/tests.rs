@@ -124,19 +124,28 @@ fn what_depends_on_the_values_is_a_table() {
         &["REPLICAS=2..8..2"],
         None,
         &expect![[r#"
-                      expect   web                                  people     run
-            REPLICAS  line 12  unplaced  lowest  short for  update  failed     at rest
-            2         fails    0         1 of 2  7.3s       13.2s   11 of 250  30s
-            4         holds    0         3 of 4  14.4s      21.1s   12 of 250  31.1s
-            6         holds    0         5 of 6  24.6s      32s     12 of 250  42s
-            8         holds    2         5 of 6  24.6s      never   12 of 250  37.9s
+            REPLICAS  web at the end  web at worst   update of web  placement of web
+            2         2/2             1/2 available  takes 13.2s    1 on manager1, 1 on worker1
+            4         4/4             3/4 available  takes 21.1s    1 on manager1, 2 on worker1,
+                                                                    1 on worker2
+            6         6/6             5/6 available  takes 32s      2 on manager1, 2 on worker1,
+                                                                    2 on worker2
+            8         6/8             5/8 available  stuck          2 on manager1, 2 on worker1,
+                                                                    2 on worker2
 
-            line 12: web: running at least 4
-            line 13: requests of people: failed at most 10
+            REPLICAS  expected web: running at least 4  requests
+                                                        (small difference)
+            2         fails                             11 of 250 fail
+            4         holds                             12 of 250 fail
+            6         holds                             12 of 250 fail
+            8         holds                             12 of 250 fail
+
+            5 outcomes differ.
 
             Equal in all variants:
-              expect: line 13 fails
-              people: 99% within 11ms
+              quorum: kept
+              web: stays up
+              expected requests of people: failed at most 10: fails
 
             Findings:
               short of web (high) for REPLICAS 8, in 1 of 4 runs
@@ -144,8 +153,10 @@ fn what_depends_on_the_values_is_a_table() {
               requests of people (medium), in 4 of 4 runs
 
             For example:
-              REPLICAS=2, requests: 11 of 250 fail — 11 went to a task that ran but did not listen yet
-              REPLICAS=4, requests: 12 of 250 fail — 12 went to a task that ran but did not listen yet
+              REPLICAS=2, requests: 11 of 250 fail
+                  11 went to a task that ran but did not listen yet
+              REPLICAS=4, requests: 12 of 250 fail
+                  12 went to a task that ran but did not listen yet
 
             No variant meets both expectations.
         "#]],
@@ -155,18 +166,32 @@ fn what_depends_on_the_values_is_a_table() {
         &both,
         None,
         &expect![[r#"
-                                       expect   web                                  people     run
-            cluster.workers  REPLICAS  line 13  unplaced  lowest  short for  update  failed     at rest
-            1                4         holds    0         3 of 4  16.4s      23s     9 of 250   33s
-            1                6         fails    2         3 of 4  16.4s      never   12 of 250  30s
-            2                4         fails    0         3 of 4  14.4s      21.1s   12 of 250  31.1s
-            2                6         fails    0         5 of 6  24.6s      32s     12 of 250  42s
-            3                4         holds    0         3 of 4  14.6s      21.4s   10 of 250  31.4s
-            3                6         holds    0         5 of 6  21.6s      29.1s   9 of 250   39.1s
+            cluster.workers  REPLICAS  requests        web at the end  web at worst   update of web
+            1                4         9 of 250 fail   4/4             3/4 available  takes 23s
+            1                6         12 of 250 fail  4/6             3/6 available  stuck
+            2                4         12 of 250 fail  4/4             3/4 available  takes 21.1s
+            2                6         12 of 250 fail  6/6             5/6 available  takes 32s
+            3                4         10 of 250 fail  4/4             3/4 available  takes 21.4s
+            3                6         9 of 250 fail   6/6             5/6 available  takes 29.1s
 
-            line 13: requests of people: failed at most 10
+            cluster.workers  REPLICAS  placement of web              expected requests of people:
+                                                                     failed at most 10
+            1                4         2 on manager1, 2 on worker1   holds
+            1                6         2 on manager1, 2 on worker1   fails
+            2                4         1 on manager1, 2 on worker1,  fails
+                                       1 on worker2
+            2                6         2 on manager1, 2 on worker1,  fails
+                                       2 on worker2
+            3                4         1 on manager1, 1 on worker1,  holds
+                                       1 on worker2, 1 on worker3
+            3                6         2 on manager1, 1 on worker1,  holds
+                                       2 on worker2, 1 on worker3
 
-            Equal in all variants: people: 99% within 11ms
+            6 outcomes differ.
+
+            Equal in all variants:
+              quorum: kept
+              web: stays up
 
             Findings:
               short of web (high) for cluster.workers 1 with REPLICAS 6, in 1 of 6 runs
@@ -174,45 +199,51 @@ fn what_depends_on_the_values_is_a_table() {
               requests of people (medium), in 6 of 6 runs
 
             For example:
-              cluster.workers=1, REPLICAS=4, requests: 9 of 250 fail — 9 went to a task that ran but did not
-                  listen yet
-              cluster.workers=1, REPLICAS=6, requests: 12 of 250 fail — 12 went to a task that ran but did not
-                  listen yet
-              cluster.workers=3, REPLICAS=4, requests: 10 of 250 fail — 10 went to a task that ran but did not
-                  listen yet
+              cluster.workers=1, REPLICAS=4, requests: 9 of 250 fail
+                  9 went to a task that ran but did not listen yet
+              cluster.workers=1, REPLICAS=6, requests: 12 of 250 fail
+                  12 went to a task that ran but did not listen yet
+              cluster.workers=3, REPLICAS=4, requests: 10 of 250 fail
+                  10 went to a task that ran but did not listen yet
 
-            Both expectations hold for
+            Both expectations hold for:
               cluster.workers 1 with REPLICAS 4
               cluster.workers 3 with any REPLICAS
         "#]],
     );
+}
+
+#[test]
+fn seeds_give_ranges() {
     check(
         &["images.shop/web:2.warm_up=0s,2s"],
         Some(5),
         &expect![[r#"
-                                       expect   web                               people
-            images.shop/web:2.warm_up  line 13  lowest  short for  down for       failed
-            0s                         holds    1 of 2  5.2s       0s             0 of 250
-            2s                         fails    0 of 2  8.7s       550ms (600ms)  23 (25) of 250
+            images.shop/web:2.warm_up  web                      requests              web at worst
+            0s                         stays up                 none fail             1/2 available
+            2s                         down for 550ms to 600ms  23 to 25 of 250 fail  0/2 available
 
-            line 12: web: running at least 4
-            line 13: requests of people: failed at most 10
+            images.shop/web:2.warm_up  expected requests of people:
+                                       failed at most 10
+            0s                         holds
+            2s                         fails
 
-            Numbers are the median of 5 seeds (and the worst of them).
+            4 outcomes differ.
 
             Equal in all variants:
-              expect: line 12 fails
-              web: update took 13.1s
-              people: 99% within 11ms
-              at rest after 30s
+              quorum: kept
+              update of web: takes 13.1s
+              web at the end: 2/2
+              expected web: running at least 4: fails
 
             Findings:
               requests of people (medium) for images.shop/web:2.warm_up 2s, in 5 of 10 runs
               outage of web (low) for images.shop/web:2.warm_up 2s, in 5 of 10 runs
 
             For example:
-              images.shop/web:2.warm_up=2s, web: down for 600ms — web was down for 600ms because web was updated
-                  at 10s (600ms until the process of web.1 listened)
+              images.shop/web:2.warm_up=2s, web: down for 600ms
+                  web was down for 600ms because web was updated at 10s (600ms until the process of web.1
+                    listened)
 
             No variant meets both expectations with every seed.
         "#]],
@@ -225,22 +256,24 @@ fn what_does_not_depend_on_them_is_told_once() {
         &["TAG=1,3"],
         None,
         &expect![[r#"
-            Both variants give the same result, whatever TAG is.
-
-            line 12: web: running at least 4
-            line 13: requests of people: failed at most 10
+            Nothing differs.
 
             Equal in all variants:
-              expect: line 12 fails, line 13 fails
-              web: lowest 1 of 2, short of tasks for 7.3s, update took 13.2s
-              people: failed 11 of 250, 99% within 11ms
-              at rest after 30s
+              quorum: kept
+              web: stays up
+              requests: 11 of 250 fail
+              web at worst: 1/2 available
+              update of web: takes 13.2s
+              web at the end: 2/2
+              expected web: running at least 4: fails
+              expected requests of people: failed at most 10: fails
 
             Findings:
               requests of people (medium), in 2 of 2 runs
 
             For example:
-              TAG=1, requests: 11 of 250 fail — 11 went to a task that ran but did not listen yet
+              TAG=1, requests: 11 of 250 fail
+                  11 went to a task that ran but did not listen yet
 
             No variant meets both expectations.
         "#]],
@@ -249,23 +282,24 @@ fn what_does_not_depend_on_them_is_told_once() {
         &["traffic.people.timeout=5s,6s"],
         None,
         &expect![[r#"
-            Both variants are identical: nothing depends on traffic.people.timeout.
-
-            line 12: web: running at least 4
-            line 13: requests of people: failed at most 10
+            Nothing differs.
 
             Equal in all variants:
-              expect: line 12 fails, line 13 fails
-              web: lowest 1 of 2, short of tasks for 7.3s, update took 13.2s
-              people: failed 11 of 250, 99% within 11ms
-              at rest after 30s
+              quorum: kept
+              web: stays up
+              requests: 11 of 250 fail
+              web at worst: 1/2 available
+              update of web: takes 13.2s
+              web at the end: 2/2
+              expected web: running at least 4: fails
+              expected requests of people: failed at most 10: fails
 
             Findings:
               requests of people (medium), in 2 of 2 runs
 
             For example:
-              traffic.people.timeout=5s, requests: 11 of 250 fail — 11 went to a task that ran but did not
-                  listen yet
+              traffic.people.timeout=5s, requests: 11 of 250 fail
+                  11 went to a task that ran but did not listen yet
 
             No variant meets both expectations.
         "#]],
@@ -293,11 +327,11 @@ fn names_that_are_not_there() {
     }
     expect![[r#"
         REPLCAS=1
-          0: no line and no file of the scenario uses a variable `REPLCAS`; did you mean `REPLICAS`?
+          0: `REPLCAS` is neither a change nor a variable that the scenario uses; did you mean `REPLICAS`?
         task_history_limit=1
-          0: no line and no file of the scenario uses a variable `task_history_limit`; did you mean `cluster.task_history_limit`?
+          0: `task_history_limit` is neither a change nor a variable that the scenario uses; did you mean `cluster.task_history_limit`?
         other=1
-          0: no line and no file of the scenario uses a variable `other`; expected `REPLICAS` or `TAG`, or the path of a key such as `cluster.workers`
+          0: `other` is neither a change nor a variable that the scenario uses; expected `REPLICAS` or `TAG`, or the path of a key such as `cluster.workers`
         cluster.wokrers=1
           0: unknown key `wokrers`; did you mean `workers`?
         cluster.workers.count=1

@@ -4,6 +4,8 @@ use std::fmt::Write as _;
 
 use super::{Summary, Sweep, Variation};
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
+use crate::run::report::document::{DocumentPart, ListItem};
+use crate::run::report::variants::titled;
 
 impl Sweep {
     /// A line for each finding, the worst first: `outage of web (low to high) for REPLICAS 1`. The variants are named
@@ -49,7 +51,7 @@ impl Sweep {
     }
 
     /// `Both expectations hold for REPLICAS 2 to 4.`; nothing if nothing is expected.
-    pub(super) fn verdict(&self, variants: &[&[Summary]]) -> Option<String> {
+    pub(super) fn verdict(&self, variants: &[&[Summary]]) -> Option<Vec<DocumentPart>> {
         let first = variants.first()?.first()?;
         let (all, hold) = match first.expectation_count {
             0 => return None,
@@ -68,18 +70,27 @@ impl Sweep {
         };
         let good: Vec<bool> = variants.iter().map(holds).collect();
         let described = described(&self.variations, &good);
+        let (initial, rest) = all.split_at(1);
+        let start = format!("{}{rest} {hold}{seeds}", initial.to_uppercase());
         let values = match described.as_slice() {
             // Its row says which of them fail.
             [] if good.len() == 1 => return None,
-            [] => return Some(format!("No variant meets {all}{seeds}.")),
+            [] => {
+                return Some(vec![DocumentPart::Paragraph(format!(
+                    "No variant meets {all}{seeds}."
+                ))]);
+            }
             _ if good.len() == 1 => ".".to_owned(),
             _ if !good.contains(&false) => " in every variant.".to_owned(),
             [only] => format!(" for {only}."),
-            lines => format!(" for\n  {}", lines.join("\n  ")),
+            lines => {
+                return Some(titled(
+                    &format!("{start} for"),
+                    lines.iter().map(ListItem::new).collect(),
+                ));
+            }
         };
-        let (initial, rest) = all.split_at(1);
-        let initial = initial.to_uppercase();
-        Some(format!("{initial}{rest} {hold}{seeds}{values}"))
+        Some(vec![DocumentPart::Paragraph(format!("{start}{values}"))])
     }
 }
 

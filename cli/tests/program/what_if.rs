@@ -1,0 +1,352 @@
+//! What-if questions that people ask about Swarm, each with its right answer and a part of its cause.
+
+use serde_json::Value;
+
+use crate::{plan, run, run_in};
+
+const SITES: &str = "
+cluster:
+  managers:
+  - {name: a, count: 3, labels: {site: a}}
+  - {name: b, count: 2, labels: {site: b}}
+  - {name: c, count: 2, labels: {site: c}}
+until: 1m
+steps: [{at: 10s, crash: site=a}]
+variants:
+- name: 3-2-2
+- {name: 4-2-1, set: [cluster.managers.a.count=4, cluster.managers.c.count=1]}
+";
+
+/// Splits a command line that has only single quotes.
+fn words(line: &str) -> Vec<&str> {
+    let parts = line.split('\'').enumerate();
+    parts
+        .flat_map(|(index, part)| {
+            if index % 2 == 0 {
+                part.split_whitespace().collect()
+            } else {
+                vec![part]
+            }
+        })
+        .collect()
+}
+
+/// `rows` are like `quorum | kept | lost for *`.
+#[track_caller]
+fn ask(question: &str, rows: &[&str], cause: &str) {
+    let line = format!("run --seeds 0 --format json {question}");
+    let (out, error, code) = run(&words(&line), if question == "-" { SITES } else { "" });
+    assert_eq!(code, Some(0), "{error}{out}");
+    let result: Value = serde_json::from_str(&out).expect("JSON");
+    let table = result["rows"].as_array().expect("rows");
+    for row in rows {
+        let (title, cells) = row.split_once(" | ").expect("a row");
+        let own = table
+            .iter()
+            .find(|it| it["title"]["text"] == title)
+            .expect(title);
+        for (index, wanted) in cells.split(" | ").enumerate() {
+            let seen = own["cells"][index]["outcomes"][0]["value"]["text"]
+                .as_str()
+                .expect("a cell");
+            assert!(
+                wanted
+                    .strip_suffix('*')
+                    .map_or(seen == wanted, |it| seen.starts_with(it)),
+                "{row}: {seen}"
+            );
+        }
+    }
+    let causes: Vec<&str> = table
+        .iter()
+        .filter_map(|it| it["cause"]["text"].as_str())
+        .collect();
+    assert!(causes.iter().any(|it| it.contains(cause)), "{causes:#?}");
+}
+
+#[test]
+fn the_site_is_served_without_its_only_manager() {
+    ask(
+        "playground --vary down=leader@10s --set 'run=docker service scale -d web-alb=5@40s'",
+        &[
+            "quorum | kept | lost",
+            "web-alb | stays up | stays up",
+            "scale web-alb=5 | works | refused",
+        ],
+        "swarm-manager lost power",
+    );
+}
+
+#[test]
+fn an_even_number_of_managers_is_no_safer() {
+    ask(
+        "playground --set down=leader --vary managers=1..4",
+        &["quorum | lost | lost | kept | kept"],
+        "1 of 2 managers left, 2 needed",
+    );
+}
+
+#[test]
+fn no_site_may_have_the_majority() {
+    ask(
+        "-",
+        &["quorum | kept | lost"],
+        "3 of 7 managers left, 4 needed",
+    );
+}
+
+#[test]
+fn a_forced_new_cluster_keeps_its_services() {
+    ask(
+        "playground --set managers=3 --set down=swarm-manager2@10s --set down=swarm-manager3@10s --set web-alb.replicas=5@2m --vary 'run=docker swarm init --force-new-cluster@40s'",
+        &[
+            "quorum | lost | lost for *",
+            "web-alb | stays up | stays up",
+        ],
+        "1 of 3 managers left",
+    );
+}
+
+#[test]
+fn tasks_move_back_only_with_a_forced_update() {
+    ask(
+        "playground --set down=swarm-worker1@10s..50s --vary update=web-alb",
+        &["placement of web-alb | 4 on swarm-worker2 | 2 on swarm-worker1, 2 on swarm-worker2"],
+        "does not move a running task",
+    );
+}
+
+#[test]
+fn start_first_does_not_help_in_a_drain() {
+    ask(
+        "playground --set web-alb.replicas=1 --set drain=swarm-worker1 --vary web-alb.update-order=start-first",
+        &["web-alb | down for 2.6s | down for 2.6s"],
+        "swarm-worker1 was drained",
+    );
+}
+
+#[test]
+fn a_task_stops_when_its_node_loses_a_label() {
+    ask(
+        "playground --set cluster.workers.swarm-worker1.labels.disk=ssd --set web-alb.constraint=node.labels.disk==ssd --vary 'run=docker node update --label-rm disk swarm-worker1'",
+        &["web-alb | stays up | stays down"],
+        "no suitable node",
+    );
+}
+
+#[test]
+fn a_task_that_is_cut_off_runs_on_beside_its_replacement() {
+    ask(
+        "playground --set web-alb.replicas=1 --vary partition=swarm-worker1",
+        &[
+            "web-alb | stays up | down for *",
+            "copies of web-alb | - | two for *",
+        ],
+        "could not stop its container on swarm-worker1",
+    );
+}
+
+#[test]
+fn start_first_waits_for_ever_on_full_nodes() {
+    ask(
+        "playground --set web-alb.replicas-max-per-node=2 --set update=web-alb --vary web-alb.update-order=start-first",
+        &["update of web-alb | takes * | stuck"],
+        "max replicas per node",
+    );
+}
+
+#[test]
+fn a_maximum_per_node_brings_a_task_back_after_a_reboot() {
+    ask(
+        "playground --set web-alb.replicas=2 --set reboot=swarm-worker1 --vary web-alb.replicas-max-per-node=1",
+        &["placement of web-alb | 2 on swarm-worker2 | 1 on swarm-worker1, 1 on swarm-worker2"],
+        "does not move a running task",
+    );
+}
+
+#[test]
+fn a_database_keeps_its_data_only_if_it_is_pinned() {
+    ask(
+        "what-if-the-database-is-pinned",
+        &["data of db | left behind | kept"],
+        "worker1 lost power",
+    );
+}
+
+#[test]
+fn partitions_use_up_the_restart_attempts() {
+    ask(
+        "playground --set workers=1 --set web-alb.replicas=1 --set partition=swarm-worker1@10s..50s --set partition=swarm-worker1@80s..120s --set partition=swarm-worker1@150s..190s --vary web-alb.restart-max-attempts=2",
+        &["web-alb | down 3 times* | stays down"],
+        "is not replaced",
+    );
+}
+
+#[test]
+fn on_failure_does_not_replace_a_task_that_exits_cleanly() {
+    // After a reboot, the agent reports a failure and no exit code.
+    ask(
+        "playground --set workers=1 --set reboot=swarm-worker1@20s..24s --vary web-alb.restart-condition=on-failure",
+        &["web-alb at the end | 4/4 | 4/4"],
+        "the engine of swarm-worker1 was stopped",
+    );
+    ask(
+        "playground --set workers=1 --set web-alb.replicas=1 --set web-alb.restart-condition=on-failure --vary 'run=@swarm-worker1 docker stop $(docker ps -q)'",
+        &["web-alb | stays up | stays down"],
+        "on-failure",
+    );
+}
+
+#[test]
+fn a_bad_image_breaks_one_task_or_none_or_all() {
+    ask(
+        "what-if-the-image-is-bad",
+        &["shop at the end | 2/3 | 3/3 | 0/3"],
+        "non-zero exit",
+    );
+}
+
+#[test]
+fn without_a_health_check_tasks_get_requests_too_early() {
+    ask(
+        "what-if-the-update-has-a-health-check",
+        &["requests | 118 of 1000 fail | 85 of 1000 fail | none fail"],
+        "did not listen yet",
+    );
+}
+
+#[test]
+fn the_first_node_that_returns_gets_every_task() {
+    ask(
+        "playground --set drain=swarm-worker1@0s..10s --vary drain=swarm-worker2@0s..20s",
+        &["placement of web-alb | 4 on swarm-worker2 | 4 on swarm-worker1"],
+        "does not move a running task",
+    );
+}
+
+#[test]
+fn parallelism_costs_replicas_and_a_delay_costs_time() {
+    ask(
+        "what-if-more-tasks-are-updated-at-once --vary web.update-delay=10s",
+        &[
+            "web at worst | 5/6 available | 3/6 available | 0/6 available | 5/6 available | 3/6 available | 0/6 available",
+        ],
+        "with a delay of 10s",
+    );
+}
+
+#[test]
+fn the_printed_command_plays_the_outcome_that_it_stands_under() {
+    let (out, ..) = run(
+        &words("run what-if-a-worker-dies-during-the-update --seeds 20"),
+        "",
+    );
+    let command = out
+        .lines()
+        .skip_while(|it| !it.ends_with("# update of shop: stuck"))
+        .nth(1)
+        .expect(&out);
+    let (played, ..) = run(&words(command)[1..], "");
+    assert!(
+        played.contains("the update of shop") && played.contains("stuck"),
+        "{played}"
+    );
+    assert!(played.contains(command.trim()), "{played}");
+}
+
+#[test]
+fn a_stack_is_running_before_its_node_fails_and_a_refused_one_is_an_error() {
+    let slow = "services: {web: {image: nginx, healthcheck: {test: 'true', interval: 40s}, deploy: {placement: {constraints: [node.role==worker]}}}}";
+    let bad = "services: {web: {image: nginx, deploy: {placement: {constraints: [node.role==]}}}}";
+    let own = "cluster: {managers: 1}\nsteps: [run: docker stack deploy -d -c bad.yml s]";
+    let directory = plan::directory(
+        "what-if",
+        &[("slow.yml", slow), ("bad.yml", bad), ("own.yaml", own)],
+    );
+    let ask = |line| run_in(&directory, &words(line), &[]);
+    let (out, error, code) = ask("run slow.yml --seeds 0 --vary down=worker1");
+    assert!(
+        code == Some(0) && out.contains("slow_web was down for"),
+        "{out}{error}"
+    );
+    assert_eq!(ask("run bad.yml --vary down=worker1").2, Some(2));
+    assert_eq!(ask("run own.yaml --seeds 0 --vary workers=2").2, Some(1));
+}
+
+#[test]
+fn a_change_without_an_effect_says_so() {
+    for (question, note) in [
+        (
+            "playground --vary web-alb.restart-condition=any",
+            "changes nothing in the spec of web-alb",
+        ),
+        ("playground --vary workers=2", "`workers=2` changes nothing"),
+        (
+            "playground --vary recover=swarm-worker1",
+            "the step at 13s changes nothing",
+        ),
+        (
+            "what-if-two-managers-fail --vary managers=3,7",
+            "the variants of the file are left out",
+        ),
+    ] {
+        let (out, error, _) = run(&words(&format!("run -q --seeds 0 {question}")), "");
+        assert!(out.contains(note), "{out}{error}");
+    }
+}
+
+#[test]
+fn leader_is_the_leader_of_its_moment() {
+    let line =
+        "run - --set reboot=leader@10s..50s --set down=leader@2m --set 'run=docker node ls@3m'";
+    let (out, _, code) = run(&words(line), "cluster: {managers: 3}");
+    let is_down = |name| {
+        out.lines()
+            .any(|it| it.contains(name) && it.contains("Unreachable"))
+    };
+    assert!(
+        code == Some(0) && out.contains("manager1 loses power"),
+        "{out}"
+    );
+    assert!(
+        !is_down("manager1") && is_down("manager2") != is_down("manager3"),
+        "{out}"
+    );
+}
+
+#[test]
+fn a_service_may_be_named_like_a_key_of_the_file() {
+    let text = "cluster: {managers: 1}\nsteps: [run: docker service create -d --name files nginx]\nexpect: [{at: end, service: files, serving: 3}]";
+    assert_eq!(run(&words("run - --set files.replicas=3"), text).2, Some(0));
+}
+
+#[test]
+fn a_password_in_a_change_is_hidden() {
+    for rest in ["--vary workers=1 --seeds 0", "--format jsonl"] {
+        let (out, ..) = run(
+            &words(&format!(
+                "run playground --set web-alb.env=PASSWORD=zq81hunter7 {rest}"
+            )),
+            "",
+        );
+        assert!(
+            out.contains("PASSWORD=") && !out.contains("zq81hunter7"),
+            "{out}"
+        );
+    }
+}
+
+#[test]
+fn replicas_are_a_row_unless_they_only_repeat_the_change() {
+    for (change, row) in [
+        ("web-alb.replicas=6", None),
+        ("run=docker service scale -d web-alb=6", Some("6/6")),
+        ("run=docker service rm web-alb", Some("removed")),
+    ] {
+        let (out, ..) = run(&["run", "playground", "--seeds=0", "--vary", change], "");
+        let line = out
+            .lines()
+            .find(|it| it.starts_with("  web-alb at the end"));
+        assert_eq!(line.and_then(|it| it.rsplit(' ').next()), row, "{out}");
+    }
+}

@@ -1,0 +1,51 @@
+//! The answer of a variant: what matters most in its column, in a few words.
+
+use super::{CellOutcome, FactTopic, OutcomeGap, OutcomeRow};
+use crate::state::message::{Message, experiment as message};
+
+/// Returns the answer, and whether it is bad news. All variants begin with the same row.
+pub(super) fn of(rows: &[OutcomeRow], column: usize) -> Option<(Message, bool)> {
+    let own = || rows.iter().map(|row| (row, &row.cells[column]));
+    let is_news = |row: &OutcomeRow| row.has_bad_news() || row.gap >= OutcomeGap::Small;
+    let candidates = own().filter(|(row, cell)| is_news(row) && !cell.usual().is_absent);
+    // An update that only some variants have is their change, and response times matter least.
+    let (row, cell) = candidates.min_by_key(|(row, _)| {
+        row.topic == FactTopic::Latency || !(row.is_in_all() || row.has_bad_news())
+    })?;
+    let with_odds = |text: Message, outcome: &CellOutcome| match cell.run_count() {
+        runs if outcome.runs < runs => message::by_chance(text, outcome.runs as u64, runs as u64),
+        _ => text,
+    };
+    let say = |row: &OutcomeRow, outcome: &CellOutcome| {
+        with_odds(
+            message::answer(row.title.clone(), outcome.value.clone()),
+            outcome,
+        )
+    };
+    let (mut answer, bad) = (say(row, cell.usual()), cell.frequent_bad().next());
+    if let Some(bad) = bad.filter(|_| !cell.usual().is_bad) {
+        answer = message::or(answer, with_odds(bad.value.clone(), bad));
+    }
+    // Good news must not hide bad news, and bad news that passes must not hide what lasts.
+    let topics = [
+        FactTopic::Data,
+        FactTopic::Update,
+        FactTopic::Quorum,
+        FactTopic::Outage,
+        FactTopic::Tasks,
+        FactTopic::Requests,
+    ];
+    let is_grave = bad.is_some() && row.topic <= FactTopic::Outage;
+    let other = topics[..if is_grave { 2 } else { topics.len() }]
+        .iter()
+        .find_map(|topic| {
+            let mut others = own()
+                .filter(|(it, _)| it.topic == *topic && (it.topic != row.topic || bad.is_none()));
+            others.find_map(|(row, cell)| Some(say(row, cell.frequent_bad().next()?)))
+        });
+    Some(match (other, bad) {
+        (Some(other), Some(_)) => (message::and(answer, other), true),
+        (Some(other), None) => (message::but(answer, other), true),
+        (None, bad) => (answer, bad.is_some()),
+    })
+}

@@ -1,0 +1,108 @@
+//! Chooses the causes that a row gives: those of its frequent bad outcomes, or else of its usual ones.
+
+use std::cmp::Reverse;
+
+use super::rows::VariantRuns;
+use super::{CellOutcome, FactTopic, OutcomeGap, OutcomeRow};
+use crate::base::collections::StableSort as _;
+use crate::state::message::{Argument, Message, experiment as message};
+
+/// A row gives at most this many causes.
+const CAUSE_COUNT_MAX: usize = 4;
+
+/// A cause that some variants have in a row.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct VariantCause {
+    /// Empty if all variants have it.
+    variants: Vec<String>,
+    cause: Message,
+    /// The outcome that it explains, in the first of these variants.
+    pub(super) outcome: CellOutcome,
+}
+
+impl VariantCause {
+    pub(super) fn message(&self) -> Message {
+        self.attributed(self.cause.clone())
+    }
+
+    /// Returns the cause without the parts of its chain, which documents put on lines of their own.
+    pub(super) fn headline(&self) -> Message {
+        let chain = self
+            .outcome
+            .chain
+            .as_ref()
+            .filter(|it| !it.parts.is_empty());
+        self.attributed(chain.map_or(&self.cause, |it| &it.message).clone())
+    }
+
+    fn attributed(&self, mut cause: Message) -> Message {
+        if self.outcome.seed.is_some() && self.outcome.is_bad {
+            cause = message::in_other_run(cause);
+        }
+        match &self.variants[..] {
+            [] => cause,
+            names => message::in_variants(names, cause),
+        }
+    }
+}
+
+pub(super) fn of(row: &OutcomeRow, variants: &[VariantRuns<'_>]) -> Vec<VariantCause> {
+    let has_bad_news = row
+        .cells
+        .iter()
+        .any(|it| it.frequent_bad().next().is_some());
+    let is_placement = row.topic == FactTopic::Nodes;
+    let mut all: Vec<VariantCause> = Vec::new();
+    for (cell, variant) in row.cells.iter().zip(variants) {
+        let usual =
+            (!has_bad_news && (row.gap == OutcomeGap::Clear || is_placement)).then(|| cell.usual());
+        for outcome in cell.frequent_bad().chain(usual) {
+            let Some(cause) = &outcome.cause else {
+                continue;
+            };
+            match all.iter_mut().find(|it| it.cause == *cause) {
+                Some(known) => {
+                    known.variants.push(variant.name.to_owned());
+                    known.variants.dedup();
+                }
+                None => all.push(VariantCause {
+                    variants: vec![variant.name.to_owned()],
+                    cause: cause.clone(),
+                    outcome: outcome.clone(),
+                }),
+            }
+        }
+    }
+    for common in all
+        .iter_mut()
+        .filter(|it| it.variants.len() == variants.len())
+    {
+        common.variants.clear();
+    }
+    // Settings that all variants have explain no difference.
+    all.retain(|it| has_bad_news || is_placement || !it.variants.is_empty());
+    // These causes would differ only in numbers that the cells have.
+    if row.gap < OutcomeGap::Clear || row.topic == FactTopic::Requests {
+        let reason = |it: &VariantCause| {
+            (
+                it.outcome.value.code(),
+                it.outcome.chain.as_ref().map(|it| it.reason.clone()),
+                match it.cause.arg("first") {
+                    Some(Argument::Message(first)) => first.code(),
+                    _ => it.cause.code(),
+                },
+            )
+        };
+        let mut told = Vec::new();
+        all.retain(|it| {
+            let is_new = !told.contains(&reason(it));
+            told.push(reason(it));
+            is_new
+        });
+    }
+    if all.len() > CAUSE_COUNT_MAX {
+        all.order_by_key(|it| Reverse((it.outcome.runs, it.outcome.most)));
+        all.truncate(CAUSE_COUNT_MAX);
+    }
+    all
+}

@@ -1,0 +1,213 @@
+//! A cell of the table: the outcomes of one variant in one row, the usual one first.
+
+use std::sync::Arc;
+
+use serde::Serialize;
+
+use super::OutcomeFact;
+use super::facts::lasting;
+use super::sample::{FactSample, MaybeFact, OutcomeGap, RunGroup, are_of_a_kind, gap, is_bad};
+use crate::base::collections::FlatMap;
+use crate::base::units::Duration;
+use crate::run::report::cause::CauseChain;
+use crate::state::message::{Argument, Message, compare, experiment as message};
+
+/// An outcome is frequent if one in this many runs has it.
+const FREQUENT_PART: usize = 10;
+
+/// What has become of a variant in a row.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct OutcomeCell {
+    /// The value in its own run; `-` if that has no such fact.
+    pub value: Message,
+    /// Whether that is bad news.
+    pub is_bad: bool,
+    /// In how many of the runs with other seeds the same happens, though perhaps for another time.
+    pub same_runs: usize,
+    /// What those runs give, unless they all agree with it.
+    pub chance: Option<Message>,
+    /// The outcomes of those runs, the commonest first. Without other seeds, that of its own run.
+    pub outcomes: Vec<CellOutcome>,
+}
+
+/// What some runs of a variant have in common.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct CellOutcome {
+    /// What has happened, with the range of its times or numbers.
+    pub value: Message,
+    /// Whether that is bad news.
+    pub is_bad: bool,
+    /// The number of these runs.
+    pub runs: usize,
+    /// The least `amount` of their facts.
+    pub least: u64,
+    /// The greatest `amount` of their facts.
+    pub most: u64,
+    /// The seed of a typical one. Absent if the variant's own run is like them.
+    pub seed: Option<u64>,
+    /// Why it is so in that run, if that is known.
+    pub cause: Option<Message>,
+    #[serde(skip)]
+    pub(super) chain: Option<Arc<CauseChain>>,
+    #[serde(skip)]
+    pub(super) is_absent: bool,
+}
+
+impl OutcomeCell {
+    /// `seed_of` gives the seed of a run of the sample.
+    pub(super) fn of(sample: &FactSample<'_>, seed_of: &dyn Fn(usize) -> Option<u64>) -> Self {
+        let own = sample.own;
+        let outcomes = sample.groups.iter().map(|group| {
+            let (index, median) = group.median();
+            let is_own_typical = group.covers(own)
+                && own.zip(median).is_none_or(|(own, median)| {
+                    own.amount.abs_diff(median.amount) <= own.amount.min(median.amount)
+                });
+            let (seed, fact) = if is_own_typical {
+                (None, own)
+            } else {
+                (seed_of(index), median)
+            };
+            let amounts = || group.facts().map(|it| it.amount);
+            CellOutcome {
+                value: range(group),
+                is_bad: is_bad(fact),
+                runs: group.0.len(),
+                least: amounts().min().unwrap_or(0),
+                most: amounts().max().unwrap_or(0),
+                seed,
+                cause: fact.and_then(|it| it.cause.clone()),
+                chain: fact.and_then(|it| it.chain.clone()),
+                is_absent: fact.is_none(),
+            }
+        });
+        let same_runs = sample
+            .group_of(own)
+            .filter(|_| sample.has_seeds)
+            .map_or(0, |it| it.0.len());
+        Self {
+            value: value(own),
+            is_bad: is_bad(own),
+            same_runs,
+            chance: chance(sample, same_runs),
+            outcomes: outcomes.collect(),
+        }
+    }
+
+    /// Adds the commonest nodes to a usual placement that names none.
+    pub(super) fn name_usual_nodes(&mut self, sample: &FactSample<'_>) {
+        let (group, usual) = (&sample.groups[0], &mut self.outcomes[0].value);
+        let mut counts = FlatMap::new();
+        for fact in group.facts() {
+            counts.entry(fact.value.to_string()).or_insert((0, fact)).0 += 1;
+        }
+        if let Some((_, commonest)) = counts
+            .values()
+            .max_by_key(|(count, _)| *count)
+            .filter(|_| counts.len() > 1)
+        {
+            *usual = message::most_often(usual.clone(), commonest.value.clone());
+        }
+    }
+
+    pub(super) fn usual(&self) -> &CellOutcome {
+        &self.outcomes[0]
+    }
+
+    pub(super) fn run_count(&self) -> usize {
+        self.outcomes.iter().map(|it| it.runs).sum()
+    }
+
+    /// The bad outcomes that at least one in ten runs has.
+    pub(super) fn frequent_bad(&self) -> impl Iterator<Item = &CellOutcome> {
+        let runs = self.run_count();
+        self.outcomes
+            .iter()
+            .filter(move |it| it.is_bad && it.runs * FREQUENT_PART >= runs)
+    }
+}
+
+fn value(fact: MaybeFact<'_>) -> Message {
+    fact.map_or_else(|| compare::value("-"), |it| it.value.clone())
+}
+
+/// Compares the runs with other seeds with the own one.
+fn chance(sample: &FactSample<'_>, same_runs: usize) -> Option<Message> {
+    let (own, runs) = (sample.own, sample.run_count() as u64);
+    if let Some(other) = sample
+        .groups
+        .iter()
+        .find(|it| !are_of_a_kind(it.fact(), own))
+    {
+        return Some(message::often(same_runs as u64, runs, range(other)));
+    }
+    let group = &sample.groups[0];
+    let (best, worst) = (group.facts().next(), group.facts().next_back());
+    (gap(best, own).max(gap(worst, own)) == OutcomeGap::Clear)
+        .then(|| message::between(value(best), value(worst), runs))
+}
+
+/// Returns a value that is true of all runs of a group.
+fn range(group: &RunGroup<'_>) -> Message {
+    let (Some(least), Some(most)) = (group.facts().next(), group.facts().next_back()) else {
+        return value(None);
+    };
+    if group.facts().all(|it| it.value == least.value) {
+        return least.value.clone();
+    }
+    if let Some(shape) = &least.shape {
+        return shape.clone();
+    }
+    let is_time = least
+        .value
+        .args()
+        .any(|(_, it)| matches!(it, Argument::Duration(_)));
+    let end = |fact: &OutcomeFact| {
+        if is_time {
+            compare::duration(lasting(fact.amount))
+        } else {
+            message::number(fact.amount)
+        }
+    };
+    let span = if end(least) == end(most) {
+        end(least)
+    } else {
+        message::span(end(least), end(most))
+    };
+    match least.value.arg("sent") {
+        Some(all @ Argument::Count(sent))
+            if group.facts().all(|it| it.value.arg("sent") == Some(all)) =>
+        {
+            message::fail_span_of(span, *sent)
+        }
+        _ => with_span(&least.value, span),
+    }
+}
+
+/// Says the same as a value, with a range in place of its amount.
+fn with_span(value: &Message, span: Message) -> Message {
+    let any = Duration(0);
+    let forms = [
+        (
+            message::lost_for(any),
+            message::lost_span as fn(Message) -> Message,
+        ),
+        (message::down_for(any), message::down_span),
+        (message::down_often(0, any), message::down_often_span),
+        (message::down_at_end(any), message::down_at_end_span),
+        (message::off_for(any), message::off_span),
+        (message::up_after(any), message::up_after_span),
+        (message::within(any), message::within_span),
+        (message::takes(any), message::takes_span),
+        (message::two_for(any), message::two_span),
+        (message::some_fail(0, 0), message::fail_span),
+    ];
+    match forms.iter().find(|(exact, _)| exact.code() == value.code()) {
+        Some((_, say)) => say(span),
+        None => span,
+    }
+}

@@ -1,0 +1,123 @@
+//! Where the tasks of a service run at the end: by node, and by zone.
+
+use std::cmp::Reverse;
+
+use super::{FactTopic, OutcomeFact};
+use crate::base::collections::{FlatMap, StableSort as _};
+use crate::docker::cli::print::natural;
+use crate::run::scenario::is_zone_name;
+use crate::state::message::{Message, experiment as message};
+use crate::state::model::{Node, Service, TaskState};
+use crate::swarm::Swarm;
+
+/// More nodes or zones than this are counted and not named.
+const NAME_COUNT_MAX: usize = 4;
+/// More equal numbers than this are written as a product.
+const REPEAT_COUNT_MAX: usize = 6;
+
+pub(super) fn facts(swarm: &Swarm, service: &Service) -> Vec<OutcomeFact> {
+    let (store, name) = (&swarm.kernel.store, service.name());
+    let running = store
+        .tasks_of_service(service.id)
+        .filter(|it| it.is_wanted() && it.status.state == TaskState::Running && swarm.is_alive(it));
+    let nodes: Vec<&Node> = running
+        .filter_map(|it| Some(&**store.node(it.node_id?)?))
+        .collect();
+    let by_node = counted(&mut nodes.iter().map(|it| it.hostname()));
+    let mut facts = vec![OutcomeFact {
+        cause: why_uneven(swarm, service, &by_node),
+        ..fact(
+            name,
+            message::nodes_of(name),
+            by_node,
+            message::count_at,
+            message::spread_as,
+        )
+    }];
+    let mut keys = store
+        .nodes()
+        .flat_map(|it| it.spec.annotations.labels.keys());
+    if let Some(key) = keys.find(|it| is_zone_name(it)) {
+        let by_zone = counted(&mut nodes.iter().map(|it| {
+            it.spec
+                .annotations
+                .labels
+                .get(key)
+                .map_or("-", String::as_str)
+        }));
+        facts.push(OutcomeFact {
+            topic: FactTopic::Zones,
+            ..fact(
+                name,
+                message::zones_of(name, key),
+                by_zone,
+                message::count_in,
+                message::zoned_as,
+            )
+        });
+    }
+    facts
+}
+
+/// Counts how often each name occurs.
+pub(super) fn counted<'n>(places: &mut dyn Iterator<Item = &'n str>) -> FlatMap<&'n str, u64> {
+    let mut counts = FlatMap::new();
+    for place in places {
+        *counts.entry(place).or_default() += 1;
+    }
+    counts
+}
+
+fn fact(
+    service: &str,
+    title: Message,
+    counts: FlatMap<&str, u64>,
+    named: fn(u64, &str) -> Message,
+    unnamed: fn(&str, u64) -> Message,
+) -> OutcomeFact {
+    let mut sizes: Vec<u64> = counts.values().copied().collect();
+    sizes.order_by_key(|&it| Reverse(it));
+    let terms = sizes.chunk_by(u64::eq).map(|same| match same.len() {
+        count @ ..=REPEAT_COUNT_MAX => vec![same[0].to_string(); count].join("+"),
+        count => format!("{count}×{}", same[0]),
+    });
+    let amount = counts.len() as u64;
+    let shape = unnamed(&terms.collect::<Vec<_>>().join("+"), amount);
+    let value = match counts.len() {
+        0 => message::nowhere(),
+        1..=NAME_COUNT_MAX => {
+            let mut places: Vec<_> = counts.into_iter().collect();
+            places.order_by(|(a, _), (b, _)| natural(a, b));
+            message::tasks_at(
+                places
+                    .into_iter()
+                    .map(|(place, count)| named(count, place))
+                    .collect(),
+            )
+        }
+        _ => shape.clone(),
+    };
+    OutcomeFact {
+        amount,
+        shape: Some(shape),
+        ..OutcomeFact::new(FactTopic::Nodes, service, title, value)
+    }
+}
+
+/// Says so if the scheduler would spread the tasks more evenly now.
+fn why_uneven(swarm: &Swarm, service: &Service, counts: &FlatMap<&str, u64>) -> Option<Message> {
+    let task = &service.spec.task;
+    let most = *counts.values().max().filter(|it| **it > 1)?;
+    if !task.placement.preferences.is_empty() || !task.resources.reservations.is_empty() {
+        return None;
+    }
+    let loads: Vec<u64> = swarm
+        .eligible_nodes(service)
+        .filter(|it| swarm.has_power(it.id))
+        .map(|it| counts.get(it.hostname()).copied().unwrap_or(0))
+        .collect();
+    let is_whole =
+        crate::swarm::ServiceStatus::of(swarm, service).wanted == counts.values().sum::<u64>();
+    (is_whole && loads.iter().any(|it| it + 1 < most))
+        .then(|| message::not_rebalanced(loads.len() as u64))
+}

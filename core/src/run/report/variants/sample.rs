@@ -1,0 +1,263 @@
+//! One fact of one variant in all its runs, and the one rule by which two variants differ.
+
+use std::cmp::Reverse;
+
+use serde::Serialize;
+
+use super::{FactTopic, OutcomeFact};
+use crate::base::collections::StableSort as _;
+use crate::base::time::SECOND;
+use crate::state::message::Argument;
+
+/// A difference is small up to the smaller amount divided by this. Response times are only known to a sixteenth, and
+/// chance decides which task gets a request.
+const TOLERANCE_PART: u64 = 8;
+const TOLERANCE_MIN: u64 = 2;
+/// A greater difference between durations is never small.
+const TOLERANCE_MAX_NS: u64 = 10 * SECOND;
+
+/// Fewer runs with a rare outcome say too little about its usual time.
+const MEDIAN_RUN_COUNT_MIN: usize = 10;
+/// By chance, this many runs with an outcome all belong to one of two variants less than once in 30 times.
+const ONE_SIDED_COUNT_MIN: u128 = 6;
+
+/// How much the variants differ in a row.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(rename_all = "lowercase")]
+#[non_exhaustive]
+pub enum OutcomeGap {
+    /// They have the same outcomes.
+    None,
+    /// Their runs differ no more than those of one variant do.
+    Chance,
+    /// Times or numbers of requests differ by at most an eighth, and by at most 10 s.
+    Small,
+    /// They differ by more, in what happens, or in how often it does.
+    Clear,
+}
+
+/// A fact that a run may lack.
+pub(super) type MaybeFact<'f> = Option<&'f OutcomeFact>;
+
+/// The runs in which the same has happened, each with its index. They are sorted by their amounts.
+pub(super) struct RunGroup<'f>(pub(super) Vec<(usize, MaybeFact<'f>)>);
+
+pub(super) struct FactSample<'f> {
+    /// The fact in the run with the scenario's own seed.
+    pub(super) own: MaybeFact<'f>,
+    /// The commonest first. Without other seeds, the own run is the only one.
+    pub(super) groups: Vec<RunGroup<'f>>,
+    pub(super) has_seeds: bool,
+}
+
+impl<'f> RunGroup<'f> {
+    pub(super) fn median(&self) -> (usize, MaybeFact<'f>) {
+        self.0[self.0.len() / 2]
+    }
+
+    pub(super) fn fact(&self) -> MaybeFact<'f> {
+        self.median().1
+    }
+
+    pub(super) fn facts(&self) -> impl DoubleEndedIterator<Item = &'f OutcomeFact> {
+        self.0.iter().filter_map(|(_, fact)| *fact)
+    }
+
+    /// Whether a fact lies between its runs, after leaving out so many at each end.
+    fn spans(&self, fact: MaybeFact<'_>, margin: usize) -> bool {
+        let [least, most] = [margin, self.0.len() - 1 - margin].map(|it| self.0[it].1);
+        let has_value = |run: MaybeFact<'_>| run.map(|it| &it.value) == fact.map(|it| &it.value);
+        are_of_a_kind(least, fact)
+            && (has_value(least)
+                || has_value(most)
+                || (amount(least)..=amount(most)).contains(&amount(fact)))
+    }
+
+    /// Whether a fact could be that of one of its runs.
+    pub(super) fn covers(&self, fact: MaybeFact<'_>) -> bool {
+        self.spans(fact, 0)
+    }
+}
+
+impl<'f> FactSample<'f> {
+    pub(super) fn new(own: MaybeFact<'f>, drawn: &[MaybeFact<'f>]) -> Self {
+        let mut groups: Vec<RunGroup<'f>> = Vec::new();
+        let runs = drawn.iter().copied().chain(drawn.is_empty().then_some(own));
+        for (index, fact) in runs.enumerate() {
+            match groups.iter_mut().find(|it| are_of_a_kind(it.fact(), fact)) {
+                Some(group) => group.0.push((index, fact)),
+                None => groups.push(RunGroup(vec![(index, fact)])),
+            }
+        }
+        for group in &mut groups {
+            group.0.order_by_key(|(_, fact)| amount(*fact));
+        }
+        groups.order_by_key(|it| Reverse((it.0.len(), harm(it.fact()))));
+        Self {
+            own,
+            groups,
+            has_seeds: !drawn.is_empty(),
+        }
+    }
+
+    pub(super) fn run_count(&self) -> usize {
+        self.groups.iter().map(|it| it.0.len()).sum()
+    }
+
+    /// The middle one of the runs with the commonest outcome.
+    pub(super) fn usual(&self) -> MaybeFact<'f> {
+        self.groups[0].fact()
+    }
+
+    pub(super) fn group_of(&self, fact: MaybeFact<'_>) -> Option<&RunGroup<'f>> {
+        self.groups.iter().find(|it| are_of_a_kind(it.fact(), fact))
+    }
+
+    fn count(&self, is_meant: &dyn Fn(MaybeFact<'_>) -> bool) -> usize {
+        self.groups
+            .iter()
+            .flat_map(|it| &it.0)
+            .filter(|(_, fact)| is_meant(*fact))
+            .count()
+    }
+
+    /// Whether the shares of some runs are further apart than chance explains: only one variant has them, or
+    /// they differ by three standard errors.
+    fn has_other_odds(&self, other: &Self, is_meant: &dyn Fn(MaybeFact<'_>) -> bool) -> bool {
+        let [own, own_all, others, others_all] = [
+            self.count(is_meant),
+            self.run_count(),
+            other.count(is_meant),
+            other.run_count(),
+        ]
+        .map(|it| it as u128);
+        let (gap, sum, all) = (
+            (own * others_all).abs_diff(others * own_all),
+            own + others,
+            own_all + others_all,
+        );
+        gap == own_all * others_all
+            || (own.min(others) == 0 && sum >= ONE_SIDED_COUNT_MIN && own_all == others_all)
+            || (gap * gap).saturating_mul(all) > 9 * sum * (all - sum) * own_all * others_all
+    }
+
+    fn gap_to(&self, other: &Self) -> OutcomeGap {
+        let usual = self.usual();
+        let is_placed_elsewhere = usual.is_some_and(|usual| {
+            usual.shape.is_some()
+                && self.has_other_odds(other, &|it| it.is_some_and(|it| it.value == usual.value))
+        });
+        let Some(same) = other.group_of(usual) else {
+            return OutcomeGap::Clear;
+        };
+        let is_more_often = |group: &RunGroup<'_>| {
+            self.has_other_odds(other, &|it| are_of_a_kind(it, group.fact()))
+        };
+        if is_placed_elsewhere
+            || self.has_other_odds(other, &is_bad)
+            || self.groups.iter().take(3).any(is_more_often)
+        {
+            return OutcomeGap::Clear;
+        }
+        // An outcome that is frequent in both counts, even if it is not the usual one.
+        let frequent = self
+            .groups
+            .iter()
+            .skip(1)
+            .filter(|it| it.0.len() >= MEDIAN_RUN_COUNT_MIN);
+        let pairs = frequent.filter_map(|it| {
+            Some((
+                it,
+                other
+                    .group_of(it.fact())
+                    .filter(|it| it.0.len() >= MEDIAN_RUN_COUNT_MIN)?,
+            ))
+        });
+        let gaps = pairs.chain([(&self.groups[0], same)]).map(|(own, same)| {
+            match gap(own.fact(), same.fact()) {
+                OutcomeGap::Clear if !same.spans(own.fact(), same.0.len() / 4) => OutcomeGap::Clear,
+                OutcomeGap::Small if !same.covers(own.fact()) => OutcomeGap::Small,
+                OutcomeGap::None if own.0.len() == same.0.len() => OutcomeGap::None,
+                _ => OutcomeGap::Chance,
+            }
+        });
+        gaps.max().unwrap_or(OutcomeGap::None)
+    }
+}
+
+/// Returns the greatest difference between variants. A sweep has too many for all pairs, so each one is compared with
+/// the best and the worst.
+pub(super) fn greatest_gap(samples: &[FactSample<'_>]) -> OutcomeGap {
+    let rank = |it: &&FactSample<'_>| (it.count(&is_bad), harm(it.usual()));
+    let ends = samples
+        .iter()
+        .min_by_key(rank)
+        .into_iter()
+        .chain(samples.iter().max_by_key(rank));
+    let gaps = ends.flat_map(|end| {
+        samples
+            .iter()
+            .map(move |it| it.gap_to(end).max(end.gap_to(it)))
+    });
+    gaps.max().unwrap_or(OutcomeGap::None)
+}
+
+/// Compares the facts of two runs.
+pub(super) fn gap(a: MaybeFact<'_>, b: MaybeFact<'_>) -> OutcomeGap {
+    let (least, most) = (amount(a).min(amount(b)), amount(a).max(amount(b)));
+    let tolerance = (least / TOLERANCE_PART).clamp(TOLERANCE_MIN, TOLERANCE_MAX_NS);
+    if !are_of_a_kind(a, b) {
+        OutcomeGap::Clear
+    } else if least == most || a.map(|it| &it.value) == b.map(|it| &it.value) {
+        OutcomeGap::None
+    } else if most - least <= tolerance {
+        OutcomeGap::Small
+    } else {
+        OutcomeGap::Clear
+    }
+}
+
+pub(super) fn is_bad(fact: MaybeFact<'_>) -> bool {
+    fact.is_some_and(|it| it.is_bad)
+}
+
+/// The amount that the value of a fact states. What lasts to the end has no time of its own.
+fn amount(fact: MaybeFact<'_>) -> u64 {
+    let states_it = |fact: &&OutcomeFact| {
+        fact.value
+            .args()
+            .any(|(_, it)| matches!(it, Argument::Count(_) | Argument::Duration(_)))
+    };
+    fact.filter(states_it).map_or(0, OutcomeFact::stated_amount)
+}
+
+/// The greater, the worse.
+pub(super) fn harm(fact: MaybeFact<'_>) -> (bool, u64) {
+    fact.map_or((false, 0), |it| {
+        (
+            it.is_bad,
+            if is_exact(it) {
+                u64::MAX - it.amount
+            } else {
+                it.amount
+            },
+        )
+    })
+}
+
+/// Whether a fact counts tasks, of which each one matters.
+const fn is_exact(fact: &OutcomeFact) -> bool {
+    matches!(fact.topic, FactTopic::Tasks | FactTopic::Fewest)
+}
+
+/// Whether the same has happened, though perhaps for another time, to more requests, or on other nodes.
+pub(super) fn are_of_a_kind(a: MaybeFact<'_>, b: MaybeFact<'_>) -> bool {
+    match (a, b) {
+        (Some(a), Some(b)) => {
+            (a.is_bad, a.value.code(), &a.shape) == (b.is_bad, b.value.code(), &b.shape)
+                && (!is_exact(a) || a.value == b.value)
+        }
+        (a, b) => a.is_none() && b.is_none(),
+    }
+}

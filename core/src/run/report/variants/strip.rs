@@ -1,0 +1,189 @@
+//! What has happened over time in a run: outages, missing replicas, a lost quorum and updates.
+
+use serde::Serialize;
+
+use super::FactTopic;
+use crate::base::collections::{FlatMap, FlatSet};
+use crate::base::time::{SECOND, SimTime, format_duration};
+use crate::run::report::outcome::Outcome;
+use crate::swarm::Swarm;
+
+/// The characters of a strip, and those between two times of its axis.
+const LENGTH: u64 = 60;
+const TICK_LENGTH: u64 = 10;
+/// With more services than this, they share their lines.
+const SERVICE_COUNT_MAX: usize = 3;
+/// A longer name of a variant gets a line of its own.
+const NAME_WIDTH_MAX: usize = 20;
+const SIGNS: [(FactTopic, char, &str); 4] = [
+    (FactTopic::Shortage, '▄', "replicas are missing"),
+    (FactTopic::Outage, '█', "down"),
+    (FactTopic::Quorum, 'x', "no quorum"),
+    (FactTopic::Update, '=', "update not finished"),
+];
+
+/// A stretch of time in a run.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct RunPeriod {
+    /// `outage`, `shortage`, `quorum` for its loss, or `update` for the last one of a service.
+    pub topic: FactTopic,
+    /// The service; empty for the quorum.
+    pub subject: String,
+    /// When it began.
+    pub from_ns: SimTime,
+    /// When it ended; absent if it had not by the end of the run.
+    pub until_ns: Option<SimTime>,
+}
+
+pub(super) fn periods(swarm: &Swarm, outcome: &Outcome) -> Vec<RunPeriod> {
+    let mut all = Vec::new();
+    let mut add = |topic, subject: &str, from_ns, until_ns| {
+        all.extend((until_ns != Some(from_ns)).then(|| RunPeriod {
+            topic,
+            subject: subject.to_owned(),
+            from_ns,
+            until_ns,
+        }));
+    };
+    for lost in swarm.spells().of_quorum() {
+        add(FactTopic::Quorum, "", lost.from, lost.until);
+    }
+    for service in &outcome.verdict.uptime {
+        let mut stretches = service
+            .series
+            .chunk_by(|a, b| a.is_short() == b.is_short())
+            .map(|it| it[0])
+            .peekable();
+        while let Some(first) = stretches.next() {
+            if first.is_short() {
+                add(
+                    FactTopic::Shortage,
+                    &service.service,
+                    first.at_ns,
+                    stretches.peek().map(|it| it.at_ns),
+                );
+            }
+        }
+        if let Some(from) = service
+            .desired_at_ns
+            .filter(|_| service.has_delayed_start || service.startup_ns.is_none())
+        {
+            add(
+                FactTopic::Outage,
+                &service.service,
+                from,
+                service.startup_ns.map(|it| from + it),
+            );
+        }
+        for outage in &service.outages {
+            add(
+                FactTopic::Outage,
+                &service.service,
+                outage.from_ns,
+                outage.until_ns,
+            );
+        }
+    }
+    for service in swarm.kernel.store.services() {
+        if let Some((from, until)) = service
+            .update_status
+            .as_ref()
+            .and_then(|it| Some((it.started_at?, it.completed_at)))
+        {
+            add(FactTopic::Update, service.name(), from, until);
+        }
+    }
+    all
+}
+
+/// Draws the periods of each variant on one axis, up to its end. Returns no line if nothing has happened.
+pub(super) fn lines(variants: &[(&str, &[RunPeriod], SimTime)]) -> Vec<String> {
+    let all = || variants.iter().flat_map(|(_, periods, _)| *periods);
+    let Some(last) = all().map(|it| it.until_ns.unwrap_or(it.from_ns)).max() else {
+        return Vec::new();
+    };
+    // There is room after the last change, so that what lasts looks different from what ends.
+    let mut steps = [1, 2, 3, 6, 12]
+        .into_iter()
+        .chain((0..28).map(|it| 30 << it))
+        .map(|it| it * SECOND);
+    let step_ns = steps
+        .find(|it| last.0 / it < LENGTH - 5)
+        .unwrap_or(u64::MAX / LENGTH);
+    let services: FlatSet<&str> = all()
+        .filter(|it| !it.subject.is_empty())
+        .map(|it| it.subject.as_str())
+        .collect();
+    let mut rows = Vec::new();
+    for (name, periods, end) in variants {
+        let mut lanes: FlatMap<(bool, &str), Vec<char>> = FlatMap::new();
+        for (topic, sign, _) in SIGNS {
+            for period in periods.iter().filter(|it| it.topic == topic) {
+                let lane = match topic {
+                    FactTopic::Quorum => (true, "quorum"),
+                    FactTopic::Update => (true, "update"),
+                    _ if services.len() > SERVICE_COUNT_MAX => (false, "any service"),
+                    _ => (false, period.subject.as_str()),
+                };
+                let covered = period.from_ns.0 / step_ns
+                    ..period.until_ns.map_or(LENGTH, |it| it.0.div_ceil(step_ns));
+                let signs = lanes.entry(lane).or_insert_with(empty_lane).iter_mut();
+                signs
+                    .zip(0..)
+                    .filter(|(_, at)| covered.contains(at))
+                    .for_each(|(it, _)| *it = sign);
+            }
+        }
+        if lanes.is_empty() {
+            lanes.insert((false, ""), empty_lane());
+        }
+        let is_long = name.chars().count() > NAME_WIDTH_MAX;
+        rows.extend(is_long.then(|| (*name, "", String::new())));
+        let lanes = lanes.into_iter().enumerate();
+        rows.extend(lanes.map(|(index, ((_, lane), signs))| {
+            (
+                if index == 0 && !is_long { *name } else { "" },
+                lane,
+                signs
+                    .into_iter()
+                    .zip(0..end.0.div_ceil(step_ns))
+                    .map(|(sign, _)| sign)
+                    .collect(),
+            )
+        }));
+    }
+    let ticks = (0..LENGTH / TICK_LENGTH)
+        .map(|it| format!("{:10}", format_duration(it * TICK_LENGTH * step_ns)));
+    rows.insert(0, ("", "", ticks.collect::<Vec<_>>().concat()));
+    let drawn = SIGNS
+        .iter()
+        .filter(|(_, sign, _)| rows.iter().any(|(.., signs)| signs.contains(*sign)));
+    let legend: Vec<String> = drawn
+        .map(|(_, sign, meaning)| format!("{sign} {meaning}"))
+        .collect();
+    rows.push(("", "", legend.join("  ")));
+    let name_width = rows
+        .iter()
+        .map(|(name, ..)| name.chars().count())
+        .filter(|it| *it <= NAME_WIDTH_MAX)
+        .max()
+        .unwrap_or(0);
+    let lane_width = rows
+        .iter()
+        .map(|(_, lane, _)| lane.chars().count())
+        .max()
+        .unwrap_or(0);
+    rows.iter()
+        .map(|(name, lane, signs)| {
+            format!("{name:name_width$}  {lane:lane_width$}  {signs}")
+                .trim_end()
+                .to_owned()
+        })
+        .collect()
+}
+
+fn empty_lane() -> Vec<char> {
+    (0..LENGTH).map(|_| '·').collect()
+}

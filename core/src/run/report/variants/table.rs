@@ -1,0 +1,157 @@
+//! Lays out rows of outcomes as tables that fit a width.
+
+use std::iter::once;
+
+use super::{OutcomeCell, OutcomeGap, OutcomeRow};
+use crate::run::report::document::{self, DocumentPart, Table};
+
+/// A cell has at most this many outcomes.
+const LINE_COUNT_MAX: usize = 3;
+const CELL_WIDTH: usize = 30;
+const HEADING_WIDTH: usize = 32;
+
+/// A cell of a table, line by line.
+type CellLines = Vec<String>;
+
+impl OutcomeCell {
+    /// Returns a line for each outcome, with its share of the runs unless all have it.
+    pub(crate) fn lines(&self) -> Vec<String> {
+        if let [only] = &self.outcomes[..] {
+            return wrapped(&only.value.to_string());
+        }
+        let all = self.run_count();
+        let share = |runs: usize| {
+            if all == 100 {
+                format!("{runs}%")
+            } else {
+                format!("{runs} of {all}")
+            }
+        };
+        let count = if self.outcomes.len() > LINE_COUNT_MAX {
+            LINE_COUNT_MAX - 1
+        } else {
+            self.outcomes.len()
+        };
+        let (shown, rare) = self.outcomes.split_at(count);
+        let lines = shown.iter().enumerate().map(|(index, it)| {
+            format!(
+                "{}{} ({})",
+                if index == 0 { "" } else { "or " },
+                it.value,
+                share(it.runs)
+            )
+        });
+        let rest = (!rare.is_empty()).then(|| {
+            format!(
+                "or {} rarer outcomes ({})",
+                rare.len(),
+                share(rare.iter().map(|it| it.runs).sum())
+            )
+        });
+        lines.chain(rest).flat_map(|it| wrapped(&it)).collect()
+    }
+}
+
+/// Breaks a long list, such as a placement, after its commas.
+fn wrapped(text: &str) -> CellLines {
+    let mut lines: CellLines = Vec::new();
+    for part in text.split_inclusive(", ").map(str::trim_end) {
+        match lines
+            .last_mut()
+            .filter(|it| it.len() + part.len() < CELL_WIDTH)
+        {
+            Some(line) => line.extend([" ", part]),
+            None => lines.push(part.to_owned()),
+        }
+    }
+    lines
+}
+
+fn heading(text: &str) -> CellLines {
+    let mut lines: CellLines = document::wrapped(text, "", HEADING_WIDTH)
+        .lines()
+        .map(str::to_owned)
+        .collect();
+    lines.resize(lines.len().max(1), String::new());
+    lines
+}
+
+fn title(row: &OutcomeRow) -> CellLines {
+    let mut lines = heading(&row.title.to_string());
+    lines.extend((row.gap == OutcomeGap::Small).then(|| "(small difference)".to_owned()));
+    lines
+}
+
+/// Returns tables with a column for each variant.
+pub(super) fn by_column(rows: &[OutcomeRow], names: &[String], width: usize) -> Vec<DocumentPart> {
+    let head = once(Vec::new()).chain(names.iter().map(|it| heading(it)));
+    let lines = rows.iter().map(|row| {
+        once(title(row))
+            .chain(row.cells.iter().map(OutcomeCell::lines))
+            .collect()
+    });
+    split(
+        &once(head.collect()).chain(lines).collect::<Vec<_>>(),
+        1,
+        width,
+    )
+}
+
+/// Returns tables with a line for each variant. `labels` has the headings of the first columns, and then their cells for each variant.
+pub(crate) fn by_line(
+    rows: &[OutcomeRow],
+    labels: Vec<Vec<String>>,
+    width: usize,
+) -> Vec<DocumentPart> {
+    let fixed = labels.first().map_or(0, Vec::len);
+    let lines = labels.into_iter().enumerate().map(|(index, labels)| {
+        let cells = rows.iter().map(|row| {
+            index
+                .checked_sub(1)
+                .map_or_else(|| title(row), |it| row.cells[it].lines())
+        });
+        labels
+            .into_iter()
+            .map(|it| heading(&it))
+            .chain(cells)
+            .collect()
+    });
+    split(&lines.collect::<Vec<_>>(), fixed, width)
+}
+
+/// Returns tables that each have the `fixed` first columns, and as many others as fit.
+fn split(grid: &[Vec<CellLines>], fixed: usize, width: usize) -> Vec<DocumentPart> {
+    let count = grid.first().map_or(0, Vec::len);
+    let width_of = |column: usize| {
+        grid.iter()
+            .flat_map(|it| &it[column])
+            .map(|it| it.chars().count() + 2)
+            .max()
+            .unwrap_or(0)
+    };
+    let widths: Vec<usize> = (0..count).map(width_of).collect();
+    let (mut tables, mut first) = (Vec::new(), fixed);
+    while first < count {
+        let columns = |end: usize| (0..fixed).chain(first..end);
+        let fits = |&end: &usize| columns(end).map(|it| widths[it]).sum::<usize>() <= width;
+        let end = (first + 1..=count)
+            .take_while(fits)
+            .last()
+            .unwrap_or(first + 1);
+        let mut lines = grid.iter().flat_map(|cells| {
+            let height = columns(end).map(|it| cells[it].len()).max().unwrap_or(0);
+            (0..height).map(move |line| {
+                columns(end)
+                    .map(|it| cells[it].get(line).cloned().unwrap_or_default())
+                    .collect::<Vec<_>>()
+            })
+        });
+        let head = lines.next().unwrap_or_default();
+        tables.push(DocumentPart::Table(Table {
+            columns: head.into_iter().map(|it| (it, false)).collect(),
+            rows: lines.collect(),
+        }));
+        first = end;
+    }
+    tables
+}

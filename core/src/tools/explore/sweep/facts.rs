@@ -1,0 +1,153 @@
+//! The facts that a sweep keeps of each run, for its table and for `--resume`.
+
+use std::sync::Arc;
+
+use serde::{Deserialize, Serialize};
+
+use super::Summary;
+use super::measure::{Measure, MeasuredValue, Metric};
+use super::summary::Took;
+use crate::base::collections::FlatMap;
+use crate::base::time::briefly;
+use crate::base::units::Duration;
+use crate::run::report::variants::{FactTopic, OutcomeFact};
+use crate::state::message::{Message, compare, experiment};
+
+/// A pool forgets its facts when it has this many, so that looking one up stays quick.
+const POOL_COUNT_MAX: usize = 10_000;
+const NAMESAKE_COUNT_MAX: usize = 16;
+
+/// A fact without its cause.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(from = "FactRecord", into = "FactRecord")]
+pub(super) struct KeptFact(pub(super) Arc<OutcomeFact>);
+
+#[derive(Serialize, Deserialize)]
+struct FactRecord {
+    topic: FactTopic,
+    subject: String,
+    place: u64,
+    title: Message,
+    value: Message,
+    amount: u64,
+    is_bad: bool,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    shape: Option<Message>,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    is_as_created: bool,
+}
+
+impl From<KeptFact> for FactRecord {
+    fn from(fact: KeptFact) -> Self {
+        let OutcomeFact {
+            topic,
+            subject,
+            place,
+            title,
+            value,
+            amount,
+            is_bad,
+            shape,
+            is_as_created,
+            ..
+        } = Arc::unwrap_or_clone(fact.0);
+        Self {
+            topic,
+            subject,
+            place,
+            title,
+            value,
+            amount,
+            is_bad,
+            shape,
+            is_as_created,
+        }
+    }
+}
+
+impl From<FactRecord> for KeptFact {
+    fn from(
+        FactRecord {
+            topic,
+            subject,
+            place,
+            title,
+            value,
+            amount,
+            is_bad,
+            shape,
+            is_as_created,
+        }: FactRecord,
+    ) -> Self {
+        Self(Arc::new(OutcomeFact {
+            topic,
+            subject,
+            title,
+            value,
+            amount,
+            is_bad,
+            cause: None,
+            chain: None,
+            place,
+            shape,
+            is_as_created,
+        }))
+    }
+}
+
+/// Lets runs share equal facts. A table keeps those of up to millions of runs.
+#[derive(Debug, Default)]
+pub(super) struct FactPool(FlatMap<(FactTopic, u64, String), Vec<KeptFact>>);
+
+impl FactPool {
+    pub(super) fn keep(&mut self, mut fact: OutcomeFact) -> KeptFact {
+        (fact.cause, fact.chain) = (None, None);
+        fact.amount = fact.stated_amount();
+        if self.0.len() >= POOL_COUNT_MAX {
+            self.0.clear();
+        }
+        let known = self
+            .0
+            .entry((fact.topic, fact.amount, fact.subject.clone()))
+            .or_default();
+        if let Some(same) = known.iter().find(|it| *it.0 == fact) {
+            return same.clone();
+        }
+        let kept = KeptFact(Arc::new(fact));
+        known.extend((known.len() < NAMESAKE_COUNT_MAX).then(|| kept.clone()));
+        kept
+    }
+}
+
+/// Returns the numbers of the CSV as facts, for runs that have no others: those of versions before 0.4, and of `Run::play`.
+pub(super) fn of_totals(runs: &[Summary]) -> Vec<Vec<KeptFact>> {
+    let (measures, mut pool) = (Measure::all(runs), FactPool::default());
+    let facts = runs.iter().map(|run| {
+        let measured = measures.iter().filter_map(|it| {
+            let topic = if matches!(it.what, Metric::Lowest | Metric::Unplaced) {
+                FactTopic::Tasks
+            } else {
+                FactTopic::Notice
+            };
+            Some((topic, it.key(), it.of(run)?))
+        });
+        let failed = (
+            FactTopic::Tasks,
+            "expectations_failed".to_owned(),
+            MeasuredValue::Count(run.failed.len() as u64),
+        );
+        let facts = measured.chain([failed]).map(|(topic, key, value)| {
+            let (amount, value) = match value {
+                MeasuredValue::Count(count) => (count, experiment::number(count)),
+                MeasuredValue::Took(Took::Ns(ns)) => (ns, compare::duration(Duration(briefly(ns)))),
+                MeasuredValue::Took(Took::Forever) => (0, compare::not_ended()),
+            };
+            pool.keep(OutcomeFact {
+                amount,
+                ..OutcomeFact::new(topic, &key, compare::value(&key), value)
+            })
+        });
+        facts.collect()
+    });
+    facts.collect()
+}
