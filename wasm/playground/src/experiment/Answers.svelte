@@ -4,6 +4,7 @@
   import { words } from "../messages";
   import Prose from "../parts/Prose.svelte";
   import { place } from "./causes";
+  import Cell from "./Cell.svelte";
   import type { Experiment } from "./experiment.svelte";
   import Head from "./Head.svelte";
   import { texts } from "./texts";
@@ -19,17 +20,23 @@
   /** Even which rows differ would give the answer away. */
   let rows = $derived(isHidden ? [] : (result?.rows ?? []));
   /** Expectations that fail are counted under the answers. */
-  let facts = $derived(rows.filter(({ title }) => title.code !== "experiment.expected"));
+  let facts = $derived(rows.filter(({ topic }) => topic !== "expectation"));
   let names = $derived(result?.variants.slice(0, columns.length).map(({ name }) => name) ?? []);
-  let differing = $derived(facts.filter((row) => row.differs));
+  let differing = $derived(facts.filter((row) => row.differs || row.gap === "small"));
   let same = $derived(
     facts
-      .filter((row) => !row.differs)
+      .filter((row) => !differing.includes(row))
       .sort((a, b) => Number(b.cells[0]?.is_bad) - Number(a.cells[0]?.is_bad))
       .slice(0, SAME_COUNT_MAX),
   );
 
   const say = (message: Message) => words(message.text, message);
+
+  /** Splits an answer, so that only its first part is in large type. */
+  const clauses = (answer: Message): Message[] =>
+    answer.code === "experiment.and" || answer.code === "experiment.but" || answer.code === "experiment.or"
+      ? [...clauses(answer.args.answer), answer.args.other]
+      : [answer];
 
   function tone(index: number): string {
     const variant = result?.variants[index];
@@ -58,8 +65,9 @@
             {texts.guess}
           </button>
         {:else if variant}
-          {@const odds = variant.answer.code === "experiment.by_chance" ? variant.answer.args : null}
-          {@const answer = odds?.answer ?? variant.answer}
+          {@const [first = variant.answer, ...rest] = clauses(variant.answer)}
+          {@const odds = first.code === "experiment.by_chance" ? first.args : null}
+          {@const answer = odds?.answer ?? first}
           <strong class="answer">
             <span aria-hidden="true">{variant.is_bad ? "✗" : "✓"}</span>
             <span>
@@ -68,6 +76,7 @@
                   text={say(answer)}
                 />{/if}
               {#if odds}<small>{texts.odds(odds.count, odds.runs)}</small>{/if}
+              {#each rest as clause, index (index)}<small class="further"><Prose text={say(clause)} /></small>{/each}
             </span>
           </strong>
           {#if variant.cut_short.length > 0 && !isHidden}<button class="checks muted" onclick={ondetails}>
@@ -83,14 +92,12 @@
   {#each differing as row, rank (rank)}
     <div class="differs" role="rowgroup">
       <div class="across" role="row">
-        <div role="rowheader"><Prose text={say(row.title)} /></div>
+        <div role="rowheader">
+          <Prose text={say(row.title)} />
+          {#if row.gap === "small"}<small class="muted">{texts.smallDifference}</small>{/if}
+        </div>
         {#each row.cells.slice(0, columns.length) as cell, index (index)}
-          <div class="value" class:wrong={cell.is_bad} role="cell">
-            <Prose text={say(cell.value)} />
-            {#if cell.chance}<small class="muted" class:range={cell.chance.code === "experiment.between"}>
-                {say(cell.chance)}
-              </small>{/if}
-          </div>
+          <div class="value" role="cell"><Cell {cell} most={2} /></div>
         {/each}
       </div>
       {#if row.cause}
@@ -118,7 +125,7 @@
     {#if same.length > 0}<span>{texts.same}</span>{/if}
     {#each same as { title, cells: [cell] }, index (index)}
       {#if cell}<span>
-          <Prose text={say(title)} /> <b class:wrong={cell.is_bad}><Prose text={say(cell.value)} /></b>
+          <Prose text={say(title)} /> <b><Cell {cell} most={2} /></b>
         </span>{/if}
     {/each}
     <span class="end">
@@ -166,6 +173,10 @@
   }
   .answer small {
     font-size: max(11px, 0.55em);
+  }
+  .further {
+    display: block;
+    font-weight: 600;
   }
   .unbroken {
     display: inline-block;

@@ -4,6 +4,7 @@
   import { t, words } from "../messages";
   import Prose from "../parts/Prose.svelte";
   import { shownDescription, shownTitle } from "../scenarios";
+  import Cell from "./Cell.svelte";
   import type { Experiment } from "./experiment.svelte";
   import { shownName } from "./names";
   import Sheet from "./Sheet.svelte";
@@ -40,12 +41,7 @@
       <tbody>
         <tr>
           <th scope="row" rowspan={cause ? 2 : 1}><Prose text={say(title)} /></th>
-          {#each cells as { value, is_bad, chance }, index (index)}
-            <td class:wrong={is_bad}>
-              <Prose text={say(value)} />
-              {#if chance}<small class="muted">{say(chance)}</small>{/if}
-            </td>
-          {/each}
+          {#each cells as cell, index (index)}<td><Cell {cell} /></td>{/each}
         </tr>
         {#if cause}<tr><td class="muted" colspan={cells.length}><Prose text={say(cause)} /></td></tr>{/if}
       </tbody>
@@ -59,6 +55,7 @@
         {shownName(name)}: <span lang="en"><Prose {text} /></span>
       </p>{/each}
   {/each}
+  {#each result.notes as text (text)}<p lang="en"><Prose {text} /></p>{/each}
   {#each assumed as text (text)}<p class="muted">{t.assumed}: <span lang="en"><Prose {text} /></span></p>{/each}
   <p class="muted">{experiment.outcomes.isCounting ? texts.counting : texts.runs(result.runs)}</p>
 </Sheet>

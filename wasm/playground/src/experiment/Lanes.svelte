@@ -1,9 +1,10 @@
 <svelte:options namespace="svg" />
 
 <script lang="ts">
-  /** A lane in the timeline for each column: when it is short of tasks, and when requests fail. */
+  /** A lane in the timeline for each column: missing tasks, failed requests, outages, a lost quorum and updates. */
   import type { Column } from "./column.svelte";
   import type { Experiment } from "./experiment.svelte";
+  import { texts } from "./texts";
 
   interface Props {
     experiment: Experiment;
@@ -27,6 +28,17 @@
   const failed = ({ pulse }: Column) =>
     pulse.map((one) => (one.failed > 0 ? span(one.from_ns, one.from_ns + one.length_ns) : ""));
 
+  /** The topics, each with its colour, and with its offset and thickness as parts of a lane. */
+  const MARKS = [
+    ["outage", "var(--trouble)", 0, 0.75],
+    ["update", "var(--accent)", -0.35, 0.2],
+    ["quorum", "currentColor", 0.35, 0.2],
+  ] as const;
+  const periods = ({ index }: Column, topic: string) =>
+    (experiment.outcomes.isStale ? [] : (experiment.outcomes.result?.variants[index]?.periods ?? []))
+      .filter((one) => one.topic === topic)
+      .map((one) => span(one.from_ns, one.until_ns ?? Infinity));
+
   function cut(name: string): string {
     const wide = name.match(/[가-힣]/g)?.length ?? 0;
     const room = Math.floor((left - 10) / size / (0.52 + (0.45 * wide) / name.length));
@@ -41,6 +53,18 @@
     {#if !column.isHidden}
       <path class="lack" d={short(column).join("")} stroke="var(--drain-line)" stroke-width={pitch - 3} />
       <path class="lack" d={failed(column).join("")} stroke="var(--trouble)" stroke-width={pitch / 3} />
+      {#each MARKS as [topic, stroke, offset, thickness] (topic)}
+        <path
+          class="lack"
+          data-topic={topic}
+          d={periods(column, topic).join("")}
+          {stroke}
+          stroke-width={pitch * thickness}
+          transform="translate(0 {pitch * offset})"
+        >
+          <title>{texts.lanes[topic]}</title>
+        </path>
+      {/each}
     {/if}
   </g>
 {/each}

@@ -25,7 +25,8 @@
 
   function onsubmit(event: Event) {
     event.preventDefault();
-    const set = typed.trim().split(/\s+/);
+    // A command has spaces of its own, so it takes the rest of the line.
+    const set = typed.trim().match(/run=.*|\S+/g) ?? [];
     vary(player.active, { what: set.join(", "), set }).then(onclose, (why: unknown) => (failure = reason(why)));
   }
 </script>

@@ -264,3 +264,17 @@ test("an experiment on a phone, in Korean", async ({ page }) => {
   await expect.poll(() => unseen(page)).toEqual([]);
   expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBeLessThanOrEqual(390);
 });
+
+test("a cell leads with its usual outcome, and the lanes show the update and the outage", async ({ page }) => {
+  await open(page, `#${UPDATE}@25`);
+  await answered(page, 2);
+  await expect(answers(page).last()).toContainText(/✗.*stuck/s);
+  const cell = outcomes(page)
+    .getByRole("row", { name: /^update of shop/ })
+    .getByRole("cell")
+    .last();
+  await expect(cell).toContainText(/stuck \d+%.*takes/s);
+  await expect(page.locator('[data-topic="update"][d^="M"]')).toHaveCount(2);
+  await expect(page.locator('[data-topic="outage"][d^="M"]')).toHaveCount(1);
+  await expect.poll(() => unseen(page)).toEqual([]);
+});
