@@ -46,7 +46,7 @@ pub(crate) fn parse(
     if parsed.is_err() && is_stack_file(&text) == Some(true) {
         let name = quoted(&path.to_string_lossy());
         complain!(
-            "swarmlab: {name} is a stack file, not a scenario: `swarmlab check {name}` looks for its weaknesses, and `swarmlab plan {name} --save FILE` writes a scenario"
+            "swarmlab: {name} is a stack file, not a scenario: run it by its path, with at most one scenario for its cluster"
         );
         return Ok(None);
     }

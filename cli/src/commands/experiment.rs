@@ -120,7 +120,7 @@ pub(super) fn replay(
         let (name, seed) = wanted.rsplit_once('#')?;
         experiment.replay(name, Some(seed.parse().ok()?))
     });
-    let Some(run) = found else {
+    let Some((scenario, options)) = found else {
         let names: Vec<String> = experiment
             .variants()
             .map(|(name, _)| format!("`{name}`"))
@@ -131,7 +131,7 @@ pub(super) fn replay(
         );
         return Ok(ExitCode::Input);
     };
-    super::run::play(source, run, arguments, color, out)
+    super::run::play(source, (&scenario, options), arguments, color, out)
 }
 
 /// Returns the command that has the same variants.

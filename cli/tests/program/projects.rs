@@ -232,7 +232,7 @@ fn wrong_inputs_say_what_would_be_right() {
         "plan own.yaml",
         "check . --name a",
         "maintain shop.yml --script a.sh",
-        "run shop.yml",
+        "run bad.yml",
     ] {
         let (out, code) = project.run(line);
         assert_eq!(code, Some(2), "{line}: {out}");

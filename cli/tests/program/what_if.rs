@@ -246,7 +246,8 @@ fn the_printed_command_plays_the_outcome_that_it_stands_under() {
         .skip_while(|it| !it.ends_with("# update of shop: stuck"))
         .nth(1)
         .expect(&out);
-    let (played, ..) = run(&words(command)[1..], "");
+    let (played, _, code) = run(&words(command)[1..], "");
+    assert_eq!(code, Some(0), "{played}");
     assert!(
         played.contains("the update of shop") && played.contains("stuck"),
         "{played}"

@@ -154,6 +154,8 @@ export interface CellOutcome {
   seed: number | null;
   /** What has happened, with the range of its times or numbers. */
   value: Message;
+  /** The seed of the worst one, if its amount is more than half as large again. */
+  worst_seed: number | null;
 }
 
 /** What "holds" means in the result of a search. */
@@ -1372,6 +1374,21 @@ export interface MessageArgs {
   /** Why one replica had two containers.
    * @example the managers gave up {task} because {reason}, but could not stop its container on {node} */
   "experiment.ran_on": { task: string; node: string; reason: Message };
+  /** A service no longer exists at the end.
+   * @example removed */
+  "experiment.removed": Record<never, never>;
+  /** A service ends with 0 replicas on purpose.
+   * @example stays off */
+  "experiment.stays_off": Record<never, never>;
+  /** A service has had several outages, and its tasks are still in a restart loop.
+   * @example down again and again */
+  "experiment.down_in_loop": Record<never, never>;
+  /** A placement whose nodes vary, with the commonest ones.
+   * @example {shape}, most often {placement} */
+  "experiment.most_often": { shape: Message; placement: Message };
+  /** A row: one of several expectations with the same claim.
+   * @example expected {claim} (line {line}) */
+  "experiment.expected_in": { claim: Message; line: number };
   /** A step names `leader` while there is none.
    * @example no machine is the leader, so the step does nothing */
   "fault.no_leader_to_strike": Record<never, never>;

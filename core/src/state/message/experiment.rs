@@ -186,6 +186,8 @@ messages! {
     ran_on(task: &str, node: &str, reason: Message) = "the managers gave up {task} because {reason}, but could not stop its container on {node}";
     /// A service no longer exists at the end.
     removed() = "removed";
+    /// A service ends with 0 replicas on purpose.
+    stays_off() = "stays off";
     /// A service has had several outages, and its tasks are still in a restart loop.
     down_in_loop() = "down again and again";
     /// A placement whose nodes vary, with the commonest ones.

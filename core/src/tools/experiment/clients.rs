@@ -3,7 +3,7 @@
 use super::columns::ExperimentColumn;
 use crate::base::collections::{FlatMap, FlatSet};
 use crate::base::diagnostic::Diagnostics;
-use crate::base::time::{MINUTE, SECOND, SimTime};
+use crate::base::time::{MINUTE, SECOND, SimTime, format_duration};
 use crate::run::scenario::CLIENT_COUNT_MAX;
 use crate::run::simulation::{Budget, RunLimit, RunOptions, Simulation};
 use crate::state::message::listed;
@@ -113,6 +113,12 @@ fn add_to(column: &mut ExperimentColumn, mut run: Simulation, until: SimTime) {
         let names = listed(&others);
         column.unknown.push(format!(
             "what becomes of requests to {names}: no client was added; `traffic` can have one"
+        ));
+    }
+    if column.scenario.until.is_some_and(|it| it > until + MINUTE) && !served.is_empty() {
+        column.notes.push(format!(
+            "the added clients stop at {}",
+            format_duration(until.0)
         ));
     }
     if first > SimTime::ZERO && !served.is_empty() {

@@ -170,20 +170,22 @@ impl Experiment {
             .map(|(it, _)| (it.name.as_str(), &it.scenario))
     }
 
-    /// The scenario and the options that repeat a run of a variant: its own, or the one with a further seed.
-    pub fn replay(
-        &self,
-        variant: &str,
-        seed: Option<u64>,
-    ) -> Option<(&ParsedScenario, RunOptions)> {
+    /// The scenario and the options that repeat a run of a variant: its own, or the one with a further seed. If
+    /// expectations fail that were not written for this run, the scenario has none, and ends at the same time.
+    pub fn replay(&self, variant: &str, seed: Option<u64>) -> Option<(ParsedScenario, RunOptions)> {
         let (column, _) = self.columns.iter().find(|(it, _)| it.name == variant)?;
-        Some((
-            &column.scenario,
-            seed.map_or_else(
-                || column.options(self.budget),
-                |seed| self.drawn_options(column, seed),
-            ),
-        ))
+        let options = seed.map_or_else(
+            || column.options(self.budget),
+            |seed| self.drawn_options(column, seed),
+        );
+        let mut scenario = column.scenario.clone();
+        if (seed.is_some() || column.is_trial)
+            && let Ok(outcome) = Outcome::of_run(&scenario, &options)
+            && outcome.failed().next().is_some()
+        {
+            (scenario.until, scenario.expectations) = (Some(outcome.ended_at_ns), Vec::new());
+        }
+        Some((scenario, options))
     }
 
     fn drawn_options(&self, column: &ExperimentColumn, seed: u64) -> RunOptions {

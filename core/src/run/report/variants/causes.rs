@@ -14,7 +14,7 @@ const CAUSE_COUNT_MAX: usize = 4;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct VariantCause {
     /// Empty if all variants have it.
-    variants: Vec<String>,
+    pub(super) variants: Vec<String>,
     cause: Message,
     /// The outcome that it explains, in the first of these variants.
     pub(super) outcome: CellOutcome,

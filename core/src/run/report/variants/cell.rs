@@ -6,7 +6,9 @@ use serde::Serialize;
 
 use super::OutcomeFact;
 use super::facts::lasting;
-use super::sample::{FactSample, MaybeFact, OutcomeGap, RunGroup, are_of_a_kind, gap, is_bad};
+use super::sample::{
+    FactSample, MaybeFact, OutcomeGap, RunGroup, amount, are_of_a_kind, gap, is_bad,
+};
 use crate::base::collections::FlatMap;
 use crate::base::units::Duration;
 use crate::run::report::cause::CauseChain;
@@ -49,6 +51,8 @@ pub struct CellOutcome {
     pub most: u64,
     /// The seed of a typical one. Absent if the variant's own run is like them.
     pub seed: Option<u64>,
+    /// The seed of the worst one, if its amount is more than half as large again.
+    pub worst_seed: Option<u64>,
     /// Why it is so in that run, if that is known.
     pub cause: Option<Message>,
     #[serde(skip)]
@@ -72,6 +76,10 @@ impl OutcomeCell {
             } else {
                 (seed_of(index), median)
             };
+            let worst = group
+                .0
+                .last()
+                .filter(|(_, it)| amount(*it) > amount(fact).saturating_add(amount(fact) / 2));
             let amounts = || group.facts().map(|it| it.amount);
             CellOutcome {
                 value: range(group),
@@ -80,6 +88,7 @@ impl OutcomeCell {
                 least: amounts().min().unwrap_or(0),
                 most: amounts().max().unwrap_or(0),
                 seed,
+                worst_seed: worst.and_then(|(index, _)| seed_of(*index)),
                 cause: fact.and_then(|it| it.cause.clone()),
                 chain: fact.and_then(|it| it.chain.clone()),
                 is_absent: fact.is_none(),

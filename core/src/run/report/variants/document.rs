@@ -4,6 +4,7 @@ use std::fmt;
 use std::iter::once;
 
 use super::{ExperimentResult, FactTopic, OutcomeGap, OutcomeRow, VariantOutcome, strip, table};
+use crate::base::collections::StableSort as _;
 use crate::run::report::document::{self, Document, DocumentPart, ListItem, Rating, TestCase};
 use crate::shell::quoted;
 use crate::state::message::listed;
@@ -107,7 +108,7 @@ impl ExperimentResult {
         self.worthy_rows().take(ROW_COUNT_MAX)
     }
 
-    /// A column for each variant; or a line for each, if that takes half as many tables.
+    /// A column for each variant; or a line for each, if that takes fewer tables.
     fn tables(&self, rows: &[OutcomeRow]) -> Vec<DocumentPart> {
         if rows.is_empty() {
             return Vec::new();
@@ -122,7 +123,7 @@ impl ExperimentResult {
                 .collect(),
             WIDTH,
         );
-        let mut parts = if turned.len() * 2 <= upright.len() {
+        let mut parts = if turned.len() < upright.len() {
             turned
         } else {
             upright
@@ -148,7 +149,7 @@ impl ExperimentResult {
         let heading = if self.runs == 0 {
             "Over time"
         } else {
-            "Over time, in a usual run"
+            "Over time, in the run with the most usual outcomes"
         };
         parts.extend(verbatim(
             heading,
@@ -179,18 +180,28 @@ impl ExperimentResult {
             return Vec::new();
         };
         let mut runs: Vec<(String, String)> = Vec::new();
-        for row in self.shown_rows().filter(|it| it.topic != FactTopic::Fewest) {
+        let mut rows: Vec<_> = self
+            .shown_rows()
+            .filter(|it| !matches!(it.topic, FactTopic::Fewest | FactTopic::Expectation))
+            .collect();
+        // Failed requests mostly follow from another row.
+        rows.order_by_key(|it| it.topic == FactTopic::Requests);
+        for row in rows {
             for (cell, variant) in row.cells.iter().zip(&self.variants) {
-                for outcome in cell
-                    .frequent_bad()
-                    .filter(|_| cell.outcomes.len() > 1 || !cell.is_bad)
-                {
-                    let run = outcome.seed.map_or_else(
-                        || variant.name.clone(),
-                        |seed| format!("{}#{seed}", variant.name),
-                    );
-                    if runs.iter().all(|(known, _)| *known != run) {
-                        runs.push((run, format!("# {}: {}", row.title, outcome.value)));
+                for outcome in cell.frequent_bad() {
+                    let typical =
+                        (cell.outcomes.len() > 1 || !cell.is_bad).then_some((outcome.seed, ""));
+                    for (seed, which) in typical
+                        .into_iter()
+                        .chain(outcome.worst_seed.map(|it| (Some(it), ", the worst run")))
+                    {
+                        let run = seed.map_or_else(
+                            || variant.name.clone(),
+                            |seed| format!("{}#{seed}", variant.name),
+                        );
+                        if runs.iter().all(|(known, _)| *known != run) {
+                            runs.push((run, format!("# {}: {}{which}", row.title, outcome.value)));
+                        }
                     }
                 }
             }
@@ -286,6 +297,8 @@ fn causes(rows: &[OutcomeRow]) -> Vec<ListItem> {
             if chain.is_none() || !told.contains(&headline) {
                 let seen = if row.topic == FactTopic::Expectation {
                     ", but seen"
+                } else if cause.variants.is_empty() && row.cells.len() > 1 {
+                    ", in every variant"
                 } else {
                     ""
                 };

@@ -386,7 +386,11 @@ impl<'r> FactSource<'r> {
                 .bad(message::up_after(lasting(startup_ns)), startup_ns, None)
                 .because(start()),
             (Some(_), None) if unavailable_ns > 0 => fact.bad(
-                message::off_for(lasting(unavailable_ns)),
+                if uptime.series.last().is_some_and(|it| it.desired == 0) {
+                    message::stays_off()
+                } else {
+                    message::off_for(lasting(unavailable_ns))
+                },
                 unavailable_ns,
                 Some(message::switched_off(name)),
             ),

@@ -192,7 +192,8 @@ pub(crate) fn all_rows(own: &[VariantOutcome], drawn: &[VariantOutcome]) -> Vec<
     OutcomeRow::all(&variants.collect::<Vec<_>>())
 }
 
-/// Returns the first run of a variant that has its usual outcome in the most important rows.
+/// Returns the first run of a variant that has its usual outcome in the most rows that a strip shows. There may be
+/// none with all of them, as when a node always has one of several services.
 fn most_usual<'r>(
     rows: &[OutcomeRow],
     column: usize,
@@ -205,19 +206,26 @@ fn most_usual<'r>(
             .skip(column)
             .step_by(rows.first().map_or(1, |it| it.cells.len())),
     );
-    let departures = |run: &&VariantOutcome| -> Vec<bool> {
-        let rows = rows
-            .iter()
-            .filter(|it| it.topic != FactTopic::Requests)
-            .take(document::ROW_COUNT_MAX);
-        rows.map(|row| {
-            let usual = row.cells[column].usual();
-            run.fact(row.topic, &row.subject)
-                .map_or(!usual.is_absent, |it| {
-                    it.is_bad != usual.is_bad || !(usual.least..=usual.most).contains(&it.amount)
-                })
+    let departures = |run: &&VariantOutcome| {
+        [
+            &[FactTopic::Outage, FactTopic::Quorum, FactTopic::Update][..],
+            &[FactTopic::Fewest],
+        ]
+        .map(|topics| {
+            let rows = rows
+                .iter()
+                .filter(|it| topics.contains(&it.topic))
+                .take(document::ROW_COUNT_MAX);
+            rows.filter(|row| {
+                let usual = row.cells[column].usual();
+                run.fact(row.topic, &row.subject)
+                    .map_or(!usual.is_absent, |it| {
+                        it.is_bad != usual.is_bad
+                            || !(usual.least..=usual.most).contains(&it.amount)
+                    })
+            })
+            .count()
         })
-        .collect()
     };
     runs.min_by_key(departures).unwrap_or(own)
 }

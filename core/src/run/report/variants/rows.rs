@@ -197,7 +197,18 @@ impl OutcomeRow {
         let repeats_outage = self.cause.is_some()
             && other(FactTopic::Outage).is_some_and(|it| it.cause == self.cause);
         match self.topic {
-            FactTopic::Fewest => self.outcomes().any(|it| it.is_bad && it.most > 0),
+            FactTopic::Fewest => self
+                .cells
+                .iter()
+                .flat_map(OutcomeCell::frequent_bad)
+                .any(|it| it.most > 0),
+            // A service that runs in one zone or nowhere says no more here than by node.
+            FactTopic::Zones
+                if self.outcomes().all(|it| it.most <= 1)
+                    && self.outcomes().any(|it| it.most == 0) =>
+            {
+                false
+            }
             FactTopic::Tasks if is_clear(self) => !self.is_as_created,
             FactTopic::Latency => {
                 is_clear(self)

@@ -223,7 +223,7 @@ pub(super) fn is_bad(fact: MaybeFact<'_>) -> bool {
 }
 
 /// The amount that the value of a fact states. What lasts to the end has no time of its own.
-fn amount(fact: MaybeFact<'_>) -> u64 {
+pub(super) fn amount(fact: MaybeFact<'_>) -> u64 {
     let states_it = |fact: &&OutcomeFact| {
         fact.value
             .args()

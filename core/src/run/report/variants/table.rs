@@ -7,8 +7,7 @@ use crate::run::report::document::{self, DocumentPart, Table};
 
 /// A cell has at most this many outcomes.
 const LINE_COUNT_MAX: usize = 3;
-const CELL_WIDTH: usize = 30;
-const HEADING_WIDTH: usize = 32;
+const CELL_WIDTH: usize = 32;
 
 /// A cell of a table, line by line.
 type CellLines = Vec<String>;
@@ -17,7 +16,7 @@ impl OutcomeCell {
     /// Returns a line for each outcome, with its share of the runs unless all have it.
     pub(crate) fn lines(&self) -> Vec<String> {
         if let [only] = &self.outcomes[..] {
-            return wrapped(&only.value.to_string());
+            return vec![only.value.to_string()];
         }
         let all = self.run_count();
         let share = |runs: usize| {
@@ -48,27 +47,52 @@ impl OutcomeCell {
                 share(rare.iter().map(|it| it.runs).sum())
             )
         });
-        lines.chain(rest).flat_map(|it| wrapped(&it)).collect()
+        lines.chain(rest).collect()
     }
 }
 
-/// Breaks a long list, such as a placement, after its commas.
-fn wrapped(text: &str) -> CellLines {
-    let mut lines: CellLines = Vec::new();
-    for part in text.split_inclusive(", ").map(str::trim_end) {
+/// Breaks a long line, such as a placement, after its commas.
+fn wrapped(text: &str, width: usize) -> CellLines {
+    let mut lines = vec![String::new()];
+    for part in text.split_inclusive(", ") {
         match lines
             .last_mut()
-            .filter(|it| it.len() + part.len() < CELL_WIDTH)
+            .filter(|it| it.is_empty() || it.len() + part.len() <= width)
         {
-            Some(line) => line.extend([" ", part]),
+            Some(line) => line.push_str(part),
             None => lines.push(part.to_owned()),
         }
     }
-    lines
+    lines.iter().map(|it| it.trim_end().to_owned()).collect()
+}
+
+/// Returns as few tables as can be, with narrower cells if that helps.
+fn fitted(grid: &[Vec<CellLines>], fixed: usize, width: usize) -> Vec<DocumentPart> {
+    let with_cells_of = |cell_width| {
+        let cell = |lines: &CellLines| {
+            lines
+                .iter()
+                .flat_map(|it| wrapped(it, cell_width))
+                .collect()
+        };
+        split(
+            &grid
+                .iter()
+                .map(|cells| cells.iter().map(cell).collect())
+                .collect::<Vec<_>>(),
+            fixed,
+            width,
+        )
+    };
+    let wide = with_cells_of(CELL_WIDTH);
+    (wide.len() > 1)
+        .then(|| with_cells_of(CELL_WIDTH / 2))
+        .filter(|it| it.len() < wide.len())
+        .unwrap_or(wide)
 }
 
 fn heading(text: &str) -> CellLines {
-    let mut lines: CellLines = document::wrapped(text, "", HEADING_WIDTH)
+    let mut lines: CellLines = document::wrapped(text, "", CELL_WIDTH)
         .lines()
         .map(str::to_owned)
         .collect();
@@ -90,7 +114,7 @@ pub(super) fn by_column(rows: &[OutcomeRow], names: &[String], width: usize) -> 
             .chain(row.cells.iter().map(OutcomeCell::lines))
             .collect()
     });
-    split(
+    fitted(
         &once(head.collect()).chain(lines).collect::<Vec<_>>(),
         1,
         width,
@@ -116,7 +140,7 @@ pub(crate) fn by_line(
             .chain(cells)
             .collect()
     });
-    split(&lines.collect::<Vec<_>>(), fixed, width)
+    fitted(&lines.collect::<Vec<_>>(), fixed, width)
 }
 
 /// Returns tables that each have the `fixed` first columns, and as many others as fit.

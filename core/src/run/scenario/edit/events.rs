@@ -108,10 +108,11 @@ impl ParsedScenario {
     }
 
     fn find_node(&self, name: &str) -> Result<(), EditError> {
-        if name == LEADER {
+        let known = self.nodes.iter().map(|it| it.name.as_str()).chain([LEADER]);
+        if known.clone().any(|it| it == name) {
             return Ok(());
         }
-        self.machine(name).map(drop)
+        Err(EditError::unknown("node", name, known))
     }
 
     fn find_node_or_label(&self, name: &str) -> Result<(), EditError> {

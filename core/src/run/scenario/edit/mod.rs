@@ -343,7 +343,13 @@ fn moment(text: &str) -> Result<EditMoment, EditError> {
         None if text == "update" => Some(EditMoment::DuringUpdate),
         None => time(text).map(EditMoment::At),
     };
-    moment.ok_or_else(|| EditError::value(text, "a moment", "`@30s`, `@30s..2m` or `@update`"))
+    moment.ok_or_else(|| {
+        EditError::value(
+            text,
+            "a moment",
+            "`@30s`, `@update`, or a start and a later end as in `@30s..2m`",
+        )
+    })
 }
 
 fn count(value: &str) -> Result<MachineCount, EditError> {
