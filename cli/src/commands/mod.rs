@@ -19,6 +19,7 @@ pub(crate) mod plan;
 pub(crate) mod playground;
 pub(crate) mod run;
 mod run_input;
+mod run_timeline;
 pub(crate) mod schema;
 pub(crate) mod serve;
 pub(crate) mod shell;

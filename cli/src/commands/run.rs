@@ -5,16 +5,16 @@ use std::collections::BTreeMap;
 use std::io::{self, Write};
 use std::path::Path;
 
-use anstyle::{AnsiColor, Style};
+use anstyle::Style;
 use serde::Serialize;
 use swarmlab_core::experiment::{Experiment, ExperimentResult};
 use swarmlab_core::report::availability::AvailabilityWatch;
 use swarmlab_core::report::cause::EffectKind;
-use swarmlab_core::report::document::{Document, DocumentPart, wrapped};
+use swarmlab_core::report::document::{Document, DocumentPart};
 use swarmlab_core::report::outcome::Outcome;
 use swarmlab_core::report::outcome_document::{self, Story};
 use swarmlab_core::report::problems::Problem;
-use swarmlab_core::report::timeline::{EntryKind, TimelineBuilder, TimelineEntry};
+use swarmlab_core::report::timeline::TimelineBuilder;
 use swarmlab_core::report::view::{RaftView, raft, raft_table};
 use swarmlab_core::report::what_if::Cases;
 use swarmlab_core::report::{json, picture, traffic, uptime};
@@ -22,10 +22,10 @@ use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::shell::quoted;
 use swarmlab_core::simulation::RunOptions;
 use swarmlab_core::simulation::{End, Simulation};
-use swarmlab_core::time::SimTime;
 
 use super::experiment;
 use super::run_input::{self, RunInput};
+use super::run_timeline::{BAD, DIM, GOOD, HEADING, TROUBLE, Telling};
 use crate::args::{Color, Format, Live, Overrides, Picture, ReportFormat, Run, Show};
 use crate::exit_code::ExitCode;
 use crate::files;
@@ -291,44 +291,6 @@ pub(super) fn play(
     })
 }
 
-/// Where the lines of the timeline go.
-struct Telling {
-    /// Whether they are printed.
-    prints: bool,
-    /// Whether they are kept for a report.
-    keeps: bool,
-    kept: Vec<TimelineEntry>,
-    /// The time of the last line that was printed.
-    last: Option<SimTime>,
-}
-
-impl Telling {
-    /// How much of the history it needs.
-    fn past(&self, live: Option<Live>) -> Past {
-        if live == Some(Live::Text) && !self.prints && !self.keeps {
-            Past::Forgotten
-        } else {
-            Past::Passing
-        }
-    }
-
-    fn tell(
-        &mut self,
-        out: &mut impl Write,
-        lines: impl IntoIterator<Item = TimelineEntry>,
-    ) -> io::Result<()> {
-        for line in lines {
-            if self.prints {
-                write_line(out, &line, &mut self.last)?;
-            }
-            if self.keeps {
-                self.kept.push(line);
-            }
-        }
-        Ok(())
-    }
-}
-
 /// The variants of `--what-if`, if it is given.
 fn usual_changes(arguments: &Run, scenario: &ParsedScenario) -> Option<Experiment> {
     arguments
@@ -416,13 +378,6 @@ struct Played<'p> {
     /// The result of `--what-if`, if requested.
     what_if: Option<(Cases, ExperimentResult)>,
 }
-
-const HEADING: Style = Style::new().bold();
-const DIM: Style = Style::new().dimmed();
-const GOOD: Style = AnsiColor::Green.on_default();
-const BAD: Style = AnsiColor::Red.on_default();
-const TROUBLE: Style = AnsiColor::Yellow.on_default();
-const TYPED: Style = AnsiColor::Cyan.on_default();
 
 impl Played<'_> {
     fn seed(&self) -> u64 {
@@ -671,45 +626,4 @@ fn write_head(
         writeln!(out, "{}", description.trim())?;
     }
     writeln!(out)
-}
-
-/// What continues a line of the timeline, below the text.
-const INDENT: &str = "             ";
-
-/// Writes a line of the timeline. The time is left out if it equals that of the line before.
-fn write_line(
-    out: &mut impl Write,
-    line: &TimelineEntry,
-    last: &mut Option<SimTime>,
-) -> io::Result<()> {
-    let at = if last.replace(line.at) == Some(line.at) {
-        String::new()
-    } else {
-        line.at.to_string()
-    };
-    let style = match line.kind {
-        EntryKind::Command => TYPED,
-        EntryKind::Output | EntryKind::Change => Style::new(),
-        EntryKind::Error | EntryKind::Trouble | EntryKind::Fault => TROUBLE,
-        EntryKind::Note => DIM,
-        EntryKind::Holds => GOOD,
-        EntryKind::Fails => BAD,
-    };
-    for (index, text) in line.text.lines().enumerate() {
-        let (at, mark) = if index == 0 {
-            (at.as_str(), line.kind.mark())
-        } else {
-            ("", ' ')
-        };
-        // Tables that docker prints lose their columns when they are wrapped.
-        let is_table = matches!(line.kind, EntryKind::Command | EntryKind::Output);
-        let width = report::terminal_width().unwrap_or(usize::MAX);
-        let text = if is_table || INDENT.len() + text.chars().count() <= width {
-            text.to_owned()
-        } else {
-            wrapped(text, INDENT, width.saturating_sub(INDENT.len()))
-        };
-        writeln!(out, "{DIM}{at:>9}{DIM:#}  {style}{mark} {text}{style:#}")?;
-    }
-    Ok(())
 }

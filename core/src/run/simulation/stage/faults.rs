@@ -1,6 +1,6 @@
 //! Faults: crashes, partitions, slow links and other actions on machines and the network.
 
-use super::Stage;
+use super::{Stage, StagedStep};
 use crate::base::collections::CollectTree as _;
 use crate::base::ids::{NodeId, ServiceId};
 use crate::base::units::Duration;
@@ -12,6 +12,18 @@ use crate::state::network::Partition;
 use crate::swarm::cause_log::{CauseEntry, ContainerSetback, NodeSetback};
 
 impl Stage {
+    /// Executes a step of the scenario.
+    pub(super) fn carry_out(&mut self, StagedStep { step, line, .. }: &StagedStep) {
+        match (&step.action, line) {
+            (action, _) if self.names_leader(action) => match self.with_leader(action) {
+                Some(action) => self.act(&action),
+                None => self.note_idle_fault(fault::no_leader_to_strike()),
+            },
+            (Action::Run { on, .. }, Some(line)) => self.type_line(on, line),
+            (action, _) => self.act(action),
+        }
+    }
+
     /// Executes the action of a step.
     pub(super) fn act(&mut self, action: &Action) {
         self.work_for_fault();

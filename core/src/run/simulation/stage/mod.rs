@@ -245,17 +245,6 @@ impl Stage {
         }
     }
 
-    fn carry_out(&mut self, StagedStep { step, line, .. }: &StagedStep) {
-        match (&step.action, line) {
-            (action, _) if self.names_leader(action) => match self.with_leader(action) {
-                Some(action) => self.act(&action),
-                None => self.note_idle_fault(crate::state::message::fault::no_leader_to_strike()),
-            },
-            (Action::Run { on, .. }, Some(line)) => self.type_line(on, line),
-            (action, _) => self.act(action),
-        }
-    }
-
     /// Runs a method of the expectations, which needs access to the whole stage.
     fn judge(&mut self, judge: impl FnOnce(&mut Expectations, &mut Self)) {
         let mut expectations = std::mem::take(&mut self.expectations);

@@ -1,0 +1,98 @@
+//! Prints the timeline of `swarmlab run` as it grows, and keeps it for reports.
+
+use std::io::{self, Write};
+
+use anstyle::{AnsiColor, Style};
+use swarmlab_core::report::document::wrapped;
+use swarmlab_core::report::timeline::{EntryKind, TimelineEntry};
+use swarmlab_core::time::SimTime;
+
+use crate::args::Live;
+use crate::input::Past;
+use crate::report;
+
+pub(super) const HEADING: Style = Style::new().bold();
+pub(super) const DIM: Style = Style::new().dimmed();
+pub(super) const GOOD: Style = AnsiColor::Green.on_default();
+pub(super) const BAD: Style = AnsiColor::Red.on_default();
+pub(super) const TROUBLE: Style = AnsiColor::Yellow.on_default();
+const TYPED: Style = AnsiColor::Cyan.on_default();
+
+/// Where the lines of the timeline go.
+pub(super) struct Telling {
+    /// Whether they are printed.
+    pub(super) prints: bool,
+    /// Whether they are kept for a report.
+    pub(super) keeps: bool,
+    pub(super) kept: Vec<TimelineEntry>,
+    /// The time of the last line that was printed.
+    pub(super) last: Option<SimTime>,
+}
+
+impl Telling {
+    /// How much of the history it needs.
+    pub(super) fn past(&self, live: Option<Live>) -> Past {
+        if live == Some(Live::Text) && !self.prints && !self.keeps {
+            Past::Forgotten
+        } else {
+            Past::Passing
+        }
+    }
+
+    pub(super) fn tell(
+        &mut self,
+        out: &mut impl Write,
+        lines: impl IntoIterator<Item = TimelineEntry>,
+    ) -> io::Result<()> {
+        for line in lines {
+            if self.prints {
+                write_line(out, &line, &mut self.last)?;
+            }
+            if self.keeps {
+                self.kept.push(line);
+            }
+        }
+        Ok(())
+    }
+}
+
+/// What continues a line of the timeline, below the text.
+const INDENT: &str = "             ";
+
+/// Writes a line of the timeline. The time is left out if it equals that of the line before.
+fn write_line(
+    out: &mut impl Write,
+    line: &TimelineEntry,
+    last: &mut Option<SimTime>,
+) -> io::Result<()> {
+    let at = if last.replace(line.at) == Some(line.at) {
+        String::new()
+    } else {
+        line.at.to_string()
+    };
+    let style = match line.kind {
+        EntryKind::Command => TYPED,
+        EntryKind::Output | EntryKind::Change => Style::new(),
+        EntryKind::Error | EntryKind::Trouble | EntryKind::Fault => TROUBLE,
+        EntryKind::Note => DIM,
+        EntryKind::Holds => GOOD,
+        EntryKind::Fails => BAD,
+    };
+    for (index, text) in line.text.lines().enumerate() {
+        let (at, mark) = if index == 0 {
+            (at.as_str(), line.kind.mark())
+        } else {
+            ("", ' ')
+        };
+        // Tables that docker prints lose their columns when they are wrapped.
+        let is_table = matches!(line.kind, EntryKind::Command | EntryKind::Output);
+        let width = report::terminal_width().unwrap_or(usize::MAX);
+        let text = if is_table || INDENT.len() + text.chars().count() <= width {
+            text.to_owned()
+        } else {
+            wrapped(text, INDENT, width.saturating_sub(INDENT.len()))
+        };
+        writeln!(out, "{DIM}{at:>9}{DIM:#}  {style}{mark} {text}{style:#}")?;
+    }
+    Ok(())
+}
