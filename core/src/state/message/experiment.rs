@@ -186,6 +186,8 @@ messages! {
     ran_on(task: &str, node: &str, reason: Message) = "the managers gave up {task} because {reason}, but could not stop its container on {node}";
     /// A service no longer exists at the end.
     removed() = "removed";
+    /// More tasks run than are wanted, and some are from before an update.
+    running_with_old(running: u64, wanted: u64) = "{running}/{wanted}, old tasks included";
     /// A service ends with 0 replicas on purpose.
     stays_off() = "stays off";
     /// A service has had several outages, and its tasks are still in a restart loop.

@@ -32,11 +32,14 @@
 
   const say = (message: Message) => words(message.text, message);
 
-  /** Splits an answer, so that only its first part is in large type. */
-  const clauses = (answer: Message): Message[] =>
-    answer.code === "experiment.and" || answer.code === "experiment.but" || answer.code === "experiment.or"
-      ? [...clauses(answer.args.answer), answer.args.other]
-      : [answer];
+  const LINKS = { "experiment.and": texts.and, "experiment.but": texts.but, "experiment.or": texts.or };
+
+  /** Splits an answer into its first part, which is in large type, and the texts of the others. */
+  function clauses(answer: Message): [Message, ...string[]] {
+    if (answer.code !== "experiment.and" && answer.code !== "experiment.but" && answer.code !== "experiment.or")
+      return [answer];
+    return [...clauses(answer.args.answer), `${LINKS[answer.code]} ${say(answer.args.other)}`];
+  }
 
   function tone(index: number): string {
     const variant = result?.variants[index];
@@ -65,7 +68,7 @@
             {texts.guess}
           </button>
         {:else if variant}
-          {@const [first = variant.answer, ...rest] = clauses(variant.answer)}
+          {@const [first, ...rest] = clauses(variant.answer)}
           {@const odds = first.code === "experiment.by_chance" ? first.args : null}
           {@const answer = odds?.answer ?? first}
           <strong class="answer">
@@ -76,7 +79,7 @@
                   text={say(answer)}
                 />{/if}
               {#if odds}<small>{texts.odds(odds.count, odds.runs)}</small>{/if}
-              {#each rest as clause, index (index)}<small class="further"><Prose text={say(clause)} /></small>{/each}
+              {#each rest as clause, index (index)}<small class="further"><Prose text={clause} /></small>{/each}
             </span>
           </strong>
           {#if variant.cut_short.length > 0 && !isHidden}<button class="checks muted" onclick={ondetails}>

@@ -32,7 +32,7 @@
   const MARKS = [
     ["outage", "var(--trouble)", 0, 0.75],
     ["update", "var(--accent)", -0.35, 0.2],
-    ["quorum", "currentColor", 0.35, 0.2],
+    ["quorum", "var(--ink)", 0.35, 0.2],
   ] as const;
   const periods = ({ index }: Column, topic: string) =>
     (experiment.outcomes.isStale ? [] : (experiment.outcomes.result?.variants[index]?.periods ?? []))

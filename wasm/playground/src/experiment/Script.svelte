@@ -46,7 +46,7 @@
     {/each}
   </ol>
   <p class="muted" aria-hidden="true">
-    <span class="short">{texts.lanes.short}</span> <span>{texts.lanes.failed}</span>
+    {#each Object.entries(texts.lanes) as [key, name] (key)}<span class={key}>{name}</span>{/each}
   </p>
 </div>
 
@@ -119,6 +119,17 @@
   .short::before {
     height: 0.8em;
     background: var(--drain-line);
+  }
+  .outage::before {
+    height: 0.8em;
+  }
+  .update::before {
+    height: 0.2em;
+    background: var(--accent);
+  }
+  .quorum::before {
+    height: 0.2em;
+    background: var(--ink);
   }
   @media (max-width: 760px) {
     .script {

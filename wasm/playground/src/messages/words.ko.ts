@@ -824,6 +824,7 @@ export const ko: Wording = {
   "experiment.most_often": ({ shape, placement }) => `${say(shape)}, 가장 흔한 경우는 ${say(placement)}`,
   "experiment.expected_in": ({ claim, line }) => `기대: ${say(claim)} (${line}번째 줄)`,
   "experiment.stays_off": () => "계속 꺼짐",
+  "experiment.running_with_old": ({ running, wanted }) => `${running}/${wanted}, 이전 태스크 포함`,
   "experiment.nowhere": () => "없음",
   "experiment.number": ({ count }) => String(count),
   "experiment.span": ({ least, most }) => `${say(least)}~${say(most)}`,

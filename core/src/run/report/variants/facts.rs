@@ -483,6 +483,14 @@ impl<'r> FactSource<'r> {
         );
         let value = if status.is_job {
             compare::count_of
+        } else if count > status.wanted
+            && swarm
+                .kernel
+                .store
+                .tasks_of_service(service.id)
+                .any(|it| it.is_wanted() && it.spec != service.spec.task)
+        {
+            message::running_with_old
         } else {
             message::running
         };
