@@ -35,6 +35,13 @@ pub fn check(build: &TestBuild, variables: &[(&str, &str)]) -> anyhow::Result<St
         });
         for line in ["ruff format --check", "ruff check", "mypy"] {
             python(line)?;
+            // The recorder of random runs has no environment of its own.
+            let interpreter = work.join("venv/bin/python");
+            process::run(&mut command(
+                interpreter,
+                "../conformance/lab",
+                &format!("-m {line}"),
+            ))?;
         }
         builds.join().ok().context("the builds panicked")??;
         tests.join().ok().context("the tests panicked")?
