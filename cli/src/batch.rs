@@ -42,7 +42,8 @@ pub(crate) fn parse(
     overrides: &Overrides,
     color: Color,
 ) -> io::Result<Option<(BatchInput, ParsedScenario)>> {
-    let parsed = input::parse_beside(&text, &overrides.set, path)?;
+    let settings = input::settings(overrides);
+    let parsed = input::parse_beside(&text, &settings, path)?;
     if parsed.is_err() && is_stack_file(&text) == Some(true) {
         let name = quoted(&path.to_string_lossy());
         complain!(
@@ -61,7 +62,7 @@ pub(crate) fn parse(
     Ok(parsed.ok().map(|(scenario, _)| {
         let input = BatchInput {
             text,
-            settings: overrides.set.clone(),
+            settings,
             files: scenario.files.clone(),
             options: input::options(overrides),
         };

@@ -8,7 +8,6 @@ use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 
 use swarmlab_core::console::{self, Console};
-use swarmlab_core::context;
 use swarmlab_core::course::Exercise;
 use swarmlab_core::diagnostic::{Diagnostic, Diagnostics};
 use swarmlab_core::explore::batch;
@@ -18,7 +17,7 @@ use swarmlab_core::simulation::RunOptions;
 use swarmlab_core::simulation::{Budget, Options, Simulation};
 use swarmlab_core::time::format_duration;
 
-use crate::args::{Color, Overrides, Swarm, Ties};
+use crate::args::{Color, Overrides, Swarm};
 use crate::files::{self, read};
 use crate::loader::Loader;
 use crate::mask;
@@ -74,7 +73,7 @@ pub(crate) fn load(
 ) -> Option<(ParsedScenario, Simulation)> {
     load_with(
         path,
-        &overrides.set,
+        &settings(overrides),
         &past.options(overrides, budget),
         color,
     )
@@ -215,13 +214,16 @@ pub(crate) fn console_from(
 pub(crate) fn options(overrides: &Overrides) -> Options {
     Options {
         seed: overrides.seed,
-        ties: overrides.ties.map(|ties| match ties {
-            Ties::ByName => context::Ties::ByName,
-            Ties::Seeded => context::Ties::Seeded,
-        }),
+        ties: overrides.ties.and_then(|it| it.rule().to_override().0),
         until: overrides.until,
         ..Options::default()
     }
+}
+
+/// Returns the overrides of the command line that [`options`] has no place for.
+pub(crate) fn settings(overrides: &Overrides) -> Vec<Setting> {
+    let ties = overrides.ties.and_then(|it| it.rule().to_override().1);
+    overrides.set.iter().cloned().chain(ties).collect()
 }
 
 /// The command that repeats this run.

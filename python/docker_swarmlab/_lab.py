@@ -24,7 +24,7 @@ class Options(TypedDict, total=False):
 
     set: Mapping[str, Value] | None
     seed: int | None
-    ties: Literal["by-name", "seeded"] | None
+    ties: Literal["by-name", "seeded", "realistic"] | None
     until: Duration | None
     files: Mapping[str, str] | None
     directory: StrPath | None
@@ -57,7 +57,7 @@ class Lab:
         *,
         set: Mapping[str, Value] | None = None,
         seed: int | None = None,
-        ties: Literal["by-name", "seeded"] | None = None,
+        ties: Literal["by-name", "seeded", "realistic"] | None = None,
         until: Duration | None = None,
         files: Mapping[str, str] | None = None,
         directory: StrPath | None = None,

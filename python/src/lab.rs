@@ -8,7 +8,7 @@ use std::sync::OnceLock;
 use pyo3::prelude::*;
 use serde::Deserialize;
 use swarmlab::loader::Loader;
-use swarmlab_core::context::Ties;
+use swarmlab_core::chance::TieRule;
 use swarmlab_core::explore::batch::{self, BatchInput};
 use swarmlab_core::lab;
 use swarmlab_core::model::NodeRole;
@@ -61,14 +61,16 @@ impl Lab {
             .settings
             .into_iter()
             .map(|(name, value)| Setting { name, value });
-        let settings: Vec<Setting> = settings.collect();
         let ties = source
             .ties
-            .map(|ties| Ties::deserialize(serde_json::Value::String(ties)));
+            .map(|ties| TieRule::deserialize(serde_json::Value::String(ties)));
+        let rule = ties.transpose().map_err(error::of_value)?;
+        let (ties, setting) = rule.map(TieRule::to_override).unwrap_or_default();
+        let settings: Vec<Setting> = settings.chain(setting).collect();
         let until = source.until.as_deref().map(error::duration_ns);
         let options = Options {
             seed: source.seed,
-            ties: ties.transpose().map_err(error::of_value)?,
+            ties,
             until: until.transpose()?.map(SimTime),
             ..Options::default()
         };
@@ -142,7 +144,7 @@ impl Lab {
     ) -> PyResult<String> {
         py.detach(move || {
             let mut scenario = self.scenario.clone();
-            RunOptions::from(self.input.options).put_into(&mut scenario);
+            scenario.override_with(&RunOptions::from(self.input.options));
             let chosen = choices::parse(&entries, &scenario)?;
             let mut always = Vec::new();
             for (index, expectation) in std::mem::take(&mut scenario.expectations)
@@ -224,7 +226,7 @@ impl Lab {
 
     pub(crate) fn masked_lab(&self) -> lab::Lab {
         let mut scenario = self.masked_scenario();
-        RunOptions::from(self.input.options).put_into(&mut scenario);
+        scenario.override_with(&RunOptions::from(self.input.options));
         self.lab_of(scenario)
     }
 

@@ -30,6 +30,7 @@ mod sweep;
 use std::path::PathBuf;
 
 use clap::{Args, CommandFactory as _, Parser, Subcommand, ValueEnum};
+use swarmlab_core::chance::TieRule;
 use swarmlab_core::engine::{Image, Serving};
 use swarmlab_core::scenario::{NODE_COUNT_MAX, Scenario, Setting};
 use swarmlab_core::simulation::Budget;
@@ -244,8 +245,28 @@ impl Limits {
 pub(crate) enum Ties {
     /// By name: predictable.
     ByName,
-    /// By seed: each seed gives a placement that SwarmKit could have chosen.
+    /// By seed, with equal odds for every order.
     Seeded,
+    /// By seed, with the odds of a real swarm, which has a favourite node.
+    Realistic,
+}
+
+impl Ties {
+    pub(crate) const fn rule(self) -> TieRule {
+        match self {
+            Self::ByName => TieRule::ByName,
+            Self::Seeded => TieRule::Seeded,
+            Self::Realistic => TieRule::Realistic,
+        }
+    }
+
+    /// Returns the value of `--ties` that selects a rule.
+    pub(crate) fn of(rule: TieRule) -> Option<Self> {
+        Self::value_variants()
+            .iter()
+            .copied()
+            .find(|it| it.rule() == rule)
+    }
 }
 
 /// What is known of images that a scenario does not describe.

@@ -16,7 +16,7 @@ Examples:
       print failures only
   swarmlab run tutorial.md
       play the commands of a Markdown page
-  swarmlab run --seed 7 --ties seeded scenario.yaml
+  swarmlab run --seed 7 --ties realistic scenario.yaml
       a different placement that SwarmKit could also have chosen
   swarmlab run --until 25s --show raft scenario.yaml
       the Raft state of each manager at 25 s

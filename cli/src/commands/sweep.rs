@@ -181,8 +181,9 @@ fn again(arguments: &args::Sweep, subject: &Subject, sweep: &Sweep, runs: &[Summ
         .unwrap_or_default();
     let mut overrides = arguments.overrides.clone();
     overrides.set.extend(sweep.settings(number));
-    if arguments.seeds.is_some() {
-        overrides.ties = overrides.ties.or(Some(args::Ties::Seeded));
+    if arguments.seeds.is_some() && overrides.ties.is_none() {
+        let variant = subject.input.parse(&sweep.settings(number)).ok();
+        overrides.ties = variant.and_then(|it| args::Ties::of(it.tie_rule_for_odds()));
     }
     let line = input::again(
         subject.file.as_deref().unwrap_or(Path::new("FILE")),

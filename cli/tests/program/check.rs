@@ -53,7 +53,7 @@ fn everything_goes_wrong_once() {
               runs twice (not tested): swarm cannot stop a task on an unreachable node, so the storage has to
                 lock out the second one
 
-            19 runs, 18 of them with one failure that lasts 1m0s; with other choices, 95 in all
+            19 runs, 18 of them with one failure that lasts 1m0s; with other choices, 127 in all
 
             Only single failures were tried. `--depth 2` also tries one operation after another.
 
@@ -68,7 +68,7 @@ fn everything_goes_wrong_once() {
         &expect![[r#"
             What breaks if something fails
 
-            5 runs, 4 of them with one failure that lasts 1m0s; with other choices, 33 in all
+            5 runs, 4 of them with one failure that lasts 1m0s; with other choices, 65 in all
 
             Only single failures were tried. `--depth 2` also tries one operation after another.
 

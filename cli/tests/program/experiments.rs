@@ -194,8 +194,8 @@ variants: [{name: a}, {name: b, set: [slow-image=30s]}]";
           expected manager1: tasks 1  holds *      holds *
 
         * By chance:
-          expected manager1: tasks 1 — a: holds in 10 of 20 runs; otherwise fails
-          expected manager1: tasks 1 — b: holds in 10 of 20 runs; otherwise fails
+          expected manager1: tasks 1 — a: holds in 18 of 20 runs; otherwise fails
+          expected manager1: tasks 1 — b: holds in 18 of 20 runs; otherwise fails
 
         Not known:
           ! b: what a slow image does: no task starts after the first ones; add an update or a failure

@@ -120,6 +120,7 @@ services:
         cluster:
           managers: 3
           workers: 2
+          join_order: unknown
         files:
           shop.yml: |
             services:

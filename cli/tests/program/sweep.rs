@@ -100,7 +100,7 @@ fn what_depends_on_the_values_is_a_table() {
                   drained at 30s (300ms so far, and web.2 is pending with "no suitable node (2 nodes not
                   available for new tasks; insufficient resources on 2 nodes)")
 
-            A run that fails, in full: swarmlab run - --seed 1 --ties seeded
+            A run that fails, in full: swarmlab run - --seed 1 --ties realistic
         "#]],
     );
 }

@@ -2,7 +2,7 @@
 //! readers of YAML and Go templates.
 //!
 //! May use: nothing.
-//! Modules, each using only those before it: `budget`, `time`, `rng`, `collections`, `ids`, `units`, `escape`,
+//! Modules, each using only those before it: `budget`, `time`, `rng`, `go_map`, `collections`, `ids`, `units`, `escape`,
 //! `classified`, `credentials`, `kernel`, `diagnostic`, `mask`, `yaml`, `go_template`.
 
 pub(crate) mod budget;
@@ -11,6 +11,7 @@ pub mod collections;
 pub(crate) mod credentials;
 pub mod diagnostic;
 pub mod escape;
+pub(crate) mod go_map;
 pub(crate) mod go_template;
 pub mod ids;
 pub mod kernel;

@@ -15,7 +15,10 @@ use super::cause_log::NodeRepair;
 use super::sessions::Break;
 use super::{Leader, Swarm};
 use crate::base::ids::NodeId;
+use crate::base::time::SECOND;
 use crate::manager::dispatcher;
+use crate::state::chance::ChoiceSubject;
+use crate::state::chance::race::THAWED_LEADER;
 use crate::state::context::{RaftStep, RecordKind};
 use crate::state::engine::bugs::EngineBug;
 use crate::state::raft::{MemberId, ProcessState, RaftNews};
@@ -107,11 +110,39 @@ impl Swarm {
         self.kernel.absences.thaw(node, self.kernel.now);
         let (raft, mut around) = self.kernel.raft_mut();
         raft.thaw(node, &mut around);
+        self.race_own_timeout(node);
         self.handle_raft_news();
         for event in self.frozen_steps.remove(&node).unwrap_or_default() {
             self.kernel.after(0, event);
         }
         true
+    }
+
+    /// Decides whether a leader that resumes after its own heartbeat timeout marks its node down.
+    fn race_own_timeout(&mut self, node: NodeId) {
+        let leads = self.can_act() && self.acting == self.kernel.raft.member_on(node);
+        if !leads || !self.write_lock.has_timeout_of(node) {
+            return;
+        }
+        let lot = u32::try_from(self.kernel.now.0 / SECOND).unwrap_or(u32::MAX);
+        let (mut chooser, _) = self.kernel.chooser();
+        let is_down = chooser.is_upset(&THAWED_LEADER, ChoiceSubject::Node(node), lot, false);
+        for task in chooser
+            .store
+            .tasks_of_node(node)
+            .filter(|it| it.is_wanted())
+        {
+            chooser.note_deciding(
+                &THAWED_LEADER,
+                ChoiceSubject::Service(task.service_id),
+                is_down,
+            );
+        }
+        if is_down {
+            dispatcher::mark_down(&mut self.kernel, node);
+            self.sessions.forget(node);
+            self.await_session(node);
+        }
     }
 
     /// Whether the processes on a node are suspended.

@@ -66,6 +66,7 @@ use crate::node::mesh::{DataPlane, Mesh, MeshView};
 use crate::node::proxy::Proxies;
 use crate::node::traffic::Traffic;
 use crate::state::ca::Signer;
+use crate::state::chance::JoinOrder;
 use crate::state::context::{Context, Event, GapKind, Record, Settings};
 use crate::state::engine::{Assignments, StatusReport};
 use crate::state::model::TaskState;
@@ -173,6 +174,14 @@ impl Swarm {
             .update(now, |tx| Ok::<_, Infallible>(write(tx)));
         self.settle();
         result
+    }
+
+    /// Gives ties the odds of a real swarm. The nodes with which the run starts have to exist.
+    pub(crate) fn use_realistic_ties(&mut self, join_order: JoinOrder) {
+        self.kernel.chance.realistic = Some(join_order);
+        if let Some(scheduler) = &mut self.leader.scheduler {
+            scheduler.map_nodes(&mut self.kernel);
+        }
     }
 
     /// Rebuilds the leader's components from the store, as a leader election does.
@@ -329,6 +338,7 @@ impl Swarm {
             },
         );
         self.lose_process(node, true);
+        self.kernel.raft.close_connections_to(node);
         true
     }
 
@@ -354,7 +364,7 @@ impl Swarm {
             }
         } else {
             let (raft, mut around) = self.kernel.raft_mut();
-            raft.crash(node, &mut around);
+            raft.power_off(node, &mut around);
             // No session goes through a worker, and a zone may have thousands of them.
             let is_worker = self.kernel.raft.member_on(node).is_none();
             self.handle_raft_news_about(is_worker.then_some(node));
@@ -398,6 +408,7 @@ impl Swarm {
     fn boot(&mut self, node: NodeId) {
         if self.has_expired(node) || self.kernel.raft.wait_for_key(node) {
             self.agents.get_mut(node).power_on();
+            self.kernel.raft.close_connections_to(node);
         } else {
             self.start_node(node);
         }

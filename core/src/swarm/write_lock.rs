@@ -54,6 +54,12 @@ impl WriteLock {
         self.waiting.is_empty() && self.news.is_empty()
     }
 
+    /// Whether the heartbeat timeout of a node has passed, and waits to be written.
+    pub(super) fn has_timeout_of(&self, node: NodeId) -> bool {
+        let mut waiting = self.waiting.iter();
+        waiting.any(|it| matches!(it, Writer::Component(Event::NodeSilent { node: silent }) if *silent == node))
+    }
+
     /// Marks the entry of the next transaction as already logged.
     pub(super) fn pay(&mut self) {
         self.is_paid = true;

@@ -173,9 +173,59 @@ fn managers_reconnect_at_the_next_retransmission() {
     let played = Played::of(
         "cluster: {managers: 2}
 steps: [{at: 10s, partition: manager2}, {at: 70s, heal: network}]
+choices: [{choice: redial, is: 48s}]
 expect: [{at: 115s, quorum: false}, {at: 160s, quorum: true}]",
     );
     assert_eq!(played.verdict.failed, [""; 0]);
+}
+
+/// Recorded on Docker 28.5.2: three managers had a leader 9, 12 and 14 s after a minute apart.
+#[test]
+fn managers_on_one_lan_mostly_have_a_leader_within_half_a_minute() {
+    let in_time = (1..=20).filter(|seed| {
+        let played = Played::of(&format!(
+            "seed: {seed}
+cluster: {{managers: 3}}
+steps: [{{at: 10s, partition: manager2}}, {{at: 10s, partition: manager3}}, {{at: 70s, heal: network}}]
+expect: [{{at: 100s, quorum: true}}]"
+        ));
+        played.verdict.failed.is_empty()
+    });
+    assert!(in_time.count() > 10);
+}
+
+/// Recorded on Docker 28.5.2: after 110 s without power, the quorum was back 113 s after the machine.
+#[test]
+fn a_power_loss_closes_no_connection_but_a_stopped_engine_does() {
+    for (fault, has_quorum) in [("crash", false), ("stop_engine", true)] {
+        let played = Played::of(&format!(
+            "cluster: {{managers: 3}}
+timing: {{node_boot: 1s}}
+steps: [{{at: 10s, {fault}: manager2}}, {{at: 10s, {fault}: manager3}}, {{at: 120s, recover: manager2}}]
+choices: [{{choice: redial, of: manager2, is: latest}}]
+expect: [{{at: 180s, quorum: {has_quorum}}}]"
+        ));
+        assert_eq!(played.verdict.failed, [""; 0], "{fault}");
+    }
+}
+
+#[test]
+fn the_only_node_can_lose_its_tasks_if_it_hangs_past_the_heartbeat_timeout() {
+    let played = |thaw: &str, outcome: &str| {
+        Played::of(&format!(
+            "cluster: {{managers: 1}}
+steps:
+- {{at: 1s, run: docker service create -d --name web nginx}}
+- {{at: 20s, freeze: manager1}}
+- {{at: {thaw}, thaw: manager1}}
+choices: [{{choice: thawed-leader, is: {outcome}}}]"
+        ))
+    };
+    let states = "docker service ps web --format '{{.CurrentState}}' | cut -d' ' -f1";
+    assert_eq!(played("80s", "down").prints(states), "Running\nShutdown");
+    assert_eq!(played("80s", "ready").prints(states), "Running");
+    assert_eq!(races(&played("80s", "ready")), ["thawed-leader ready"]);
+    assert_eq!(played("28s", "down").prints(states), "Running");
 }
 
 /// Recorded on Docker 28.5.2: the entry stays in the log of the leader, and commits when that leads again.
@@ -188,6 +238,7 @@ choices:
 - {choice: loss-noticed, of: worker1, is: earliest}
 - {choice: election-timeout, is: latest}
 - {choice: election-timeout, of: manager1, is: 11s}
+- {choice: redial, is: earliest}
 until: 125s",
     );
     let status = played

@@ -141,3 +141,60 @@ fn a_check_of_an_import_names_the_bugs_that_concern_it() {
     );
     assert_eq!(concerns("29.7.2"), ["old-client-refused"]);
 }
+
+#[test]
+fn a_denied_pull_of_a_present_image_is_an_assumption_on_29_6() {
+    let steps = "\
+- {run: docker service create -d --name app corp/app:1}
+images: {'corp/app:1': {private: true, preloaded_on: [manager1]}}";
+    assert_eq!(
+        assumed(&on_version("29.6.2", steps)),
+        ["denied-pull-rejects"]
+    );
+    assert_eq!(assumed(&on_version("29.7.0", steps)), [""; 0]);
+}
+
+#[test]
+fn names_in_a_local_network_are_an_assumption_on_29_0_0() {
+    let steps = "\
+- {at: 1s, run: docker network create tools}
+- {at: 2s, run: docker run -d --name db --network tools redis}";
+    assert_eq!(
+        assumed(&on_version("29.0.0", steps)),
+        ["local-names-missing"]
+    );
+    assert_eq!(assumed(&on_version("29.0.1", steps)), [""; 0]);
+}
+
+#[test]
+fn no_task_waits_for_gossip_from_29_6() {
+    let waits = |version: &str| {
+        let played = Played::of(&format!(
+            "cluster: {{managers: 1, workers: [{{name: w, engine_version: {version}}}]}}
+steps:
+- {{run: docker service create -d --name web -p 80:80 --mode global nginx}}
+- {{at: 10s, crash: w}}
+- {{at: 60s, recover: w}}
+choices: [{{choice: gossip-sync, is: timed-out}}]"
+        ));
+        played.verdict.unfollowed.is_empty()
+    };
+    assert_eq!(["29.5.3", "29.6.0"].map(waits), [true, false]);
+}
+
+#[test]
+fn a_newer_engine_says_that_its_newest_api_is_not_simulated() {
+    let curl = "curl -s --unix-socket /var/run/docker.sock http://engine";
+    for line in [
+        "docker version 2>&1".to_owned(),
+        format!("{curl}/version"),
+        format!("{curl}/v1.55/info"),
+    ] {
+        let printed = |version| on_version(version, "- {run: docker node ls}").prints(&line);
+        assert!(
+            printed("29.7.2").contains("Docker 29.7.2 supports API 1.55"),
+            "{line}"
+        );
+        assert!(!printed("28.2.2").contains("supports API"), "{line}");
+    }
+}

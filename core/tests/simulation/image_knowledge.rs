@@ -131,3 +131,18 @@ fn a_file_that_may_exist_fails_no_task() {
     "#]]
     .assert_eq(&fates(true, &services));
 }
+
+#[test]
+fn only_the_method_trust_lets_postgres_start_without_a_password() {
+    for (method, replicas) in [("trust", "1/1"), ("scram-sha-256", "0/1")] {
+        let played = Played::of(&format!(
+            "cluster: {{managers: 1}}
+well_known_images: true
+steps: [{{run: docker service create -d --name db --restart-condition none -e POSTGRES_HOST_AUTH_METHOD={method} postgres:16}}]"
+        ));
+        assert_eq!(
+            played.prints("docker service ls --format '{{.Replicas}}'"),
+            replicas
+        );
+    }
+}

@@ -41,6 +41,7 @@ mod moments;
 mod names;
 mod network_cases;
 mod networks;
+mod odds;
 mod own_cluster;
 mod pages;
 mod pipes;

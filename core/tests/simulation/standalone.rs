@@ -57,3 +57,19 @@ fn volumes_keep_files_on_their_machine() {
 fn managers_do_not_see_what_is_done_by_hand() {
     check(&expect_file!["standalone/tasks.txt"]);
 }
+
+#[test]
+fn only_an_active_node_attaches_a_container_to_an_overlay_network() {
+    for (availability, fails) in [("active", false), ("pause", true), ("drain", true)] {
+        let played = crate::Played::of(&format!(
+            "cluster: {{managers: [{{name: m, availability: {availability}}}]}}
+steps: [{{run: docker network create -d overlay --attachable tools}}]"
+        ));
+        let printed = played.prints("docker run -d --network tools nginx 2>&1 || true");
+        assert_eq!(
+            printed.contains("attaching to network failed"),
+            fails,
+            "{printed}"
+        );
+    }
+}

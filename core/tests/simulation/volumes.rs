@@ -56,3 +56,14 @@ fn a_volume_of_the_cluster_goes_with_its_task() {
     );
     expect_file!["../data/cluster-volumes.expected"].assert_eq(&text);
 }
+
+#[test]
+fn a_missing_bind_source_hides_a_missing_image() {
+    let played = crate::Played::of(
+        "cluster: {managers: 1, workers: [{name: w, availability: drain, paths: [/srv/absent]}]}
+images: {'nope:1': {missing: true}}
+steps: [{run: 'docker service create -d --name a --restart-condition none --mount type=bind,src=/srv/absent,dst=/x nope:1'}]",
+    );
+    let error = played.prints("docker service ps --no-trunc --format '{{.Error}}' a");
+    assert!(error.contains("bind source path does not exist"), "{error}");
+}

@@ -13,7 +13,8 @@ A real swarm leaves some things to chance: ties, the length of timeouts, and rac
 and the first of these makes it:
 
 1. The list [`choices`](scenario.md#choice) of the scenario.
-2. The seed. It always draws delays, managers and crashes; orders and races only with `ties: seeded`.
+2. The seed. It always draws delays, managers and crashes; orders and races only with `ties: seeded` or
+   [`ties: realistic`](../guides/chance.md#odds), and `stack-order` only with the latter.
 3. The default: the order of names, or the commonest real outcome of a race.
 
 ```yaml

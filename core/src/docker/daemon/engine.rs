@@ -152,7 +152,27 @@ pub(super) fn version(context: &Context, at: NodeId, format: &EngineFormat) -> C
 
 /// The response to `GET /version`.
 pub(in crate::docker) fn api_version(description: Option<&NodeDescription>) -> api::Version {
-    version_of_server(server_of(description))
+    let mut version = version_of_server(server_of(description));
+    // Clients negotiate by `ApiVersion`, so that stays the version that is served.
+    let notice = api_notice(description.and_then(EngineVersion::of));
+    version
+        .components
+        .extend(notice.map(|text| api::ComponentVersion {
+            name: "swarmlab".to_owned(),
+            version: env!("CARGO_PKG_VERSION").to_owned(),
+            details: [("Note".to_owned(), text)].into_iter().collect_tree(),
+        }));
+    version
+}
+
+/// Says that a real engine of this version has a newer API than the simulated one, if it does.
+pub(in crate::docker) fn api_notice(engine: Option<EngineVersion>) -> Option<String> {
+    let engine = engine?;
+    let (major, minor) = engine.newer_api()?;
+    let simulated = ServerVersion::default().api_version;
+    Some(format!(
+        "Docker {engine} supports API {major}.{minor}, but swarmlab simulates only {simulated}"
+    ))
 }
 
 fn server_of(description: Option<&NodeDescription>) -> ServerVersion {
@@ -218,8 +238,9 @@ pub(in crate::docker) fn version_of(
     format: &EngineFormat,
 ) -> CommandOutput {
     let server = server_of(description);
+    let notice = api_notice(description.and_then(EngineVersion::of));
     if *format == EngineFormat::Text {
-        return CommandOutput::printed(print::version(&server));
+        return CommandOutput::printed(print::version(&server)).with_hint(notice);
     }
     let client = ServerVersion::default();
     let versions = api::VersionInfo {
@@ -236,7 +257,7 @@ pub(in crate::docker) fn version_of(
         },
         server: version_of_server(server),
     };
-    formatted(&versions, format, "system.versionInfo")
+    formatted(&versions, format, "system.versionInfo").with_hint(notice)
 }
 
 fn formatted(object: &impl Serialize, format: &EngineFormat, type_name: &str) -> CommandOutput {

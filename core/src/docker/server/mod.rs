@@ -24,6 +24,7 @@ use serde::de::DeserializeOwned;
 
 use crate::base::ids::NodeId;
 use crate::docker::cli::values::ListFilter;
+use crate::docker::daemon::engine::api_notice;
 use crate::docker::daemon::refuse_without_manager;
 use crate::docker::http::{Request, RequestTarget, Response, TimedResponse, VERSION};
 use crate::manager::control::Refusal;
@@ -54,10 +55,7 @@ impl<'r> ParsedRequest<'r> {
         let target = RequestTarget::read(&request.target);
         if let Some(version) = &target.version {
             let engine = EngineVersion::of(swarm.kernel.machine(at));
-            check_version(
-                version,
-                engine.map_or(VERSION_MIN, EngineVersion::oldest_api),
-            )?;
+            check_version(version, engine)?;
         }
         let media_type = request.content_type.split(';').next().unwrap_or_default();
         let is_json = media_type.trim().eq_ignore_ascii_case("application/json");
@@ -146,14 +144,18 @@ pub(super) fn ask(
 }
 
 /// Refuses unsupported versions of the API.
-fn check_version(text: &str, oldest: (u32, u32)) -> Result<(), Refusal> {
+fn check_version(text: &str, engine: Option<EngineVersion>) -> Result<(), Refusal> {
+    let oldest = engine.map_or(VERSION_MIN, EngineVersion::oldest_api);
     let numbers = text[1..].split_once('.');
     let numbers = numbers.and_then(|(a, b)| Some((a.parse().ok()?, b.parse().ok()?)));
     let version: (u32, u32) = numbers.ok_or_else(|| Refusal::not_found("page not found"))?;
     let shown = |(major, minor): (u32, u32)| format!("{major}.{minor}");
     if version > VERSION {
+        let notice = api_notice(engine)
+            .map(|it| format!(" ({it})"))
+            .unwrap_or_default();
         return Err(Refusal::invalid(format!(
-            "client version {} is too new. Maximum supported API version is {}",
+            "client version {} is too new. Maximum supported API version is {}{notice}",
             shown(version),
             shown(VERSION)
         )));

@@ -11,7 +11,7 @@
 //! - `decisions`: writes to the store. [`explain`]: explains decisions.
 //!
 //! Where upstream iterates over Go maps in random order, the order is a [choice](crate::chance). `alike` arranges it
-//! for a search.
+//! for a search, and `realistic` draws it with the real odds.
 //!
 //! Difference: upstream keeps deleted tasks in its queue, where they can briefly take up resources;
 //! here they are removed.
@@ -29,19 +29,21 @@ mod counts;
 mod decisions;
 mod one_off;
 mod queue;
+mod realistic;
 mod tree;
 mod wishes;
 
 use std::sync::Arc;
 
 use crate::base::collections::{BTreeSet, FlatMap, StableSort as _};
+use crate::base::go_map::GoMap;
 use crate::base::ids::{IdTexts, ServiceId, TaskId};
 use crate::base::rng::Stream;
 use crate::base::time::{MILLISECOND, SECOND, SimTime};
 use crate::state::chance::{ChoiceKind, ChoiceSubject, Chooser};
 use crate::state::context::{Context, Event};
 use crate::state::engine::bugs::EngineBug;
-use crate::state::facts::{HasFuture, StateFacts};
+use crate::state::facts::{HasFuture, StateFacts, digest_all};
 use crate::state::model::{Node, Task, TaskState, Text, Volume};
 use crate::state::store::{Change, Delta, Store};
 use decisions::SchedulingDecision;
@@ -63,6 +65,8 @@ const MESSAGE_CONFIRMED: Text =
 #[derive(Clone, Debug, Default)]
 pub struct Scheduler {
     view: SchedulerView,
+    /// With `ties: realistic`, the slots of the nodes in upstream's `nodeSet`.
+    node_map: Option<GoMap>,
     /// Tasks without a node, waiting for the next round (`unassignedTasks`).
     queue: TaskQueue,
     /// Pending tasks that already have a node, waiting to be confirmed (`pendingPreassignedTasks`).
@@ -85,9 +89,15 @@ impl Scheduler {
     /// Takes over the cluster in the store (`setupTasksList`) and runs a first round.
     pub fn start(context: &mut Context) -> Self {
         let mut scheduler = Self::observing(&context.store);
+        scheduler.map_nodes(context);
         scheduler.process_preassigned(context);
         scheduler.tick(context);
         scheduler
+    }
+
+    /// Puts the present nodes into a new map (`buildNodeSet`).
+    pub(crate) fn map_nodes(&mut self, context: &mut Context) {
+        self.node_map = realistic::node_map(context);
     }
 
     /// Creates a scheduler with a view of the store, without deciding anything.
@@ -292,10 +302,20 @@ impl Scheduler {
     fn node_changed(&mut self, delta: &Delta<Node>) {
         match delta {
             Delta::Created(node) | Delta::Updated { new: node, .. } => {
+                if let Some(map) = &mut self.node_map
+                    && self.view.node(node.id).is_none()
+                {
+                    map.insert(node.id.index());
+                }
                 self.view.set_node(node);
                 self.is_tick_required = true;
             }
-            Delta::Deleted(node) => self.view.remove_node(node.id),
+            Delta::Deleted(node) => {
+                if let Some(map) = &mut self.node_map {
+                    map.remove(node.id.index());
+                }
+                self.view.remove_node(node.id);
+            }
         }
     }
 
@@ -438,6 +458,7 @@ impl Scheduler {
         let mut decisions = Vec::with_capacity(one_offs.len());
         let mut placement = PlacementState {
             view: &mut self.view,
+            node_map: self.node_map.as_ref(),
             ids,
             chooser,
             ties,
@@ -533,6 +554,7 @@ impl HasFuture for Scheduler {
     fn tell(&self, facts: &mut StateFacts<'_>) {
         let Self {
             view,
+            node_map,
             queue,
             pre_pending,
             pre_ever,
@@ -542,6 +564,9 @@ impl HasFuture for Scheduler {
         } = self;
         facts.require(debounce.is_none() && !is_timer_armed);
         facts.of_swarm("tick", is_tick_required);
+        if let Some(map) = node_map {
+            facts.of_swarm("node map", digest_all(map.layout()));
+        }
         let store = facts.store;
         for (what, tasks) in [
             ("queued", queue.to_vec()),

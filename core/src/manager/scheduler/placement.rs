@@ -10,10 +10,12 @@ use std::sync::Arc;
 use super::alike::arrange_branches;
 use super::filters::Pipeline;
 use super::order::OrderKey;
+use super::realistic;
 use super::tree::{Candidates, DecisionTree, SpreadPreference};
 use super::view::SchedulerView;
 use super::wishes::Wishes;
 use crate::base::collections::{StableSort as _, order_hot};
+use crate::base::go_map::GoMap;
 use crate::base::ids::{IdTexts, NodeId, ServiceId};
 use crate::base::rng::Stream;
 use crate::base::time::SimTime;
@@ -129,6 +131,7 @@ pub struct BranchAsked<'b> {
 /// The shared state while tasks are placed.
 pub(super) struct PlacementState<'p, O> {
     pub(super) view: &'p mut SchedulerView,
+    pub(super) node_map: Option<&'p GoMap>,
     pub(super) ids: &'p IdTexts,
     pub(super) chooser: Chooser<'p>,
     pub(super) ties: &'p mut Stream,
@@ -194,11 +197,18 @@ impl<O: Observer> PlacementState<'_, O> {
         if self.chooser.chance.is_explored() {
             self.arrange_nodes(&mut ranked, members);
         }
-        self.chooser.shuffle(
+        let listed = self.node_map.map(|map| (map, ranked.clone()));
+        let seen = (&*self.view, self.ids, self.now);
+        self.chooser.order(
             ChoiceKind::NodeOrder,
             ChoiceSubject::Service(service),
             &mut ranked,
-            self.ties,
+            &mut |order| match &listed {
+                Some((map, listed)) => {
+                    realistic::node_order((map, self.ties), seen, members, listed, order);
+                }
+                None => self.ties.shuffle(order),
+            },
             &|store, &node| ChoiceSubject::Node(node).name(store),
         );
         ranked
@@ -324,11 +334,17 @@ impl<O: Observer> Descent<'_, '_, O> {
                     remainder,
                 );
             }
-            self.placement.chooser.shuffle(
+            let listed = self.placement.node_map.map(|_| visits.clone());
+            self.placement.chooser.order(
                 ChoiceKind::BranchOrder,
                 ChoiceSubject::Service(self.service),
                 &mut visits,
-                self.placement.ties,
+                &mut |order| match &listed {
+                    Some(listed) => {
+                        realistic::branch_order(self.placement.ties, &branches, listed, order);
+                    }
+                    None => self.placement.ties.shuffle(order),
+                },
                 &|_, &visit| branches[visit].0.to_string(),
             );
             if let Some(wishes) = &self.wishes {

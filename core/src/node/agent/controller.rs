@@ -167,7 +167,12 @@ impl Controller {
 
     /// When the container can be created, or its image turns out to be missing.
     pub(super) fn prepare(&mut self, context: &mut Context) -> SimTime {
-        let image_at = pull::demand(context, &self.machine.hostname, &self.spec.container);
+        let image_at = pull::demand(
+            context,
+            &self.machine.hostname,
+            &self.spec.container,
+            &self.owner,
+        );
         match (timing::failure(context, self.task, false), image_at) {
             (Some(failure), _) => context.now + failure.after_ns,
             (None, Ok(at)) => {
@@ -184,6 +189,7 @@ impl Controller {
     /// How long the engine waits for the table of a network before it creates the container.
     fn sync_ns(&self, context: &mut Context) -> u64 {
         let may_wait = context.absences.is_starting(self.node, context.now)
+            && EngineBug::GossipSyncWaits.is_on(&self.machine)
             && context.followed.is_none()
             && context.store.node_count() > 1;
         let task = context.store.task(self.task).filter(|_| may_wait);
@@ -210,13 +216,15 @@ impl Controller {
         if let Some(failure) = self.failure_at(FailureStage::Create) {
             return Err(failure.error.clone());
         }
+        // The engine verifies the mounts before it looks for the image (`daemon/create.go`).
+        volume::check_binds(context, self.node, &self.spec)?;
         let image = use_image(context, &self.machine.hostname, &mut self.spec);
         if image.is_none() {
             let reference = self.spec.container.reference();
             let digest = reference.find('@').map_or("", |at| &reference[at..]);
             return Err(format!("No such image: {}{digest}", familiar(&reference)));
         }
-        volume::mount(context, self.node, self.task, &self.spec)?;
+        volume::mount(context, self.node, self.task, &self.spec);
         self.container = Some(Container {
             created_at: context.now,
             image,

@@ -9,9 +9,11 @@
 
 use std::sync::Arc;
 
+use super::controller::TaskOwner;
 use super::timing;
 use crate::base::time::SimTime;
 use crate::state::context::Context;
+use crate::state::engine::bugs::EngineBug;
 use crate::state::engine::{Content, ImageStore, LocalImage, WellKnownImage, split_name};
 use crate::state::model::{ContainerSpec, TaskSpec};
 use crate::state::registry::{
@@ -125,6 +127,7 @@ pub(super) fn demand(
     context: &mut Context,
     host: &str,
     container: &ContainerSpec,
+    owner: &TaskOwner,
 ) -> Result<SimTime, SimTime> {
     let now = context.now;
     let is_there = find(&context.images.of(host, now), container).is_some();
@@ -139,7 +142,16 @@ pub(super) fn demand(
         container.pull.has_login,
     ) {
         Ok((_, at)) => Ok(at),
-        Err(_) if is_there => Ok(refused_at),
+        Err(why) if is_there => {
+            if let (PullError::Denied, Some(service)) = (why, owner.service) {
+                (context.incidents).note_trigger(
+                    EngineBug::DeniedPullRejects,
+                    service,
+                    &owner.service_name,
+                );
+            }
+            Ok(refused_at)
+        }
         Err(_) => Err(refused_at),
     }
 }

@@ -16,22 +16,21 @@ use crate::state::template::expand_templates;
 /// The driver of volumes on the node's own disk.
 pub const LOCAL: &str = "local";
 
-/// Prepares the mounts of a new container: creates missing volumes. Returns an error if a path does
-/// not exist on the node.
-pub(super) fn mount(
-    context: &mut Context,
-    node: NodeId,
-    task: TaskId,
-    spec: &TaskSpec,
-) -> Result<(), String> {
+/// Returns an error if the source of a bind mount does not exist on the node.
+pub(super) fn check_binds(context: &Context, node: NodeId, spec: &TaskSpec) -> Result<(), String> {
+    let mounts = spec.container.mounts.iter();
+    mounts
+        .filter(|it| it.kind == MountType::Bind)
+        .try_for_each(|it| check_path(context, node, &it.source))
+}
+
+/// Creates the missing volumes of a new container.
+pub(super) fn mount(context: &mut Context, node: NodeId, task: TaskId, spec: &TaskSpec) {
     for mount in &spec.container.mounts {
-        match mount.kind {
-            MountType::Bind => check_path(context, node, &mount.source)?,
-            MountType::Volume if !mount.source.is_empty() => make(context, node, Some(task), mount),
-            _ => {}
+        if mount.kind == MountType::Volume && !mount.source.is_empty() {
+            make(context, node, Some(task), mount);
         }
     }
-    Ok(())
 }
 
 /// Creates the volumes of a task from before the simulation.

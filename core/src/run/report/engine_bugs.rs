@@ -187,6 +187,10 @@ fn can_meet(spec: &ServiceSpec, bug: EngineBug, encrypted: &[String]) -> bool {
         EngineBug::JobsHoldReservations => {
             spec.mode.is_job() && !task.resources.reservations.is_empty()
         }
+        // A spec does not show their conditions, so only a run that meets them reports them.
+        EngineBug::DeniedPullRejects
+        | EngineBug::LocalNamesMissing
+        | EngineBug::GossipSyncWaits => false,
         EngineBug::PortChangeLosesTasks => is_published,
         EngineBug::OldClientRefused => task
             .container

@@ -34,6 +34,7 @@ mod step;
 mod teaching;
 #[cfg(test)]
 mod tests;
+mod ties;
 mod time;
 mod timing;
 mod traffic;
@@ -78,6 +79,7 @@ use crate::base::time::SimTime;
 use crate::base::yaml::NodeRef;
 use crate::node::traffic::ClientSetup;
 use crate::shell::HostShells;
+use crate::state::chance::TieRule;
 use crate::state::context::Ties;
 use crate::state::engine::Image;
 use crate::state::model::{Availability, GenericResource, Labels, NodeRole, Platform, Plugin};
@@ -181,10 +183,10 @@ struct ScenarioFile {
     /// The seed of all random numbers; 1 by default.
     #[serde(skip_serializing_if = "Option::is_none")]
     seed: Option<u64>,
-    /// How ties of the scheduler and races are decided. With this key, `check` plays only that draw: `by-name` (the default; each race ends as it mostly does) or
-    /// `seeded`.
+    /// How ties of the scheduler and races are decided. With this key, `check` plays only that draw: `by-name` (the default; each race ends as it mostly does),
+    /// `seeded` or `realistic`.
     #[serde(skip_serializing_if = "Option::is_none")]
-    ties: Option<Ties>,
+    ties: Option<TieRule>,
     /// When the run ends. By default it ends when nothing is left to do after the last step.
     #[serde(skip_serializing_if = "Option::is_none")]
     until: Option<time::Time>,
@@ -355,7 +357,7 @@ fn lower(file: &ScenarioFile, root: NodeRef<'_>, diagnostics: &mut Diagnostics) 
         title: file.title.clone(),
         description: file.description.clone(),
         seed: file.seed.unwrap_or(1),
-        ties: file.ties.unwrap_or_default(),
+        ties: file.ties.unwrap_or_default().into(),
         until,
         nodes,
         task_history_limit: file.cluster.task_history_limit,
@@ -389,7 +391,9 @@ fn lower(file: &ScenarioFile, root: NodeRef<'_>, diagnostics: &mut Diagnostics) 
         uses_well_known_images: file.well_known_images,
         engine_versions,
         choices: choices.unwrap_or_default(),
-        fixes_ties: file.ties == Some(Ties::ByName),
+        fixes_ties: file.ties == Some(TieRule::ByName),
+        has_realistic_ties: file.ties == Some(TieRule::Realistic),
+        join_order: file.cluster.join_order,
         edits: Vec::new(),
         mask: ValueMask::default(),
         overrides: overrides.unwrap_or_default(),
@@ -446,6 +450,8 @@ fn raise(parsed: &ParsedScenario) -> ScenarioFile {
     // No `..`: a new field must not be forgotten here.
     let ParsedScenario {
         fixes_ties,
+        has_realistic_ties: _,
+        join_order,
         edits: _,
         mask: _,
         overrides,
@@ -464,6 +470,7 @@ fn raise(parsed: &ParsedScenario) -> ScenarioFile {
         engine_versions,
         scenario.task_history_limit,
     );
+    cluster.join_order = *join_order;
     existing::raise(&scenario.existing, &mut cluster);
     ScenarioFile {
         version: Some(VERSION),
@@ -478,7 +485,7 @@ fn raise(parsed: &ParsedScenario) -> ScenarioFile {
         title: scenario.title.clone(),
         description: scenario.description.clone(),
         seed: (scenario.seed != 1).then_some(scenario.seed),
-        ties: (scenario.ties != Ties::default() || *fixes_ties).then_some(scenario.ties),
+        ties: (scenario.ties != Ties::default() || *fixes_ties).then_some(parsed.tie_rule()),
         until: scenario.until.map(Into::into),
         cluster,
         timing: scenario.timing.clone(),

@@ -13,7 +13,7 @@ use crate::base::collections::BTreeMap;
 use crate::base::diagnostic::Diagnostics;
 use crate::base::mask::ValueMask;
 use crate::base::yaml::{NodeRef, YamlDocument};
-use crate::state::chance::ChoiceList;
+use crate::state::chance::{ChoiceList, JoinOrder};
 use crate::state::context::ServiceOverrides;
 use crate::state::model::SpecEdit;
 
@@ -29,6 +29,10 @@ use crate::state::model::SpecEdit;
 /// ```
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "they come from independent keys"
+)]
 pub struct ParsedScenario {
     /// The cluster, steps, traffic and expectations.
     pub scenario: Scenario,
@@ -40,6 +44,10 @@ pub struct ParsedScenario {
     pub choices: ChoiceList,
     /// Whether `ties: by-name` is written out, which asks a search for that one draw.
     pub(crate) fixes_ties: bool,
+    /// Whether the ties that the seed draws have the real odds. Read it through [`Self::tie_rule`].
+    pub(crate) has_realistic_ties: bool,
+    /// The key `cluster.join_order`.
+    pub(crate) join_order: Option<JoinOrder>,
     /// Changes to the services with these names, with which a remedy is tested. No file has them.
     pub(crate) edits: Vec<(String, SpecEdit)>,
     /// What reports about it hide. No file has it.

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use crate::base::budget::Budget;
 use crate::base::time::SimTime;
 use crate::run::scenario::{ParsedScenario, Scenario};
+use crate::state::chance::TieRule;
 use crate::state::context::{Amendment, Choices, Ties};
 
 /// How a scenario is run. Start from [`RunOptions::default`], and set the fields that matter.
@@ -39,9 +40,17 @@ pub struct RunOptions {
     pub report_delay_ns: Option<u64>,
     /// Keep every choice, for [`choices_made`](super::Simulation::choices_made).
     pub notes_choices: bool,
+    /// The rule that replaces that of the scenario, unless `ties` does.
+    pub(crate) tie_rule: Option<TieRule>,
 }
 
 impl RunOptions {
+    /// Returns the rule for ties in a run of a scenario.
+    pub(crate) fn tie_rule_of(&self, scenario: &ParsedScenario) -> TieRule {
+        let given = self.ties.map(TieRule::from).or(self.tie_rule);
+        given.unwrap_or_else(|| scenario.tie_rule())
+    }
+
     /// Gives a scenario the seed, the ties and the end that override its own.
     pub fn put_into(&self, scenario: &mut Scenario) {
         scenario.seed = self.seed.unwrap_or(scenario.seed);
@@ -51,10 +60,17 @@ impl RunOptions {
 }
 
 impl ParsedScenario {
+    /// Takes the seed, the ties and the end from some options. Unlike [`RunOptions::put_into`], this also replaces
+    /// `ties: realistic` by `seeded`.
+    pub fn override_with(&mut self, options: &RunOptions) {
+        self.set_tie_rule(options.tie_rule_of(self));
+        options.put_into(self);
+    }
+
     /// A copy with the seed, the ties and the end of some options.
     pub(crate) fn with_options(&self, options: &RunOptions) -> Self {
         self.edited(|it| {
-            options.put_into(it);
+            it.override_with(options);
             it.fixes_ties = options
                 .ties
                 .map_or(it.fixes_ties, |ties| ties == Ties::ByName);
@@ -113,6 +129,7 @@ impl From<Options> for RunOptions {
             choices: None,
             report_delay_ns: None,
             notes_choices: false,
+            tie_rule: None,
         }
     }
 }

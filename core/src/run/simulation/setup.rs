@@ -13,7 +13,7 @@ use crate::base::ids::NodeId;
 use crate::base::units::Duration;
 use crate::run::scenario::{NodeSetup, ParsedScenario, Scenario};
 use crate::shell::Line;
-use crate::state::chance::Explorer;
+use crate::state::chance::{Explorer, TieRule};
 use crate::state::context::{Components, Settings};
 use crate::state::engine::EngineTiming;
 use crate::state::model::{
@@ -67,7 +67,7 @@ pub(super) fn stage(
     }
     let settings = Settings {
         seed: options.seed.unwrap_or(scenario.seed),
-        ties: options.ties.unwrap_or(scenario.ties),
+        ties: options.tie_rule_of(scenario).into(),
         components: Components::ALL,
         timing: EngineTiming {
             report_delay_ns: options.report_delay_ns,
@@ -85,14 +85,7 @@ pub(super) fn stage(
         is_traced: !options.untraced,
     };
     let mut swarm = Swarm::new(settings.with_well_known_images(scenario.has_real_images()));
-    if !scenario.choices.is_empty() {
-        let own = scenario.choices.entries().iter().cloned();
-        let recorded = options.choices.iter().flat_map(|it| it.listed());
-        swarm.kernel.chance.follow(own.chain(recorded).collect());
-    }
-    if options.notes_choices {
-        swarm.kernel.chance.write_down();
-    }
+    give_choices(&mut swarm, scenario, options);
     swarm.kernel.chance.explore(explorer);
     give_changes(&mut swarm, scenario);
     swarm.kernel.meter = Meter::new(options.budget);
@@ -138,6 +131,9 @@ pub(super) fn stage(
         Ok::<Vec<NodeId>, std::convert::Infallible>(nodes.collect())
     });
     swarm.settle();
+    if options.tie_rule_of(scenario) == TieRule::Realistic {
+        swarm.use_realistic_ties(scenario.join_order_or_default());
+    }
     let is_manager = |node: &&NodeId| {
         let node = swarm.kernel.store.node(**node);
         node.is_some_and(|node| node.role == NodeRole::Manager)
@@ -160,6 +156,18 @@ pub(super) fn stage(
     stage.supervise();
     stage.swarm.close_moment();
     Ok(stage)
+}
+
+/// Gives the swarm the choices that are decided in advance, and tells it whether to keep those that it makes.
+fn give_choices(swarm: &mut Swarm, scenario: &ParsedScenario, options: &RunOptions) {
+    if !scenario.choices.is_empty() {
+        let own = scenario.choices.entries().iter().cloned();
+        let recorded = options.choices.iter().flat_map(|it| it.listed());
+        swarm.kernel.chance.follow(own.chain(recorded).collect());
+    }
+    if options.notes_choices {
+        swarm.kernel.chance.write_down();
+    }
 }
 
 /// Creates the networks that every new swarm has.

@@ -72,6 +72,8 @@ choices! {
     EngineStop "engine-stop", Task, Either, "whether an engine that is stopped removes a container on an overlay network";
     GossipSync "gossip-sync", Task, Either, "whether a task on an engine that has just started waits 30 s for its network";
     SecondOrchestrator "second-orchestrator", Service, Either, "whether a manager that leads again creates the tasks of a job twice";
+    StackOrder "stack-order", Swarm, Order, "the order in which `docker stack deploy` creates and updates services";
+    ThawedLeader "thawed-leader", Node, Either, "whether a leader that hung past the heartbeat timeout marks its own node down";
 }
 
 impl ChoiceKind {

@@ -3,7 +3,7 @@
 //! A component that comes to such a point asks the [`Chooser`]. The answer is the first of these:
 //!
 //! 1. what the list of the run says about it, if that is possible there (`list`, `ledger`);
-//! 2. a draw from the seed: for times and crashes always, for orders and races with `ties: seeded`;
+//! 2. a draw from the seed: for times and crashes always, for orders and races if the [`TieRule`] says so;
 //! 3. the default: the order of names, or the commonest real outcome of a race.
 //!
 //! The draw is made even if the list overrides it, so one entry does not shift the draws of others. `kind` is the
@@ -17,6 +17,7 @@ mod ledger;
 mod list;
 mod pace;
 pub(crate) mod race;
+mod rule;
 mod tape;
 
 use std::sync::Arc;
@@ -28,6 +29,8 @@ pub(crate) use ledger::ChoiceFate;
 pub use ledger::{ChoiceMade, ChoiceOptions};
 pub use list::{Choice, ChoiceList, ChoiceValue};
 pub use race::{Race, RaceOutcome};
+pub(crate) use rule::JoinOrder;
+pub use rule::TieRule;
 pub(crate) use tape::{DrawScript, Tape};
 
 use self::ledger::Ledger;
@@ -45,6 +48,8 @@ pub(crate) struct Chance {
     seed: u64,
     /// Whether orders and races are drawn whatever the settings say.
     is_reseeded: bool,
+    /// With `ties: realistic`, the order of the nodes that the odds start from.
+    pub(crate) realistic: Option<JoinOrder>,
     /// None unless the run has a list or writes one, so that other runs pay nothing for names.
     ledger: Option<Arc<Ledger>>,
     /// The first race of each kind that has decided something for a service, by its name.
@@ -180,6 +185,8 @@ impl HasFuture for Chance {
             // The context tells the seed.
             seed: _,
             is_reseeded,
+            // It does not change during a run.
+            realistic: _,
             ledger,
             deciding: _,
             explorer,

@@ -43,6 +43,7 @@ impl Race {
         &ENGINE_STOP,
         &GOSSIP_SYNC,
         &SECOND_ORCHESTRATOR,
+        &THAWED_LEADER,
     ];
 
     /// The probability of an outcome, in whole per cent.
@@ -209,4 +210,24 @@ pub(crate) const SECOND_ORCHESTRATOR: Race = Race {
     ],
     evidence: "10 of 10 jobs got their first tasks twice (Docker 28.5.2)",
     stream: "races of jobs",
+};
+
+/// The heartbeat timer of the leader's own node fires as soon as the process resumes, and its agent registers again
+/// within 100 ms. The dispatcher writes only the last state of each 100 ms (`dispatcher/dispatcher.go`, `nodeUpdates`).
+pub(crate) const THAWED_LEADER: Race = Race {
+    kind: ChoiceKind::ThawedLeader,
+    outcomes: [
+        seen(
+            17,
+            "ready",
+            "keeps its tasks on the leader that hung, whose node registers again in time",
+        ),
+        seen(
+            13,
+            "down",
+            "loses its tasks on the leader that hung, which marks its own node down",
+        ),
+    ],
+    evidence: "a single node that hung for 20 to 120 s replaced its task 13 of 30 times (Docker 28.5.2)",
+    stream: "races of thaws",
 };

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use crate::base::collections::FlatMap;
-use crate::base::ids::ServiceId;
+use crate::base::ids::{ObjectId, ServiceId};
 use crate::base::time::SimTime;
 use crate::state::engine::bugs::EngineBug;
 use crate::state::message::{Message, cause, fault, finding};
@@ -53,7 +53,7 @@ pub(crate) struct Incidents {
     left_data: Arc<FlatMap<LeftData, SimTime>>,
     rollbacks: Arc<FlatMap<ServiceId, SimTime>>,
     /// The services that have met the conditions of a bug, with their names.
-    triggers: Arc<FlatMap<(EngineBug, ServiceId), String>>,
+    triggers: Arc<FlatMap<(EngineBug, ObjectId), String>>,
 }
 
 impl Incidents {
@@ -66,14 +66,20 @@ impl Incidents {
         Arc::make_mut(&mut self.rollbacks).insert(service, now);
     }
 
-    /// Notes that a service meets the conditions of a bug that is not modelled, whatever the versions of the engines.
-    pub(crate) fn note_trigger(&mut self, bug: EngineBug, service: ServiceId, name: &str) {
-        if !self.triggers.contains_key(&(bug, service)) {
-            Arc::make_mut(&mut self.triggers).insert((bug, service), name.to_owned());
+    /// Notes that a service or a container meets the conditions of a bug that is not modelled, whatever the versions of the engines.
+    pub(crate) fn note_trigger(
+        &mut self,
+        bug: EngineBug,
+        subject: impl Into<ObjectId>,
+        name: &str,
+    ) {
+        let key = (bug, subject.into());
+        if !self.triggers.contains_key(&key) {
+            Arc::make_mut(&mut self.triggers).insert(key, name.to_owned());
         }
     }
 
-    /// The bugs whose conditions were met, each with the name of a service.
+    /// The bugs whose conditions were met, each with the name of its subject.
     pub(crate) fn triggers(&self) -> impl Iterator<Item = (EngineBug, &str)> {
         let all = self.triggers.iter();
         all.map(|((bug, _), name)| (*bug, name.as_str()))

@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use super::Choices;
 use crate::base::collections::{BTreeMap, BTreeSet};
+use crate::state::chance::TieRule;
 use crate::state::engine::{EngineTiming, Image};
 
 /// Everything that determines a run, except the scenario's steps.
@@ -74,6 +75,24 @@ pub enum Ties {
     ByName,
     /// Random, by the seed: each seed gives another run that real SwarmKit could have.
     Seeded,
+}
+
+impl From<Ties> for TieRule {
+    fn from(ties: Ties) -> Self {
+        match ties {
+            Ties::ByName => Self::ByName,
+            Ties::Seeded => Self::Seeded,
+        }
+    }
+}
+
+impl From<TieRule> for Ties {
+    fn from(rule: TieRule) -> Self {
+        match rule {
+            TieRule::ByName => Self::ByName,
+            TieRule::Seeded | TieRule::Realistic => Self::Seeded,
+        }
+    }
 }
 
 /// The enabled components of a swarm, so that some can be tested alone.

@@ -28,6 +28,18 @@ impl EngineVersion {
         Self::parse(&machine.engine.as_ref()?.engine_version)
     }
 
+    /// The newest version of the API that the real engine has, if that is newer than the simulated one.
+    pub(crate) fn newer_api(self) -> Option<(u32, u32)> {
+        match self.0 {
+            [..28, ..] | [28, ..3, _] => None,
+            [28, ..] => Some((1, 51)),
+            [29, ..2, _] => Some((1, 52)),
+            [29, 2, _] => Some((1, 53)),
+            [29, 3..6, _] => Some((1, 54)),
+            _ => Some((1, 55)),
+        }
+    }
+
     /// The oldest version of the API that it accepts, of those that are simulated.
     pub(crate) fn oldest_api(self) -> (u32, u32) {
         match self.0 {
@@ -130,6 +142,18 @@ bugs! {
         "no traffic passes between nodes",
         "a service uses an encrypted network, and the data path port is not 4789",
         "moby/moby#45635";
+    DeniedPullRejects "denied-pull-rejects", Assumed, Node, [[29, 6, 0]..[29, 7, 0]],
+        "a task is rejected although its node has the image",
+        "the registry answers the pull with `unauthorized`, as it can without `--with-registry-auth`",
+        "moby a7cf7eac0a, fixed by 898a7d799e";
+    LocalNamesMissing "local-names-missing", Assumed, Node, [[29, 0, 0]..[29, 0, 1]],
+        "the name of a container does not resolve",
+        "it joins a user-defined local network on a node of a swarm",
+        "moby a8b9eff90, fixed by 2e41476a5f";
+    GossipSyncWaits "gossip-sync-waits", Modelled, Node, [FIRST..[29, 6, 0]],
+        "a task can wait 30 s for its overlay network",
+        "its engine has just started and loses the race `gossip-sync`",
+        "fixed by moby 07c6062e1f";
 }
 
 impl EngineBug {

@@ -287,7 +287,7 @@ impl WellKnownImage {
         let is_needed = |entry: &String| {
             let (name, value) = entry.split_once('=').unwrap_or((entry, ""));
             let name = name.strip_suffix("_FILE").unwrap_or(name);
-            !value.is_empty() && self.needs.iter().any(|it| it == name)
+            !value.is_empty() && self.needs.iter().any(|it| it == name || it == entry)
         };
         let needed = self.needs.first().map(String::as_str);
         needed.filter(|_| self.starts_server(container) && !container.env.iter().any(is_needed))

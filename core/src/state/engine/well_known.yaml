@@ -15,7 +15,8 @@
 #   port, answer       as above. Images that listen on several ports have none here
 #   warm_up            the time until it listens; an estimate, not a measurement
 #   ready              what it logs then
-#   needs              variables of which one has to be set, or it logs `refusal` and exits with 1
+#   needs              variables of which one has to be set, or it logs `refusal` and exits with 1. With `=`, only
+#                      that value counts
 
 adminer:
   entrypoint: [entrypoint.sh, docker-php-entrypoint]
@@ -135,7 +136,7 @@ postgres:
   typical:
     warm_up: 3s
     ready: database system is ready to accept connections
-    needs: [POSTGRES_PASSWORD, POSTGRES_HOST_AUTH_METHOD]
+    needs: [POSTGRES_PASSWORD, POSTGRES_HOST_AUTH_METHOD=trust]
     refusal: "Error: Database is uninitialized and superuser password is not specified."
 prom/node-exporter:
   newest: [1]

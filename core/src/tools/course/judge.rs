@@ -11,10 +11,10 @@ use crate::base::collections::StableSort as _;
 use crate::base::escape::flag_field;
 use crate::base::time::{HOUR, MILLISECOND, SECOND, SimTime};
 use crate::run::console::Console;
-use crate::run::scenario::{Action, Claim, Scenario, Step, Verb, When};
+use crate::run::scenario::{Action, Claim, ParsedScenario, Scenario, Step, Verb, When};
 use crate::run::simulation::{Budget, ExpectationOutcome, RunLimit, RunOptions, Simulation};
 use crate::shell;
-use crate::state::context::Ties;
+use crate::state::chance::TieRule;
 use crate::state::model::{TaskState, UpdateState};
 
 /// A lesson is played at least this long after the last line, and after the end of what that line began.
@@ -38,18 +38,18 @@ pub(super) struct LearnerWork {
     /// Where the learner is. What has failed up to here has failed for good.
     pub(super) now: SimTime,
     seed: u64,
-    ties: Ties,
+    ties: TieRule,
 }
 
 impl LearnerWork {
     /// The work in a session. Cluster, images, steps and goals are the teacher's.
-    pub(super) fn of(session: &Scenario, lesson: &Scenario, now: SimTime) -> Self {
+    pub(super) fn of(session: &ParsedScenario, lesson: &Scenario, now: SimTime) -> Self {
         let steps = session.steps.iter();
         Self {
             typed: steps.filter(|it| !is_of(lesson, it)).cloned().collect(),
             now,
             seed: session.seed,
-            ties: session.ties,
+            ties: session.tie_rule(),
         }
     }
 
@@ -104,7 +104,7 @@ impl HearingDifference {
 }
 
 /// What decides the result of a run in a given lesson.
-type RunKey = (Vec<Step>, SimTime, u64, Ties);
+type RunKey = (Vec<Step>, SimTime, u64, TieRule);
 
 /// Judges work in one lesson.
 pub(super) struct Judge<'e> {
@@ -334,7 +334,8 @@ impl<'e> Judge<'e> {
         let (lesson, end) = (&self.exercise.scenario, self.end(work));
         let mut scenario = lesson.edited(|it| {
             (it.steps, it.until) = (steps, Some(end));
-            (it.seed, it.ties) = (work.seed, work.ties);
+            it.seed = work.seed;
+            it.set_tie_rule(work.ties);
         });
         if self.rules == Rules::Current {
             // Clients that stay to the end of the lesson cannot be waited out.

@@ -267,7 +267,8 @@ fn altered_part(session: &ParsedScenario, lesson: &ParsedScenario) -> Option<&'s
     let setup = |scenario: &ParsedScenario| {
         let bare = scenario.edited(|it| {
             (it.title, it.description, it.until, it.lesson) = (None, None, None, None);
-            (it.seed, it.ties) = (lesson.seed, lesson.ties);
+            it.seed = lesson.seed;
+            it.set_tie_rule(lesson.tie_rule());
             it.steps.clear();
             it.expectations.clear();
             it.operations = OperationFilter::default();

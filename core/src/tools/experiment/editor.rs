@@ -253,8 +253,9 @@ fn add_sessions(scenario: &mut ParsedScenario, sessions: &[String]) -> Result<()
 /// Variants share their draw, their end and the machines that can join. So where a session has other ones than it
 /// `began` with, the story gets them.
 fn share_setting(story: &mut ParsedScenario, began: &ParsedScenario, session: &ParsedScenario) {
-    if (session.seed, session.ties) != (began.seed, began.ties) {
-        (story.seed, story.ties) = (session.seed, session.ties);
+    if (session.seed, session.tie_rule()) != (began.seed, began.tie_rule()) {
+        story.seed = session.seed;
+        story.set_tie_rule(session.tie_rule());
     }
     if session.choices.entries().len() > began.choices.entries().len() {
         story.choices = session.choices.clone();

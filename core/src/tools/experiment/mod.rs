@@ -38,7 +38,6 @@ use crate::run::report::problems::Problem;
 use crate::run::report::verdict::AssumptionKind;
 use crate::run::scenario::{ParsedScenario, VARIANT_COUNT_MAX};
 use crate::run::simulation::{Budget, Prepared, RunOptions, Simulation};
-use crate::state::context::Ties;
 use crate::tools::explore::batch::{BatchInput, Invalid};
 use crate::tools::explore::sweep::Variation;
 
@@ -171,7 +170,7 @@ impl Experiment {
         let drawn = round.checked_sub(1).map(|offset| {
             let options = RunOptions {
                 seed: Some(scenario.seed.wrapping_add(offset as u64)),
-                ties: (!scenario.fixes_ties).then_some(Ties::Seeded),
+                tie_rule: (!scenario.fixes_ties).then(|| scenario.tie_rule_for_odds()),
                 ..column.options(self.budget)
             };
             Outcome::with_simulation(scenario, prepared, &options)

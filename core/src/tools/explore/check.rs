@@ -25,6 +25,7 @@ use crate::run::report::verdict::{self, Assumption};
 use crate::run::scenario::{ParsedScenario, Step};
 use crate::run::simulation::{End, Prepared, RunOptions, Simulation};
 use crate::state::chance::Explorer;
+use crate::state::chance::TieRule;
 use crate::state::context::Ties;
 
 /// How long a scenario with a fixed end goes on after the last fault has been reverted.
@@ -218,6 +219,7 @@ impl Check {
         let given = written.with_options(options);
         let options = match search.seed_count {
             0 | 1 => options.clone(),
+            _ if given.tie_rule() == TieRule::Realistic => options.clone(),
             _ => RunOptions {
                 ties: Some(Ties::Seeded),
                 ..options.clone()
@@ -378,7 +380,7 @@ impl Check {
     pub(super) fn scenario(&self, case: &Case) -> ParsedScenario {
         let mut scenario = self.scenario.clone();
         scenario.seed = case.seed;
-        scenario.ties = self.options.ties.unwrap_or(scenario.ties);
+        scenario.set_tie_rule(self.options.tie_rule_of(&self.scenario));
         let steps = case.faults.iter().flat_map(TimedFault::steps);
         scenario.steps.extend(steps);
         scenario.steps.order_by_key(|step| step.at);

@@ -17,7 +17,6 @@ use crate::run::report::finding::SwarmFinding;
 use crate::run::report::verdict::{Certainty, Odds};
 use crate::run::simulation::Simulation;
 use crate::state::chance::{Choice, ChoiceList, DrawScript, Explorer, Likeness, Tape};
-use crate::state::context::Ties;
 
 /// The worlds take at most this part of the runs.
 const WORLD_SHARE: usize = 10;
@@ -428,7 +427,7 @@ impl Findings {
             let seed = cases[0].0.seed.wrapping_add(offset as u64);
             let mut calm = self
                 .check
-                .undisturbed(seed, None, |it, _| it.ties = Ties::Seeded);
+                .undisturbed(seed, None, |it, _| it.set_tie_rule(it.tie_rule_for_odds()));
             // Cases of different worlds often strike the same node of this run.
             let mut played = FlatMap::new();
             for (&(case, world), model) in cases.iter().zip(&models) {

@@ -8,6 +8,7 @@ use crate::base::units::Cpus;
 use crate::docker::cli::print::binary_size;
 use crate::run::scenario::{NodeSetup, ParsedScenario};
 use crate::run::simulation::BUILT_IN;
+use crate::state::chance::JoinOrder;
 use crate::state::message::listed;
 use crate::state::model::{
     GenericResource, MountType, NodeRole, Plugin, PublishMode, ServiceMode, ServiceSpec,
@@ -30,6 +31,7 @@ impl StackProject {
             .map(|it| it.0)
         };
         let mut cluster = plain(nodes.unwrap_or((MANAGER_COUNT, 0)))?;
+        cluster.join_order = Some(JoinOrder::Unknown);
         self.place_on_new(&mut cluster);
         let specs: Vec<ServiceSpec> = self
             .stacks

@@ -16,8 +16,9 @@ use crate::manager::control::{GrpcCode, Refusal};
 use crate::node::agent::{Phase, Standalone};
 use crate::state::api::{ContainerSettings, EndpointSettings, IpamRange};
 use crate::state::context::Context;
+use crate::state::engine::bugs::EngineBug;
 use crate::state::engine::{LocalEndpoint, is_predefined_network};
-use crate::state::model::{Cidr, Network, NetworkAttachment};
+use crate::state::model::{Availability, Cidr, Network, NetworkAttachment};
 use crate::swarm::Swarm;
 
 /// The name of a network that is given by name or id.
@@ -182,6 +183,14 @@ fn attachable(swarm: &Swarm, it: &Standalone, name: &str) -> Result<Arc<Network>
     let why = if !swarm.reaches_leader(node.id) {
         "context deadline exceeded".to_owned()
     } else if network.spec.attachable {
+        // The attachment is a task, which the scheduler confirms only on an active node (`taskFitNode`).
+        if node.spec.availability != Availability::Active {
+            return Err(Refusal::new(
+                GrpcCode::Unknown,
+                "attaching to network failed, make sure your network options are correct and check \
+                 manager logs: context deadline exceeded",
+            ));
+        }
         return Ok(network);
     } else {
         format!("rpc error: code = PermissionDenied desc = network {name} not manually attachable")
@@ -285,6 +294,9 @@ fn first_free(
 
 /// Puts an endpoint to use.
 pub(super) fn join(context: &mut Context, it: &mut Standalone, (endpoint, overlay): Planned) {
+    if overlay.is_none() && !is_predefined_network(&endpoint.network) {
+        (context.incidents).note_trigger(EngineBug::LocalNamesMissing, it.task.id, &it.name);
+    }
     let attachment = overlay.map(|network| NetworkAttachment {
         address: endpoint.address,
         ..NetworkAttachment::new(network)

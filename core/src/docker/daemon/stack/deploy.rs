@@ -1,7 +1,8 @@
 //! `docker stack deploy`.
 //!
 //! Upstream: docker/cli `cli/command/stack/swarm/{deploy,deploy_composefile}.go`. If a step fails, the
-//! earlier ones remain. Where the client iterates over a Go map, this is sorted by name.
+//! earlier ones remain. Where the client iterates over a Go map, this is sorted by name, except for the
+//! `order` of the services.
 
 use std::sync::Arc;
 
@@ -9,7 +10,7 @@ use super::super::data_object::look_up_references;
 use super::super::image::{Lookup, pin};
 use super::super::wait::Wait;
 use super::super::{Execution, find, join, network, refuse_without_manager};
-use super::{refused, services_of};
+use super::{order, refused, services_of};
 use crate::base::classified::Classified;
 use crate::base::collections::{BTreeSet, CollectTree as _, StableSort as _};
 use crate::base::ids::{NodeId, ServiceId};
@@ -66,7 +67,7 @@ pub(super) fn deploy(context: &mut Context, at: NodeId, command: &StackDeploy) -
         with_registry_auth: command.with_registry_auth,
         printed,
     };
-    match deployment.all(&config, command.prune) {
+    match deployment.all(&config, command) {
         Ok(services) if command.detach == Some(false) => {
             let ids = &deployment.context.ids;
             let waits = services
@@ -98,8 +99,12 @@ impl StackDeployer<'_> {
     }
 
     /// Deploys everything in docker's order. Returns the services that were created or updated.
-    fn all(&mut self, config: &StackConfig, prune: bool) -> Result<Vec<ServiceId>, CommandOutput> {
-        if prune {
+    fn all(
+        &mut self,
+        config: &StackConfig,
+        command: &StackDeploy,
+    ) -> Result<Vec<ServiceId>, CommandOutput> {
+        if command.prune {
             self.prune(config)?;
         }
         let networks = compose::networks(self.stack, config);
@@ -135,6 +140,7 @@ impl StackDeployer<'_> {
             }
             services.push(converted);
         }
+        order::arrange(self.context, (config, command.files.len()), &mut services);
         services
             .into_iter()
             .map(|service| self.service(service))

@@ -4,6 +4,7 @@
 //! the label of its name.
 
 mod deploy;
+mod order;
 
 use std::fmt::Write as _;
 use std::sync::Arc;

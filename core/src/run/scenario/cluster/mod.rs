@@ -17,6 +17,7 @@ use crate::base::diagnostic::{Code, Span};
 use crate::base::units::{Bytes, Cpus};
 use crate::base::yaml::NodeRef;
 use crate::state::api;
+use crate::state::chance::JoinOrder;
 use crate::state::model::{Availability, GenericResource, Labels, NodeRole, Platform, Plugin};
 
 pub use builder::{ClusterBuilder, NodeBuilder, node};
@@ -37,6 +38,10 @@ pub(super) struct ClusterFile {
     /// Machines of any role, single or as groups of equal ones.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(super) nodes: Vec<NodeFile>,
+    /// The order in which the nodes joined, which gives `ties: realistic` its favourite. By default it is `unknown` for
+    /// an imported cluster, and `as-listed` for any other.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) join_order: Option<JoinOrder>,
     /// How many old tasks are kept per slot (docker's default is 5).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) task_history_limit: Option<i64>,

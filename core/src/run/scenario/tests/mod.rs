@@ -390,7 +390,7 @@ fn top_level_keys_are_validated() {
               |
             2 | ties: random
               |       ^^^^^^
-              = help: expected `by-name` or `seeded`
+              = help: expected `by-name`, `seeded` or `realistic`
 
             s.yaml:3:7: error[E0005]: `seed`: expected a whole number from 0 to 18446744073709551615, found the number -1
               |

@@ -1,14 +1,18 @@
 //! Connections between members (`manager/state/raft/transport/peer.go`).
 //!
-//! Each member connects to every other one. A broken connection is retried with a back-off that
+//! Each member connects to every other one. A closed connection is retried with a back-off that
 //! grows with its downtime (gRPC's back-off with SwarmKit's limit); a process that starts connects
 //! to all others at once. A suspended process keeps its connections, but nothing is received until
-//! it resumes. A partition does not close a connection either: TCP sends its data again, ever more rarely.
+//! it resumes.
+//!
+//! Neither a partition nor a power loss closes a connection, and the transport sets no keepalive. The sender learns of
+//! the repair when TCP next retransmits. That time depends on the network and on when it last had something to send,
+//! so it is a choice.
 
 use super::{Group, ProcessState, RaftEvent, Surroundings};
 use crate::base::ids::NodeId;
 use crate::base::kernel::Timer;
-use crate::base::time::{MILLISECOND, SECOND, SimTime};
+use crate::base::time::{SECOND, SimTime};
 use crate::state::chance::ChoiceKind;
 use crate::state::raft::{MemberId, TICK_NS};
 
@@ -16,8 +20,8 @@ use crate::state::raft::{MemberId, TICK_NS};
 const REDIAL_MIN_NS: u64 = SECOND;
 /// The maximum reconnection delay.
 const REDIAL_MAX_NS: u64 = 8 * SECOND;
-/// The first pause before TCP sends again: `TCP_RTO_MIN` and a round trip, as recorded. Each is twice the one before.
-const RETRANSMIT_MIN_NS: u64 = 208 * MILLISECOND;
+/// On one LAN, the slowest recorded manager was connected within this time.
+const RETRANSMIT_LAN_MAX_NS: u64 = 52 * SECOND;
 /// The longest pause between two retransmissions (`TCP_RTO_MAX`).
 const RETRANSMIT_MAX_NS: u64 = 120 * SECOND;
 /// When TCP gives a connection up (`tcp_retries2`).
@@ -32,6 +36,8 @@ pub(in crate::state::raft) struct BrokenConnection {
     is_frozen: bool,
     /// Whether the process that accepted it has been running since, so that it still has its end.
     is_half_open: bool,
+    /// Whether the sender knows that it has no connection, and dials.
+    is_closed: bool,
     redial: Option<Timer>,
 }
 
@@ -39,19 +45,16 @@ impl BrokenConnection {
     /// How long it takes from now to come up, once the network is whole.
     fn wait_ns(&self, to: NodeId, around: &mut Surroundings<'_, impl From<RaftEvent>>) -> u64 {
         let away_ns = around.now.since(self.since);
-        if !self.is_half_open || away_ns >= RETRANSMITS_FOR_NS {
+        if self.is_closed || away_ns >= RETRANSMITS_FOR_NS {
             let bound_ns = REDIAL_MIN_NS.saturating_add(away_ns.saturating_mul(3) / 5);
             return around.delay_ns(ChoiceKind::Redial, to, bound_ns.min(REDIAL_MAX_NS));
         }
-        // The first message that was lost is sent at the next tick.
-        let first_ns = around.stream.below(TICK_NS);
-        let (mut sent_ns, mut pause_ns) = (first_ns, RETRANSMIT_MIN_NS);
-        while sent_ns < away_ns {
-            sent_ns += pause_ns;
-            pause_ns = (2 * pause_ns).min(RETRANSMIT_MAX_NS);
-        }
-        let range_ns = [0, away_ns.min(RETRANSMIT_MAX_NS) + TICK_NS];
-        around.choose_ns(ChoiceKind::Redial, to, range_ns, sent_ns - away_ns)
+        // Pauses double, so none is longer than the outage so far.
+        let longest_ns = away_ns.min(RETRANSMIT_MAX_NS) + TICK_NS;
+        // Most recorded pauses on one LAN are short. Squaring puts half of the draws into the first quarter.
+        let permille = around.stream.below(1_000);
+        let drawn_ns = longest_ns.min(RETRANSMIT_LAN_MAX_NS) * permille * permille / 1_000_000;
+        around.choose_ns(ChoiceKind::Redial, to, [0, longest_ns], drawn_ns)
     }
 }
 
@@ -134,6 +137,7 @@ impl Group {
                     since: around.now,
                     is_frozen,
                     is_half_open,
+                    is_closed: false,
                     redial: None,
                 };
                 self.broken.insert((from, to), connection);
@@ -193,7 +197,16 @@ impl Group {
                     around.cancel(&mut connection.redial);
                 }
                 self.come_up(id, other);
+            } else if let Some(connection) = self.broken.get_mut(&(id, other)) {
+                connection.is_closed = true;
             }
+        }
+    }
+
+    /// Resets the connections to a machine that has power but runs no manager.
+    pub(crate) fn close_connections_to(&mut self, host: NodeId) {
+        for ((_, to), connection) in &mut self.broken {
+            connection.is_closed |= self.seats.get(to).is_some_and(|it| it.host == host);
         }
     }
 

@@ -436,6 +436,16 @@ impl Group {
 
     /// Ends the process on a node.
     pub fn crash(&mut self, host: NodeId, around: &mut Surroundings<'_, impl From<RaftEvent>>) {
+        self.power_off(host, around);
+        self.close_connections_to(host);
+    }
+
+    /// Ends the process on a node without closing its connections.
+    pub(crate) fn power_off(
+        &mut self,
+        host: NodeId,
+        around: &mut Surroundings<'_, impl From<RaftEvent>>,
+    ) {
         self.stopping.remove(&host);
         self.each_on(host, around, |seat, now| {
             seat.note_silence(now);

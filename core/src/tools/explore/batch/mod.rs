@@ -148,10 +148,10 @@ impl BatchInput {
         let Options {
             seed, ties, until, ..
         } = self.options;
-        let hash = |version: &str| {
+        let hash = |version: &str, text: &str| {
             let all = (
                 version,
-                &self.text,
+                text,
                 &settings,
                 &self.files,
                 seed,
@@ -162,8 +162,12 @@ impl BatchInput {
             blake3::hash(to_line(&all).as_bytes()).to_hex()[..16].to_owned()
         };
         BatchIds {
-            batch: hash(env!("CARGO_PKG_VERSION")),
-            job: hash(FIRST_VERSION),
+            batch: hash(env!("CARGO_PKG_VERSION"), &self.text),
+            // Before version 0.4, the text of a generated cluster lacked this line.
+            job: hash(
+                FIRST_VERSION,
+                &self.text.replacen("  join_order: unknown\n", "", 1),
+            ),
         }
     }
 }

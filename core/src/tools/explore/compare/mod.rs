@@ -256,7 +256,7 @@ impl<'s> ComparedRun<'s> {
         (told, mut scenario): (&'s Scenario, ParsedScenario),
         options: &RunOptions,
     ) -> Result<Self, Diagnostics> {
-        options.put_into(&mut scenario);
+        scenario.override_with(options);
         let options = RunOptions {
             forget_past: true,
             hand_over_records: true,

@@ -10,7 +10,6 @@ use crate::base::collections::FlatMap;
 use crate::base::rng::Stream;
 use crate::run::report::verdict::Odds;
 use crate::state::chance::{Choice, ChoiceList, DrawScript, Likeness, Tape};
-use crate::state::context::Ties;
 use crate::tools::explore::draws::{choices_of, needed};
 use crate::tools::explore::likeness::counterpart;
 
@@ -282,7 +281,8 @@ impl<'s> Storyteller<'s> {
             }
             if known.len() == run {
                 let seed = plot.seed.wrapping_add(run as u64);
-                let start = || space.start_edited(seed, |it| it.ties = Ties::Seeded);
+                let start =
+                    || space.start_edited(seed, |it| it.set_tie_rule(it.tie_rule_for_odds()));
                 let start = self
                     .starts
                     .entry((seed, true))

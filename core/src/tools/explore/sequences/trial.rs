@@ -97,7 +97,7 @@ impl TrialCluster {
             ..SequenceSearch::new(1)
         };
         let options = RunOptions {
-            ties: Some(scenario.ties),
+            ties: scenario.tie_rule().to_override().0,
             ..RunOptions::default()
         };
         // A remedy has to bear the operations that the search was told to leave out, too.

@@ -10,7 +10,6 @@ use crate::run::report::outcome::Outcome;
 use crate::run::report::variants::VariantOutcome;
 use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::{Budget, Prepared};
-use crate::state::context::Ties;
 use crate::tools::explore::batch::{
     Batch, BatchIds, BatchInput, Header, Invalid, from_line, to_line,
 };
@@ -134,7 +133,7 @@ impl Batch for SweepBatch {
         let offset = (number % sweep.runs_per_variant()) as u64;
         let seed = options.seed.unwrap_or(scenario.seed).wrapping_add(offset);
         options.seed = Some(seed);
-        options.ties = options.ties.or(sweep.seeds.map(|_| Ties::Seeded));
+        options.tie_rule = sweep.seeds.map(|_| scenario.tie_rule_for_odds());
         let (outcome, simulation) =
             Outcome::with_simulation(scenario, prepared, &options).map_err(invalid)?;
         let changes: Vec<String> = sweep

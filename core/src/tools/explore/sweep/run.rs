@@ -7,7 +7,6 @@ use crate::run::report::outcome::Outcome;
 use crate::run::scenario::ScenarioText;
 use crate::run::scenario::{ParsedScenario, Setting};
 use crate::run::simulation::Options;
-use crate::state::context::Ties;
 
 /// A run of a sweep.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -76,7 +75,7 @@ impl Run {
         let mut seed = options.seed.unwrap_or(scenario.seed);
         if let Some(offset) = self.seed_offset {
             seed = seed.wrapping_add(offset.into());
-            options.ties = options.ties.or(Some(Ties::Seeded));
+            scenario.set_tie_rule(scenario.tie_rule_for_odds());
         }
         options.seed = Some(seed);
         let outcome = Outcome::of_run(&scenario, &options.into())?;

@@ -192,8 +192,8 @@ fn what_depends_on_the_values_is_a_table() {
         &expect![[r#"
                                        expect   web                               people
             images.shop/web:2.warm_up  line 13  lowest  short for  down for       failed
-            0s                         holds    1 of 2  5.2s       0s             0 of 250
-            2s                         fails    0 of 2  8.7s       550ms (600ms)  23 (25) of 250
+            0s                         holds    1 of 2  5.3s       0s             0 of 250
+            2s                         fails    0 of 2  8.7s       550ms (600ms)  23 (24) of 250
 
             line 12: web: running at least 4
             line 13: requests of people: failed at most 10
@@ -202,7 +202,7 @@ fn what_depends_on_the_values_is_a_table() {
 
             Equal in all variants:
               expect: line 12 fails
-              web: update took 13.1s
+              web: update took 13.2s
               people: 99% within 11ms
               at rest after 30s
 
@@ -211,8 +211,8 @@ fn what_depends_on_the_values_is_a_table() {
               outage of web (low) for images.shop/web:2.warm_up 2s, in 5 of 10 runs
 
             For example:
-              images.shop/web:2.warm_up=2s, web: down for 600ms — web was down for 600ms because web was updated
-                  at 10s (600ms until the process of web.1 listened)
+              images.shop/web:2.warm_up=2s, web: down for 550ms — web was down for 550ms because web was updated
+                  at 10s (550ms until the process of web.1 listened)
 
             No variant meets both expectations with every seed.
         "#]],
@@ -328,10 +328,10 @@ fn records_are_for_programs() {
     let lines: Vec<String> = records.map(|record| record.join(",")).collect();
     expect![[r#"
         REPLICAS,seed,web.unplaced,web.lowest,web.short_s,web.update_s,people.sent,people.failed,people.p99_s,lines_failed,stuck,rest_s,expectations,expectations_failed,ended_at_s,fingerprint
-        2,1,0,1,1.2,13.1,250,12,0.011775,0,0,30,2,2,30,05329c3441b5cfd5
-        2,2,0,1,1.2,13.1,250,11,0.011775,0,0,30,2,2,30,69b76c09d16eaf6f
-        8,1,2,5,3.3,,250,8,0.011775,0,0,30,2,0,30,94009fef9bac987a
-        8,2,2,5,3.3,,250,8,0.011775,0,0,30,2,0,30,fb828f9838d7fbe8"#]].assert_eq(&lines.join("\n"));
+        2,1,0,1,1.2,13.2,250,12,0.011775,0,0,30,2,2,30,9b437c6ad6a656f7
+        2,2,0,1,1.2,13,250,12,0.011775,0,0,30,2,2,30,d9415862108b9aaf
+        8,1,2,5,1.1,,250,2,0.011775,0,0,30,2,0,30,9e64af40f6d7cff3
+        8,2,2,5,6.6,,250,6,0.011775,0,0,37.9,2,0,37.9,6cf82108fc9ed4d3"#]].assert_eq(&lines.join("\n"));
 }
 
 #[test]

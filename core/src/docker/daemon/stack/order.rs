@@ -1,0 +1,46 @@
+//! The order in which `docker stack deploy` creates and updates services.
+//!
+//! Upstream: docker/cli `cli/compose/loader/{loader,merge}.go`, `cli/command/stack/swarm/deploy_composefile.go`.
+
+use crate::base::collections::StableSort as _;
+use crate::base::go_map::GoMap;
+use crate::docker::compose::{ConvertedService, StackConfig};
+use crate::state::chance::{ChoiceKind, ChoiceSubject};
+use crate::state::context::Context;
+
+/// The client iterates over a map of the services to convert their keys, to interpolate, to load and to deploy them.
+const MAP_COUNT: usize = 4;
+
+/// Orders the services of a stack, which are given in the order of `config`.
+pub(super) fn arrange(
+    context: &mut Context,
+    (config, file_count): (&StackConfig, usize),
+    services: &mut [ConvertedService],
+) {
+    let is_realistic = context.chance.realistic.is_some();
+    let (mut chooser, streams) = context.chooser();
+    let mut draw = |order: &mut [usize]| {
+        // Stored files with `ties: seeded` depend on the order of names.
+        if !is_realistic {
+            return;
+        }
+        // Merging files sorts the services by name, so only the last map counts then.
+        let map_count = if file_count > 1 {
+            1
+        } else {
+            order.order_by_key(|&index| config.services[index].span.start);
+            MAP_COUNT
+        };
+        for _ in 0..map_count {
+            let map = GoMap::new(order.iter().copied(), &mut streams.ties);
+            order.copy_from_slice(&map.range(&mut streams.ties));
+        }
+    };
+    chooser.order(
+        ChoiceKind::StackOrder,
+        ChoiceSubject::Swarm,
+        services,
+        &mut draw,
+        &|_, it| it.spec.annotations.name.clone(),
+    );
+}
