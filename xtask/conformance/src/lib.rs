@@ -12,10 +12,12 @@ pub mod exact;
 pub mod known;
 pub mod mesh;
 pub mod native;
+pub mod odds;
 pub mod orchestration;
 pub mod placement;
 pub mod random;
 pub mod recordings;
+pub mod recovery;
 pub mod source;
 pub mod summary;
 pub mod table;
@@ -37,5 +39,7 @@ pub fn run(source: &Source, only: Option<&str>) -> anyhow::Result<Report> {
     deployments::run(source, &mut report)?;
     mesh::run(source, &mut report)?;
     downtime::run(source, &mut report)?;
+    odds::run(source, &mut report)?;
+    recovery::run(source, &mut report)?;
     Ok(report)
 }

@@ -53,6 +53,8 @@ pub fn summary(report: &Report) -> String {
         ("deployments", &["deployments"]),
         ("mesh runs", &["mesh"]),
         ("reported downtimes, within 2 s", &["downtime"]),
+        ("distributions of ties and orders", &["odds"]),
+        ("times until a quorum is back", &["recovery"]),
     ] {
         let engines = figures.engines.get(kinds[0]);
         let engines = engines.map(|all| all.iter().cloned().collect::<Vec<_>>().join(", "));

@@ -4,15 +4,16 @@
 use swarmlab_conformance::command::{page, page_path};
 use swarmlab_conformance::placement::vector::{Spec, Step, Vector};
 use swarmlab_conformance::random::recording::{RandomRun, RandomStep};
-use swarmlab_conformance::{Source, Verdict, deployments, mesh, placement, random, run};
+use swarmlab_conformance::{Source, Verdict, deployments, mesh, odds, placement, random, run};
+use swarmlab_core::chance::TieRule;
 
 #[test]
 fn the_counts_and_the_page_are_current() {
     let report = run(&Source::own(), None).expect("the project's own data can be read");
     assert_eq!(report.disagreements(), 7, "{}", report.disagreement_list());
     // agree, known difference, not yet, disagree
-    assert_eq!(report.total("random/unseen"), [14, 0, 0, 6]);
-    assert_eq!(report.total("random/seen"), [58, 0, 0, 1]);
+    assert_eq!(report.total("random/unseen"), [5, 0, 0, 2]);
+    assert_eq!(report.total("random/seen"), [74, 0, 0, 5]);
     assert_eq!(report.total("placement-exact"), [4000, 0, 0, 0]);
     assert_eq!(report.total("placement"), [1846, 209, 0, 0]);
     assert_eq!(report.total("constraints"), [1000, 0, 0, 0]);
@@ -21,6 +22,8 @@ fn the_counts_and_the_page_are_current() {
     assert_eq!(report.total("deployments"), [70, 0, 0, 0]);
     assert_eq!(report.total("mesh"), [33, 0, 0, 0]);
     assert_eq!(report.total("downtime"), [29, 0, 0, 0]);
+    assert_eq!(report.total("odds"), [18, 0, 0, 0]);
+    assert_eq!(report.total("recovery"), [15, 0, 0, 0]);
     let kept = std::fs::read_to_string(page_path()).unwrap_or_default();
     assert!(
         kept == page(&report),
@@ -66,6 +69,20 @@ fn another_result_of_a_random_step_is_noticed() {
         change(&mut changed.steps[last]);
         assert!(!random::score(&changed).differences.is_empty());
     }
+}
+
+#[test]
+fn equal_odds_for_every_order_are_noticed() {
+    let all: Vec<odds::RecordedOdds> = Source::own().lines("odds").expect("readable data");
+    let fitting = all
+        .iter()
+        .filter(|it| odds::judge(it, TieRule::Seeded) == Verdict::Agree);
+    let names: Vec<&str> = fitting.map(|it| it.name.as_str()).collect();
+    // The first two are uniform. For twelve nodes, 160 sorted draws are too few to tell the rules apart.
+    assert_eq!(
+        names,
+        ["update-order", "8-nodes-1-replica", "12-nodes-1-replica"]
+    );
 }
 
 #[test]

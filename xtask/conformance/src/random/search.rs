@@ -132,6 +132,17 @@ impl StepSearch<'_> {
         })
     }
 
+    /// Asks for the order in which the real client went through the services of a stack.
+    fn real_stack_order(&self) -> Choice {
+        let names = self.step.printed.stdout.lines().filter_map(|line| {
+            let rest = line
+                .strip_prefix("Creating service ")
+                .or(line.strip_prefix("Updating service "))?;
+            rest.split(' ').next().map(str::to_owned)
+        });
+        Choice::new(ChoiceKind::StackOrder, ChoiceValue::Order(names.collect()))
+    }
+
     /// The list of an attempt after the free draws.
     fn list(&self, number: u64) -> Vec<Choice> {
         let nodes = self.real_nodes().filter(|_| number % 4 != 3);
@@ -156,7 +167,11 @@ impl StepSearch<'_> {
         let delays = delays
             .into_iter()
             .filter_map(|kind| Some(Choice::new(kind, extreme.clone()?)));
-        nodes.chain(leader).chain(delays).collect()
+        nodes
+            .chain(leader)
+            .chain(delays)
+            .chain([self.real_stack_order()])
+            .collect()
     }
 
     fn run(&self) -> (Attempt, Odds) {

@@ -1,0 +1,185 @@
+//! Odds: how often one command had each outcome when it was repeated on one real swarm.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use anyhow::Context as _;
+use serde::Deserialize;
+use swarmlab_core::chance::{ChoiceList, TieRule};
+use swarmlab_core::ids::{IdTexts, NodeId};
+use swarmlab_core::scenario::ParsedScenario;
+use swarmlab_core::simulation::{RunOptions, Simulation};
+use swarmlab_core::time::{MILLISECOND, MINUTE};
+
+use super::{Difference, Report, Source, Verdict};
+
+/// The model repeats each command this often.
+const DRAW_COUNT: u64 = 300;
+/// A swarm with more nodes has an order that depends on a hash seed, which no recording shows.
+const SMALL_NODE_COUNT_MAX: usize = 8;
+/// One of this many simulated swarms has to fit such a recording.
+const SWARM_COUNT: usize = 4;
+/// The seeds among which one has to give the nodes IDs in the recorded order.
+const SEED_MAX: u64 = 10_000;
+
+/// The number of draws by outcome.
+type OutcomeCounts = BTreeMap<String, u32>;
+
+/// A command that was repeated on a real swarm.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct RecordedOdds {
+    /// Its name.
+    pub name: String,
+    /// The version of Docker that made the choice.
+    pub engine: String,
+    /// The swarm before the command.
+    scenario: String,
+    /// The nodes in the order of their IDs, if the leader has changed.
+    #[serde(default)]
+    by_id: Vec<String>,
+    run: String,
+    outcome: CountedOutcome,
+    counts: OutcomeCounts,
+}
+
+#[derive(Clone, Copy, Debug, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+enum CountedOutcome {
+    /// The sorted nodes of the tasks.
+    Nodes,
+    /// The services in the order of their creation.
+    Services,
+    /// The slots in the order in which an update took them.
+    Slots,
+}
+
+/// Judges all recorded odds.
+pub fn run(source: &Source, report: &mut Report) -> anyhow::Result<()> {
+    let all: Vec<RecordedOdds> = source.lines("odds")?;
+    report.note_engines("odds", all.iter().map(|it| it.engine.as_str()));
+    report.judge_all(
+        &all,
+        |it| ("odds".to_owned(), &it.name),
+        |it| judge(it, TieRule::Realistic),
+    );
+    Ok(())
+}
+
+/// Compares the recorded counts with those of the model under a rule for ties.
+pub fn judge(recorded: &RecordedOdds, rule: TieRule) -> Verdict {
+    let actual = match misfit(recorded, rule) {
+        Ok(None) => return Verdict::Agree,
+        Ok(Some(counts)) => format!("{counts:?}"),
+        Err(why) => why.to_string(),
+    };
+    Verdict::Disagree(vec![Difference {
+        what: "the draws by outcome".to_owned(),
+        expected: format!("{:?}", recorded.counts),
+        actual,
+    }])
+}
+
+/// Returns the counts of the model if they do not fit.
+fn misfit(recorded: &RecordedOdds, rule: TieRule) -> anyhow::Result<Option<OutcomeCounts>> {
+    let (mut scenario, _) = ParsedScenario::parse(&recorded.scenario)
+        .ok()
+        .context("the scenario is not valid")?;
+    scenario.set_tie_rule(rule);
+    let is_large = scenario.nodes.len() > SMALL_NODE_COUNT_MAX;
+    let seeds = (1..=SEED_MAX).filter(|&seed| {
+        let ids = IdTexts::new(seed);
+        recorded.by_id.is_sorted_by_key(|name| {
+            let index = scenario.nodes.iter().position(|it| it.name == *name);
+            index.map(|it| ids.text(NodeId::from_index(it)))
+        })
+    });
+    let mut counts = OutcomeCounts::new();
+    for seed in seeds.take(if is_large { SWARM_COUNT } else { 1 }) {
+        counts = draw(recorded, &scenario, seed)?;
+        let is_fit = if is_large {
+            fits(&by_rank(&recorded.counts), &by_rank(&counts))
+        } else {
+            fits(&recorded.counts, &counts)
+        };
+        if is_fit {
+            return Ok(None);
+        }
+    }
+    Ok(Some(counts))
+}
+
+/// Repeats the command on copies of one simulated swarm.
+fn draw(
+    recorded: &RecordedOdds,
+    scenario: &ParsedScenario,
+    seed: u64,
+) -> anyhow::Result<OutcomeCounts> {
+    let mut options = RunOptions::default();
+    (options.seed, options.forget_past, options.untraced) = (Some(seed), true, true);
+    let mut before = Simulation::start(scenario, &options)
+        .ok()
+        .context("the scenario is not simulated")?;
+    before.run_to_end();
+    let duration_ns = match recorded.outcome {
+        CountedOutcome::Nodes | CountedOutcome::Services => 100 * MILLISECOND,
+        CountedOutcome::Slots => MINUTE,
+    };
+    let mut counts = OutcomeCounts::new();
+    for number in 0..DRAW_COUNT {
+        let mut copy = before.clone();
+        copy.choose(ChoiceList::default(), Some(seed * DRAW_COUNT + number));
+        copy.type_line(scenario.first_manager(), &recorded.run);
+        copy.run_until(copy.moment().time + duration_ns);
+        *counts
+            .entry(recorded.outcome.of(&copy).join(" "))
+            .or_default() += 1;
+    }
+    Ok(counts)
+}
+
+impl CountedOutcome {
+    fn of(self, run: &Simulation) -> Vec<String> {
+        let store = &run.swarm().kernel.store;
+        let tasks = store.tasks().filter(|it| it.is_wanted());
+        match self {
+            Self::Nodes => {
+                let nodes = tasks.filter_map(|it| store.node(it.node_id?));
+                let mut names: Vec<String> = nodes.map(|it| it.hostname().to_owned()).collect();
+                names.sort();
+                names
+            }
+            Self::Services => store.services().map(|it| it.name().to_owned()).collect(),
+            Self::Slots => tasks.map(|it| it.slot.to_string()).collect(),
+        }
+    }
+}
+
+/// Replaces each outcome by its rank, the commonest first.
+fn by_rank(counts: &OutcomeCounts) -> OutcomeCounts {
+    let mut sorted: Vec<u32> = counts.values().copied().collect();
+    sorted.sort_unstable();
+    let ranked = sorted.into_iter().rev().enumerate();
+    ranked
+        .map(|(rank, count)| (rank.to_string(), count))
+        .collect()
+}
+
+/// Pearson's test for two samples. It rejects one in a thousand pairs that have the same distribution.
+#[expect(
+    clippy::float_arithmetic,
+    reason = "a statistic is no state of the simulation"
+)]
+fn fits(real: &OutcomeCounts, model: &OutcomeCounts) -> bool {
+    /// The 99.9th percentile of the standard normal distribution.
+    const Z: f64 = 3.09;
+    let [real_sum, model_sum] = [real, model].map(|it| f64::from(it.values().sum::<u32>()));
+    let (mut statistic, mut freedom) = (0.0, -1.0_f64);
+    for outcome in real.keys().chain(model.keys()).collect::<BTreeSet<_>>() {
+        let [a, b] = [real, model].map(|it| f64::from(it.get(outcome).copied().unwrap_or(0)));
+        statistic += (a * model_sum - b * real_sum).powi(2) / (real_sum * model_sum * (a + b));
+        freedom += 1.0;
+    }
+    // Wilson and Hilferty's approximation gives the percentile of the chi-squared distribution.
+    let variance = 2.0 / (9.0 * freedom.max(1.0));
+    statistic <= freedom * (1.0 - variance + Z * variance.sqrt()).powi(3)
+}
