@@ -201,7 +201,7 @@ expect: [{always: {from: 10s}, service: web, serving: {at_least: 1}}]",
         What breaks if something fails
 
           ✗ If all nodes with zone=b fail
-              web: serving at least 1: serving 0 for 14.5s (in 19 of 100 random runs)
+              web: serving at least 1: serving 0 for 14.5s (in 9 of 100 random runs)
 
         What helps:
           web: serving at least 1

@@ -362,9 +362,9 @@ expect: [{at: end, service: app, serving: 1}]
             What breaks if something fails
 
               ✗ If worker1 loses power, and after its repair worker2 loses power
-                  app: serving 1: serving 0 (in 49 of 100 random runs)
+                  app: serving 1: serving 0 (in 87 of 100 random runs)
               ✗ If worker2 loses power, and after its repair worker1 loses power
-                  app: serving 1: serving 0 (in 51 of 100 random runs)
+                  app: serving 1: serving 0 (in 13 of 100 random runs)
 
             16 runs, 3 of them with one failure that lasts 1m0s, 12 with several; with other choices, 418 in all
 

@@ -37,7 +37,8 @@ fn bundled_experiments_pass_and_give_their_answers() {
 
 #[test]
 fn a_difference_that_chance_makes_is_not_blamed_on_the_change() {
-    let lab = Lab::new(WEB)
+    // The two workers are alike only if neither is known to be the favourite.
+    let lab = Lab::new(WEB.replace("workers: 2", "workers: 2, join_order: unknown"))
         .variant("one", &["down=worker1"])
         .variant("two", &["down=worker2"]);
     let result = lab.experiment().unwrap();
@@ -48,8 +49,8 @@ fn a_difference_that_chance_makes_is_not_blamed_on_the_change() {
         .chain(&result.rows[0].cause);
     expect![[r#"
         [
-            "web: down for 15.4s (in 49 of 100 runs)",
-            "web: stays up (in 49 of 100 runs)",
+            "web: down for 15.4s (in 45 of 100 runs)",
+            "web: stays up (in 45 of 100 runs)",
             "chance, not the change: in 100 runs of each, the variants do alike",
         ]
     "#]]

@@ -499,18 +499,18 @@ fn a_check_sends_clients_to_the_routes() {
         What breaks if something fails
 
           ✗ If manager1 fails
-              no task serves: shop_db for 1m32.5s (in 16 of 100 random runs), shop_traefik for 1m32.5s
+              no task serves: shop_db for 1m32.5s (in 41 of 100 random runs), shop_traefik for 1m32.5s
                 [stop, data, gossip]
               requests fail: shop.example.com (185 of 389 fail) [stop, data, gossip]
           ✗ If worker1 fails
-              no task serves: shop_db for 1m0s (in 41 of 100 random runs), shop_web for 1m0s (in 49 of 100
+              no task serves: shop_db for 1m0s (in 24 of 100 random runs), shop_web for 1m0s (in 71 of 100
                 random runs) [stop, data, gossip]
-              requests fail: shop.example.com (110 of 389 fail) (in 49 of 100 random runs) [stop, data,
+              requests fail: shop.example.com (110 of 389 fail) (in 71 of 100 random runs) [stop, data,
                 gossip]
           ✗ If worker2 fails
-              no task serves: shop_db for 1m0s (in 43 of 100 random runs), shop_web for 1m0s (in 51 of 100
+              no task serves: shop_db for 1m0s (in 35 of 100 random runs), shop_web for 1m0s (in 29 of 100
                 random runs) [stop, data, gossip]
-              requests fail: shop.example.com (110 of 389 fail) (in 51 of 100 random runs) [stop, data,
+              requests fail: shop.example.com (110 of 389 fail) (in 29 of 100 random runs) [stop, data,
                 gossip]
 
         Also found:

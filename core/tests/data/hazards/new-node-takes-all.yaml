@@ -10,3 +10,5 @@ steps:
 expect:
 - {always: {from: 10s}, service: api, serving: {at_least: 1}}
 operations: {only: [join, update, outage]}
+# With slow reconnects, outages of managers break the expectation first.
+choices: [{choice: redial, is: earliest}]
