@@ -168,7 +168,7 @@ proptest! {
         prop_assume!(file.is_some());
         let result = Experiment::of(&file.unwrap(), &RunOptions::default()).unwrap().seeds(SEED_COUNT).run();
         let runs: Vec<Outcome> = (1..=SEED_COUNT).map(|seed| {
-            let plain = parsed(&format!("{story}seed: {seed}\nties: seeded"), &changes).unwrap();
+            let plain = parsed(&format!("{story}seed: {seed}\nties: realistic"), &changes).unwrap();
             Outcome::of_run(&plain, &RunOptions::default()).unwrap()
         }).collect();
         for row in &result.rows {

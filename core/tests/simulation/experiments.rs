@@ -37,15 +37,19 @@ fn bundled_experiments_pass_and_give_their_answers() {
 
 #[test]
 fn a_difference_that_chance_makes_is_not_blamed_on_the_change() {
-    let lab = Lab::new(WEB)
+    // The two workers are alike only if neither is known to be the favourite.
+    let lab = Lab::new(WEB.replace("workers: 2", "workers: 2, join_order: unknown"))
         .variant("one", &["down=worker1"])
         .variant("two", &["down=worker2"]);
     let result = lab.experiment().unwrap();
-    let answers = result
-        .variants
-        .iter()
-        .map(|it| &it.answer)
-        .chain(&result.rows[0].cause);
+    let answers = result.variants.iter().map(|it| &it.answer).chain(
+        &result
+            .rows
+            .iter()
+            .find(|it| it.topic == FactTopic::Outage)
+            .unwrap()
+            .cause,
+    );
     expect![[r#"
         [
             "placement of web: 1 on worker2, but web: down for 14.9s to 21.3s (in 49 of 100 runs)",

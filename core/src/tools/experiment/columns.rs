@@ -287,7 +287,8 @@ pub(super) fn varied(
                     .extend(waiting.iter().map(|it| (it.clone(), end)));
                 column.settings.clone_from(&settings);
             }
-            column.is_trial = !variations.is_empty() && input.settings.len() + settings.len() > 0;
+            column.is_trial =
+                !variations.is_empty() && shared_changes(input).count() + settings.len() > 0;
             column.notes.extend(overruled.map(|name| {
                 format!("the variants of the file are left out, because they set `{name}` too")
             }));
@@ -304,6 +305,11 @@ pub(super) fn varied(
         end_together(&mut columns, &unchanged, variations);
     }
     Ok(columns)
+}
+
+/// The settings that change the scenario of every variant. A rule for ties only chooses among its runs.
+pub(super) fn shared_changes(input: &BatchInput) -> impl Iterator<Item = &Setting> {
+    input.settings.iter().filter(|it| it.name != "ties")
 }
 
 /// A late step prolongs its run. The other variants then go on as long, or their totals could not be compared.

@@ -40,7 +40,6 @@ use crate::run::report::verdict::AssumptionKind;
 use crate::run::report::what_if::{AMENDMENTS, Cases, WhatIfCase};
 use crate::run::scenario::{ParsedScenario, VARIANT_COUNT_MAX};
 use crate::run::simulation::{Budget, Prepared, RunOptions, Simulation};
-use crate::state::context::Ties;
 use crate::tools::explore::batch::{BatchInput, Invalid};
 use crate::tools::explore::sweep::Variation;
 
@@ -95,9 +94,7 @@ impl Experiment {
         let columns = columns::varied(input, variations, &input.run_options(budget), mask)?;
         let title = columns.first().and_then(|it| it.scenario.title.clone());
         Ok(Self {
-            shared_changes: input
-                .settings
-                .iter()
+            shared_changes: columns::shared_changes(input)
                 .map(|it| mask.text(&it.to_string()).into_owned())
                 .collect(),
             ..Self::new(columns::question(variations).or(title), columns, budget)?
@@ -191,7 +188,7 @@ impl Experiment {
     fn drawn_options(&self, column: &ExperimentColumn, seed: u64) -> RunOptions {
         RunOptions {
             seed: Some(seed),
-            ties: (!column.scenario.fixes_ties).then_some(Ties::Seeded),
+            tie_rule: (!column.scenario.fixes_ties).then(|| column.scenario.tie_rule_for_odds()),
             ..column.options(self.budget)
         }
     }

@@ -8,9 +8,14 @@ pub(super) fn of(rows: &[OutcomeRow], column: usize) -> Option<(Message, bool)> 
     let own = || rows.iter().map(|row| (row, &row.cells[column]));
     let is_news = |row: &OutcomeRow| row.has_bad_news() || row.gap >= OutcomeGap::Small;
     let candidates = own().filter(|(row, cell)| is_news(row) && !cell.usual().is_absent);
-    // An update that only some variants have is their change, and response times matter least.
+    let has_grave_news = rows
+        .iter()
+        .any(|it| it.differs && it.topic <= FactTopic::Outage && it.has_bad_news());
+    // An update that only some variants have is their change. Response times matter least, and a placement less than an outage.
     let (row, cell) = candidates.min_by_key(|(row, _)| {
-        row.topic == FactTopic::Latency || !(row.is_in_all() || row.has_bad_news())
+        row.topic == FactTopic::Latency
+            || (has_grave_news && matches!(row.topic, FactTopic::Nodes | FactTopic::Zones))
+            || !(row.is_in_all() || row.has_bad_news())
     })?;
     let with_odds = |text: Message, outcome: &CellOutcome| match cell.run_count() {
         runs if outcome.runs < runs => message::by_chance(text, outcome.runs as u64, runs as u64),

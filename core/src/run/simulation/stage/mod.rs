@@ -33,7 +33,7 @@ use crate::docker::daemon::runner::ContainerSite;
 use crate::docker::daemon::{self, Execution, NO_NODE, Wait};
 use crate::docker::http::{Request, Response};
 use crate::node::traffic::Traffic;
-use crate::run::scenario::{Action, Scenario, Step};
+use crate::run::scenario::{Scenario, Step};
 use crate::shell::Line;
 use crate::state::context::{Event, Record, RecordKind};
 use crate::state::message::Message;

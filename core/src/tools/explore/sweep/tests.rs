@@ -362,10 +362,10 @@ fn records_are_for_programs() {
     let lines: Vec<String> = records.map(|record| record.join(",")).collect();
     expect![[r#"
         REPLICAS,seed,web.unplaced,web.lowest,web.short_s,web.update_s,people.sent,people.failed,people.p99_s,lines_failed,stuck,rest_s,expectations,expectations_failed,ended_at_s,fingerprint
-        2,1,0,1,1.2,13.1,250,12,0.011775,0,0,30,2,2,30,05329c3441b5cfd5
-        2,2,0,1,1.2,13.1,250,11,0.011775,0,0,30,2,2,30,69b76c09d16eaf6f
-        8,1,2,5,3.3,,250,8,0.011775,0,0,30,2,0,30,94009fef9bac987a
-        8,2,2,5,3.3,,250,8,0.011775,0,0,30,2,0,30,fb828f9838d7fbe8"#]].assert_eq(&lines.join("\n"));
+        2,1,0,1,1.2,13.2,250,12,0.011775,0,0,30,2,2,30,9b437c6ad6a656f7
+        2,2,0,1,1.2,13,250,12,0.011775,0,0,30,2,2,30,d9415862108b9aaf
+        8,1,2,5,1.1,,250,2,0.011775,0,0,30,2,0,30,9e64af40f6d7cff3
+        8,2,2,5,6.6,,250,6,0.011775,0,0,37.9,2,0,37.9,6cf82108fc9ed4d3"#]].assert_eq(&lines.join("\n"));
 }
 
 #[test]
