@@ -176,6 +176,9 @@ impl StackReader {
 
 /// Whether an argument names stacks. Pipes can be read only once, so they do not count.
 pub(crate) fn names_stacks(path: &Path) -> bool {
+    if path == Path::new("-") {
+        return false;
+    }
     path.is_dir()
         || group(path).is_some_and(|(_, paths)| paths.iter().all(|it| it.exists()))
         || (path.is_file() && files::read(path).is_ok_and(|it| is_stack_file(&it) == Some(true)))

@@ -27,24 +27,18 @@ fn a_count_is_a_total_and_the_report_names_the_machines() {
         &expect![[r#"
             What if cluster.workers=3, 2 or 5?
 
-                                       workers=3                  workers=2
-              web at the end           3/3                        2/3
-              placement of web         1 on w1, 1 on w2, 1 on w3  1 on w1, 1 on w2
-              expected web: serving 3  holds                      fails
-              web by zone              1 in a, 1 in b, 1 in c     1 in a, 1 in b
-              quorum                   kept                       kept
-              web                      stays up                   stays up
-              requests                 none fail                  none fail
-
-                                       workers=5
-              web at the end           3/3
-              placement of web         1+1+1 on 3 nodes
-              expected web: serving 3  holds
-              web by zone              1 in a, 1 in b, 1 in c (2 of 3)
-                                       or 2 in a, 1 in b (1 of 3)
-              quorum                   kept
-              web                      stays up
-              requests                 none fail
+                                       workers=3         workers=2         workers=5
+              web at the end           3/3               2/3               3/3
+              placement of web         1 on w1,          1 on w1, 1 on w2  1+1+1 on 3 nodes
+                                       1 on w2, 1 on w3
+              expected web: serving 3  holds             fails             holds
+              web by zone              1 in a, 1 in b,   1 in a, 1 in b    1 in a, 1 in b,
+                                       1 in c                              1 in c (2 of 3)
+                                                                           or 2 in a,
+                                                                           1 in b (1 of 3)
+              quorum                   kept              kept              kept
+              web                      stays up          stays up          stays up
+              requests                 none fail         none fail         none fail
 
             Why:
               web at the end — workers=2: web has had 2/3 replicas available since 2s
@@ -203,21 +197,15 @@ variants: [{name: a}, {name: b, set: [slow-image=30s]}]";
     expect_test::expect![[r#"
         What if?
 
-                                      a                    b
-          quorum                      kept                 kept
-          web                         stays up             stays up
-          web at the end              1/1                  1/1
-          expected manager1: tasks 1  fails (10 of 20)     fails (10 of 20)
-                                      or holds (10 of 20)  or holds (10 of 20)
+                                      a                   b
+          quorum                      kept                kept
+          web                         stays up            stays up
+          web at the end              1/1                 1/1
+          expected manager1: tasks 1  holds (18 of 20)    holds (18 of 20)
+                                      or fails (2 of 20)  or fails (2 of 20)
 
         Why:
           expected manager1: tasks 1, but seen — in a typical such run, tasks 0
-
-        To play such a run:
-          # expected manager1: tasks 1: fails
-          swarmlab run - --replay 'a#14'
-          # expected manager1: tasks 1: fails
-          swarmlab run - --replay 'b#14'
 
         Not known:
           ! b: what a slow image does: no task starts after the first ones; add an update or a failure
@@ -227,7 +215,7 @@ variants: [{name: a}, {name: b, set: [slow-image=30s]}]";
               → `images.NAME` with `size`, `warm_up` or `exits`
 
         ! Nothing differs in 20 runs of each variant.
-          every variant — expected manager1: tasks 1: fails (in 10 of 20 runs).
+          every variant — expected manager1: tasks 1: holds (in 18 of 20 runs) or fails (in 2 of 20 runs).
     "#]].assert_eq(&out);
     assert_eq!(code, Some(0));
 }

@@ -235,7 +235,29 @@ fn a_file_of_the_first_version_is_finished_with_a_warning() {
             );
         } else {
             assert!(warning.contains("mixes two models"), "{warning}");
-            assert_eq!(report, folder.run(command, "").0);
+            // Old records have no facts, so their table has the columns of the CSV.
+            let fresh = folder.run(command, "").0;
+            let verdict = |text: &str| {
+                text.split_once("The expectation holds")
+                    .map(|(_, rest)| rest.to_owned())
+            };
+            assert!(
+                report.contains("expectations_failed") && verdict(&report).is_some(),
+                "{report}"
+            );
+            assert_eq!(verdict(&report), verdict(&fresh));
+            let numbers = |options| {
+                folder
+                    .run(command, options)
+                    .0
+                    .lines()
+                    .filter_map(|it| Some(it.rsplit_once(',')?.0.to_owned()))
+                    .collect::<Vec<_>>()
+            };
+            assert_eq!(
+                numbers("--resume all --format csv"),
+                numbers("--format csv")
+            );
         }
         assert_eq!(folder.run(command, "--seed 9 --resume all").2, Some(2));
     }

@@ -247,7 +247,8 @@ fn wrong_inputs_say_what_would_be_right() {
         swarmlab: a plan needs a stack file beside the cluster: `swarmlab plan stack.yml --against cluster.yaml`
         swarmlab: --name is for one stack, and there are 2: write NAME=FILE for each
         swarmlab: --script needs your own cluster: add --against or --from-docker
-        swarmlab: shop.yml is a stack file, not a scenario: `swarmlab check shop.yml` looks for its weaknesses, and `swarmlab plan shop.yml --save FILE` writes a scenario
+        swarmlab: docker refuses the stack: services.a Additional property port is not allowed
+          bad.yml:1:26: did you mean `ports`?
     "#]].assert_eq(&told);
 }
 

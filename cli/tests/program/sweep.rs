@@ -52,15 +52,16 @@ fn what_depends_on_the_values_is_a_table() {
             5                12        12/12           10/12 available  3 on worker1, 3 on worker3,
                                                                         3 on worker4, 3 on worker5
 
-            cluster.workers  REPLICAS  expected web: pending 0  expected web: pending 0
-            2                8         holds                    fails
-            2                12        fails                    fails
-            3                8         holds                    holds
-            3                12        holds                    fails
-            4                8         holds                    holds
-            4                12        holds                    holds
-            5                8         holds                    holds
-            5                12        holds                    holds
+            cluster.workers  REPLICAS  expected web: pending 0 (line  expected web: pending 0 (line
+                                       11)                            12)
+            2                8         holds                          fails
+            2                12        fails                          fails
+            3                8         holds                          holds
+            3                12        holds                          fails
+            4                8         holds                          holds
+            4                12        holds                          holds
+            5                8         holds                          holds
+            5                12        holds                          holds
 
             5 outcomes differ.
 
@@ -102,7 +103,8 @@ fn what_depends_on_the_values_is_a_table() {
         &expect![[r#"
             Twelve tasks  -
 
-            quorum  web       web at the end  web at worst    expected web: pending 0
+            quorum  web       web at the end  web at worst    expected web: pending 0 (line
+                                                              12)
             kept    stays up  8/12            8/12 available  fails
 
             Findings:

@@ -351,3 +351,15 @@ fn replicas_are_a_row_unless_they_only_repeat_the_change() {
         assert_eq!(line.and_then(|it| it.rsplit(' ').next()), row, "{out}");
     }
 }
+
+#[test]
+fn a_task_that_starts_after_the_loss_of_the_quorum_counts_at_the_end() {
+    ask(
+        "playground --set web-alb.health-check=on --set images.nginx.warm_up=9s --vary down=leader@4s",
+        &[
+            "web-alb | stays up | stays up",
+            "web-alb at the end | 4/4 | 4/4",
+        ],
+        "swarm-manager lost power",
+    );
+}

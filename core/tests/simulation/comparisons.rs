@@ -78,7 +78,7 @@ fn an_additional_worker() {
             A  one
             B  other
 
-            Above all, placement of web: 2 on worker1, 2 on worker2, 1 on worker3 in A, 1 on worker1, 1 on worker2, 1 on worker3, 2 on worker4 in B.
+            Above all, placement of web: 2 on worker1, 2 on worker2, 1 on worker3 in A; 1 on worker1, 1 on worker2, 1 on worker3, 2 on worker4 in B.
 
             How the scenarios differ:
               + node worker4
@@ -111,7 +111,7 @@ fn another_constraint() {
             A  one
             B  other
 
-            Above all, placement of web: 2 on worker1, 2 on worker2, 1 on worker3 in A, 2 on manager1, 2 on worker1, 1 on worker3 in B.
+            Above all, placement of web: 2 on worker1, 2 on worker2, 1 on worker3 in A; 2 on manager1, 2 on worker1, 1 on worker3 in B.
 
             How the scenarios differ:
               ~ at 1.000s  docker service create: --constraint node.role==worker → --constraint node.hostname!=worker2
@@ -150,7 +150,7 @@ fn a_service_that_uses_up_the_resources() {
             A  one
             B  other
 
-            Above all, placement of web: 2 on worker1, 2 on worker2, 1 on worker3 in A, 1 on worker1, 2 on worker2, 2 on worker3 in B.
+            Above all, placement of web: 2 on worker1, 2 on worker2, 1 on worker3 in A; 1 on worker1, 2 on worker2, 2 on worker3 in B.
 
             How the scenarios differ:
               + at 10.000s  docker service create -d --name db --reserve-memory 3GiB --constraint node.role==worker postgres
@@ -189,7 +189,7 @@ fn a_task_that_cannot_be_scheduled() {
             A  one
             B  other
 
-            Above all, web at the end: 5/5 in A, 3/5 in B.
+            Above all, web at the end: 5/5 in A; 3/5 in B.
 
             How the scenarios differ:
               ~ at 1.000s  docker service create: --reserve-memory 1GiB → --reserve-memory 3GiB
@@ -210,19 +210,20 @@ fn a_task_that_cannot_be_scheduled() {
               B   30.050s  nowhere: worker1 cannot take it: needs 3 GiB of memory, 1 GiB free
 
             Results:
-                                       A                            B
-              web at the end           5/5                          3/5
-              placement of web         2 on worker1, 2 on worker2,  1 on worker1, 1 on worker2,
-                                       1 on worker3                 1 on worker3
-              expected web: running 5  holds                        fails
-              expected web: running 5  holds                        fails
+                                                A                            B
+              web at the end                    5/5                          3/5
+              placement of web                  2 on worker1, 2 on worker2,  1 on worker1, 1 on worker2,
+                                                1 on worker3                 1 on worker3
+              expected web: running 5 (line 9)  holds                        fails
+              expected web: running 5 (line     holds                        fails
+              10)
 
             Why:
               web at the end — B: web has had 3/5 replicas available since 30s because web was scaled at 30s
                   5s so far, and web.4 is pending with "no suitable node (insufficient resources on 3 nodes;
                     scheduling constraints not satisfied on 1 node)"
-              expected web: running 5, but seen — B: running 3
-              expected web: running 5, but seen — B: running 3
+              expected web: running 5 (line 9), but seen — B: running 3
+              expected web: running 5 (line 10), but seen — B: running 3
         "#]],
     );
     check_step(
@@ -231,7 +232,7 @@ fn a_task_that_cannot_be_scheduled() {
             A  one
             B  other
 
-            Above all, web at worst: loses no replica in A, 4/5 available in B.
+            Above all, web at worst: loses no replica in A; 4/5 available in B.
 
             How the scenarios differ:
               + at 30.000s  docker node update --availability drain worker3
@@ -285,7 +286,7 @@ fn a_label_that_comes_in_one_alone() {
             A  one
             B  other
 
-            Above all, db: never up in A, up only after 11s in B.
+            Above all, db: never up in A; up only after 11s in B.
 
             How the scenarios differ:
               + at 20.000s  docker node update --label-add disk=ssd worker2
@@ -330,7 +331,7 @@ fn a_node_that_crashes() {
             A  one
             B  other
 
-            Above all, web at worst: loses no replica in A, 3/5 available in B.
+            Above all, web at worst: loses no replica in A; 3/5 available in B.
 
             How the scenarios differ:
               + at 40.000s  crash worker1
@@ -346,14 +347,15 @@ fn a_node_that_crashes() {
               B   49.935s  · web.1, web.4  created; will wait in the state ready
 
             Results:
-                                       A                            B
-              web at worst             loses no replica             3/5 available
-              placement of web         2 on worker1, 2 on worker2,  2 on worker2, 3 on worker3
-                                       1 on worker3
-              expected web: running 5  holds                        fails
+                                             A                            B
+              web at worst                   loses no replica             3/5 available
+              placement of web               2 on worker1, 2 on worker2,  2 on worker2, 3 on worker3
+                                             1 on worker3
+              expected web: running 5 (line  holds                        fails
+              10)
 
             Why:
-              expected web: running 5, but seen — B: running 7
+              expected web: running 5 (line 10), but seen — B: running 7
         "#]],
     );
 }
@@ -413,7 +415,7 @@ fn a_different_end() {
             A  one
             B  other
 
-            Above all, placement of web: 2 on worker1, 2 on worker2, 1 on worker3 in A, 1 on worker1, 1 on worker2, 1 on worker3 in B.
+            Above all, web at the end: 5/5 in A; 3/3 in B.
 
             How the scenarios differ:
               ~ until: nothing is left to do → 20s
@@ -421,15 +423,17 @@ fn a_different_end() {
             The swarm has the same events at the same times, until one run ends.
 
             Different results:
-                                       A                            B
-              placement of web         2 on worker1, 2 on worker2,  1 on worker1, 1 on worker2,
-                                       1 on worker3                 1 on worker3
-              expected web: running 5  holds                        fails
-              expected web: running 5  holds                        fails
+                                                A                            B
+              web at the end                    5/5                          3/3
+              placement of web                  2 on worker1, 2 on worker2,  1 on worker1, 1 on worker2,
+                                                1 on worker3                 1 on worker3
+              expected web: running 5 (line 9)  holds                        fails
+              expected web: running 5 (line     holds                        fails
+              10)
 
             Why:
-              expected web: running 5, but seen — B: running 3
-              expected web: running 5, but seen — B: running 3
+              expected web: running 5 (line 9), but seen — B: running 3
+              expected web: running 5 (line 10), but seen — B: running 3
         "#]],
     );
 }
@@ -444,7 +448,7 @@ fn chance() {
             A  one
             B  other
 
-            Above all, placement of web: 1 on worker1, 2 on worker2, 2 on worker3 in A, 2 on worker1, 1 on worker2, 2 on worker3 in B.
+            Above all, placement of web: 1 on worker1, 2 on worker2, 2 on worker3 in A; 2 on worker1, 1 on worker2, 2 on worker3 in B.
 
             How the scenarios differ:
               ~ seed: 1 → 3
@@ -480,7 +484,7 @@ fn lines_that_fail_and_images_that_are_slow() {
             A  one
             B  other
 
-            Above all, start of web: takes 1s in A, takes 3.6s in B.
+            Above all, start of web: takes 1s in A; takes 3.6s in B.
 
             How the scenarios differ:
               + image nginx (start 3s)
@@ -506,7 +510,7 @@ fn lines_that_fail_and_images_that_are_slow() {
             A  one
             B  other
 
-            Above all, scale web=5: works in A, refused in B.
+            Above all, scale web=5: works in A; refused in B.
 
             How the scenarios differ:
               + at 20.000s  docker service rm web
@@ -521,16 +525,17 @@ fn lines_that_fail_and_images_that_are_slow() {
               B   20.000s  · web.1, web.2, web.3  to be removed
 
             Results:
-                                       A      B
-              scale web=5              works  refused
-              web at the end           5/5    -
-              expected web: running 5  holds  fails
-              expected web: running 5  holds  fails
+                                                A      B
+              scale web=5                       works  refused
+              web at the end                    5/5    removed
+              expected web: running 5 (line 9)  holds  fails
+              expected web: running 5 (line     holds  fails
+              10)
 
             Why:
               scale web=5 — B: web: Error response from daemon: service web not found
-              expected web: running 5, but seen — B: there is no service web
-              expected web: running 5, but seen — B: there is no service web
+              expected web: running 5 (line 9), but seen — B: there is no service web
+              expected web: running 5 (line 10), but seen — B: there is no service web
         "#]],
     );
 }
@@ -553,7 +558,7 @@ fn clients_whose_requests_fail() {
             A  one
             B  other
 
-            Above all, web: down for 2.6s in A, stays up in B.
+            Above all, web: down for 2.6s in A; stays up in B.
 
             How the scenarios differ:
               ~ at 20.000s  docker service update: --update-order stop-first → --update-order start-first

@@ -52,8 +52,9 @@ fn a_difference_that_chance_makes_is_not_blamed_on_the_change() {
     );
     expect![[r#"
         [
-            "placement of web: 1 on worker2, but web: down for 14.9s to 21.3s (in 49 of 100 runs)",
-            "placement of web: 1 on worker1, but web: down for 14.7s to 21.1s (in 51 of 100 runs)",
+            "web: stays up (in 55 of 100 runs) or down for 15s to 21.3s (in 45 of 100 runs)",
+            "web: down for 14.7s to 21.1s (in 55 of 100 runs)",
+            "chance, not the change: in 100 runs of each, the variants do alike",
         ]
     "#]]
     .assert_debug_eq(&answers.map(ToString::to_string).collect::<Vec<_>>());

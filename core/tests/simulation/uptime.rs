@@ -87,7 +87,7 @@ fn a_cell_says_up_only_of_a_service_that_was() {
             "nginx\n- {at: 10s, kill: web.1}\nuntil: 12s",
             "down for the last 2s",
         ),
-        ("leaky\nuntil: 10m", "down 9 times, 50.4s in total"),
+        ("leaky\nuntil: 10m", "down 9 times so far, 50.4s in total"),
     ] {
         assert_eq!(cell(FactTopic::Outage, rest), expected, "{rest}");
     }

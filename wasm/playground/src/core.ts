@@ -1377,12 +1377,15 @@ export interface MessageArgs {
   /** A service no longer exists at the end.
    * @example removed */
   "experiment.removed": Record<never, never>;
+  /** More tasks run than are wanted, and some are from before an update.
+   * @example {running}/{wanted}, old tasks included */
+  "experiment.running_with_old": { running: number; wanted: number };
   /** A service ends with 0 replicas on purpose.
    * @example stays off */
   "experiment.stays_off": Record<never, never>;
   /** A service has had several outages, and its tasks are still in a restart loop.
-   * @example down again and again */
-  "experiment.down_in_loop": Record<never, never>;
+   * @example down {count} times so far, {total_ns} in total */
+  "experiment.down_in_loop": { count: number; total_ns: number };
   /** A placement whose nodes vary, with the commonest ones.
    * @example {shape}, most often {placement} */
   "experiment.most_often": { shape: Message; placement: Message };

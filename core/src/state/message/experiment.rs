@@ -191,7 +191,7 @@ messages! {
     /// A service ends with 0 replicas on purpose.
     stays_off() = "stays off";
     /// A service has had several outages, and its tasks are still in a restart loop.
-    down_in_loop() = "down again and again";
+    down_in_loop(count: u64, total_ns: Duration) = "down {count} times so far, {total_ns} in total";
     /// A placement whose nodes vary, with the commonest ones.
     most_often(shape: Message, placement: Message) = "{shape}, most often {placement}";
     /// A row: one of several expectations with the same claim.

@@ -820,7 +820,7 @@ export const ko: Wording = {
   "experiment.ran_on": ({ task, node, reason }) =>
     `매니저가 ${task} 태스크를 포기했지만 ${node}의 컨테이너는 멈추지 못했습니다. 원인: ${say(reason)}`,
   "experiment.removed": () => "제거됨",
-  "experiment.down_in_loop": () => "중단이 계속 반복됨",
+  "experiment.down_in_loop": ({ count, total_ns }) => `지금까지 ${count}번 중단, 모두 ${duration(total_ns)}`,
   "experiment.most_often": ({ shape, placement }) => `${say(shape)}, 가장 흔한 경우는 ${say(placement)}`,
   "experiment.expected_in": ({ claim, line }) => `기대: ${say(claim)} (${line}번째 줄)`,
   "experiment.stays_off": () => "계속 꺼짐",

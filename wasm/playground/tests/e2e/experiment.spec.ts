@@ -273,7 +273,7 @@ test("a cell leads with its usual outcome, and the lanes show the update and the
     .getByRole("row", { name: /^update of shop/ })
     .getByRole("cell")
     .last();
-  await expect(cell).toContainText(/stuck \d+%.*takes/s);
+  await expect(cell).toContainText(/takes .*\d+%.*or\s+stuck\s+\d+%/s);
   await expect(page.locator('[data-topic="update"][d^="M"]')).toHaveCount(2);
   await expect(page.locator('[data-topic="outage"][d^="M"]')).toHaveCount(1);
   await expect.poll(() => unseen(page)).toEqual([]);

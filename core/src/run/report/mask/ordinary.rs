@@ -23,7 +23,8 @@ pub(super) const WORDS: &str = "accepted activate active add-cpu add-memory afte
     this time timed_out tmpfs too-many-events too-small trouble true two-in-slot two-writers type unhealthy unknown \
     unplaced unreachable unresolved until update-paused update-stuck updated updating upstream user value version \
     volume-kept volumes warning when while with without worker workers zone \
-    exits late-health-check no-restart-window nothing-reserved overcommitted shared-data late-start shortfall";
+    exits late-health-check no-restart-window nothing-reserved overcommitted shared-data late-start shortfall \
+    chance clear shortage small zones";
 
 /// A longer number may be a key or a PIN.
 const DIGITS_MAX: usize = 7;

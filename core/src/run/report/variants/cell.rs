@@ -207,6 +207,7 @@ fn with_span(value: &Message, span: Message) -> Message {
         ),
         (message::down_for(any), message::down_span),
         (message::down_often(0, any), message::down_often_span),
+        (message::down_in_loop(0, any), message::down_often_span),
         (message::down_at_end(any), message::down_at_end_span),
         (message::off_for(any), message::off_span),
         (message::up_after(any), message::up_after_span),

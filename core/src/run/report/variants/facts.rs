@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{details, placement};
 use crate::base::collections::{CollectTree as _, FlatMap, FlatSet, StableSort as _};
-use crate::base::time::{SECOND, SimTime, briefly};
+use crate::base::time::{SimTime, briefly};
 use crate::base::units::Duration;
 use crate::run::report::cause::{CauseChain, CauseFinder, ChainIndex, DataFate, EffectKind};
 use crate::run::report::command_name::shortened;
@@ -401,12 +401,8 @@ impl<'r> FactSource<'r> {
                     _ if stays_down => message::stays_down(),
                     1 if last.until_ns.is_none() => message::down_at_end(lasting(down_ns)),
                     1 => message::down_for(lasting(down_ns)),
-                    _ if has(FindingKind::Loop)
-                        && last
-                            .until_ns
-                            .is_none_or(|it| self.simulation.moment().time < it + LOOP_NS) =>
-                    {
-                        message::down_in_loop()
+                    count if has(FindingKind::Loop) => {
+                        message::down_in_loop(count as u64, lasting(down_ns))
                     }
                     count => message::down_often(count as u64, lasting(down_ns)),
                 };
@@ -473,14 +469,14 @@ impl<'r> FactSource<'r> {
     fn end(&mut self, service: &'r Service, uptime: Option<&ServiceUptime>) {
         let (name, swarm) = (service.name(), self.simulation.swarm());
         let status = ServiceStatus::of(swarm, service);
-        let (count, short) = (
-            status.present().min(if status.is_job {
-                status.wanted
-            } else {
-                u64::MAX
-            }),
-            self.take(&SHORTAGES, name),
-        );
+        let count = if status.is_job {
+            status.present().min(status.wanted)
+        } else {
+            status.present() + placement::unreported_count(swarm, service)
+        };
+        let short = self.take(&SHORTAGES, name).filter(|it| {
+            it.kind != FindingKind::Short || count < status.wanted || count == status.present()
+        });
         let value = if status.is_job {
             compare::count_of
         } else if count > status.wanted
@@ -668,9 +664,6 @@ fn unavailable_ns(services: &[&ServiceUptime], now: SimTime) -> u64 {
     }
     total_ns + covered.map_or(0, |until| now.since(until))
 }
-
-/// A restart loop still causes outages if the last one is no older than this.
-const LOOP_NS: u64 = 10 * SECOND;
 
 const SHORTAGES: [FindingKind; 3] = [
     FindingKind::Loop,

@@ -7,7 +7,7 @@ use crate::base::collections::{FlatMap, StableSort as _};
 use crate::docker::cli::print::natural;
 use crate::run::scenario::is_zone_name;
 use crate::state::message::{Message, experiment as message};
-use crate::state::model::{Node, Service, TaskState};
+use crate::state::model::{Node, Service, Task, TaskState};
 use crate::swarm::Swarm;
 
 /// More nodes or zones than this are counted and not named.
@@ -19,7 +19,7 @@ pub(super) fn facts(swarm: &Swarm, service: &Service) -> Vec<OutcomeFact> {
     let (store, name) = (&swarm.kernel.store, service.name());
     let running = store
         .tasks_of_service(service.id)
-        .filter(|it| it.is_wanted() && it.status.state == TaskState::Running && swarm.is_alive(it));
+        .filter(|it| is_reported(swarm, it) || swarm.is_available(it));
     let nodes: Vec<&Node> = running
         .filter_map(|it| Some(&**store.node(it.node_id?)?))
         .collect();
@@ -57,6 +57,18 @@ pub(super) fn facts(swarm: &Swarm, service: &Service) -> Vec<OutcomeFact> {
         });
     }
     facts
+}
+
+fn is_reported(swarm: &Swarm, task: &Task) -> bool {
+    task.is_wanted() && task.status.state == TaskState::Running && swarm.is_alive(task)
+}
+
+/// Counts the tasks that answer although the managers do not have them as running, as after the loss of the quorum.
+pub(super) fn unreported_count(swarm: &Swarm, service: &Service) -> u64 {
+    let tasks = swarm.kernel.store.tasks_of_service(service.id);
+    tasks
+        .filter(|it| !is_reported(swarm, it) && swarm.is_available(it))
+        .count() as u64
 }
 
 /// Counts how often each name occurs.

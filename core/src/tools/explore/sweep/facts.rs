@@ -124,7 +124,10 @@ pub(super) fn of_totals(runs: &[Summary]) -> Vec<Vec<KeptFact>> {
     let (measures, mut pool) = (Measure::all(runs), FactPool::default());
     let facts = runs.iter().map(|run| {
         let measured = measures.iter().filter_map(|it| {
-            let topic = if matches!(it.what, Metric::Lowest | Metric::Unplaced) {
+            let topic = if matches!(
+                it.what,
+                Metric::Lowest | Metric::Unplaced | Metric::Lines | Metric::Stuck
+            ) {
                 FactTopic::Tasks
             } else {
                 FactTopic::Notice

@@ -140,7 +140,7 @@ fn what_depends_on_the_values_is_a_table() {
             6         holds                             12 of 250 fail
             8         holds                             12 of 250 fail
 
-            5 outcomes differ.
+            5 outcomes differ clearly.
 
             Equal in all variants:
               quorum: kept
@@ -221,7 +221,7 @@ fn seeds_give_ranges() {
         &expect![[r#"
             images.shop/web:2.warm_up  web                      requests              web at worst
             0s                         stays up                 none fail             1/2 available
-            2s                         down for 550ms to 600ms  23 to 25 of 250 fail  0/2 available
+            2s                         down for 550ms to 600ms  23 to 24 of 250 fail  0/2 available
 
             images.shop/web:2.warm_up  expected requests of people:
                                        failed at most 10
@@ -232,7 +232,7 @@ fn seeds_give_ranges() {
 
             Equal in all variants:
               quorum: kept
-              update of web: takes 13.1s
+              update of web: takes 13s to 13.2s
               web at the end: 2/2
               expected web: running at least 4: fails
 
@@ -241,8 +241,8 @@ fn seeds_give_ranges() {
               outage of web (low) for images.shop/web:2.warm_up 2s, in 5 of 10 runs
 
             For example:
-              images.shop/web:2.warm_up=2s, web: down for 600ms
-                  web was down for 600ms because web was updated at 10s (600ms until the process of web.1
+              images.shop/web:2.warm_up=2s, web: down for 550ms
+                  web was down for 550ms because web was updated at 10s (550ms until the process of web.1
                     listened)
 
             No variant meets both expectations with every seed.
