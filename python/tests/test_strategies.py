@@ -97,7 +97,9 @@ def test_a_cluster_shrinks_to_the_fewest_nodes() -> None:
             failed.append(story)
         return story in failed
 
-    story = find(stories(clusters(2, 4), shop, 2), breaks, settings=SEARCH, random=Random(1))
+    # Such a start is rare, and each new kind of choice shifts all draws.
+    patient = settings(SEARCH, max_examples=3000)
+    story = find(stories(clusters(2, 4), shop, 2), breaks, settings=patient, random=Random(1))
     assert (story.operations, story.choices) == (["outage w1"], [])
     assert "count=1" in repr(story)
     assert "'w3'" not in repr(story)
