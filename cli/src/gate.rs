@@ -6,6 +6,7 @@ use std::time::{SystemTime, UNIX_EPOCH};
 
 use swarmlab_core::report::accepted::AcceptedFindings;
 use swarmlab_core::report::verdict::Verdict;
+use swarmlab_core::shell::quoted;
 
 use crate::args::{self, Color};
 use crate::output::complain;
@@ -16,6 +17,8 @@ pub(crate) struct Gate<'a> {
     arguments: &'a args::Gate,
     color: Color,
     accepted: AcceptedFindings,
+    /// The words of the caller's command.
+    typed: &'a [String],
 }
 
 impl<'a> Gate<'a> {
@@ -32,7 +35,13 @@ impl<'a> Gate<'a> {
             arguments,
             color,
             accepted,
+            typed: &[],
         })
+    }
+
+    /// Lets it repeat the caller's command in [`Self::accepting_command`].
+    pub(crate) fn of_line(self, typed: &'a [String]) -> Self {
+        Self { typed, ..self }
     }
 
     /// Whether it may change a verdict.
@@ -62,6 +71,29 @@ impl<'a> Gate<'a> {
             *verdict = self.gated(verdict, written.as_ref().unwrap_or(&self.accepted));
         }
         Ok(())
+    }
+
+    /// Returns the caller's own command with the options that accept its findings, if only trade-offs fail a verdict.
+    pub(crate) fn accepting_command(&self, verdict: &Verdict) -> Option<String> {
+        (verdict.fails_only_for_trade_offs() && self.arguments.write_accepted.is_none()).then(
+            || {
+                let words = self.typed.iter().map(|word| match word.split_once('=') {
+                    Some((name, value)) if !Path::new(value).exists() => {
+                        quoted(&format!("{name}={}", mask::current().text(value)))
+                    }
+                    _ => quoted(word),
+                });
+                let file = if self.arguments.accepted.is_some() {
+                    ""
+                } else {
+                    " --accepted accepted.yml"
+                };
+                format!(
+                    "{}{file} --write-accepted 'a known trade-off'",
+                    words.collect::<Vec<_>>().join(" ")
+                )
+            },
+        )
     }
 
     fn gated(&self, verdict: &Verdict, accepted: &AcceptedFindings) -> Verdict {

@@ -66,6 +66,16 @@ pub fn run(args: impl IntoIterator<Item = OsString>) -> u8 {
     } else {
         ExitCode::Input
     };
+    let program = if plugin::is_called(&args) {
+        "docker"
+    } else {
+        "swarmlab"
+    };
+    let words = args
+        .iter()
+        .skip(1)
+        .map(|it| it.to_string_lossy().into_owned());
+    let typed: Vec<String> = [program.to_owned()].into_iter().chain(words).collect();
     let result = match parse(args) {
         Ok(Some(arguments)) => {
             let only_prints = matches!(
@@ -79,7 +89,7 @@ pub fn run(args: impl IntoIterator<Item = OsString>) -> u8 {
                     | Command::Explain(_)
             );
             output::unless_closed(
-                claims::within(&arguments.command.outputs(), || dispatch(arguments)),
+                claims::within(&arguments.command.outputs(), || dispatch(arguments, &typed)),
                 if only_prints {
                     ExitCode::Ok
                 } else {
@@ -121,7 +131,8 @@ fn parse(args: Vec<OsString>) -> Result<Option<Arguments>, clap::Error> {
     Arguments::from_arg_matches(&args::program().try_get_matches_from(args)?).map(Some)
 }
 
-fn dispatch(arguments: Arguments) -> io::Result<ExitCode> {
+/// Runs a command. `typed` has the words of its line, which a report may repeat.
+fn dispatch(arguments: Arguments, typed: &[String]) -> io::Result<ExitCode> {
     mask::begin(arguments.show_values);
     input::allow(&arguments.allow_read)?;
     match arguments.command {
@@ -129,11 +140,11 @@ fn dispatch(arguments: Arguments) -> io::Result<ExitCode> {
         Command::Shell(shell) => commands::shell::run(&shell, arguments.color),
         Command::Serve(serve) => commands::serve::run(&serve, arguments.color),
         Command::Playground(page) => commands::playground::run(&page),
-        Command::Check(check) => commands::check::run(&check, arguments.color),
+        Command::Check(check) => commands::check::run(&check, typed, arguments.color),
         Command::Sweep(sweep) => commands::sweep::run(&sweep, arguments.color),
         Command::Merge(merge) => commands::merge::run(&merge),
-        Command::Plan(plan) => commands::plan::run(&plan, arguments.color),
-        Command::Maintain(maintain) => commands::maintain::run(&maintain, arguments.color),
+        Command::Plan(plan) => commands::plan::run(&plan, typed, arguments.color),
+        Command::Maintain(maintain) => commands::maintain::run(&maintain, typed, arguments.color),
         Command::Learn(learn) => commands::learn::run(&learn, arguments.color),
         Command::Lesson(lesson) => commands::lesson::run(&lesson, arguments.color),
         Command::Mark(mark) => commands::mark::run(&mark, arguments.color),

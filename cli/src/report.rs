@@ -6,7 +6,7 @@ use anstyle::{AnsiColor, Style};
 use quick_junit::{NonSuccessKind, TestCase, TestCaseStatus, TestSuite, XmlString};
 use serde::Serialize;
 use swarmlab_core::project::{ReportSubject, StackReview};
-use swarmlab_core::report::document::{self, Document, Rating};
+use swarmlab_core::report::document::{self, Document, DocumentPart, Rating};
 
 use crate::args::{Color, Detail, ReportFile, ReportFormat, Reports};
 use crate::files::Readers;
@@ -43,6 +43,18 @@ impl Report {
             whole,
             folded: (!detail.all).then_some(folded),
         }
+    }
+
+    /// Adds the command that accepts the failing findings to the short report.
+    pub(crate) fn offering(mut self, command: Option<String>) -> Self {
+        if let Some((folded, command)) = self.folded.as_mut().zip(command) {
+            let text = "Only trade-offs fail. If you can live with them, run this once, and keep `--accepted` from then on";
+            folded.parts.extend([
+                DocumentPart::Heading(text.to_owned()),
+                DocumentPart::Commands(vec![command]),
+            ]);
+        }
+        self
     }
 
     pub(crate) fn printed(&self, format: ReportFormat) -> &Document {

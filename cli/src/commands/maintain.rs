@@ -16,9 +16,13 @@ use crate::report::{self, Report};
 use crate::subject::Subject;
 use crate::{cluster, input, many};
 
-pub(crate) fn run(arguments: &args::Maintain, color: Color) -> io::Result<ExitCode> {
+pub(crate) fn run(
+    arguments: &args::Maintain,
+    typed: &[String],
+    color: Color,
+) -> io::Result<ExitCode> {
     let (gate, budget) = (
-        Gate::read(&arguments.gate, color)?,
+        Gate::read(&arguments.gate, color)?.of_line(typed),
         arguments.limits.budget(),
     );
     let Some(mut subject) = Subject::read(
@@ -85,7 +89,8 @@ pub(crate) fn run(arguments: &args::Maintain, color: Color) -> io::Result<ExitCo
         review.as_ref(),
         ReportSubject::Other(&best.verdict, ""),
         arguments.detail,
-    );
+    )
+    .offering(gate.accepting_command(&best.verdict));
     report::write("Maintenance", &report, &best, &arguments.reports, color)?;
     Ok(if best.succeeds() {
         ExitCode::Ok

@@ -14,13 +14,13 @@ use crate::stacks::PlainFiles;
 use crate::subject::Sources;
 use crate::{files, mask};
 
-pub(crate) fn run(arguments: &args::Plan, color: Color) -> io::Result<ExitCode> {
+pub(crate) fn run(arguments: &args::Plan, typed: &[String], color: Color) -> io::Result<ExitCode> {
     let wrong_input = if arguments.detailed_exitcode {
         ExitCode::Failed
     } else {
         ExitCode::Input
     };
-    let gate = Gate::read(&arguments.gate, color)?;
+    let gate = Gate::read(&arguments.gate, color)?.of_line(typed);
     let no_stack = || {
         io::Error::other(
             "a plan needs a stack file beside the cluster: `swarmlab plan stack.yml --against cluster.yaml`",
@@ -63,7 +63,8 @@ pub(crate) fn run(arguments: &args::Plan, color: Color) -> io::Result<ExitCode> 
         Some(&review),
         ReportSubject::Plan(&plan),
         arguments.detail,
-    );
+    )
+    .offering(gate.accepting_command(&plan.verdict));
     report::write(
         &format!("Stack {}", plan.stack),
         &report,

@@ -1,6 +1,7 @@
 //! The program as people meet it: arguments in, texts and exit codes out.
 
 mod accepted;
+mod advice;
 mod certificates;
 mod check;
 mod compare;

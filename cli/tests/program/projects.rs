@@ -53,7 +53,7 @@ impl Project {
         serde_json::from_str(&out).expect(&out)
     }
 
-    fn findings(&self, line: &str) -> String {
+    pub(super) fn findings(&self, line: &str) -> String {
         let all = self.json(line)["verdict"]["findings"]
             .as_array()
             .cloned()

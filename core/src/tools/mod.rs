@@ -2,7 +2,7 @@
 //! for tests.
 //!
 //! May use: `base`, `shell`, `state`, `manager`, `node`, `swarm`, `docker`, `run`.
-//! Modules, each using only those before it: `rehearse`, `explore`, `experiment`, `plan`, `import`,
+//! Modules, each using only those before it: `rehearse`, `remedy`, `explore`, `experiment`, `plan`, `import`,
 //! `maintenance`, `sizing`, `project`, `lab`, `course`, `pages`, `playground_schema`, `strategies`.
 
 pub mod course;
@@ -17,6 +17,7 @@ pub mod plan;
 pub mod playground_schema;
 pub mod project;
 mod rehearse;
+mod remedy;
 pub mod sizing;
 #[cfg(feature = "proptest")]
 pub mod strategies;

@@ -11,7 +11,7 @@ use swarmlab_core::explore::check_batch::CaseBatch;
 use swarmlab_core::explore::document::{Extent, document};
 use swarmlab_core::explore::fault::Kind;
 use swarmlab_core::explore::sequences::{SequenceBatch, SequenceSearch};
-use swarmlab_core::project::{ReportSubject, StackReview};
+use swarmlab_core::project::{ReportSubject, StackProject, StackReview};
 use swarmlab_core::report::document::Document;
 use swarmlab_core::report::metrics::prometheus;
 use swarmlab_core::report::verdict::Verdict;
@@ -29,9 +29,9 @@ use crate::{claims, cluster, files, input};
 
 const TEXT: CheckFormat = CheckFormat::Report(ReportFormat::Text);
 
-pub(crate) fn run(arguments: &args::Check, color: Color) -> io::Result<ExitCode> {
+pub(crate) fn run(arguments: &args::Check, typed: &[String], color: Color) -> io::Result<ExitCode> {
     let args::Check { parts, format, .. } = arguments;
-    let gate = Gate::read(&arguments.gate, color)?;
+    let gate = Gate::read(&arguments.gate, color)?.of_line(typed);
     let streams = *format == CheckFormat::Jsonl;
     let writes_files = !arguments.report.is_empty() || arguments.keep.is_some();
     batch::check_shard(parts, streams, writes_files || !streams && *format != TEXT)?;
@@ -63,10 +63,15 @@ pub(crate) fn run(arguments: &args::Check, color: Color) -> io::Result<ExitCode>
         name,
         ..
     } = &subject;
+    let no_stacks = StackProject::default();
     let report = CheckReport {
         arguments,
         subject: &subject,
-        review: subject.review(budget)?,
+        review: match subject.review(budget)? {
+            Some(review) => Some(review),
+            // The search reports a scenario that cannot start.
+            None => no_stacks.review(scenario, &input.run_options(budget)).ok(),
+        },
         gate,
         color,
     };
@@ -148,10 +153,13 @@ fn run_faults(batch: &CaseBatch, report: &CheckReport<'_>, reports: bool) -> io:
         report.judge(&mut findings.verdict)?;
         findings.note_odds();
         findings.explain();
-        if !arguments.detail.no_remedies && !arguments.quiet {
-            findings.try_remedies(&|_, _| !batch::is_interrupted());
+        if let Some(review) = report
+            .review
+            .as_ref()
+            .filter(|_| !arguments.detail.no_remedies && !arguments.quiet)
+        {
+            review.test_check(&mut findings, &|_, _| !batch::is_interrupted());
         }
-        report.test_deployment(&mut findings.verdict);
         holds = findings.verdict.passes;
         let kept = findings
             .promises
@@ -201,12 +209,9 @@ fn run_sequences(
         findings.note_odds();
         if reports {
             batch.explain(&mut findings);
-            let indexes: Vec<usize> = (0..findings.requirements.len()).collect();
-            let remedies = crate::many::map(&indexes, |&index| {
-                batch.remedy(&findings, index, &|_, _| !batch::is_interrupted())
-            });
-            findings.set_remedies(remedies);
-            report.test_deployment(&mut findings.verdict);
+            if let Some(review) = &report.review {
+                review.test_sequences(&batch, &mut findings, &|_, _| !batch::is_interrupted());
+            }
             let kept = findings.requirements.iter().filter_map(|it| {
                 Some((
                     it.requirement.to_string(),
@@ -279,21 +284,6 @@ impl CheckReport<'_> {
         self.gate.apply(verdict)
     }
 
-    fn test_deployment(&self, verdict: &mut Verdict) {
-        let Self {
-            arguments, subject, ..
-        } = self;
-        let is_wanted =
-            !arguments.detail.no_remedies && !arguments.quiet && !batch::is_interrupted();
-        if let Some(review) = self.review.as_ref().filter(|_| is_wanted) {
-            review.test_deployment(
-                verdict,
-                &subject.scenario,
-                &subject.input.run_options(arguments.limits.budget()),
-            );
-        }
-    }
-
     /// `kept` has a scenario for each broken requirement.
     fn write(
         &self,
@@ -309,7 +299,7 @@ impl CheckReport<'_> {
             _ => Extent::FULL,
         };
         let mut document = document(&file.map(Path::to_string_lossy).unwrap_or_default(), extent);
-        if self.review.is_none() {
+        if self.subject.project.is_none() {
             cluster::place_cases(&mut document, file, &self.subject.scenario);
         }
         let note = if arguments.depth.is_none() {
@@ -319,10 +309,13 @@ impl CheckReport<'_> {
         };
         let report = Report::new(
             document,
-            self.review.as_ref(),
+            self.review
+                .as_ref()
+                .filter(|_| self.subject.project.is_some() || !arguments.quiet),
             ReportSubject::Other(verdict, note),
             arguments.detail,
-        );
+        )
+        .offering(self.gate.accepting_command(verdict));
         report::write_files(&report.whole, findings, &arguments.report)?;
         let mut out = output::stdout(self.color);
         match arguments.format {

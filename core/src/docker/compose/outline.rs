@@ -1,12 +1,36 @@
 //! What one file tells before it is loaded: whether it is a stack file, its services, and the lines of their keys.
 
 use super::parse::parse;
-use super::value::ComposeNode;
+use super::value::{ComposeNode, ComposeValue};
 
 /// The top-level keys that stack files have and scenarios do not.
 const SECTIONS: [&str; 5] = ["services", "networks", "volumes", "secrets", "configs"];
 /// Those of which nearly every scenario has one.
 const SCENARIO_KEYS: [&str; 2] = ["cluster", "steps"];
+/// The keys of a service that only Compose reads.
+const COMPOSE_KEYS: [&str; 10] = [
+    "build",
+    "container_name",
+    "cpus",
+    "develop",
+    "extends",
+    "mem_limit",
+    "platform",
+    "profiles",
+    "pull_policy",
+    "volumes_from",
+];
+
+/// A key that a file has.
+pub(crate) struct WrittenKey {
+    pub(crate) line: u32,
+    /// The line of its last item or entry. That is above the key if the value comes from an anchor.
+    pub(crate) value_line: u32,
+    pub(crate) is_list: bool,
+    pub(crate) is_map: bool,
+    /// Its items as texts, or its entries as `KEY=VALUE`. A mount in the long syntax is `:TARGET`.
+    pub(crate) items: Vec<String>,
+}
 
 /// A file that may be a stack file. It need not be valid.
 #[derive(Clone, Debug)]
@@ -66,6 +90,65 @@ impl StackOutline {
     /// Whether it is YAML in which no service has an image.
     pub(crate) fn lacks_all_images(&self) -> bool {
         self.root.is_some() && self.services().all(|it| !it.1)
+    }
+
+    fn service_entries(&self) -> impl Iterator<Item = &ComposeNode> {
+        self.root
+            .iter()
+            .flat_map(|it| it.at("services").entries())
+            .map(|it| &it.value)
+    }
+
+    /// Whether it has a key that only Compose reads.
+    pub(crate) fn has_compose_keys(&self) -> bool {
+        self.keys
+            .iter()
+            .any(|it| matches!(it.as_str(), "name" | "include"))
+            || self.service_entries().any(|it| {
+                COMPOSE_KEYS.iter().any(|key| it.get(key).is_some())
+                    || !it.at("depends_on").entries().is_empty()
+            })
+    }
+
+    /// Whether a service has more under `deploy` than resources, which Compose reads too.
+    pub(crate) fn has_swarm_keys(&self) -> bool {
+        self.service_entries()
+            .flat_map(|it| it.at("deploy").entries())
+            .any(|it| it.key != "resources")
+    }
+
+    pub(crate) fn builds_images(&self) -> bool {
+        self.service_entries().any(|it| it.get("build").is_some())
+    }
+
+    /// Returns the key at the end of a path from the top level.
+    pub(crate) fn key(&self, path: &[&str]) -> Option<WrittenKey> {
+        let (last, above) = path.split_last()?;
+        let entry = above
+            .iter()
+            .try_fold(self.root.as_ref()?, |node, key| node.get(key))?
+            .entry(last)?;
+        let (items, entries) = (entry.value.items().iter(), entry.value.entries().iter());
+        let lines = items
+            .clone()
+            .map(|it| it.span.line)
+            .chain(entries.clone().map(|it| it.key_span.line));
+        let items = items.map(|it| {
+            it.text()
+                .map_or_else(|| format!(":{}", it.text_of("target")), str::to_owned)
+        });
+        let entries = entries.map(|it| {
+            it.value
+                .text()
+                .map_or_else(|| it.key.clone(), |value| format!("{}={value}", it.key))
+        });
+        Some(WrittenKey {
+            line: entry.key_span.line,
+            value_line: lines.max().unwrap_or(entry.key_span.line),
+            is_list: matches!(entry.value.data, ComposeValue::List(_)),
+            is_map: matches!(entry.value.data, ComposeValue::Map(_)),
+            items: items.chain(entries).collect(),
+        })
     }
 
     /// How many keys of a path below `services` it has, and the line of the last of them.

@@ -2,17 +2,16 @@
 //!
 //! Two runs that differ in one override show its effect. This has no counterpart upstream.
 
+use std::sync::Arc;
+
+use crate::base::time::SECOND;
 use crate::state::context::{Amendment, Context};
-use crate::state::model::{ServiceSpec, SpecEdit, UpdateOrder};
+use crate::state::model::{HealthConfig, ServiceSpec, SpecEdit, UpdateOrder};
 use crate::state::registry::image_of;
 
 /// Applies the overrides to a spec.
 pub(super) fn amend(context: &Context, mut spec: ServiceSpec) -> ServiceSpec {
-    for (service, edit) in &*context.edits {
-        if *service == spec.annotations.name && edit.is_for(&spec) {
-            edit.apply(&mut spec);
-        }
-    }
+    SpecEdit::apply_all(&context.edits, &mut spec);
     let settings = &context.settings;
     let amendment = settings.amendment;
     if amendment == Amendment::default() || spec.mode.is_job() {
@@ -23,11 +22,18 @@ pub(super) fn amend(context: &Context, mut spec: ServiceSpec) -> ServiceSpec {
     let has_check = container.healthcheck.is_some() || image.is_some_and(|it| it.health.is_some());
     let is_longer = |grace_ns: &u64| container.stop_grace_period_ns < Some(*grace_ns);
     let edits = [
-        (amendment.health_check && !has_check).then_some(SpecEdit::HealthCheck),
         (amendment.stop_grace_ns.filter(is_longer)).map(SpecEdit::StopGrace),
         (amendment.start_first).then_some(SpecEdit::Order(UpdateOrder::StartFirst)),
         amendment.parallelism.map(SpecEdit::Parallelism),
     ];
+    if amendment.health_check && !has_check {
+        Arc::make_mut(&mut spec.task).container.healthcheck = Some(HealthConfig {
+            test: vec!["CMD-SHELL".to_owned(), SpecEdit::LISTENS.to_owned()],
+            interval_ns: SECOND,
+            retries: SpecEdit::LISTENS_RETRIES,
+            ..HealthConfig::default()
+        });
+    }
     for edit in edits.iter().flatten() {
         edit.apply(&mut spec);
     }

@@ -136,6 +136,12 @@ assumptions! {
     Dollar "dollar",
         "a `$` in these lines begins an unset variable, so docker drops a part of the value",
         "write `$$` for a dollar sign, or `${NAME}` for a variable";
+    ComposeFiles "compose-files",
+        "these files are only meant for `docker compose`, so they are skipped",
+        "name such a file to deploy it";
+    OneOff "one-off",
+        "the tasks of these services are meant to end, so it is no outage if they are not running",
+        "the restart condition `any` for a server, `mode: replicated-job` for a task that has to complete";
 }
 
 impl AssumptionKind {

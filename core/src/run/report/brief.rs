@@ -1,352 +1,338 @@
-//! The report on stack files: the three worst findings first, what the owner knows anyway in one line, the rest folded.
+//! The short report: the worst findings with their causes and remedies, a line for the others, and a last line that counts
+//! what is shown.
 
-use std::cmp::Reverse;
+use super::document::{Document, DocumentPart, ListItem, Rating, code_of, text};
+use super::finding::{FindingKind, FindingSeverity, RatedFinding, trial_lines};
+use super::ranking::WORST_COUNT;
+use super::verdict::{Assumption, AssumptionKind, Certainty, CertaintyKind, Verdict};
+use crate::base::collections::FlatSet;
+use crate::state::message::listed;
 
-use super::document::{Document, DocumentPart, ListItem, Rating, text};
-use super::finding::{Advice, FindingKind, FindingReview, FindingSeverity, RatedFinding};
-use super::verdict::{Assumption, AssumptionKind, Verdict};
-use crate::base::collections::{FlatSet, StableSort as _};
-use crate::state::message::{Message, listed};
-
-const WORST_COUNT: usize = 3;
-/// A folded report drops details until it has this many lines of this width.
+/// A short report explains fewer findings until it has this many lines of this width, besides the lines to copy.
 const LINE_COUNT_MAX: usize = 40;
 const WIDTH: usize = 100;
-/// The most names of variables or files in a line.
+/// The most names of variables or services in a line.
 const NAME_COUNT_MAX: usize = 12;
 
-/// The assumptions that are never folded: the report may be about other files than the user thinks.
-const NEVER_FOLDED: [AssumptionKind; 5] = [
+/// The assumptions that are never folded: the report may be about another input than the user thinks.
+const NEVER_FOLDED: [AssumptionKind; 11] = [
     AssumptionKind::MadeUpVariable,
     AssumptionKind::Variable,
+    AssumptionKind::Dollar,
     AssumptionKind::StandIn,
     AssumptionKind::OtherFiles,
+    AssumptionKind::ComposeFiles,
+    AssumptionKind::Unsearched,
     AssumptionKind::Route,
+    AssumptionKind::OneOff,
+    AssumptionKind::LeftOut,
+    AssumptionKind::Variants,
 ];
 
-/// How much a folded report leaves out. Each step includes those before it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Folding {
-    Least,
-    /// The usual assumptions are only named.
-    Assumptions,
-    /// Findings lack their causes, the command's own parts are shorter, and only the first thing that is not known is told.
-    Parts,
-    /// A tested change lacks its costs.
-    Most,
-}
-
 impl Verdict {
-    /// Whether its findings are about stack files.
-    pub(crate) fn is_reviewed(&self) -> bool {
-        self.findings.iter().any(|it| it.review.is_some())
-    }
-
-    /// The findings that the owner may not know, by kind, the worst first.
-    fn news(&self) -> Vec<Vec<&RatedFinding>> {
-        let causes: FlatSet<_> = self
-            .findings
-            .iter()
-            .filter(|it| it.kind.is_shortage())
-            .map(|it| &it.subject)
-            .collect();
-        let is_effect = |it: &RatedFinding| {
-            matches!(it.kind, FindingKind::Outage | FindingKind::LateHealthCheck)
-                && causes.contains(&it.subject)
-        };
-        let mut seen = FlatSet::new();
-        let mut all: Vec<&RatedFinding> = self
-            .findings
-            .iter()
-            .filter(|it| it.accepted.is_none() && !it.is_obvious() && !is_effect(it))
-            .collect();
-        all.order_by_key(|it| {
-            Reverse((
-                it.fails || !it.is_old() && !it.is_minor(),
-                it.severity > FindingSeverity::Low && !it.is_minor(),
-                it.severity,
-                it.fails,
-                it.place.is_some(),
-                it.lasting_ns,
-            ))
-        });
-        all.retain(|&it| seen.insert(it.weakness()));
-        let mut groups: Vec<Vec<&RatedFinding>> = Vec::new();
-        for one in all {
-            // Services lack tasks for different reasons.
-            let is_alike = |it: &RatedFinding| {
-                it.kind == one.kind
-                    && (!one.kind.is_shortage()
-                        || it.remedy.as_ref().map(Message::code)
-                            == one.remedy.as_ref().map(Message::code))
-            };
-            match groups.iter_mut().find(|it| is_alike(it[0])) {
-                Some(group) => group.push(one),
-                None => groups.push(vec![one]),
-            }
-        }
-        groups
-    }
-
-    /// The kinds with which a report begins, and the others. A small thing that was there before is no news.
-    fn worst_and_rest(&self) -> (Vec<Vec<&RatedFinding>>, Vec<Vec<&RatedFinding>>) {
-        let mut all = self.news();
-        let is_news = |it: &RatedFinding| {
-            let is_general = it.kind.is_remark() && it.place.is_none();
-            it.fails
-                || !is_general
-                    && !it.is_minor()
-                    && (!it.is_old() || it.severity > FindingSeverity::Low)
-        };
-        let rest = all.split_off(
-            all.iter()
-                .take(WORST_COUNT)
-                .take_while(|it| is_news(it[0]))
-                .count(),
-        );
-        (all, rest)
-    }
-
-    /// The findings with which a report begins.
-    pub(crate) fn worst_news(&self) -> Vec<&RatedFinding> {
-        self.worst_and_rest().0.iter().map(|it| it[0]).collect()
-    }
-
-    /// Notes which change removes some findings, and which do not.
-    pub(crate) fn note_trial(
-        &mut self,
-        is_meant: &dyn Fn(&RatedFinding) -> bool,
-        change: Option<&Advice>,
-        rejected: &[String],
-    ) {
-        for review in self.reviews(is_meant).filter(|it| it.change.is_none()) {
-            (review.change, review.rejected) = (change.cloned(), rejected.to_vec());
-        }
-    }
-
-    pub(crate) fn reviews(
-        &mut self,
-        is_meant: &dyn Fn(&RatedFinding) -> bool,
-    ) -> impl Iterator<Item = &mut FindingReview> {
-        self.findings
-            .iter_mut()
-            .filter(|it| is_meant(it))
-            .filter_map(|it| it.review.as_deref_mut())
-    }
-
-    /// Puts the worst findings before the parts of a signed document, and into its last line.
-    pub(crate) fn with_news_first(&self, mut document: Document) -> Document {
-        let is_grave = |it: &&RatedFinding| match it.kind {
-            FindingKind::Exits | FindingKind::SharedData => true,
-            FindingKind::Requests | FindingKind::Route | FindingKind::TwoWriters => {
-                document.verdict == Rating::Good
-            }
-            _ => {
-                document.verdict == Rating::Good
-                    && it.severity >= FindingSeverity::High
-                    && !it.is_old()
-            }
-        };
-        if let Some(worst) = self
-            .news()
-            .iter()
-            .map(|it| it[0])
-            .find(is_grave)
-            .filter(|_| document.verdict != Rating::Bad)
-        {
-            if !document.headline.contains(&worst.text) {
-                document.headline = format!(
-                    "{}. But {}.",
-                    document.headline.trim_end_matches('.'),
-                    worst.text
-                );
-            }
-            document.verdict = Rating::Warning;
-        }
-        let mut failing = self.findings.iter().filter(|it| it.fails).peekable();
-        if self.errors.is_empty()
-            && failing.peek().is_some()
-            && failing.all(RatedFinding::is_obvious)
-        {
-            document.headline = format!("Only services on one node suffer: {}", document.headline);
+    /// Puts the worst findings before the parts of a signed document.
+    pub(crate) fn with_worst_first(&self, mut document: Document) -> Document {
+        let (items, _) = self.items(WORST_COUNT, true);
+        self.conclude(&mut document, &items);
+        document.parts.splice(..0, self.opening(items));
+        // A requirement is no failed test if its finding is intended.
+        for case in document.cases.iter_mut().filter(|_| self.passes) {
+            case.verdict = case.verdict.min(Rating::Warning);
         }
         document
-            .parts
-            .splice(..0, self.opening(Folding::Least, Vec::new()));
-        document
     }
 
-    /// The same without the other parts, except those of `own`.
+    /// Returns the short form of a signed document. `own` gives the parts of its command that stay, tight ones if asked.
     pub(crate) fn folded(
         &self,
-        document: Document,
-        own: &dyn Fn(Folding) -> Vec<DocumentPart>,
+        mut document: Document,
+        own: &dyn Fn(bool) -> Vec<DocumentPart>,
     ) -> Document {
-        let mut document = self.with_news_first(document);
-        // A gate needs the ID of each finding.
-        if self.is_gated {
-            return document;
-        }
-        for folding in [
-            Folding::Least,
-            Folding::Assumptions,
-            Folding::Parts,
-            Folding::Most,
+        let headline = (document.headline.clone(), document.verdict);
+        for (count, is_tight) in [
+            (WORST_COUNT, false),
+            (WORST_COUNT, true),
+            (2, true),
+            (1, true),
         ] {
-            document.parts = self.opening(folding, self.other_news());
-            document.parts.extend(own(folding));
+            let (items, hidden_count) = self.items(count, false);
+            let code = items
+                .iter()
+                .flat_map(|it| &it.details)
+                .filter_map(|it| code_of(it));
+            let allowed = LINE_COUNT_MAX + code.flat_map(str::lines).count();
+            (document.headline, document.verdict) = headline.clone();
+            self.conclude(&mut document, &items);
+            document.parts = self.opening(items);
+            document.parts.extend(own(is_tight));
             document
                 .parts
-                .push(DocumentPart::List(self.doubts(folding)));
-            if text(&document, WIDTH).lines().count() <= LINE_COUNT_MAX {
+                .push(DocumentPart::List(self.notes(hidden_count)));
+            if text(&document, WIDTH).lines().count() <= allowed {
                 break;
             }
         }
         document
     }
 
-    /// The cluster, what keeps the question from being answered, the worst findings and the obvious ones.
-    fn opening(&self, folding: Folding, more: Vec<ListItem>) -> Vec<DocumentPart> {
+    /// Writes the last line. A search counts the items that are shown; another command keeps its answer.
+    fn conclude(&self, document: &mut Document, items: &[ListItem]) {
+        let count = |rating| items.iter().filter(|it| it.verdict == Some(rating)).count();
+        let (failing, warnings) = (count(Rating::Bad), count(Rating::Warning));
+        match self.certainty {
+            Some(certainty)
+                if certainty.kind != CertaintyKind::NotDecided
+                    && (failing > 0 || !self.findings.is_empty()) =>
+            {
+                let start = match failing {
+                    0 => "The check passes".to_owned(),
+                    1 => "1 finding fails the check".to_owned(),
+                    _ => format!("{failing} findings fail the check"),
+                };
+                let with = match (failing, warnings) {
+                    (_, 0) => String::new(),
+                    (0, _) => format!(" with {}", counted(warnings, "warning")),
+                    (_, 1) => ", and 1 is a warning".to_owned(),
+                    _ => format!(", and {warnings} are warnings"),
+                };
+                document.headline = format!("{start}{with}. It was tested {certainty}.");
+                if warnings > 0 {
+                    document.verdict = document.verdict.max(Rating::Warning);
+                }
+            }
+            _ if let Some(worst) = self.grave_finding(document.verdict) => {
+                if !document.headline.contains(&worst.text) {
+                    document.headline = format!(
+                        "{}. But {}.",
+                        document.headline.trim_end_matches('.'),
+                        worst.text
+                    );
+                }
+                document.verdict = Rating::Warning;
+            }
+            _ => {}
+        }
+    }
+
+    /// Returns a finding beside which an answer with a rating would mislead.
+    fn grave_finding(&self, rating: Rating) -> Option<&RatedFinding> {
+        use FindingKind as Kind;
+        self.ranked()
+            .iter()
+            .map(|it| it[0])
+            .find(|it| match it.kind {
+                Kind::Exits | Kind::SharedData | Kind::NoNode | Kind::LargeMachine => {
+                    rating != Rating::Bad
+                }
+                Kind::Requests | Kind::Route | Kind::TwoWriters => rating == Rating::Good,
+                _ => rating == Rating::Good && it.severity >= FindingSeverity::High && !it.is_old(),
+            })
+    }
+
+    fn opening(&self, items: Vec<ListItem>) -> Vec<DocumentPart> {
         let cluster = self
             .assumed
             .iter()
             .filter(|it| it.is(AssumptionKind::Cluster))
             .flat_map(|it| &it.subjects);
-        let mut parts: Vec<_> = cluster
-            .map(|it| DocumentPart::Paragraph(format!("Made-up cluster: {it}.")))
-            .collect();
+        let cluster =
+            cluster.map(|it| DocumentPart::Paragraph(format!("Generated cluster: {it}.")));
+        cluster
+            .chain((!items.is_empty()).then_some(DocumentPart::List(items)))
+            .collect()
+    }
+
+    /// Returns the errors and the findings, of which the first few are explained. Also counts the minor findings that are
+    /// left out unless `shows_all`.
+    fn items(&self, explained_count: usize, shows_all: bool) -> (Vec<ListItem>, usize) {
         let errors = self.errors.iter().chain(&self.not_simulated);
         let mut items: Vec<ListItem> = errors.map(|it| ListItem::judged(Rating::Bad, it)).collect();
-        if folding >= Folding::Parts && items.len() > 2 {
-            let more = items.drain(1..).count();
-            items[0].details.push(format!("and {more} more errors"));
+        let mut hidden_count = 0;
+        for (index, group) in self.ranked().iter().enumerate() {
+            let first = group[0];
+            let is_explained = shows_all || index < explained_count && first.is_notable();
+            if is_explained
+                || first.fails
+                || first.is_notable() && first.severity > FindingSeverity::Low
+            {
+                let mut item = item_of(group, is_explained);
+                item.details.extend(self.entry_lines(group));
+                items.push(item);
+            } else {
+                hidden_count += 1;
+            }
         }
         items.extend(
-            self.worst_and_rest()
-                .0
-                .iter()
-                .map(|it| worst_item(it, folding)),
+            [true, false]
+                .into_iter()
+                .filter_map(|fails| self.single_points(fails)),
         );
+        let stale = self.stale.iter().map(|id| {
+            format!("The accepted entry {id} is stale. Remove it if its finding is fixed.")
+        });
+        items.extend(stale.map(|it| ListItem::judged(Rating::Warning, it)));
+        (items, hidden_count)
+    }
+
+    /// Returns what the owner of a gate needs to know of some findings: their IDs, and entries that have expired.
+    fn entry_lines(&self, findings: &[&RatedFinding]) -> Vec<String> {
+        let failing = findings
+            .iter()
+            .filter(|it| self.is_gated && (it.fails || it.acceptance.is_some()));
+        let line = |it: &&RatedFinding| {
+            let expiry = it.acceptance.as_ref().map(|it| format!(", {}", it.line()));
+            format!(
+                "ID: {} ({}){}",
+                it.id,
+                it.severity,
+                expiry.unwrap_or_default()
+            )
+        };
+        failing.map(line).collect()
+    }
+
+    /// Returns one item for all that follows from having one replica or one node, of the services that fail or of the others.
+    fn single_points(&self, fails: bool) -> Option<ListItem> {
         let obvious = || {
             self.findings
                 .iter()
                 .filter(|it| it.accepted.is_none() && it.is_obvious())
         };
-        let services: FlatSet<&String> = obvious()
-            .filter_map(|it| it.review.as_ref()?.service.as_ref())
+        let failing: FlatSet<_> = obvious()
+            .filter(|it| it.fails)
+            .map(RatedFinding::service)
             .collect();
-        if !services.is_empty() {
-            let twice = if obvious()
-                .any(|it| matches!(it.kind, FindingKind::RunsTwice | FindingKind::TwoWriters))
-            {
-                ", or twice if it is cut off"
-            } else {
-                ""
-            };
-            let names: Vec<&String> = services.into_iter().collect();
-            items.push(ListItem::new(format!(
-                "On one node, so down while that is away{twice}: {}",
-                listed(&names)
-            )));
-        }
-        items.extend(more);
-        parts.extend((!items.is_empty()).then_some(DocumentPart::List(items)));
-        parts
-    }
-
-    /// The findings after the worst: a line for some, and the kinds of the others.
-    fn other_news(&self) -> Vec<ListItem> {
-        let (told, folded): (Vec<_>, Vec<_>) = self
-            .worst_and_rest()
-            .1
-            .into_iter()
-            .partition(|it| it[0].kind.is_remark());
-        let mut items: Vec<ListItem> = told
-            .iter()
-            .map(|it| {
-                ListItem::new(match it.len() - 1 {
-                    0 => it[0].text.clone(),
-                    more => format!("{} (and {more} more)", it[0].text),
-                })
-            })
+        let all: Vec<&RatedFinding> = obvious()
+            .filter(|it| failing.contains(&it.service()) == fails)
             .collect();
-        let kinds: Vec<String> = folded
-            .iter()
-            .map(|it| format!("{} ({})", it[0].kind.as_str(), it.len()))
-            .collect();
-        items.extend(
-            (!kinds.is_empty())
-                .then(|| ListItem::new(format!("More findings: {}", kinds.join(", ")))),
-        );
-        items
-    }
-
-    /// What is not known or assumed, and how to see all.
-    fn doubts(&self, folding: Folding) -> Vec<ListItem> {
-        let mut lines = Vec::from_iter(self.snapshot.map(|it| format!("{it}.")));
-        let count = if folding < Folding::Parts {
-            WORST_COUNT
-        } else {
-            1
+        let services = |kinds: &[FindingKind]| {
+            let names: FlatSet<&str> = all
+                .iter()
+                .filter(|it| kinds.contains(&it.kind))
+                .filter_map(|it| it.service())
+                .collect();
+            (names.len(), named(&names.into_iter().collect::<Vec<_>>()))
         };
-        lines.extend(
-            self.cut_short
-                .iter()
-                .take(count)
-                .map(|it| format!("Not known: {it}")),
-        );
-        if let (Some(last), more @ 1..) =
-            (lines.last_mut(), self.cut_short.len().saturating_sub(count))
-        {
-            *last = format!("{last} (and {more} more)");
-        }
-        lines.extend(
-            self.races
-                .iter()
-                .take(count)
-                .map(|it| format!("Decided by a race: {it}")),
-        );
-        let mut folded = Vec::new();
-        for one in self
-            .assumed
-            .iter()
-            .filter(|it| !it.is(AssumptionKind::Cluster))
-        {
-            if NEVER_FOLDED.iter().any(|&it| one.is(it)) {
-                lines.push(format!("Assumed: {}", with_all_names(one)));
-            } else if folding == Folding::Least
-                && !self
-                    .findings
-                    .iter()
-                    .any(|it| one.subjects == [it.text.as_str()])
-            {
-                lines.push(format!("Assumed: {one}"));
-            } else {
-                folded.push(one.kind.as_str());
+        let (count, names) = services(FindingKind::ALL);
+        let mut text = match count {
+            0 => return None,
+            1 => format!("{names} is a single point of failure. It is down when its node fails."),
+            _ => format!("{names} are single points of failure. Each is down when its node fails."),
+        };
+        for (kind, start, end) in [
+            (FindingKind::UpdateGap, "Each update of", "drops requests."),
+            (
+                FindingKind::RunsTwice,
+                "If a node is cut off,",
+                "can run twice.",
+            ),
+            (
+                FindingKind::TwoWriters,
+                "When a node comes back, the old and the new task of",
+                "can write to the same volume.",
+            ),
+        ] {
+            if let (1.., names) = services(&[kind]) {
+                text = format!("{text} {start} {names} {end}");
             }
         }
+        Some(
+            ListItem::judged(if fails { Rating::Bad } else { Rating::Warning }, text)
+                .with(self.entry_lines(&all)),
+        )
+    }
+
+    /// Returns what is not known, the unusual assumptions, and one line for all that is folded.
+    fn notes(&self, hidden_count: usize) -> Vec<ListItem> {
+        let mut lines = Vec::from_iter(self.snapshot.map(|it| format!("{it}.")));
+        // The last line says that a search is a sample.
+        let sample = self.certainty.and_then(Certainty::unknown);
+        let mut unknown = self
+            .cut_short
+            .iter()
+            .filter(|it| Some(it.as_str()) != sample);
+        let told_count = if self.is_aborted { usize::MAX } else { 2 };
+        lines.extend(
+            unknown
+                .by_ref()
+                .take(told_count)
+                .map(|it| format!("Not known: {it}")),
+        );
+        lines.extend(
+            self.races
+                .first()
+                .map(|it| format!("Decided by a race: {it}")),
+        );
+        let assumed = self
+            .assumed
+            .iter()
+            .filter(|it| !it.is(AssumptionKind::Cluster));
+        let (told, routine): (Vec<_>, Vec<_>) =
+            assumed.partition(|one| NEVER_FOLDED.iter().any(|&it| one.is(it)));
+        lines.extend(
+            told.iter()
+                .map(|it| format!("Assumed: {}", with_all_names(it))),
+        );
+        let accepted: FlatSet<_> = self
+            .findings
+            .iter()
+            .filter(|it| it.accepted.is_some())
+            .map(RatedFinding::weakness)
+            .collect();
+        let folded = [
+            (hidden_count, "minor finding"),
+            (accepted.len(), "accepted finding"),
+            (routine.len(), "routine assumption"),
+            (
+                unknown.count() + self.unfollowed.len() + self.races.len().saturating_sub(1),
+                "open question",
+            ),
+            (self.engine_bugs.len(), "known engine bug"),
+        ];
+        let folded: Vec<String> = folded
+            .iter()
+            .filter(|(count, _)| *count > 0)
+            .map(|(count, what)| counted(*count, what))
+            .collect();
         lines.push(match folded.len() {
             0 => "`--all` shows the whole report.".to_owned(),
-            _ => format!(
-                "`--all` shows the whole report, and what is assumed: {}.",
-                folded.join(", ")
-            ),
+            _ => format!("`--all` shows the whole report, with {}.", named(&folded)),
         });
         lines.into_iter().map(ListItem::new).collect()
     }
 }
 
 impl RatedFinding {
-    /// Its text after its line in a stack file, if it has one.
+    /// Returns its text after its line in a stack file, if it has one.
     pub(crate) fn placed_text(&self) -> String {
-        match self
+        let place = self
             .review
             .as_ref()
-            .and_then(|it| it.file.as_ref().zip(it.line))
-        {
-            Some((file, line)) => format!("{file}:{line}: {}", self.text),
-            None => self.text.clone(),
+            .and_then(|it| it.file.as_ref().zip(it.line));
+        place
+            .map(|(file, line)| format!("{file}:{line}: "))
+            .unwrap_or_default()
+            + &self.text
+    }
+}
+
+fn counted(count: usize, what: &str) -> String {
+    format!("{count} {what}{}", if count == 1 { "" } else { "s" })
+}
+
+/// Returns `a, b and c`, or the first of many names and the number of the others.
+fn named(names: &[impl AsRef<str>]) -> String {
+    let names: Vec<&str> = names.iter().map(AsRef::as_ref).collect();
+    match names.len() {
+        0 | 1 => names.concat(),
+        count @ ..=NAME_COUNT_MAX => {
+            format!("{} and {}", names[..count - 1].join(", "), names[count - 1])
         }
+        count => format!(
+            "{} and {} more",
+            names[..NAME_COUNT_MAX].join(", "),
+            count - NAME_COUNT_MAX
+        ),
     }
 }
 
@@ -366,63 +352,48 @@ fn with_all_names(one: &Assumption) -> String {
     format!("{}: {}{more} → {}", one.what, names.join(", "), one.remedy)
 }
 
-/// The worst finding of a kind with its place and its change, and the subjects of the others.
-fn worst_item(group: &[&RatedFinding], folding: Folding) -> ListItem {
+/// Returns the worst finding of a kind, with the subjects of the others.
+fn item_of(group: &[&RatedFinding], is_explained: bool) -> ListItem {
     let (one, review) = (
         group[0],
         group[0].review.as_deref().cloned().unwrap_or_default(),
     );
     let note = match review.odds {
-        Some(odds) => format!(" ({odds})"),
-        None if review.is_old => " (as before)".to_owned(),
+        Some(_) if is_explained && !review.steps.is_empty() => String::new(),
+        Some(odds) if odds.broken == 0 => {
+            format!(" That is rare: none of {} random runs had it.", odds.runs)
+        }
+        Some(odds) => format!(" That happened {odds}."),
+        None if review.is_old => " The cluster has this already.".to_owned(),
         None => String::new(),
     };
-    // A chain without waits would only repeat the failure or the change that the finding names.
-    let has_waits = one.cause.as_ref().is_some_and(|it| !it.parts.is_empty());
-    let mut lines = if has_waits && folding < Folding::Parts {
-        one.cause_lines()
-    } else {
-        Vec::new()
-    };
-    match (&review.change, &one.remedy) {
-        (Some(change), _) => {
-            lines.push(
-                match change.stack_line.as_ref().or(change.command.as_ref()) {
-                    Some(keys)
-                        if review
-                            .service
-                            .as_ref()
-                            .is_some_and(|it| change.what.contains(it))
-                            && change.stack_line.is_some() =>
-                    {
-                        format!("→ tested: `{keys}`")
-                    }
-                    Some(keys) => format!("→ tested: {}: `{keys}`", change.what),
-                    None => format!("→ tested: {}", change.what),
-                },
-            );
-            lines.extend(
-                (!change.costs.is_empty() && folding < Folding::Most)
-                    .then(|| format!("it costs: {}", change.costs.join("; "))),
-            );
-            lines.extend(
-                change
-                    .assumes
-                    .iter()
-                    .map(|it| format!("it assumes that {it}")),
-            );
-        }
-        (None, Some(remedy)) => lines.push(format!("→ not tested: {remedy}")),
-        (None, None) if review.rejected.is_empty() => {}
-        (None, None) => lines.push(format!(
-            "→ tested, and no cure: {}",
-            review.rejected.join("; ")
-        )),
-    }
     let others: Vec<&str> = group[1..]
         .iter()
         .map(|it| it.subject.name.as_str())
         .collect();
-    lines.extend((!others.is_empty()).then(|| format!("likewise: {}", listed(&others))));
-    ListItem::judged(one.rating(), format!("{}{note}", one.placed_text())).with(lines)
+    let others =
+        (!others.is_empty()).then(|| format!(" The same was found for {}.", listed(&others)));
+    let item = ListItem::judged(
+        one.rating(),
+        format!("{}.{note}{}", one.placed_text(), others.unwrap_or_default()),
+    );
+    if !is_explained {
+        return item.with(
+            review
+                .change
+                .map(|_| "→ `--all` shows a tested fix.".to_owned()),
+        );
+    }
+    let mut lines = review.steps;
+    // A chain without waits would only repeat the failure or the change that the finding names.
+    if lines.is_empty() && one.cause.as_ref().is_some_and(|it| !it.parts.is_empty()) {
+        lines = one.cause_lines();
+    }
+    lines.extend(trial_lines(review.change.as_ref(), &review.rejected, &[]));
+    lines.extend(
+        one.fitting_remedy()
+            .filter(|_| review.change.is_none())
+            .map(|it| format!("→ Not tested: {it}.")),
+    );
+    item.with(lines)
 }

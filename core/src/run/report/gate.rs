@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use super::accepted::AcceptedFindings;
 use super::document::{Document, DocumentPart, ListItem, Rating, TestCase};
-use super::finding::{Acceptance, FindingSeverity, RatedFinding};
+use super::finding::{Acceptance, FindingKind, FindingSeverity, RatedFinding};
 use super::verdict::Verdict;
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 
@@ -43,10 +43,13 @@ impl Verdict {
             .order_by_key(|it| std::cmp::Reverse(it.severity));
     }
 
-    /// Adds findings to those of its question.
+    /// Adds findings to those of its question, except those whose ID it has.
     pub(crate) fn add_findings(&mut self, findings: Vec<RatedFinding>) {
         for mut finding in findings {
             finding.id.insert_str(0, &self.question);
+            if self.findings.iter().any(|it| it.id == finding.id) {
+                continue;
+            }
             let place = self
                 .findings
                 .partition_point(|it| it.severity >= finding.severity);
@@ -66,12 +69,36 @@ impl Verdict {
                 && !finding.kind.is_remark()
                 && fail_on.map_or(finding.fails, |least| finding.severity >= least);
         }
+        self.accept_dropped_requests();
         self.stale = accepted.stale(&self.question, &self.findings);
         self.is_gated = true;
         self.count_findings();
     }
 
-    fn count_findings(&mut self) {
+    /// Whoever accepts the outage of a service accepts the requests that fail meanwhile.
+    fn accept_dropped_requests(&mut self) {
+        let outages = self.findings.iter().filter(|it| {
+            it.kind == FindingKind::Outage && it.lasting_ns > 0 && it.accepted.is_some()
+        });
+        let outages: Vec<RatedFinding> = outages.cloned().collect();
+        for requests in self
+            .findings
+            .iter_mut()
+            .filter(|it| it.kind == FindingKind::Requests && it.accepted.is_none())
+        {
+            if let Some(outage) = outages
+                .iter()
+                .find(|it| requests.service() == Some(&it.subject.name))
+            {
+                requests.accepted.clone_from(&outage.accepted);
+                requests.acceptance.clone_from(&outage.acceptance);
+                requests.fails = false;
+            }
+        }
+    }
+
+    /// Decides again whether it passes, after a change of its findings.
+    pub(crate) fn count_findings(&mut self) {
         let failing = self.findings.iter().filter(|it| it.fails);
         let mut seen = FlatSet::new();
         let texts = failing.map(|it| &it.text).filter(|it| seen.insert(*it));
@@ -204,7 +231,7 @@ impl Verdict {
 
 impl Acceptance {
     /// `owner: ops, ticket: OPS-12, expires: 2027-03-01`
-    fn line(&self) -> String {
+    pub(super) fn line(&self) -> String {
         let terms = [
             ("owner", &self.owner),
             ("ticket", &self.ticket),
@@ -240,7 +267,9 @@ impl RatedFinding {
 
     /// The finding and its remedy in a list.
     pub(super) fn item(&self) -> ListItem {
-        let remedy = self.fitting_remedy().map(|it| format!("→ {it}"));
+        let remedy = self
+            .fitting_remedy()
+            .map(|it| format!("→ Not tested: {it}."));
         ListItem::judged(self.rating(), &self.text)
             .with(self.cause_lines().into_iter().chain(remedy))
     }

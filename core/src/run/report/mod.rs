@@ -7,7 +7,7 @@
 //!
 //! `uptime` says when services were available, `availability` how many tasks Docker counted, and `cause` why.
 //!
-//! `variants` puts the outcomes of several runs side by side, and `brief` puts the news about stack files first.
+//! `variants` puts the outcomes of several runs side by side, and `brief` is the short report, in the order of `ranking`.
 //!
 //! `timeline` is for people, `json` for programs; `stalls` has what waits for ever, and `life` and `why` explain one task.
 //! `document` has a result as headings, tables and charts, and
@@ -38,6 +38,7 @@ pub mod picture;
 pub(crate) mod pitfalls;
 pub mod problems;
 mod races;
+mod ranking;
 pub mod reasons;
 pub mod requests;
 pub mod rooms;

@@ -124,8 +124,9 @@ pub struct Assumption {
 impl std::fmt::Display for Assumption {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         // The user has to set each variable, and to hear of each file that is left out.
-        let is_of_files =
-            self.is(AssumptionKind::OtherFiles) || self.is(AssumptionKind::Unsearched);
+        let is_of_files = self.is(AssumptionKind::OtherFiles)
+            || self.is(AssumptionKind::ComposeFiles)
+            || self.is(AssumptionKind::Unsearched);
         let count = if self.is_of_variables() || is_of_files {
             usize::MAX
         } else {

@@ -303,10 +303,10 @@ impl Simulation {
         fork
     }
 
-    /// A fork in which each spec of a service that is sent from now on has a change. It must not seek.
-    pub(crate) fn with_edit(&self, service: &str, edit: &SpecEdit) -> Self {
+    /// A fork in which the specs that are sent from now on have some changes. It must not seek.
+    pub(crate) fn with_edits(&self, edits: &[(String, SpecEdit)]) -> Self {
         let mut fork = self.fork();
-        fork.history.world_mut().swarm.kernel.edits = [(service.to_owned(), edit.clone())].into();
+        fork.history.world_mut().swarm.kernel.edits = edits.into();
         fork
     }
 

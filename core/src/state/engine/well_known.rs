@@ -96,7 +96,8 @@ pub(crate) struct WellKnownImage {
     tools: &'static str,
     executes_options: bool,
     moved: Option<&'static MovedData>,
-    needs: &'static [String],
+    /// The variables of which one has to be set.
+    pub(crate) needs: &'static [String],
     /// How its containers typically behave, with and without the variable that it needs.
     running: Option<Image>,
     refusing: Image,

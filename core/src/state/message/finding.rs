@@ -66,12 +66,49 @@ messages! {
     services_share_data(service: &str, other: &str, #[quoted] storage: &str) = "the databases {service} and {other} can both write to {storage}";
     /// Restarts are counted for ever.
     no_window(service: &str, attempts: u64) =
-        "{service}: `max_attempts` has no `window`, so a task gets {attempts} {attempts?restart|restarts} in all";
+        "`max_attempts` of {service} has no `window`, so a task gets {attempts} {attempts?restart|restarts} in all and then stays down";
     /// The tasks of a node may use more than it has.
     overcommitted(node: &str, limits: &str, memory: &str) = "the memory limits on {node} add up to {limits}, and it has {memory}";
     /// The scheduler knows nothing of what tasks need.
     nothing_reserved() = "nothing is reserved, so the scheduler puts any number of tasks on a node";
+    /// A subject, and the rest of its sentence.
+    sentence(subject: &str, what: Message) = "{subject} {what}";
+    /// A sentence about a part of a service.
+    within(subject: &str, what: Message) = "in {subject}, {what}";
+    /// A database may move away from a path of its host.
+    host_data(service: &str, #[quoted] path: &str) =
+        "{service} keeps its data in {path} on the host, and may move to another node. Unless all nodes share that path, it is \
+         rejected there or starts without its data";
+    /// A global service has no node.
+    no_node(service: &str, #[quoted] constraints: &str) =
+        "{service} has no task, because no active node meets its constraints ({constraints})";
+    /// An unhealthy task completes.
+    ends_if_unhealthy(service: &str) =
+        "{service} can lose a task for good once that is unhealthy. Docker then stops the container, most servers exit with 0, and \
+         `condition: on-failure` does not replace such a task";
+    /// An update of a single replica has a gap.
+    update_gap(service: &str) =
+        "each update of {service} drops requests, because its only task stops before the new one starts";
+    /// Few machines have what a task reserves.
+    large_machine(service: &str, amount: &str) =
+        "{service} needs an unusually large machine, because each of its tasks reserves {amount}";
 
+    /// What helps against tasks that are not replaced.
+    restart_always() = "use the restart condition `any`, unless the task is meant to end";
+    /// What helps against the gap of an update.
+    start_first() = "update it with `order: start-first`, if two of its tasks may run at once";
+    /// What helps against constraints that no node meets.
+    compare_constraints() = "compare the constraints with the output of `docker node inspect`";
+    /// What helps against a reservation that is too large.
+    check_reservation() = "check the unit of the reservation, or name your cluster with `--against`";
+    /// What helps against a path that a node lacks.
+    create_path() = "create the path on each of these nodes, or put a file that is only read into `configs`";
+    /// What a health check has to test.
+    add_health_check() =
+        "write a health check that fails until the server answers on its own port, with a program that the image has";
+    /// What helps if the shell lacks the value of a variable.
+    export_value(variable: &str) =
+        "export the value of {variable} in the shell that deploys; the file takes it from there";
     /// What helps against a late first health check.
     add_start_period() = "add a `start_period`, in which docker checks every 5s, or shorten the `interval`";
     /// What helps where `depends_on` does not.
@@ -90,7 +127,7 @@ messages! {
     more_managers() = "three managers survive the loss of one, and five that of two; put them into three zones";
     /// What helps against data that is left behind.
     keep_with_data() =
-        "bind the service to the node with its data by a constraint, or use storage that all nodes reach";
+        "label the node that has the data and pin the service to that label, or use storage that all nodes reach";
     /// What helps against two writers.
     one_writer() = "update it with `order: stop-first`, and let the storage lock out a second writer";
     /// What helps against a locked manager.

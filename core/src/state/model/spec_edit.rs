@@ -8,7 +8,7 @@ use super::{
     FailureAction, HealthConfig, RestartCondition, ServiceMode, ServiceSpec, SpecRepair,
     UpdateOrder,
 };
-use crate::base::time::{SECOND, format_duration};
+use crate::base::time::{MINUTE, SECOND, format_duration};
 use crate::shell::quoted;
 
 /// A change to the spec of a service.
@@ -23,7 +23,7 @@ pub(crate) enum SpecEdit {
     PerNode(u64),
     /// Over a label such as `node.labels.zone`.
     Spread(String),
-    /// A further constraint.
+    /// A further constraint, for the node that has the data.
     Constraint(String),
     /// Of updates and rollbacks.
     Order(UpdateOrder),
@@ -31,8 +31,8 @@ pub(crate) enum SpecEdit {
     Parallelism(u64),
     /// A number of replicas, and perhaps a maximum per node.
     Replicas(u64, Option<u64>),
-    HealthCheck,
-    NoHealthCheck,
+    /// A health check with this shell line.
+    HealthCheck(String),
     /// Of the health check, in nanoseconds.
     StartPeriod(u64),
     /// In nanoseconds.
@@ -50,7 +50,8 @@ pub(crate) struct EditForms {
 }
 
 impl SpecEdit {
-    /// A health check that passes as soon as the process listens.
+    /// The health check of a what-if, which passes as soon as the process listens. It is no advice: on a real overlay network,
+    /// docker's DNS server listens in every container.
     pub(crate) const LISTENS: &str = "netstat -ltn | grep LISTEN";
     pub(crate) const LISTENS_RETRIES: u64 = 60;
 
@@ -65,6 +66,15 @@ impl SpecEdit {
             }
             Self::Constraint(it) => !spec.task.placement.constraints.contains(it),
             _ => true,
+        }
+    }
+
+    /// Applies those of some changes to a spec that name its service.
+    pub(crate) fn apply_all(edits: &[(String, Self)], spec: &mut ServiceSpec) {
+        for (service, edit) in edits {
+            if *service == spec.annotations.name && edit.is_for(spec) {
+                edit.apply(spec);
+            }
         }
     }
 
@@ -126,17 +136,11 @@ impl SpecEdit {
                     Arc::make_mut(task).placement.max_replicas = most;
                 }
             }
-            Self::HealthCheck => {
+            Self::HealthCheck(ref line) => {
                 Arc::make_mut(task).container.healthcheck = Some(HealthConfig {
-                    test: vec!["CMD-SHELL".to_owned(), Self::LISTENS.to_owned()],
-                    interval_ns: SECOND,
-                    retries: Self::LISTENS_RETRIES,
-                    ..HealthConfig::default()
-                });
-            }
-            Self::NoHealthCheck => {
-                Arc::make_mut(task).container.healthcheck = Some(HealthConfig {
-                    test: vec!["NONE".to_owned()],
+                    test: vec!["CMD-SHELL".to_owned(), line.clone()],
+                    interval_ns: 5 * SECOND,
+                    start_period_ns: MINUTE,
                     ..HealthConfig::default()
                 });
             }
@@ -186,13 +190,6 @@ impl SpecEdit {
                     deploy("update_config: {failure_action: continue}"),
                 ),
             ),
-            Self::NoHealthCheck => (
-                format!("no health check for {name}"),
-                (
-                    "--no-healthcheck".to_owned(),
-                    "healthcheck: {disable: true}".to_owned(),
-                ),
-            ),
             Self::RestartAlways => (
                 format!("restart {name} whenever it ends"),
                 (
@@ -202,8 +199,8 @@ impl SpecEdit {
             ),
             Self::PerNode(most) => (
                 match most {
-                    0 => format!("any number of {name} per node"),
-                    _ => format!("at most {most} of {name} per node"),
+                    0 => format!("allow any number of tasks of {name} per node"),
+                    _ => format!("limit {name} to {most} per node"),
                 },
                 (
                     format!("--replicas-max-per-node {most}"),
@@ -224,7 +221,7 @@ impl SpecEdit {
                 ),
             ),
             Self::Constraint(constraint) => (
-                format!("bind {name} to {constraint}"),
+                format!("pin {name} to the node that has its data"),
                 (
                     format!("--constraint-add {}", quoted(constraint)),
                     deploy(&format!(
@@ -233,7 +230,10 @@ impl SpecEdit {
                     )),
                 ),
             ),
-            Self::Order(order) => (format!("update {name} {order}"), both("order", order)),
+            Self::Order(order) => (
+                format!("update {name} in the order {order}"),
+                both("order", order),
+            ),
             Self::Parallelism(1) => (
                 format!("update one task of {name} at a time"),
                 both("parallelism", &1),
@@ -243,14 +243,14 @@ impl SpecEdit {
                 both("parallelism", count),
             ),
             Self::Replicas(count, None) => (
-                format!("{count} replicas of {name}"),
+                format!("run {count} replicas of {name}"),
                 (
                     format!("--replicas {count}"),
                     deploy(&format!("replicas: {count}")),
                 ),
             ),
             Self::Replicas(count, Some(most)) => (
-                format!("{count} replicas of {name}, at most {most} per node"),
+                format!("run {count} replicas of {name}, at most {most} per node"),
                 (
                     format!("--replicas {count} --replicas-max-per-node {most}"),
                     deploy(&format!(
@@ -258,25 +258,23 @@ impl SpecEdit {
                     )),
                 ),
             ),
-            Self::HealthCheck => (
-                format!("a health check for {name}"),
+            Self::HealthCheck(line) => (
+                format!("give {name} a health check"),
                 (
                     format!(
-                        "--health-cmd {} --health-interval 1s --health-retries {}",
-                        quoted(Self::LISTENS),
-                        Self::LISTENS_RETRIES
+                        "--health-cmd {} --health-interval 5s --health-start-period 1m",
+                        quoted(line)
                     ),
                     format!(
-                        "healthcheck: {{test: {}, interval: 1s, retries: {}}}",
-                        json!(Self::LISTENS),
-                        Self::LISTENS_RETRIES
+                        "healthcheck: {{test: {}, interval: 5s, start_period: 1m}}",
+                        json!(line)
                     ),
                 ),
             ),
             Self::StartPeriod(period_ns) => {
                 let period = format_duration(*period_ns);
                 (
-                    format!("a start period of {period} for {name}"),
+                    format!("give the health check of {name} a start period of {period}"),
                     (
                         format!("--health-start-period {period}"),
                         format!("healthcheck: {{start_period: {period}}}"),
@@ -364,7 +362,6 @@ mod tests {
             SpecEdit::RestartWindow(30 * SECOND),
             SpecEdit::RollBackOnFailure,
             SpecEdit::ContinueOnFailure,
-            SpecEdit::NoHealthCheck,
             SpecEdit::PerNode(2),
             SpecEdit::Spread("node.labels.zone".to_owned()),
             SpecEdit::Constraint("node.hostname==w1".to_owned()),
@@ -372,10 +369,9 @@ mod tests {
             SpecEdit::Parallelism(2),
             SpecEdit::Replicas(3, None),
             SpecEdit::Replicas(3, Some(1)),
-            SpecEdit::HealthCheck,
+            SpecEdit::HealthCheck("nc -z 127.0.0.1 80".to_owned()),
             SpecEdit::StartPeriod(60 * SECOND),
             SpecEdit::StopGrace(60 * SECOND),
-            SpecEdit::Repair(SpecRepair::Variable("KEY".to_owned())),
             SpecEdit::Repair(SpecRepair::HealthCommand("wget -q $URL".to_owned())),
             SpecEdit::Repair(SpecRepair::FewerReplicas(2)),
             SpecEdit::Repair(SpecRepair::Reserve {

@@ -8,13 +8,10 @@ use crate::base::escape::flag_field;
 use crate::base::mask::ValueMask;
 use crate::shell::quoted;
 
-/// The value of a variable that only the user knows.
-const PLACEHOLDER: &str = "change-me";
-
 /// A correction of the spec of a service.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum SpecRepair {
-    /// Sets the variable with this name.
+    /// Takes the variable with this name from the shell that deploys.
     Variable(String),
     /// Replaces the mount at `old_target`. `written` is the source of the new one in a stack file.
     Remount {
@@ -25,8 +22,12 @@ pub(crate) enum SpecRepair {
     /// The shell line of the health check.
     HealthCommand(String),
     FewerReplicas(u64),
-    /// Drops the first constraint, and keeps the others.
-    WithoutConstraint(String, Vec<String>),
+    /// Replaces or drops a constraint, and keeps the others.
+    Constraint {
+        old: String,
+        new: Option<String>,
+        others: Vec<String>,
+    },
     /// The reservations, in MiB and in thousandths of a CPU.
     Reserve {
         memory_mib: i64,
@@ -45,8 +46,8 @@ impl SpecRepair {
                 written,
             } => vec![old_target, &mut new.source, &mut new.target, written],
             Self::HealthCommand(line) => vec![line],
-            Self::WithoutConstraint(dropped, others) => {
-                others.iter_mut().chain([dropped]).collect()
+            Self::Constraint { old, new, others } => {
+                others.iter_mut().chain(new).chain([old]).collect()
             }
             Self::Variable(_)
             | Self::FewerReplicas(_)
@@ -64,7 +65,7 @@ impl SpecRepair {
                 task.container
                     .env
                     .retain(|it| it.split('=').next() != Some(name));
-                task.container.env.push(format!("{name}={PLACEHOLDER}"));
+                task.container.env.push(format!("{name}=${{{name}}}"));
             }
             Self::Remount {
                 old_target, new, ..
@@ -83,8 +84,11 @@ impl SpecRepair {
                     vec!["CMD-SHELL".to_owned(), line.clone()];
             }
             &Self::FewerReplicas(replicas) => *mode = ServiceMode::Replicated { replicas },
-            Self::WithoutConstraint(dropped, _) => {
-                task.placement.constraints.retain(|it| it != dropped);
+            Self::Constraint { old, new, .. } => {
+                let all = std::mem::take(&mut task.placement.constraints).into_iter();
+                task.placement.constraints = all
+                    .filter_map(|it| if it == *old { new.clone() } else { Some(it) })
+                    .collect();
             }
             Self::Reserve {
                 memory_mib,
@@ -103,9 +107,9 @@ impl SpecRepair {
     pub(super) fn forms(&self, service: &str) -> EditForms {
         let (words, flags, keys) = match self {
             Self::Variable(name) => (
-                format!("set {name} for {service}"),
-                format!("--env-add {name}={PLACEHOLDER}"),
-                format!("environment: {{{name}: {PLACEHOLDER}}}"),
+                format!("export {name} with a password of your own, and pass it to {service}"),
+                format!("--env-add \"{name}=${{{name}}}\""),
+                format!("environment: {{{name}: \"${{{name}}}\"}}"),
             ),
             Self::Remount {
                 old_target,
@@ -144,23 +148,42 @@ impl SpecRepair {
                 format!("--replicas {count}"),
                 format!("deploy: {{replicas: {count}}}"),
             ),
-            Self::WithoutConstraint(dropped, others) => (
-                format!("drop the constraint {dropped} of {service}"),
-                format!("--constraint-rm {}", quoted(dropped)),
-                format!("deploy: {{placement: {{constraints: {}}}}}", json!(others)),
-            ),
+            Self::Constraint { old, new, others } => {
+                let (words, add) = match new {
+                    Some(new) => (
+                        format!("write `{new}` instead of `{old}` for {service}"),
+                        format!(" --constraint-add {}", quoted(new)),
+                    ),
+                    None => (
+                        format!("drop the constraint `{old}` of {service}"),
+                        String::new(),
+                    ),
+                };
+                let all: Vec<&String> = others.iter().chain(new).collect();
+                (
+                    words,
+                    format!("--constraint-rm {}{add}", quoted(old)),
+                    format!("deploy: {{placement: {{constraints: {}}}}}", json!(all)),
+                )
+            }
             Self::Reserve {
                 memory_mib,
                 cpu_milli,
             } => {
                 let cpus = format!("{}.{:03}", cpu_milli / 1_000, cpu_milli % 1_000);
                 let cpus = cpus.trim_end_matches('0').trim_end_matches('.');
-                (
-                    format!("reserve {memory_mib}M and {cpus} CPUs for {service}"),
-                    format!("--reserve-memory {memory_mib}M --reserve-cpu {cpus}"),
-                    format!(
-                        "deploy: {{resources: {{reservations: {{memory: {memory_mib}M, cpus: \"{cpus}\"}}}}}}"
+                let (amount, keys) = match (memory_mib, cpu_milli) {
+                    (_, 0) => (format!("{memory_mib}M"), format!("memory: {memory_mib}M")),
+                    (0, _) => (format!("{cpus} CPUs"), format!("cpus: \"{cpus}\"")),
+                    _ => (
+                        format!("{memory_mib}M and {cpus} CPUs"),
+                        format!("memory: {memory_mib}M, cpus: \"{cpus}\""),
                     ),
+                };
+                (
+                    format!("reserve {amount} for {service}"),
+                    format!("--reserve-memory {memory_mib}M --reserve-cpu {cpus}"),
+                    format!("deploy: {{resources: {{reservations: {{{keys}}}}}}}"),
                 )
             }
             Self::RestartOnFailure => (
@@ -181,15 +204,13 @@ impl SpecRepair {
             } if *old_target != new.target => {
                 format!("{} has no data of an earlier version", new.source)
             }
-            Self::Remount { new, .. } if new.kind == MountType::Bind => {
-                format!("{} exists on the node", new.source)
-            }
-            Self::Remount { new, written, .. } if *written == new.source => {
-                format!("the file's `volumes` have `{written}: {{name: {written}}}`")
-            }
-            Self::Remount { written, .. } => format!("the file's `volumes` have `{written}`"),
+            Self::Remount { new, .. } => format!(
+                "{} has the data that {service} is to start with",
+                new.source
+            ),
             Self::FewerReplicas(_) => format!("{service} bears its load with fewer tasks"),
-            Self::WithoutConstraint(dropped, _) => format!("{service} works without {dropped}"),
+            Self::Constraint { new: Some(_), .. } => "the constraint was mistyped".to_owned(),
+            Self::Constraint { old, .. } => format!("{service} works without `{old}`"),
             Self::Reserve { .. } => format!("{service} needs no more than that"),
             Self::RestartOnFailure => format!("{service} is meant to end"),
         })

@@ -2,19 +2,15 @@
 
 use serde::Serialize;
 
-use super::cases::CaseList;
 use super::causes::groups;
-use super::check::{Check, CheckPlayer, DrawTally, Search};
-use super::fault::Mishap;
+use super::check::{Check, CheckPlayer};
 use super::findings::Findings;
-use super::requirement::Requirement;
-use super::sequences::changes::{RemedyChange, RemedyNeed};
-use super::sequences::trial::{self, TrialCluster, TrialResult};
+use super::remedies::SearchedCluster;
 use super::sequences::{Advice, GoOn};
-use crate::base::collections::StableSort as _;
-use crate::run::report::verdict::Certainty;
+use crate::run::report::finding::{FindingKind, RatedFinding, trial_lines};
+use crate::run::report::verdict::{Certainty, Verdict};
 use crate::run::scenario::ParsedScenario;
-use crate::run::simulation::RunOptions;
+use crate::tools::remedy::{RemedyInput, RemedyNeed, ScenarioInput, TrialFailure, Trials};
 
 /// Remedies are tested for this many of the worst findings.
 const FINDING_COUNT_MAX: usize = 3;
@@ -26,7 +22,7 @@ const FINDING_COUNT_MAX: usize = 3;
 pub struct CheckRemedy {
     /// The index of the requirement.
     pub promise: usize,
-    /// The smallest change that removes the finding and adds none.
+    /// The smallest change that removes the finding.
     pub found: Option<Advice>,
     /// For which choices it does.
     pub certainty: Option<Certainty>,
@@ -38,194 +34,145 @@ pub struct CheckRemedy {
 
 impl CheckRemedy {
     pub(super) fn lines(&self) -> Vec<String> {
-        let found = self
-            .found
-            .clone()
-            .zip(self.certainty.map(|it| it.to_string()));
-        trial::lines(found, &self.rejected, &self.untried)
+        trial_lines(self.found.as_ref(), &self.rejected, &self.untried)
     }
 }
 
 impl Findings {
-    /// Tests changes against the worst findings, and puts them into [`Self::remedies`]. Each finding gets as many runs as the
-    /// check may have.
+    /// Tests changes against the worst findings, and puts them into [`Self::remedies`]. A change is tested by the whole
+    /// check, with the same options.
     pub fn try_remedies(&mut self, go_on: GoOn<'_>) {
-        let mut worst: Vec<usize> = Vec::new();
-        let news = self
-            .verdict
-            .is_reviewed()
-            .then(|| self.verdict.worst_news());
-        let is_shown = |promise: &Requirement| {
-            news.as_ref()
-                .is_none_or(|all| all.iter().any(|it| promise.is_violated_by(it)))
-        };
-        for effect in groups(self)
+        let mut worst: Vec<RatedFinding> = Vec::new();
+        for effect in groups(self).iter().flat_map(|it| &it.effects) {
+            let finding = self
+                .verdict
+                .findings
+                .iter()
+                .find(|it| effect.promise.is_violated_by(it));
+            worst.extend(
+                finding
+                    .filter(|it| worst.len() < FINDING_COUNT_MAX && !worst.contains(it))
+                    .cloned(),
+            );
+        }
+        for finding in &worst {
+            self.note_trials(finding, self.trials(&ScenarioInput, finding, go_on));
+        }
+    }
+
+    fn violated_by(&self, finding: &RatedFinding) -> Option<usize> {
+        self.promises
             .iter()
-            .flat_map(|it| &it.effects)
-            .filter(|_| self.missing == 0)
-        {
-            let (promise, way) = effect.worst;
-            // What fails in every draw without a failure is a mistake in the scenario, which `run` explains.
-            let is_calm = self.promises[promise].ways[way].mishaps.is_empty()
+            .position(|it| !it.ways.is_empty() && it.promise.is_violated_by(finding))
+    }
+
+    /// Tests changes against a finding of its verdict.
+    pub(crate) fn trials(
+        &self,
+        input: &dyn RemedyInput,
+        finding: &RatedFinding,
+        go_on: GoOn<'_>,
+    ) -> Trials {
+        let Some(cluster) =
+            SearchedCluster::new(input, &self.check.given.0, self.check.options.budget)
+                .filter(|_| self.missing == 0)
+        else {
+            return Trials::default();
+        };
+        let (mut need, index) = (RemedyNeed::of(finding), self.violated_by(finding));
+        if let Some(index) = index {
+            let ways = &self.promises[index].ways;
+            // An expectation that fails in every run without a failure is a mistake in the scenario, which `run` explains.
+            if finding.kind == FindingKind::Expected
+                && ways[0].mishaps.is_empty()
                 && !self
                     .odds
                     .iter()
-                    .any(|it| (it.promise, it.way) == effect.worst);
-            if !is_calm
-                && is_shown(effect.promise)
-                && !worst.contains(&promise)
-                && worst.len() < FINDING_COUNT_MAX
+                    .any(|it| (it.promise, it.way) == (index, 0))
             {
-                worst.push(promise);
+                return Trials::default();
             }
+            need.claim = self.check.promises[index].claim();
+            need.lost = ways
+                .iter()
+                .flat_map(|it| &it.mishaps)
+                .map(|it| it.subject.as_str())
+                .collect();
+            need.has_failure |= !need.lost.is_empty();
         }
-        let ((scenario, search), budget) = (&self.check.given, self.check.options.budget);
-        let cluster =
-            (!worst.is_empty()).then(|| TrialCluster::new(scenario, search.lasting_ns, budget));
-        let Some(cluster) = cluster.flatten() else {
-            return;
-        };
-        let known = std::cell::OnceCell::new();
-        let is_known =
-            |promise: &Requirement| match self.promises.iter().find(|it| it.promise == *promise) {
-                Some(own) => !own.ways.is_empty(),
-                None => {
-                    search.only_expected
-                        && known
-                            .get_or_init(|| self.built_in_violations(go_on))
-                            .contains(promise)
-                }
-            };
-        let remedies = worst
-            .into_iter()
-            .map(|it| self.remedy(&cluster, it, &is_known, go_on));
-        self.remedies = remedies
-            .filter(|it| it.found.is_some() || !it.rejected.is_empty() || !it.untried.is_empty())
-            .collect();
-        for one in &self.remedies {
-            let promise = &self.promises[one.promise].promise;
-            self.verdict.note_trial(
-                &|it| promise.is_violated_by(it),
-                one.found.as_ref(),
-                &one.rejected,
-            );
+        if finding.cause.is_none() {
+            need.has_update = cluster
+                .settled
+                .swarm()
+                .kernel
+                .store
+                .services()
+                .any(|it| it.update_status.is_some());
         }
+        let kept = index.and_then(|it| self.kept(it, 0));
+        cluster.try_changes(&self.verdict, &need, kept.as_ref(), &mut |changed, _| {
+            self.check_again(changed, index, go_on)
+        })
     }
 
-    fn remedy(
-        &self,
-        cluster: &TrialCluster,
-        promise: usize,
-        is_known: &dyn Fn(&Requirement) -> bool,
-        go_on: GoOn<'_>,
-    ) -> CheckRemedy {
-        let (broken, ways) = (&self.check.promises[promise], &self.promises[promise].ways);
-        let mishaps: Vec<&Mishap> = ways.iter().flat_map(|it| &it.mishaps).collect();
-        let need = RemedyNeed {
-            broken,
-            others: Vec::new(),
-            lost: mishaps.iter().map(|it| it.subject.as_str()).collect(),
-            may_repeat: false,
-        };
-        let mut runs_left = self.check.given.1.run_count_max;
-        let trials = cluster.try_changes(&need, &mut |change, changed, risks| {
-            runs_left = runs_left.saturating_sub(cluster.preparation_count());
-            if runs_left < self.check.cases.len() / 2 || !go_on(0, 0) {
-                return TrialResult::Untried;
-            }
-            let Some(check) = self.changed(changed, change, runs_left) else {
-                return TrialResult::Fails;
-            };
-            let mut order = check.play_order();
-            // The failures that were to blame rule most changes out.
-            let is_suspect = |number: usize| {
-                check.cases[number]
-                    .faults
-                    .iter()
-                    .all(|it| mishaps.contains(&&it.mishap))
-            };
-            order.order_by_key(|&it| !is_suspect(it));
-            let (mut player, mut tally) = (CheckPlayer::default(), DrawTally::default());
-            for number in order {
-                let result = player.observe(&check, &check.cases[number]);
-                runs_left =
-                    runs_left.saturating_sub(result.draws.as_ref().map_or(1, |it| it.count));
-                let mut violated = result.broken.iter().map(|it| &check.promises[it.0].promise);
-                let has_bystander = result.draws.as_ref().is_some_and(|it| it.has_bystander);
-                let is_new = |it| !is_known(it) && !risks.include(change, it, has_bystander);
-                if violated.any(|it| *it == broken.promise || is_new(it)) {
-                    return TrialResult::Fails;
-                } else if !go_on(number, check.cases.len()) {
-                    return TrialResult::Untried;
-                }
-                tally.add(&result);
-            }
-            TrialResult::Holds(check.certainty(tally))
-        });
-        let (found, certainty) = trials.found.map(|it| (it.1, it.2)).unzip();
-        CheckRemedy {
-            promise,
-            found,
-            certainty,
-            rejected: trials.rejected,
-            untried: trials.untried,
-        }
-    }
-
-    /// The check of a scenario against all requirements, and nothing else.
-    fn prepared(&self, scenario: &ParsedScenario, run_count_max: usize) -> Option<Check> {
-        let search = Search {
-            only_expected: false,
-            run_count_max,
-            ..self.check.given.1.clone()
-        };
-        let mut check = Check::with_even_shares(
-            scenario,
-            &RunOptions::from(self.check.options.budget),
-            &search,
-            CaseList::Current,
-        )
-        .ok()?;
-        check.calm_findings = None;
-        Some(check)
-    }
-
-    /// The check with a change. None if the change alone is worse, or leaves nothing to require of a service.
-    fn changed(
+    /// Checks another scenario in the same way. It gives up once the requirement with an index is violated.
+    fn check_again(
         &self,
         scenario: &ParsedScenario,
-        change: &RemedyChange,
-        run_count_max: usize,
-    ) -> Option<Check> {
-        let check = self.prepared(scenario, run_count_max)?;
-        let mut kept = self
-            .promises
-            .iter()
-            .map(|it| &it.promise)
-            .filter(|it| !change.makes_void(it));
-        let is_whole = kept.all(|promise| check.promises.iter().any(|it| it.promise == *promise));
-        let is_worse = !self.check.given.1.only_expected
-            && check.failing_problems().count() > self.check.failing_problems().count();
-        (is_whole && !is_worse).then_some(check)
+        index: Option<usize>,
+        go_on: GoOn<'_>,
+    ) -> Result<Verdict, TrialFailure> {
+        let check = Check::prepare(
+            scenario,
+            &self.check.options.budget.into(),
+            &self.check.given.1,
+        )
+        .or(Err(TrialFailure::Rejected))?;
+        let index = index.and_then(|index| {
+            check
+                .promises
+                .iter()
+                .position(|it| it.promise == self.promises[index].promise)
+        });
+        let (mut player, mut results) = (CheckPlayer::default(), vec![None; check.cases.len()]);
+        for number in check.play_order() {
+            let result = player.observe(&check, &check.cases[number]);
+            if result
+                .broken
+                .iter()
+                .any(|(broken, _)| Some(*broken) == index)
+            {
+                return Err(TrialFailure::Rejected);
+            } else if !go_on(number, results.len()) {
+                return Err(TrialFailure::Untried);
+            }
+            results[number] = Some(result);
+        }
+        Ok(check.conclude(results).verdict)
     }
 
-    /// The requirements that the scenario violates as it is, the built-in ones too.
-    fn built_in_violations(&self, go_on: GoOn<'_>) -> Vec<Requirement> {
-        let Some(check) = self.prepared(&self.check.given.0, self.check.given.1.run_count_max)
-        else {
-            return Vec::new();
-        };
-        let (mut player, mut all) = (CheckPlayer::default(), Vec::new());
-        for number in check
-            .play_order()
-            .into_iter()
-            .take_while(|&it| go_on(it, check.cases.len()))
+    /// Puts the changes that were tried against a finding into its verdict and into [`Self::remedies`].
+    pub(crate) fn note_trials(&mut self, finding: &RatedFinding, trials: Trials) {
+        let Trials {
+            found,
+            rejected,
+            untried,
+        } = trials;
+        let found = found.map(|(_, advice)| advice);
+        self.verdict
+            .note_trial(&|it| it.id == finding.id, found.as_ref(), &rejected);
+        if let Some(promise) = self
+            .violated_by(finding)
+            .filter(|_| found.is_some() || !rejected.is_empty() || !untried.is_empty())
         {
-            for (promise, _) in player.play(&check, &check.cases[number]) {
-                let promise = &check.promises[promise].promise;
-                all.extend((!all.contains(promise)).then(|| promise.clone()));
-            }
+            let certainty = found.as_ref().and_then(|it| it.certainty);
+            self.remedies.push(CheckRemedy {
+                promise,
+                found,
+                certainty,
+                rejected,
+                untried,
+            });
         }
-        all
     }
 }

@@ -29,6 +29,7 @@ pub mod findings;
 mod likeness;
 mod listing;
 mod rating;
+mod remedies;
 pub mod requirement;
 pub mod sequences;
 pub mod summary;

@@ -18,7 +18,7 @@ use crate::state::model::{Node, NodeRole, PortConfig, PublishMode, Service, Task
 use crate::state::request_stats::{Counts, Sums};
 use crate::state::store::Store;
 use crate::swarm::Entrance;
-use crate::tools::plan;
+use crate::tools::rehearse::possible_nodes;
 use crate::tools::rehearse::{ClientHabit, open_entrances};
 
 /// Clients send fewer requests if there would be more than about this many in all.
@@ -307,7 +307,7 @@ fn hosts(context: &Context) -> FlatMap<u32, FlatSet<String>> {
             .tasks_of_service(service.id)
             .filter_map(|it| store.node(it.node_id?));
         let mut nodes: FlatSet<String> = present.map(|it| it.hostname().to_owned()).collect();
-        nodes.extend(plan::possible_nodes(context, service));
+        nodes.extend(possible_nodes(context, service));
         for port in ports {
             let known = hosts.entry(port.published_port).or_default();
             known.extend(nodes.iter().cloned());

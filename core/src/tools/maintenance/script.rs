@@ -9,8 +9,8 @@ use crate::shell::quoted;
 use crate::state::model::{Availability, Service, ServiceMode};
 use crate::swarm::local_data::is_local_volume;
 use crate::swarm::{ServiceStatus, Swarm};
-use crate::tools::plan::possible_nodes;
 use crate::tools::rehearse::Unplaced;
+use crate::tools::rehearse::possible_nodes;
 
 const HEAD: &str = r#"#!/bin/sh
 # Drains and reboots the nodes of a swarm one after the other, as `swarmlab maintain` has rehearsed it.

@@ -57,6 +57,18 @@ impl NodeTrait {
         })
     }
 
+    /// Whether a real node can report a value. It gives its architecture as `uname -m` does, so never as `amd64`.
+    fn can_be(&self, value: &str) -> bool {
+        let values = match self {
+            Self::Os => "linux windows",
+            Self::Architecture => {
+                "x86_64 aarch64 armv6l armv7l armv8l i686 loongarch64 ppc64le riscv64 s390x"
+            }
+            _ => return true,
+        };
+        values.split(' ').any(|it| it.eq_ignore_ascii_case(value))
+    }
+
     /// Gives it to a node, and returns the assumption unless the node has had it.
     fn set(&self, node: &mut NodeSetup, value: &str) -> Option<String> {
         let (own, what) = match self {
@@ -123,7 +135,11 @@ impl ServiceWish {
             } else {
                 &mut wish.avoided
             };
-            marks.extend(NodeTrait::of(it.key()).map(|key| (key, it.value().to_owned())));
+            marks.extend(
+                NodeTrait::of(it.key())
+                    .filter(|key| key.can_be(it.value()))
+                    .map(|key| (key, it.value().to_owned())),
+            );
         }
         wish
     }

@@ -2,7 +2,7 @@
 
 use super::belongs;
 use super::changes::ObjectChange;
-use super::risks::{Risk, RiskKind};
+use super::{Risk, RiskKind};
 use crate::base::collections::FlatSet;
 use crate::state::context::{Context, LeftData};
 use crate::state::message::risk as message;

@@ -218,8 +218,7 @@ fn of_risks(plan: &DeploymentPlan) -> impl Iterator<Item = RatedFinding> {
         let service = TaskName::parse(subject).service;
         let is_task = plan.places.contains_key(service) || kind == FindingKind::DataLeftBehind;
         let name = if is_task { service } else { subject };
-        let message = finding::about(subject, risk.message.clone());
-        let mut one = SwarmFinding::new(kind, name, message);
+        let mut one = risk.finding(name);
         // It has no other node for replicas.
         one.remedy.take_if(|_| risk.kind == RiskKind::OneNode);
         if kind == FindingKind::DataLeftBehind && risk.message.arg("target").is_some() {

@@ -31,7 +31,7 @@ mod variables;
 
 use serde::Serialize;
 
-pub use super::rehearse::{SettledCluster, Unplaced};
+pub use super::rehearse::{Risk, RiskKind, SettledCluster, Unplaced};
 pub use assume_nodes::assume_nodes;
 pub(crate) use assume_nodes::{NodeWishes, specs_of};
 pub use changes::{ChangeKind, Field, ObjectChange};
@@ -43,8 +43,6 @@ pub(crate) use names::valid_name;
 pub(crate) use play::plan_in_turn;
 pub(crate) use rehearsal::rehearsal_of;
 
-pub use risks::{Risk, RiskKind};
-pub(crate) use risks::{is_possible_for, possible_nodes};
 pub use session::{likely_stack, plan_in_session};
 pub(crate) use variables::export_line;
 pub use variables::{override_variables, share_variables};

@@ -1,7 +1,7 @@
 //! What docker does to networks without a warning: it keeps existing ones unchanged, and lets services share a name.
 
 use super::belongs;
-use super::risks::{Risk, RiskKind};
+use super::{Risk, RiskKind};
 use crate::docker::compose::{self, StackConfig, StackNetwork};
 use crate::state::context::Context;
 use crate::state::message::risk as message;

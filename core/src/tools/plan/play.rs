@@ -1,8 +1,8 @@
 //! Deploys to a fork of the cluster, and collects what happens.
 
+use super::Risk;
 use super::losses::PlanLosses;
 use super::mask::HiddenValues;
-use super::risks::Risk;
 use super::{
     Deployment, DeploymentPlan, Interruption, PlanEvent, PlanOptions, SCHEMA_VERSION, Shortfall,
     Unplaced, WATCH_NS, changes, data, judge, networks, requests, risks, routes,
@@ -125,7 +125,7 @@ fn play(
         .unwrap_or_default();
     if let Ok(config) = &config {
         risks.extend(networks::kept(&before.store, stack, config));
-        risks.extend(risks::depends_on(before, stack, config));
+        risks.extend(rehearse::depends_on(before, stack, config));
     }
     risks::sort(&mut risks);
     for risk in &mut risks {

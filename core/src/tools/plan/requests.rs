@@ -1,6 +1,6 @@
 //! What a deployment does to requests from outside.
 
-use super::risks::{Risk, RiskKind};
+use super::{Risk, RiskKind};
 use super::{WATCH_NS, belongs};
 use crate::base::collections::FlatSet;
 use crate::base::time::{SECOND, SimTime};

@@ -1,105 +1,175 @@
-//! Tests changes against the worst findings: the question is asked again with each. Searches test those against the effects
-//! of failures themselves, in `explore`.
+//! Asks the question of each command again with a remedy, as the user would after changing the stack files.
 
 use super::StackReview;
-use crate::run::report::finding::{
-    Advice, FindingKind, FindingSeverity, RatedFinding, SwarmObserver,
-};
+use crate::run::report::finding::{Advice, FindingKind, RatedFinding, StackEdit, SwarmObserver};
 use crate::run::report::verdict::Verdict;
 use crate::run::scenario::ParsedScenario;
-use crate::run::simulation::RunOptions;
-use crate::state::model::SpecEdit;
+use crate::run::simulation::{RunOptions, Simulation};
 use crate::swarm::Swarm;
-use crate::tools::explore::sequences::advice_for;
-use crate::tools::maintenance::{Maintenance, MaintenanceOptions, Order, Rehearsal};
+use crate::tools::explore::findings::Findings;
+use crate::tools::explore::sequences::{GoOn, SequenceBatch, SequenceFindings};
+use crate::tools::maintenance::{self, Maintenance, MaintenanceOptions, Order, Rehearsal};
+use crate::tools::remedy::{RemedyChange, RemedyInput, RemedyNeed, TrialCluster, TrialFailure};
 use crate::tools::sizing::{Lose, ResizableCluster, Sizing};
 
-/// Returns the marked verdict with a change of a service, and what else that costs.
-type AskAgain<'a> = &'a dyn Fn(&str, &SpecEdit) -> Option<(Verdict, Option<String>)>;
+impl RemedyInput for StackReview<'_> {
+    fn may_add_nodes(&self) -> bool {
+        self.project.stacks.is_empty()
+    }
+
+    fn allows(&self, change: &RemedyChange) -> bool {
+        match change.service() {
+            Some(service) if self.services.contains_key(service) => change
+                .spec_edits()
+                .iter()
+                .all(|(_, edit)| self.write_edit(service, edit, edit).is_some()),
+            Some(_) => !self.is_of_deployment,
+            None => self.project.stacks.is_empty(),
+        }
+    }
+
+    fn changed(&self, scenario: &ParsedScenario, change: &RemedyChange) -> Option<ParsedScenario> {
+        let mut changed = change.applied_to(scenario)?;
+        if let Some(nodes) = self.project.regenerated(scenario, &changed.edits) {
+            changed.nodes = nodes;
+        }
+        Some(changed)
+    }
+
+    fn complete(&self, verdict: &mut Verdict, scenario: &ParsedScenario, settled: &Simulation) {
+        StackReview::new(self.project, settled.fork()).judge(verdict, scenario);
+    }
+
+    fn stack_edits(&self, change: &RemedyChange, shown: &RemedyChange) -> Vec<StackEdit> {
+        let pairs = change.spec_edits().into_iter().zip(shown.spec_edits());
+        pairs
+            .filter_map(|((service, edit), (_, shown))| self.write_edit(&service, &edit, &shown))
+            .flatten()
+            .collect()
+    }
+}
 
 impl StackReview<'_> {
-    /// Tests changes against the worst findings of the maintenance of a scenario, in the same order of nodes.
+    /// Tests changes against the worst findings of a check.
+    pub fn test_check(&self, findings: &mut Findings, go_on: GoOn<'_>) {
+        for finding in findings.verdict.curable() {
+            findings.note_trials(&finding, findings.trials(self, &finding, go_on));
+        }
+    }
+
+    /// Tests changes against the worst findings of a search for sequences.
+    pub fn test_sequences(
+        &self,
+        batch: &SequenceBatch,
+        findings: &mut SequenceFindings,
+        go_on: GoOn<'_>,
+    ) {
+        for finding in findings.verdict.curable() {
+            findings.note_trials(&finding, batch.trials(self, findings, &finding, go_on));
+        }
+    }
+
+    /// Tests changes against the worst findings of the maintenance of a scenario.
     pub fn test_maintenance(
         &self,
         maintenance: &mut Maintenance,
         scenario: &ParsedScenario,
         options: &RunOptions,
     ) {
-        let nodes: Vec<String> = maintenance.nodes.iter().map(|it| it.node.clone()).collect();
         let question = MaintenanceOptions {
             reboot_ns: maintenance.reboot_ns,
-            order: Order::Given(nodes.clone()),
+            order: match maintenance.order_by {
+                maintenance::OrderBy::Given => {
+                    Order::Given(maintenance.nodes.iter().map(|it| it.node.clone()).collect())
+                }
+                _ => Order::Best,
+            },
         };
-        let order_by = maintenance.order_by;
-        self.test_changes(
+        self.test(
             &mut maintenance.verdict,
-            None,
+            scenario,
             self.simulation.swarm(),
-            &|service, edit| {
-                let changed = with_edit(scenario, service, edit);
-                let mut verdict = Rehearsal::prepare(&changed, options, &question)
-                    .ok()?
-                    .play(order_by, &nodes)
-                    .verdict;
-                self.project
-                    .review(&changed, options)
-                    .ok()?
-                    .judge(&mut verdict, &changed);
-                Some((verdict, None))
+            &mut |change| {
+                let changed = self.changed(scenario, change)?;
+                let rehearsal = Rehearsal::prepare(&changed, options, &question).ok()?;
+                let played = rehearsal
+                    .orders()
+                    .iter()
+                    .map(|(by, nodes)| rehearsal.play(*by, nodes));
+                let (mut best, _) = maintenance::best(played.collect());
+                let review = self.project.review(&changed, options).ok()?;
+                review.judge(&mut best.verdict, &changed);
+                Some((best.verdict, review.simulation))
             },
         );
     }
 
-    /// Tests changes against those of the worst findings of a search that need no failure.
+    /// Tests changes against the worst findings that need no failure, by deploying the stacks again.
     pub fn test_deployment(
         &self,
         verdict: &mut Verdict,
         scenario: &ParsedScenario,
         options: &RunOptions,
     ) {
-        self.test_changes(
-            verdict,
-            Some(&self.at_rest(scenario)),
+        let mut deployed = self.at_rest(scenario);
+        self.test(
+            &mut deployed,
+            scenario,
             self.simulation.swarm(),
-            &|service, edit| {
-                let changed = with_edit(scenario, service, edit);
-                Some((
-                    self.project
-                        .review(&changed, options)
-                        .ok()?
-                        .at_rest(&changed),
-                    None,
-                ))
+            &mut |change| {
+                let changed = self.changed(scenario, change)?;
+                let review = self.project.review(&changed, options).ok()?;
+                Some((review.at_rest(&changed), review.simulation))
             },
         );
+        for (finding, review) in deployed
+            .findings
+            .iter()
+            .filter_map(|it| Some((it, it.review.as_ref()?)))
+        {
+            verdict.note_trial(
+                &|it| it.weakness() == finding.weakness(),
+                review.change.as_ref(),
+                &review.rejected,
+            );
+        }
     }
 
     /// Tests changes against the worst findings of [`super::StackProject::size`].
     pub fn test_size(&self, sizing: &mut Sizing, cluster: &ResizableCluster, lose: &Lose) {
-        let needed = sizing.workers;
-        self.test_changes(
+        let (needed, mut larger) = (sizing.workers, Vec::new());
+        let found = self.test(
             &mut sizing.verdict,
-            None,
+            &cluster.scenario,
             self.simulation.swarm(),
-            &|service, edit| {
-                let (other, _) = self
-                    .project
-                    .size(&cluster.with_edit(service, edit), lose)
-                    .ok()?;
-                let more = other.workers.filter(|_| other.workers > needed);
-                Some((
-                    other.verdict,
-                    more.map(|it| format!("the cluster then needs {it} workers")),
-                ))
+            &mut |change| {
+                let (other, review) = self.project.size(&cluster.changed(change)?, lose).ok()?;
+                larger.extend(
+                    other
+                        .workers
+                        .filter(|_| other.workers > needed)
+                        .map(|it| (change.clone(), it)),
+                );
+                Some((other.verdict, review.simulation))
             },
         );
+        for (id, change) in found {
+            let cost = larger
+                .iter()
+                .find(|(it, _)| *it == change)
+                .map(|(_, count)| format!("the cluster then needs {count} workers"));
+            for advice in sizing
+                .verdict
+                .reviews(&|it| it.id == id)
+                .filter_map(|it| it.change.as_mut())
+            {
+                advice.costs.extend(cost.clone());
+            }
+        }
         // The search for the size has tried this one.
         let grown = needed.map(|count| Advice {
-            what: format!("{count} workers"),
-            command: None,
-            stack_line: None,
-            costs: Vec::new(),
-            assumes: None,
+            what: format!("run {count} workers"),
+            ..Advice::default()
         });
         sizing
             .verdict
@@ -126,63 +196,37 @@ impl StackReview<'_> {
         verdict
     }
 
-    /// `unchanged` is the answer of `ask` without a change, if that is not `verdict`. `before` is the swarm that has the data.
-    pub(super) fn test_changes(
+    /// Tests changes for a command that is no search. `ask` returns its verdict and its cluster with a change. Returns the IDs
+    /// of the findings that have a remedy, each with its change.
+    pub(super) fn test(
         &self,
         verdict: &mut Verdict,
-        unchanged: Option<&Verdict>,
+        scenario: &ParsedScenario,
         before: &Swarm,
-        ask: AskAgain<'_>,
-    ) {
-        let swarm = self.simulation.swarm();
-        let worst = verdict
-            .worst_news()
-            .into_iter()
-            .filter(|it| it.place.is_some() && !it.is_old() && !it.is_minor())
-            .filter(|one| {
-                unchanged
-                    .is_none_or(|it| it.findings.iter().any(|it| it.weakness() == one.weakness()))
-            });
-        for finding in worst.cloned().collect::<Vec<_>>() {
-            let name = finding.review.as_ref().and_then(|it| it.service.as_deref());
-            let Some(service) = name.and_then(|it| swarm.kernel.store.service_by_name(it)) else {
-                continue;
+        ask: &mut dyn FnMut(&RemedyChange) -> Option<(Verdict, Simulation)>,
+    ) -> Vec<(String, RemedyChange)> {
+        let mut found = Vec::new();
+        for finding in verdict.curable() {
+            let cluster = TrialCluster {
+                input: self,
+                scenario,
+                settled: &self.simulation,
+                before,
+                verdict,
             };
-            let (mut change, mut rejected) = (None, Vec::new());
-            for edit in self.edits(finding.kind, service, before) {
-                let answer = ask(service.name(), &edit)
-                    .filter(|it| is_cured(&finding, unchanged.unwrap_or(verdict), &it.0));
-                let mut advice = advice_for(swarm, service.name(), edit);
-                if let Some((_, cost)) = answer {
-                    advice.costs.extend(cost);
-                    change = Some(advice);
-                    break;
-                }
-                rejected.push(advice.what);
-            }
-            verdict.note_trial(&|it| it.id == finding.id, change.as_ref(), &rejected);
+            let need = RemedyNeed {
+                has_failure: !self.is_of_deployment,
+                has_update: self.is_of_deployment,
+                ..RemedyNeed::of(&finding)
+            };
+            let trials = cluster.try_changes(&need, &mut |change, probe| {
+                let (verdict, settled) = ask(change).ok_or(TrialFailure::Rejected)?;
+                probe(&settled).map(|()| verdict)
+            });
+            let (change, advice) = trials.found.unzip();
+            verdict.note_trial(&|it| it.id == finding.id, advice.as_ref(), &trials.rejected);
+            found.extend(change.map(|it| (finding.id, it)));
         }
+        found
     }
-}
-
-fn with_edit(scenario: &ParsedScenario, service: &str, edit: &SpecEdit) -> ParsedScenario {
-    scenario.edited(|it| it.edits.push((service.to_owned(), edit.clone())))
-}
-
-/// Whether a finding is gone, and nothing has come in its place but what one node implies.
-fn is_cured(finding: &RatedFinding, before: &Verdict, after: &Verdict) -> bool {
-    let is_known = |new: &RatedFinding| {
-        before
-            .findings
-            .iter()
-            .any(|it| it.weakness() == new.weakness() && it.severity >= new.severity)
-    };
-    let mut news = after.findings.iter().filter(|it| !it.is_obvious());
-    after.error_count() <= before.error_count()
-        && news.all(|it| {
-            // An image can lack several things, of which one is told at a time.
-            (it.weakness() != finding.weakness()
-                || it.kind == FindingKind::Exits && it.text != finding.text)
-                && (it.severity == FindingSeverity::Low || is_known(it))
-        })
 }

@@ -6,12 +6,14 @@ use crate::base::collections::{FlatMap, FlatSet};
 use crate::base::diagnostic::Diagnostics;
 use crate::base::units::Cpus;
 use crate::docker::cli::print::binary_size;
+use crate::run::report::finding::{FindingKind, SwarmFinding};
 use crate::run::scenario::{NodeSetup, ParsedScenario};
 use crate::run::simulation::BUILT_IN;
 use crate::state::chance::JoinOrder;
-use crate::state::message::listed;
+use crate::state::message::{finding, listed};
 use crate::state::model::{
-    GenericResource, MountType, NodeRole, Plugin, PublishMode, ServiceMode, ServiceSpec,
+    GenericResource, MountType, NodeRole, Plugin, PublishMode, Service, ServiceMode, ServiceSpec,
+    SpecEdit,
 };
 use crate::tools::plan::{self, NodeWishes};
 
@@ -20,33 +22,19 @@ const WORKER_COUNT_MAX: u64 = 100;
 /// Nodes grow up to 256 CPUs and 1 TiB: a larger reservation is a mistake.
 const CPU_MAX_NANO: i64 = 256_000_000_000;
 const MEMORY_MAX_BYTES: i64 = 1 << 40;
+/// Few swarms have a machine with more than this.
+const USUAL_CPU_NANO: i64 = 32_000_000_000;
+const USUAL_MEMORY_BYTES: i64 = 64 << 30;
 
 impl StackProject {
     /// Makes up a cluster that has its files: with so many managers and workers of the default size, or else a sound one.
     pub fn make_up(&mut self, nodes: Option<(u32, u32)>) -> Result<ParsedScenario, Diagnostics> {
-        let plain = |(managers, workers)| {
-            ParsedScenario::parse(&format!(
-                "cluster: {{managers: {managers}, workers: {workers}}}\n"
-            ))
-            .map(|it| it.0)
-        };
         let mut cluster = plain(nodes.unwrap_or((MANAGER_COUNT, 0)))?;
         cluster.join_order = Some(JoinOrder::Unknown);
         self.place_on_new(&mut cluster);
-        let specs: Vec<ServiceSpec> = self
-            .stacks
-            .iter()
-            .flat_map(|it| plan::specs_of(&self.client, &it.stack, &it.files))
-            .collect();
-        let wishes = NodeWishes::of(&specs);
-        let mut assumed = Vec::new();
-        if nodes.is_none() {
-            cluster.nodes = plain((MANAGER_COUNT, worker_count(&specs, &wishes)))?
-                .scenario
-                .nodes;
-            assumed = equip(&mut cluster.nodes, &specs);
-        }
-        assumed.extend(wishes.grant(&mut cluster.nodes).assumed);
+        let (generated, mut assumed) = self.generate_nodes(nodes, &[])?;
+        cluster.nodes.clone_from(&generated);
+        self.generated_nodes = generated;
         let mut created = Vec::new();
         for stack in &mut self.stacks {
             stack.assumed =
@@ -57,6 +45,75 @@ impl StackProject {
         (self.made_up, self.is_sound) = (Some(described(&cluster.nodes)), nodes.is_none());
         Ok(cluster)
     }
+
+    /// Returns the nodes for its files with some edits, and what is assumed of them.
+    fn generate_nodes(
+        &self,
+        counts: Option<(u32, u32)>,
+        edits: &[(String, SpecEdit)],
+    ) -> Result<(Vec<NodeSetup>, Vec<String>), Diagnostics> {
+        let specs = self
+            .stacks
+            .iter()
+            .flat_map(|it| plan::specs_of(&self.client, &it.stack, &it.files));
+        let mut specs: Vec<ServiceSpec> = specs.collect();
+        for spec in &mut specs {
+            SpecEdit::apply_all(edits, spec);
+        }
+        let wishes = NodeWishes::of(&specs);
+        let mut nodes = plain(counts.unwrap_or((MANAGER_COUNT, worker_count(&specs, &wishes))))?
+            .scenario
+            .nodes;
+        let mut assumed = if counts.is_none() {
+            equip(&mut nodes, &specs)
+        } else {
+            Vec::new()
+        };
+        assumed.extend(wishes.grant(&mut nodes).assumed);
+        Ok((nodes, assumed))
+    }
+
+    /// Returns the nodes that its files would get with some edits. None unless a scenario has the generated nodes.
+    pub(super) fn regenerated(
+        &self,
+        scenario: &ParsedScenario,
+        edits: &[(String, SpecEdit)],
+    ) -> Option<Vec<NodeSetup>> {
+        let [own, given] = [&self.generated_nodes, &scenario.nodes].map(|all| {
+            all.iter()
+                .map(|it| (&it.name, &it.labels, it.cpu_nano, it.memory_bytes))
+        });
+        if !own.eq(given) {
+            return None;
+        }
+        let count =
+            |role| u32::try_from(scenario.nodes.iter().filter(|it| it.role == role).count()).ok();
+        let counts = count(NodeRole::Manager)
+            .zip(count(NodeRole::Worker))
+            .filter(|_| !self.is_sound);
+        self.generate_nodes(counts, edits)
+            .ok()
+            .map(|(nodes, _)| nodes)
+    }
+}
+
+fn plain((managers, workers): (u32, u32)) -> Result<ParsedScenario, Diagnostics> {
+    let text = format!("cluster: {{managers: {managers}, workers: {workers}}}\n");
+    ParsedScenario::parse(&text).map(|(scenario, _)| scenario)
+}
+
+/// Finds a task that only fits because the generated nodes have grown beyond usual machines.
+pub(super) fn large_machine(service: &Service) -> Option<SwarmFinding> {
+    let (name, reserved) = (service.name(), &service.spec.task.resources.reservations);
+    let memory = (reserved.memory_bytes > USUAL_MEMORY_BYTES)
+        .then(|| binary_size(reserved.memory_bytes.unsigned_abs()));
+    let cpus =
+        (reserved.cpu_nano > USUAL_CPU_NANO).then(|| format!("{} CPUs", Cpus(reserved.cpu_nano)));
+    Some(SwarmFinding::new(
+        FindingKind::LargeMachine,
+        name,
+        finding::large_machine(name, &memory.or(cpus)?),
+    ))
 }
 
 /// The number of tasks of a service that may come to run on one node, and the number of nodes that it needs.
@@ -167,6 +224,13 @@ fn described(nodes: &[NodeSetup]) -> String {
     };
     let mut labels: FlatMap<String, Vec<&str>> = FlatMap::new();
     for node in nodes {
+        let platform = [&node.platform.os, &node.platform.architecture];
+        for value in platform
+            .into_iter()
+            .filter(|it| !matches!(it.as_str(), "linux" | "x86_64"))
+        {
+            labels.entry(value.clone()).or_default().push(&node.name);
+        }
         for (key, value) in node.labels.iter().chain(&node.engine_labels) {
             labels
                 .entry(format!("{key}={value}"))

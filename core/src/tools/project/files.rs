@@ -246,6 +246,14 @@ fn plain_rank(path: &str) -> Option<usize> {
         .position(|it| stem(path).strip_prefix(it).is_some_and(is_suffix))
 }
 
+/// Whether a file has a name of Compose, without a word for a swarm.
+pub(super) fn is_named_for_compose(path: &str) -> bool {
+    stem(path).contains("compose")
+        && !stem(path)
+            .split(['.', '-', '_'])
+            .any(|it| matches!(it, "swarm" | "stack"))
+}
+
 /// Orders the versions of a stack. The first one counts.
 fn precedence(path: &str) -> impl Ord + use<> {
     let (rank, stem) = (plain_rank(path), stem(path));

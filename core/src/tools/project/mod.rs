@@ -1,16 +1,16 @@
 //! A user's stack files as the input of `plan`, `check`, `maintain`, `size` and `sweep`.
 //!
 //! `files` sorts them into stacks, `refusals` deals with those that docker refuses, and `cluster` makes up a swarm.
-//! `review` says what each finding means for the files, `edits` what may remove it, and `changes` tests that.
-//! `plans` plans several stacks.
+//! `review` says what each finding means for the files, `changes` asks a question again with a remedy, and `stack_edits`
+//! writes that as YAML. `plans` plans several stacks.
 
 mod changes;
 mod cluster;
-mod edits;
 mod files;
 mod plans;
 mod refusals;
 mod review;
+mod stack_edits;
 
 pub use files::{ProjectFile, is_stack_candidate, is_stack_file};
 pub use plans::ProjectPlans;
@@ -23,7 +23,7 @@ use crate::base::time::{MINUTE, SECOND};
 use crate::docker::compose::{self, FileUse};
 use crate::run::report::mask::KnownValues;
 use crate::run::report::verdict::{Assumption, AssumptionKind, Verdict};
-use crate::run::scenario::ParsedScenario;
+use crate::run::scenario::{NodeSetup, ParsedScenario};
 use crate::run::simulation::RunOptions;
 use crate::run::simulation::{RunLimit, Simulation};
 use crate::shell::{HostShells, absolute, directory, quoted};
@@ -47,6 +47,8 @@ pub struct StackProject {
     found: FlatSet<String>,
     /// The stack files in folders that are not deployed.
     left_out: Vec<String>,
+    /// The files of folders that are only meant for Compose.
+    for_compose: Vec<String>,
     /// The stacks of folders that docker refuses, and why.
     refused: Vec<(Deployment, refusals::StackRefusal)>,
     /// An error for each file of a folder that cannot be read.
@@ -64,6 +66,8 @@ pub struct StackProject {
     set_elsewhere: FlatSet<String>,
     /// The cluster in a line, if it is made up.
     made_up: Option<String>,
+    /// The nodes of that cluster.
+    generated_nodes: Vec<NodeSetup>,
     /// Whether not even the number of its nodes is the user's.
     is_sound: bool,
 }
@@ -195,6 +199,7 @@ impl StackProject {
     }
 
     fn share_with(&mut self, cluster: &mut ParsedScenario) {
+        self.skip_files_for_compose();
         self.leave_out_refused();
         self.stacks = Deployment::in_order(&self.stacks, &self.client);
         plan::share_variables(cluster, &self.client);
@@ -312,6 +317,10 @@ impl StackProject {
         verdict.assume(
             AssumptionKind::OtherFiles,
             self.left_out.iter().map(|it| self.relative(it)),
+        );
+        verdict.assume(
+            AssumptionKind::ComposeFiles,
+            self.for_compose.iter().map(|it| self.relative(it)),
         );
         verdict.assume(
             AssumptionKind::Unsearched,

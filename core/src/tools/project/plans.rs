@@ -8,11 +8,14 @@ use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::{RunOptions, Simulation};
 use crate::state::model::TaskName;
 use crate::tools::plan::{self, DeploymentPlan, PlanOptions, SettledCluster};
+use crate::tools::remedy::RemedyInput as _;
 
 /// The plans of the stacks of a project, up to the first that docker refuses.
 #[derive(Debug)]
 pub struct ProjectPlans<'p> {
     project: &'p StackProject,
+    /// The cluster and its options as they were given.
+    given: (ParsedScenario, RunOptions),
     cluster: ParsedScenario,
     /// The cluster before the first stack.
     start: Simulation,
@@ -36,22 +39,34 @@ impl StackProject {
         run: &RunOptions,
         options: PlanOptions,
     ) -> Result<ProjectPlans<'_>, Diagnostics> {
-        let mut start = SettledCluster::of(&cluster, run)?.simulation;
-        cluster
-            .steps
-            .retain(|step| run.until.is_none_or(|at| step.at <= at));
-        for stack in &self.stacks {
-            plan::override_variables(&mut start, &mut cluster, stack, &self.client);
-        }
+        let given = (cluster.clone(), run.clone());
+        let start = self.settle(&mut cluster, run)?;
         let (plans, review) = self.plan_from(&start, &cluster, &options);
         Ok(ProjectPlans {
             project: self,
+            given,
             cluster,
             start,
             options,
             plans,
             review,
         })
+    }
+
+    /// Returns the cluster at the moment of the deployment, with the variables of the caller.
+    fn settle(
+        &self,
+        cluster: &mut ParsedScenario,
+        run: &RunOptions,
+    ) -> Result<Simulation, Diagnostics> {
+        let mut start = SettledCluster::of(cluster, run)?.simulation;
+        cluster
+            .steps
+            .retain(|step| run.until.is_none_or(|at| step.at <= at));
+        for stack in &self.stacks {
+            plan::override_variables(&mut start, cluster, stack, &self.client);
+        }
+        Ok(start)
     }
 
     fn plan_from(
@@ -67,6 +82,8 @@ impl StackProject {
             plan.relative_to(&self.folder);
             plan.risks
                 .retain(|it| !self.is_sound || !OF_CLUSTER.contains(&it.kind.finding()));
+            plan.verdict
+                .add_findings(review.large_machines(&|it| it == plan.stack));
             review.mark(&mut plan.verdict);
             for finding in plan
                 .verdict
@@ -107,17 +124,27 @@ impl<'p> ProjectPlans<'p> {
     pub fn joined(self, tests_changes: bool) -> Option<(DeploymentPlan, StackReview<'p>)> {
         let mut plan = self.plans.into_iter().reduce(DeploymentPlan::followed_by)?;
         if tests_changes && plan.refusal.is_none() {
-            self.review.test_changes(
+            let (project, (given, run)) = (self.project, &self.given);
+            self.review.test(
                 &mut plan.verdict,
-                None,
+                given,
                 self.start.swarm(),
-                &|service, edit| {
-                    let start = self.start.with_edit(service, edit);
-                    let (plans, _) = self.project.plan_from(&start, &self.cluster, &self.options);
-                    plans
-                        .into_iter()
-                        .reduce(DeploymentPlan::followed_by)
-                        .map(|it| (it.verdict, None))
+                &mut |change| {
+                    // The version that runs already does not have the change.
+                    let mut cluster = given.clone();
+                    cluster.nodes = self.review.changed(given, change)?.scenario.nodes;
+                    let start = project
+                        .settle(&mut cluster, run)
+                        .ok()?
+                        .with_edits(&change.spec_edits());
+                    let (plans, review) = project.plan_from(&start, &cluster, &self.options);
+                    Some((
+                        plans
+                            .into_iter()
+                            .reduce(DeploymentPlan::followed_by)?
+                            .verdict,
+                        review.simulation,
+                    ))
                 },
             );
         }

@@ -2,10 +2,11 @@
 //! from their answer.
 
 use super::StackProject;
+use super::files::is_named_for_compose;
 use crate::base::go_template::is_unsupported;
 use crate::base::mask::ValueMask;
 use crate::base::time::MINUTE;
-use crate::docker::compose::{self, StackText};
+use crate::docker::compose::{self, StackOutline, StackText};
 use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::{RunLimit, RunOptions, Simulation};
 use crate::shell::HostShells;
@@ -57,6 +58,41 @@ impl StackProject {
                 self.client = client;
                 self.made_up_variables.extend(unset);
             }
+        }
+    }
+
+    /// Skips the files of folders that are only meant for Compose, if another stack is left. Such a file has Compose's name and
+    /// keys, and none of a swarm. Either docker refuses it, or it builds images while another file is named for a swarm.
+    pub(super) fn skip_files_for_compose(&mut self) {
+        let has_swarm_file = self
+            .stacks
+            .iter()
+            .flat_map(|it| &it.files)
+            .any(|it| !is_named_for_compose(it));
+        let is_for_compose = |stack: &Deployment| {
+            let outlines = || {
+                stack
+                    .files
+                    .iter()
+                    .filter_map(|it| self.files.get(it))
+                    .map(|it| StackOutline::of(it))
+            };
+            self.found.contains(&stack.files[0])
+                && stack.files.iter().all(|it| is_named_for_compose(it))
+                && outlines().any(|it| it.has_compose_keys())
+                && !outlines().any(|it| it.has_swarm_keys())
+                && (has_swarm_file && outlines().any(|it| it.builds_images())
+                    || self.refusal(stack, &self.client).is_some())
+        };
+        let (skipped, kept): (Vec<_>, Vec<_>) = self
+            .stacks
+            .iter()
+            .cloned()
+            .partition(|it| self.stacks.len() > 1 && is_for_compose(it));
+        if !kept.is_empty() {
+            self.for_compose
+                .extend(skipped.into_iter().flat_map(|it| it.files));
+            self.stacks = kept;
         }
     }
 

@@ -1,23 +1,26 @@
 //! Relates the findings of any command to the stack files: their lines, and which of them the owner knows anyway.
 
 use super::StackProject;
-use crate::base::collections::FlatMap;
-use crate::docker::compose::{self, StackOutline};
-use crate::run::report::brief::Folding;
+use super::cluster::large_machine;
+use crate::base::collections::{FlatMap, StableSort as _};
+use crate::docker::compose::{self, Purpose, StackOutline};
 use crate::run::report::document::{Document, DocumentPart, FileLocation, ListItem, Rating};
 use crate::run::report::finding::{
-    FindingKind, FindingReview, FindingSeverity, RatedFinding, SubjectKind,
+    FindingKind, FindingReview, FindingSeverity, RatedFinding, SubjectKind, SwarmObserver,
 };
-use crate::run::report::verdict::{Assumption, Verdict};
+use crate::run::report::verdict::{Assumption, AssumptionKind, Verdict};
 use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::{RunOptions, Simulation};
 use crate::shell::quoted;
 use crate::state::context::GapKind;
-use crate::state::model::{RestartCondition, Service, ServiceMode, UpdateOrder};
+use crate::state::engine::WellKnownImage;
+use crate::state::message::finding as message;
+use crate::state::model::{Service, ServiceMode, UpdateOrder};
 use crate::swarm::Entrance;
 use crate::swarm::local_data::has_local_data;
 use crate::tools::plan::{self, DeploymentPlan};
-use crate::tools::rehearse::{SettledCluster, spec_findings};
+use crate::tools::rehearse::{SettledCluster, depends_on, is_one_off, spec_findings};
+use crate::tools::remedy::may_run_twice;
 use crate::tools::sizing::{self, Lose, ResizableCluster, Sizing};
 
 /// What a sound cluster has only because it is made up.
@@ -49,7 +52,7 @@ pub struct StackReview<'p> {
     entrances: Vec<Entrance>,
     /// What the project takes for granted. Finding that out parses all its files.
     assumed: Vec<Assumption>,
-    outlines: FlatMap<&'p str, StackOutline>,
+    pub(super) outlines: FlatMap<&'p str, StackOutline>,
     /// By their names in the swarm.
     pub(super) services: FlatMap<String, WrittenService<'p>>,
     /// Whether the question is what the deployment itself does.
@@ -91,16 +94,11 @@ impl StackProject {
         let simulation = SettledCluster::of(scenario, &options)
             .map_err(|it| it.to_string())?
             .simulation;
-        let last = self
-            .stacks
-            .last()
-            .map(|it| quoted(&it.stack))
-            .unwrap_or_default();
-        match simulation
-            .failed_lines()
-            .iter()
-            .rfind(|it| it.command.contains("stack deploy") && it.command.ends_with(&last))
-        {
+        let last = self.stacks.last().map(|it| quoted(&it.stack));
+        match simulation.failed_lines().iter().rfind(|it| {
+            it.command.contains("stack deploy")
+                && last.as_ref().is_some_and(|last| it.command.ends_with(last))
+        }) {
             Some(line) => {
                 let line = line.masked(simulation.mask());
                 let hint = line
@@ -151,7 +149,34 @@ impl<'p> StackReview<'p> {
     pub fn judge(&self, verdict: &mut Verdict, scenario: &ParsedScenario) {
         let is_own = |it: &Service| self.services.contains_key(it.name());
         verdict.add_findings(spec_findings(self.simulation.swarm(), scenario, &is_own));
+        verdict.add_findings(self.large_machines(&|_| true));
+        for stack in &self.project.stacks {
+            let config = compose::load_files(&self.project.client, &stack.files, Purpose::Deploy);
+            let risks = config
+                .iter()
+                .flat_map(|it| depends_on(&self.simulation.swarm().kernel, &stack.stack, it));
+            verdict.add_findings(risks.map(|it| it.finding(&it.subject).into()).collect());
+        }
         self.mark(verdict);
+        // A scenario with a single replica was written to show what becomes of it.
+        if self.project.stacks.is_empty() && scenario.existing.services.is_empty() {
+            verdict
+                .reviews(&|_| true)
+                .for_each(|it| it.is_obvious = false);
+        }
+    }
+
+    /// Finds the services of some stacks for which the generated nodes had to be unusually large.
+    pub(super) fn large_machines(&self, is_meant: &dyn Fn(&str) -> bool) -> Vec<RatedFinding> {
+        let own = self
+            .services
+            .iter()
+            .filter(|(_, it)| self.project.is_sound && is_meant(&it.stack.stack));
+        let own =
+            own.filter_map(|(name, _)| self.simulation.swarm().kernel.store.service_by_name(name));
+        own.filter_map(|it| large_machine(it))
+            .map(Into::into)
+            .collect()
     }
 
     /// Gives each finding its line, drops those about a made-up cluster, and adds the assumptions of the project.
@@ -182,18 +207,85 @@ impl<'p> StackReview<'p> {
                 file: finding.place.as_ref().map(|it| it.file.clone()),
                 line: finding.place.as_ref().and_then(|it| it.line),
                 is_obvious: single.is_some_and(|it| self.follows_from_one_node(finding, it)),
-                is_intended: matches!(
-                    finding.kind,
-                    FindingKind::NeverRestarts | FindingKind::RestartsUsedUp
-                ) && single.is_some_and(|it| is_one_off(it)),
                 ..FindingReview::default()
             }));
+            if let Some(service) = services.first() {
+                self.excuse(finding, service);
+            }
         }
+        verdict
+            .findings
+            .order_by_key(|it| std::cmp::Reverse(it.severity));
+        verdict.count_findings();
+        let ending = verdict
+            .findings
+            .iter()
+            .filter(|it| it.is_intended() && it.kind != FindingKind::Exits);
+        let ending: Vec<String> = ending.map(|it| it.subject.name.clone()).collect();
+        verdict.assume(AssumptionKind::OneOff, ending);
         let later = std::mem::replace(&mut verdict.assumed, self.assumed.clone());
         for one in later {
             one.merge_into(&mut verdict.assumed);
         }
         verdict.fail(project.refusals().map(str::to_owned));
+    }
+
+    /// Marks a finding that the files ask for.
+    fn excuse(&self, finding: &mut RatedFinding, service: &Service) {
+        use FindingKind as Kind;
+        let has_trouble = || {
+            SwarmObserver::of(&self.simulation)
+                .troubles(service)
+                .iter()
+                .any(|it| it.kind.is_shortage())
+        };
+        match finding.kind {
+            Kind::Outage
+            | Kind::Short
+            | Kind::RestartsUsedUp
+            | Kind::NeverRestarts
+            | Kind::NoRestartWindow
+            | Kind::EndsIfUnhealthy
+            | Kind::OneTask
+            | Kind::RunsTwice
+                if self.services.contains_key(service.name())
+                    && is_one_off(service)
+                    && !has_trouble() =>
+            {
+                (finding.severity, finding.fails, finding.remedy) =
+                    (FindingSeverity::Low, false, None);
+            }
+            Kind::Exits
+                if let Some(variable) =
+                    self.password_from_shell(service).filter(|_| !finding.fails) =>
+            {
+                finding.remedy = Some(message::export_value(variable));
+            }
+            _ => return,
+        }
+        let review = finding.review.get_or_insert_default();
+        (review.is_intended, review.is_obvious) = (true, false);
+    }
+
+    /// Returns the variable that a well-known image lacks, if the files take it from the shell that deploys.
+    fn password_from_shell(&self, service: &Service) -> Option<&'static str> {
+        let container = &service.spec.task.container;
+        let image = WellKnownImage::of(container.origin())?;
+        let WrittenService { name, stack } = self.services.get(service.name())?;
+        let keys = stack.files.iter().filter_map(|it| {
+            self.outlines
+                .get(it.as_str())?
+                .key(&["services", name, "environment"])
+        });
+        image.lacking(container)?;
+        keys.flat_map(|it| it.items).find_map(|entry| {
+            let (key, value) = entry.split_once('=').unwrap_or((&entry, "$"));
+            image
+                .needs
+                .iter()
+                .find(|it| *it == key.trim_end_matches("_FILE") && value.contains('$'))
+                .map(String::as_str)
+        })
     }
 
     /// Whether a service may get a variable from a file that is missing here.
@@ -243,6 +335,7 @@ impl<'p> StackReview<'p> {
     fn follows_from_one_node(&self, finding: &RatedFinding, service: &Service) -> bool {
         match finding.kind {
             FindingKind::OneTask | FindingKind::Loss => true,
+            FindingKind::UpdateGap => !may_run_twice(service),
             FindingKind::Outage => {
                 !self.is_of_deployment
                     || finding.lasting_ns == 0
@@ -310,7 +403,7 @@ impl<'p> StackReview<'p> {
         for case in document
             .cases
             .iter_mut()
-            .filter(|it| it.place.as_ref().is_none_or(|it| it.file.is_empty()))
+            .filter(|it| first.is_some() && it.place.as_ref().is_none_or(|it| it.file.is_empty()))
         {
             let own = case
                 .name
@@ -318,33 +411,23 @@ impl<'p> StackReview<'p> {
                 .find_map(|it| self.place(it, &[]));
             case.place = own.or_else(|| first.clone());
         }
-        let own = |folding: Folding| match subject {
-            ReportSubject::Plan(plan) => plan::folded_parts(plan, folding >= Folding::Parts),
+        let own = |is_tight| match subject {
+            ReportSubject::Plan(plan) => plan::folded_parts(plan, is_tight),
             ReportSubject::Size(sizing) => sizing::folded_parts(sizing),
-            ReportSubject::Other(_, note) => Vec::from_iter(
-                (!note.is_empty() && folding < Folding::Most)
-                    .then(|| DocumentPart::Paragraph(note.to_owned())),
-            ),
+            ReportSubject::Other(_, note) => {
+                Vec::from_iter((!note.is_empty()).then(|| DocumentPart::Paragraph(note.to_owned())))
+            }
         };
+        let folded = verdict.folded(document.clone(), &own);
         (
-            verdict.with_news_first(document.clone()),
-            verdict.folded(document, &own),
+            if first.is_some() {
+                verdict.with_worst_first(document)
+            } else {
+                document
+            },
+            folded,
         )
     }
-}
-
-/// Whether a service looks like a migration: it has a command of its own, no port and no restarts.
-fn is_one_off(service: &Service) -> bool {
-    let container = &service.spec.task.container;
-    let has_ports = service
-        .spec
-        .endpoint
-        .as_ref()
-        .is_some_and(|it| !it.ports.is_empty());
-    let restart = service.spec.task.restart.unwrap_or_default();
-    restart.condition == RestartCondition::None
-        && !has_ports
-        && container.command.len() + container.args.len() > 0
 }
 
 /// The keys of a service that a kind of finding is about.
@@ -354,12 +437,14 @@ const fn keys_of(kind: FindingKind) -> &'static [&'static str] {
         Kind::DataLeftBehind
         | Kind::LocalVolume
         | Kind::BindMount
+        | Kind::HostData
         | Kind::VolumeKept
         | Kind::SharedData
         | Kind::TwoWriters => &["volumes"],
         Kind::RestartsUsedUp
         | Kind::NeverRestarts
         | Kind::RestartWindow
+        | Kind::EndsIfUnhealthy
         | Kind::NoRestartWindow => &["deploy", "restart_policy"],
         Kind::UpdateStuck | Kind::UpdatePaused | Kind::UpdateStopsAll => {
             &["deploy", "update_config"]
@@ -367,6 +452,8 @@ const fn keys_of(kind: FindingKind) -> &'static [&'static str] {
         Kind::HostPort | Kind::PortChange | Kind::NoHealthCheck => &["ports"],
         Kind::LateHealthCheck => &["healthcheck", "interval"],
         Kind::TwoInSlot => &["stop_grace_period"],
+        Kind::NoNode => &["deploy", "placement", "constraints"],
+        Kind::LargeMachine => &["deploy", "resources", "reservations"],
         Kind::DependsOn => &["depends_on"],
         _ => &[],
     }

@@ -6,8 +6,11 @@
 mod clients;
 mod domains;
 mod loss;
+mod one_off;
 mod operator;
+mod risk;
 mod settle;
+mod spec_risks;
 mod specs;
 mod unplaced;
 
@@ -16,9 +19,12 @@ pub(crate) use domains::{
     FailureDomain, is_meant, is_zone_key, live_nodes, nodes_named, zone_keys,
 };
 pub(crate) use loss::{Aftermath, Majority, lose};
+pub(crate) use one_off::is_one_off;
 pub(crate) use operator::{NodeTurn, PATIENCE_NS, Patience, SwarmOperator, next_second};
+pub use risk::{Risk, RiskKind};
 pub use settle::SettledCluster;
 pub(crate) use settle::without_reads;
+pub(crate) use spec_risks::{depends_on, is_possible_for, possible_nodes, replicas, spec_risks};
 pub(crate) use specs::{database_mount, late_check_ns, spec_findings};
 pub use unplaced::Unplaced;
 pub(crate) use unplaced::{newly_unplaced, remedies, unplaced};

@@ -1,5 +1,6 @@
 //! The findings that need no failure: the specs of the services show them.
 
+use super::{replicas, spec_risks};
 use crate::base::collections::FlatMap;
 use crate::base::time::MINUTE;
 use crate::base::units::Duration;
@@ -10,17 +11,21 @@ use crate::run::scenario::Scenario;
 use crate::state::context::Context;
 use crate::state::engine::{Image, WellKnownImage};
 use crate::state::message::{finding as message, tip};
-use crate::state::model::{Mount, MountType, RestartCondition, Service, ServiceMode, ServiceSpec};
-use crate::state::registry::{declared_image, image_mistakes, uses_well_known};
-use crate::swarm::Swarm;
+use crate::state::model::{
+    Mount, MountType, RestartCondition, Service, ServiceMode, ServiceSpec, UpdateOrder,
+};
+use crate::state::registry::{declared_image, image_mistakes, lacked_program, uses_well_known};
 use crate::swarm::local_data::{host_path, is_local_volume};
+use crate::swarm::{Entrance, Swarm};
 
 /// A longer wait for the first health check is a finding.
 const FIRST_CHECK_MAX_NS: u64 = MINUTE;
 /// The well-known images of which several containers may share their data.
 const SHARING_IMAGES: [&str; 2] = ["registry", "wordpress"];
+/// Where databases keep their data, also in images that are built on the well-known ones.
+const DATABASE_PATHS: [&str; 3] = ["/data/db", "/var/lib/mysql", "/var/lib/postgresql"];
 
-/// Those of some services. `scenario` is that of their swarm.
+/// Returns the findings that the specs of the selected services show. `scenario` is that of their swarm.
 pub(crate) fn spec_findings(
     swarm: &Swarm,
     scenario: &Scenario,
@@ -37,6 +42,7 @@ pub(crate) fn spec_findings(
         .collect();
     let own = || services.iter().copied().filter(|it| is_meant(it));
     let (mut found, mut ending) = (Vec::new(), Vec::new());
+    let entrances = swarm.entrances(true);
     for service in own() {
         let (name, restart) = (
             service.name(),
@@ -44,8 +50,16 @@ pub(crate) fn spec_findings(
         );
         ending.extend(exits(context, scenario, service));
         found.extend(shared_data(swarm, service, &databases));
+        found.extend(host_data(swarm, service));
+        found.extend(no_node(swarm, service));
+        found.extend(ends_if_unhealthy(service));
+        found.extend(update_gap(service, &entrances));
+        found.extend(spec_risks(context, service).into_iter().map(|mut risk| {
+            risk.hide_values(&context.mask);
+            risk.finding(name)
+        }));
         found.extend(late_check_ns(&service.spec).map(|it| {
-            let message = message::about(name, message::awaits_health(Duration(it)));
+            let message = message::within(name, message::awaits_health(Duration(it)));
             SwarmFinding::new(FindingKind::LateHealthCheck, name, message)
         }));
         if restart.max_attempts > 0
@@ -79,6 +93,65 @@ pub(crate) fn spec_findings(
         .collect()
 }
 
+/// Finds a database that keeps its data in a path of the host, and may move to another host.
+fn host_data(swarm: &Swarm, service: &Service) -> Option<SwarmFinding> {
+    let mut mounts = service.spec.task.container.mounts.iter();
+    let by_target = mounts.find(|it| {
+        !it.read_only
+            && DATABASE_PATHS
+                .iter()
+                .any(|path| it.target.starts_with(path))
+    });
+    let path = host_path(database_mount(service).or(by_target)?)?;
+    let message = message::host_data(service.name(), path).masked(&swarm.kernel.mask);
+    (replicas(service).is_some() && swarm.eligible_nodes(service).nth(1).is_some())
+        .then(|| SwarmFinding::new(FindingKind::HostData, service.name(), message))
+}
+
+/// Finds a global service that no node may run. Docker shows it as `0/0`, without any error.
+fn no_node(swarm: &Swarm, service: &Service) -> Option<SwarmFinding> {
+    let constraints = &service.spec.task.placement.constraints;
+    (service.spec.mode == ServiceMode::Global
+        && !constraints.is_empty()
+        && swarm.eligible_nodes(service).next().is_none())
+    .then(|| {
+        let message = message::no_node(service.name(), &constraints.join(", "));
+        SwarmFinding::new(
+            FindingKind::NoNode,
+            service.name(),
+            message.masked(&swarm.kernel.mask),
+        )
+    })
+}
+
+/// The engine stops an unhealthy container. Its task is complete if it exits with 0 (moby, `container/controller.go`), and
+/// `on-failure` does not replace a complete task.
+fn ends_if_unhealthy(service: &Service) -> Option<SwarmFinding> {
+    let (name, task) = (service.name(), &service.spec.task);
+    let test = task.container.healthcheck.as_ref()?.test.first()?;
+    (test != "NONE"
+        && task.restart?.condition == RestartCondition::OnFailure
+        && !service.spec.mode.is_job())
+    .then(|| {
+        SwarmFinding::new(
+            FindingKind::EndsIfUnhealthy,
+            name,
+            message::ends_if_unhealthy(name),
+        )
+    })
+}
+
+/// Finds a single replica that gets requests from outside, and is stopped before its replacement starts.
+fn update_gap(service: &Service, entrances: &[Entrance]) -> Option<SwarmFinding> {
+    let name = service.name();
+    (replicas(service) == Some(1)
+        && service.spec.update.unwrap_or_default().order == UpdateOrder::StopFirst
+        && entrances
+            .iter()
+            .any(|it| it.service == name || it.upstream.as_deref() == Some(name)))
+    .then(|| SwarmFinding::new(FindingKind::UpdateGap, name, message::update_gap(name)))
+}
+
 /// The time until the first health check of a service, if that is long.
 pub(crate) fn late_check_ns(spec: &ServiceSpec) -> Option<u64> {
     let check = spec.task.container.healthcheck.as_ref()?;
@@ -98,9 +171,11 @@ fn exits(context: &Context, scenario: &Scenario, service: &Service) -> Option<Ra
         return None;
     }
     if let Some(mistake) = image_mistakes(name, container).pop() {
-        return Some(
-            RatedFinding::from(SwarmFinding::new(FindingKind::Exits, name, mistake)).failing(true),
-        );
+        let finding = SwarmFinding {
+            remedy: lacked_program(container).map(|_| message::add_health_check()),
+            ..SwarmFinding::new(FindingKind::Exits, name, mistake)
+        };
+        return Some(RatedFinding::from(finding).failing(true));
     }
     // Only an empty data directory needs the variable.
     let has_data = !container.mounts.is_empty()

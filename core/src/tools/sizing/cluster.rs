@@ -6,11 +6,12 @@ use crate::run::simulation::RunOptions;
 use crate::shell::HostShells;
 use crate::state::model::{Labels, NodeRole, SpecEdit};
 use crate::tools::plan::{Deployment, NodeWishes, assume_external, specs_of};
+use crate::tools::remedy::RemedyChange;
 
 /// A cluster whose number of workers can change.
 #[derive(Clone, Debug)]
 pub struct ResizableCluster {
-    scenario: ParsedScenario,
+    pub(crate) scenario: ParsedScenario,
     /// The stack files and their environment, if labels and external objects are assumed to exist.
     assumes: Option<HostShells>,
     /// The caller's files and variables. They apply to the new stacks, not to the steps of the scenario.
@@ -56,14 +57,14 @@ impl ResizableCluster {
         }
     }
 
-    /// The same with a change of a service.
-    pub(crate) fn with_edit(&self, service: &str, edit: &SpecEdit) -> Self {
+    /// Returns the cluster with a change of a service.
+    pub(crate) fn changed(&self, change: &RemedyChange) -> Option<Self> {
         let mut changed = self.clone();
-        changed
-            .scenario
-            .edits
-            .push((service.to_owned(), edit.clone()));
-        changed
+        changed.scenario.edits.extend(change.spec_edits());
+        if self.assumes.is_none() {
+            change.change_nodes(&mut changed.scenario)?;
+        }
+        Some(changed)
     }
 
     /// The files and the environment of the client that deploys.
@@ -147,10 +148,13 @@ impl ResizableCluster {
                 ));
                 created.extend(stack.networks(client).0);
             }
-            let specs: Vec<_> = stacks
+            let mut specs: Vec<_> = stacks
                 .iter()
                 .flat_map(|it| specs_of(client, &it.stack, &it.files))
                 .collect();
+            for spec in &mut specs {
+                SpecEdit::apply_all(&scenario.edits, spec);
+            }
             let granted = NodeWishes::of(&specs).grant(&mut scenario.nodes);
             assumed.extend(granted.assumed);
             added.retain(|it| !granted.pinned.contains(it));
@@ -174,7 +178,7 @@ impl ResizableCluster {
 
 /// A cluster with a number of workers.
 pub(super) struct Grown {
-    pub(super) scenario: ParsedScenario,
+    pub(crate) scenario: ParsedScenario,
     /// What is assumed about it.
     pub(super) assumed: Vec<String>,
     /// The workers that have no name or label of their own.

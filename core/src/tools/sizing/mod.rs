@@ -213,7 +213,12 @@ pub(crate) fn size_and_deploy(
     let (unavoidable, mut findings): (_, Vec<_>) = enough.unavoidable()?.into_iter().unzip();
     // They have no bearing on the size.
     let of_specs = spec_findings(enough.simulation.swarm(), &given, &|_| true);
-    findings.extend(of_specs.into_iter().map(|it| it.failing(false)));
+    findings.extend(
+        of_specs
+            .into_iter()
+            .filter(|it| it.kind.is_of_specs())
+            .map(|it| it.failing(false)),
+    );
     let sizing = Sizing {
         schema_version: SCHEMA_VERSION,
         lose: match lose {

@@ -20,6 +20,7 @@ use crate::tools::plan::{self, Deployment};
 use crate::tools::rehearse::{
     self, Aftermath, FailureDomain, Majority, SettledCluster, Unplaced, without_reads,
 };
+use crate::tools::rehearse::{is_possible_for, possible_nodes};
 use std::sync::Arc;
 
 /// At most this many tasks are explained.
@@ -341,10 +342,10 @@ impl Bound {
             .filter(|node| grown.added.contains(node.hostname()))
             .collect();
         for service in context.store.services() {
-            let is_possible = plan::is_possible_for(context, service);
+            let is_possible = is_possible_for(context, service);
             if !added.iter().any(|node| is_possible(node)) {
                 bound.services.insert(service.name().to_owned());
-                bound.nodes.extend(plan::possible_nodes(context, service));
+                bound.nodes.extend(possible_nodes(context, service));
             }
         }
         let needed = context

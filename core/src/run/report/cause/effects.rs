@@ -420,6 +420,9 @@ impl<'s> CauseFinder<'s> {
         let blames_node = triggers
             .iter()
             .any(|it| matches!(it.kind, TriggerKind::Node(_)));
+        let blames_update = triggers
+            .iter()
+            .any(|it| matches!(it.kind, TriggerKind::Spec(_)));
         let triggers = self.shown(triggers);
         let reason = reason(&triggers);
         CauseChain {
@@ -434,6 +437,7 @@ impl<'s> CauseFinder<'s> {
             },
             reason,
             blames_node,
+            blames_update,
             triggers,
             parts: Vec::new(),
         }

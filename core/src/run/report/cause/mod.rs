@@ -96,6 +96,9 @@ pub struct CauseChain {
     /// Whether something that was done to a node is among the triggers.
     #[serde(skip)]
     pub(crate) blames_node: bool,
+    /// Whether a change of a service is among the triggers.
+    #[serde(skip)]
+    pub(crate) blames_update: bool,
     /// The events that have led to the effect, in order of time. Empty if none is known.
     pub triggers: Vec<CauseTrigger>,
     /// The waits, in order. If there are any, they add up to `lasting_ns`.

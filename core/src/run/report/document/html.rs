@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use super::{Document, DocumentPart, ListItem, Rating, Table};
+use super::{Document, DocumentPart, ListItem, Rating, Table, code_of};
 use crate::base::escape;
 
 const STYLE: &str = include_str!("style.css");
@@ -65,7 +65,10 @@ fn list(page: &mut String, item: &ListItem) {
     };
     page.push_str(&escape::html(&item.text));
     for detail in &item.details {
-        let _ = write!(page, "<br><small>{}</small>", escape::html(detail));
+        let _ = match code_of(detail) {
+            Some(code) => write!(page, "<pre>{}</pre>", escape::html(code)),
+            None => write!(page, "<br><small>{}</small>", escape::html(detail)),
+        };
     }
     page.push_str("</li>\n");
 }

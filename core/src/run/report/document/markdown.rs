@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use super::{Document, DocumentPart, ListItem, Rating, Table};
+use super::{Document, DocumentPart, ListItem, Rating, Table, code_of};
 
 /// GitHub refuses a comment with more than 65,536 characters. This leaves room for a line of the caller.
 const BYTES_MAX: usize = 65_000;
@@ -123,7 +123,13 @@ fn list(text: &mut String, item: &ListItem) {
     }
     let _ = writeln!(text, "{}", escaped(&item.text));
     for detail in &item.details {
-        let _ = writeln!(text, "  - {}", escaped(detail));
+        if let Some(code) = code_of(detail) {
+            let (mut block, lines) = (String::new(), code.split(['\n', '\r']).map(str::to_owned));
+            fenced(&mut block, "", &lines.collect::<Vec<_>>());
+            text.extend(block.lines().flat_map(|line| ["    ", line, "\n"]));
+        } else {
+            let _ = writeln!(text, "  - {}", escaped(detail));
+        }
     }
 }
 

@@ -88,7 +88,7 @@ pub struct ListItem {
     pub verdict: Option<Rating>,
     /// The item.
     pub text: String,
-    /// More about it, a line each.
+    /// More about it, a line each. A detail that begins with a tab is code, whose lines are shown as they are.
     pub details: Vec<String>,
 }
 
@@ -116,6 +116,16 @@ impl ListItem {
         self.details.extend(details);
         self
     }
+}
+
+/// Returns a detail of an item that is code to copy.
+pub(crate) fn verbatim(code: &str) -> String {
+    format!("\t{code}")
+}
+
+/// Returns the code of a detail, if it is [`verbatim`].
+pub(crate) fn code_of(detail: &str) -> Option<&str> {
+    detail.strip_prefix('\t')
 }
 
 /// A table. Columns of numbers are aligned to the right.

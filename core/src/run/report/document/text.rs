@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use super::{Document, DocumentPart, ListItem, Table};
+use super::{Document, DocumentPart, ListItem, Table, code_of};
 
 /// Continuation lines of items and commands are indented by this much.
 const INDENT: &str = "    ";
@@ -57,7 +57,10 @@ fn list(text: &mut String, item: &ListItem, width: usize) {
     };
     wrap(text, &item.text, &mark, INDENT, width);
     for detail in &item.details {
-        wrap(text, detail, DETAIL, "        ", width);
+        match code_of(detail) {
+            Some(code) => text.extend(code.lines().flat_map(|line| [DETAIL, INDENT, line, "\n"])),
+            None => wrap(text, detail, DETAIL, "        ", width),
+        }
     }
 }
 

@@ -125,7 +125,7 @@ findings! {
     /// The tasks of a node do not fit on the others if it fails.
     NodeLoss "node-loss", Node, Medium..=Medium;
     /// The tasks of a service are never started again.
-    NeverRestarts "never-restarts" or &["restarts-used-up", "recovers"], Service, Medium..=Medium;
+    NeverRestarts "never-restarts" or &["restarts-used-up", "recovers"], Service, Medium..=Medium, finding::restart_always;
     /// All tasks of a service run on one node, though others could take them.
     SameNode "same-node" or DOWN, Service, Medium..=Medium;
     /// A task with a local volume may move to another node.
@@ -141,7 +141,7 @@ findings! {
     /// A limit of restarts is never reached.
     RestartWindow "restart-window", Service, Low..=Low;
     /// A mounted path may not exist on every node.
-    BindMount "bind-mount", Service, Low..=Low;
+    BindMount "bind-mount", Service, Low..=Low, finding::create_path;
     /// `depends_on` has no effect in a swarm.
     DependsOn "depends-on", Service, Low..=Low, finding::retry_at_start;
     /// The swarm has one manager.
@@ -149,7 +149,7 @@ findings! {
     /// A service has one task.
     OneTask "one-task" or DOWN, Service, Low..=Low;
     /// A service with a published port has no health check.
-    NoHealthCheck "no-health-check", Service, Low..=Low;
+    NoHealthCheck "no-health-check", Service, Low..=Low, finding::add_health_check;
     /// A manager runs tasks.
     BusyManagers "busy-managers", Node, Low..=Low;
     /// A well-known image lacks a variable or the program of its health check, or its data is mounted in the wrong place.
@@ -164,6 +164,16 @@ findings! {
     Overcommitted "overcommitted", Node, Low..=Low, finding::reserve;
     /// No service reserves CPU or memory. It fails no gate.
     NothingReserved "nothing-reserved", Swarm, Low..=Low, finding::reserve;
+    /// A database keeps its data in a path of the host, and may move to another node.
+    HostData "host-data" or &["data-left-behind"], Service, High..=High, finding::keep_with_data;
+    /// With a health check and the restart condition `on-failure`, an unhealthy task may never be replaced.
+    EndsIfUnhealthy "ends-if-unhealthy" or &["restarts-used-up", "recovers"], Service, High..=High, finding::restart_always;
+    /// Each update of a single replica drops requests, because the old task stops first.
+    UpdateGap "update-gap" or DOWN, Service, Low..=Low, finding::start_first;
+    /// No node meets the constraints of a global service, so it has no task.
+    NoNode "no-node", Service, High..=High, finding::compare_constraints;
+    /// A task reserves more than 64 GiB or 32 CPUs, and the cluster is a generated one. It fails no gate.
+    LargeMachine "large-machine", Service, Medium..=Medium, finding::check_reservation;
 }
 
 impl FindingKind {
@@ -212,15 +222,23 @@ impl FindingKind {
     pub(crate) const fn is_remark(self) -> bool {
         matches!(
             self,
-            Self::NoRestartWindow | Self::Overcommitted | Self::NothingReserved
+            Self::NoRestartWindow
+                | Self::Overcommitted
+                | Self::NothingReserved
+                | Self::LargeMachine
         )
     }
 
-    /// Whether the specs show it, without any run.
+    /// Whether the specs show it without any run, and no risk of a plan stands for it.
     pub(crate) const fn is_of_specs(self) -> bool {
         matches!(
             self,
             Self::Exits
+                | Self::HostData
+                | Self::EndsIfUnhealthy
+                | Self::UpdateGap
+                | Self::NoNode
+                | Self::LargeMachine
                 | Self::SharedData
                 | Self::LateHealthCheck
                 | Self::NoRestartWindow

@@ -4,6 +4,7 @@
 //! `trouble` is its part for the present state of a service. A [`RatedFinding`] is a finding in a verdict, with the ID
 //! that its command gives it.
 
+mod advice;
 mod kind;
 mod observer;
 mod review;
@@ -15,10 +16,11 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
+pub(crate) use advice::trial_lines;
+pub use advice::{Advice, StackEdit};
 pub use kind::{FindingKind, SubjectKind};
 pub(crate) use observer::{SwarmObserver, outage_remedy, worst_first};
 pub use observer::{of, since};
-pub use review::Advice;
 pub(crate) use review::FindingReview;
 pub use severity::FindingSeverity;
 pub(crate) use severity::OUTAGE_MIN_NS;
@@ -160,7 +162,7 @@ pub struct RatedFinding {
     /// What has set it off, if it is the finding of one run and that is known.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cause: Option<Arc<CauseChain>>,
-    /// What it means for the stack files, if the command was given any.
+    /// What it means for the input of the command, and which change removes it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) review: Option<Box<FindingReview>>,
     /// Whether it has ended by the end of its run.
@@ -253,6 +255,19 @@ impl RatedFinding {
         };
         let reason = chain.reason.as_ref().map(|it| format!("because {it}"));
         reason.into_iter().chain(chain.part_lines()).collect()
+    }
+
+    /// Returns the service that it is about, or that its route leads to.
+    pub(crate) fn service(&self) -> Option<&str> {
+        match self.subject.kind {
+            SubjectKind::Service => Some(&self.subject.name),
+            _ => self.review.as_ref()?.service.as_deref(),
+        }
+    }
+
+    /// See [`FindingReview::is_intended`].
+    pub(crate) fn is_intended(&self) -> bool {
+        self.review.as_ref().is_some_and(|it| it.is_intended)
     }
 
     /// See [`FindingReview::is_obvious`].

@@ -2,24 +2,8 @@
 
 use serde::Serialize;
 
+use super::Advice;
 use crate::run::report::certainty::Odds;
-
-/// A change as a report tells it.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-#[non_exhaustive]
-pub struct Advice {
-    /// The change in words.
-    pub what: String,
-    /// The command that makes it; none for new nodes.
-    pub command: Option<String>,
-    /// The same in the service's entry of a stack file.
-    pub stack_line: Option<String>,
-    /// What it takes, and what is worse with it.
-    pub costs: Vec<String>,
-    /// What has to be true of the program for it to be safe.
-    pub assumes: Option<String>,
-}
 
 /// What a finding means to the owner of the stack files.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
@@ -43,4 +27,7 @@ pub(crate) struct FindingReview {
     pub(crate) change: Option<Advice>,
     /// The changes that were tested and do not.
     pub(crate) rejected: Vec<String>,
+    /// The lines that tell its shortest counterexample, if it needs operations.
+    #[serde(skip)]
+    pub(crate) steps: Vec<String>,
 }

@@ -1,7 +1,6 @@
 //! The runs of a search for sequences as a batch.
 
 use std::ops::Range;
-use std::sync::OnceLock;
 
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -9,7 +8,6 @@ use serde_json::json;
 use super::findings::SequenceFindings;
 use super::operations::sequence_count;
 use super::play::{LevelRun, SequencePlayer, SequenceResult};
-use super::remedy::RemedyGround;
 use super::space::SearchSpace;
 use super::tree::SequenceTree;
 use super::{GoOn, SequenceSearch};
@@ -32,7 +30,6 @@ pub struct SequenceBatch {
     pub(super) tree: SequenceTree,
     /// A record that is read back may have passed through it.
     mask: ValueMask,
-    pub(super) ground: OnceLock<RemedyGround>,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -188,11 +185,10 @@ impl SequenceBatch {
         findings
     }
 
-    fn of(input: &BatchInput, mask: ValueMask, space: SearchSpace) -> Self {
+    pub(super) fn of(input: &BatchInput, mask: ValueMask, space: SearchSpace) -> Self {
         Self {
             ids: input.ids(&json!({ "sequences": space.search })),
             tree: SequenceTree::new(&space),
-            ground: OnceLock::new(),
             mask,
             space,
         }

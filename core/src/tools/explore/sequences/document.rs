@@ -5,7 +5,6 @@ use std::fmt;
 use super::findings::{SequenceFinding, SequenceFindings};
 use super::remedy::RemedyTrial;
 use super::story::Counterexample;
-use super::trial;
 use crate::base::collections::StableSort as _;
 use crate::base::time::format_duration;
 use crate::run::report::certainty::grouped;
@@ -199,17 +198,7 @@ fn details(finding: &SequenceFinding) -> Vec<String> {
         .iter()
         .flat_map(Counterexample::lines)
         .collect();
-    if let Some(RemedyTrial {
-        found,
-        rejected,
-        untried,
-    }) = &finding.remedy
-    {
-        let found = found
-            .as_ref()
-            .map(|it| (it.advice(), it.certainty.to_string()));
-        lines.extend(trial::lines(found, rejected, untried));
-    }
+    lines.extend(finding.remedy.iter().flat_map(RemedyTrial::lines));
     lines
 }
 

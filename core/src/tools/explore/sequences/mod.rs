@@ -6,11 +6,10 @@
 // start, where they ask for the `best_start`.
 // The `tree` lists the runs, shortest first, and skips each `state` that it has seen (`earlier` for old files).
 // `play` plays one under each choice, and `batch` all. `findings` has a `story` for what breaks, with its `plot`, and a
-// `remedy` among the `changes`, whose `trial` also tells what it costs.
+// `remedy`.
 mod batch;
 mod best_start;
 mod branch;
-pub(super) mod changes;
 mod document;
 mod earlier;
 mod findings;
@@ -23,7 +22,6 @@ mod space;
 mod state;
 pub(crate) mod story;
 mod tree;
-pub(super) mod trial;
 mod view;
 
 use serde::Serialize;
@@ -34,7 +32,6 @@ use crate::run::simulation::Budget;
 
 pub use crate::run::report::finding::Advice;
 pub use batch::SequenceBatch;
-pub(crate) use changes::{advice_for, restart_window};
 pub use findings::{Coverage, SequenceFinding, SequenceFindings};
 pub use play::{LevelRun, SequencePlayer, SequenceResult};
 pub use remedy::{RemedyTrial, TestedRemedy};

@@ -12,6 +12,7 @@ use crate::run::report::verdict::{Odds, Verdict};
 use crate::run::scenario::ParsedScenario;
 use crate::state::message::Message;
 use crate::tools::explore::batch::{Batch as _, BatchInput};
+use crate::tools::remedy::ScenarioInput;
 
 /// A search in progress.
 #[derive(Debug)]
@@ -142,13 +143,13 @@ impl StorySearch {
 
     /// After [`Self::finish`]: tries remedies for a requirement, with as many runs as the search may have.
     pub fn remedy(&self, index: usize) -> Option<RemedyView> {
-        let (findings, runs) = (
-            self.findings.as_ref()?,
-            self.batch.space.search.run_count_max,
-        );
-        let trial = self
-            .batch
-            .remedy_within(findings, index, runs, &|_, _| true)?;
+        let findings = self.findings.as_ref()?;
+        let trial = self.batch.trials(
+            &ScenarioInput,
+            findings,
+            findings.finding_of(index)?,
+            &|_, _| true,
+        )?;
         let applied = trial
             .found
             .as_ref()

@@ -1,0 +1,378 @@
+//! Advice works when it is typed into the stack file as it is printed.
+
+use std::collections::BTreeMap;
+
+use proptest::prelude::*;
+use proptest::sample::select;
+use serde_json::{Value, json};
+
+use super::projects::Project;
+use super::run_in;
+
+/// A stack file, and what its owner has exported.
+#[derive(Clone, Debug)]
+struct Owner {
+    stack: Value,
+    has_password: bool,
+}
+
+impl Owner {
+    fn of(services: &str) -> Self {
+        let text = format!("{{services: {{{services}}}, volumes: {{data: {{}}}}}}");
+        Self {
+            stack: serde_yaml::from_str(&text).expect(&text),
+            has_password: false,
+        }
+    }
+
+    /// Returns the printed report of a command, and its findings by ID.
+    fn ask(&self, command: &str) -> (String, BTreeMap<String, Value>) {
+        let project = Project::of(&[("s.yml", &serde_yaml::to_string(&self.stack).expect("YAML"))]);
+        let line = format!("{command} s.yml --report out.json");
+        let password = self
+            .has_password
+            .then_some(("POSTGRES_PASSWORD", "k7Qw2zLp"));
+        let (out, err, _) = run_in(
+            project.0.path(),
+            &line.split(' ').collect::<Vec<_>>(),
+            password.as_slice(),
+        );
+        let report = std::fs::read_to_string(project.0.path().join("out.json")).expect(&err);
+        let report: Value = serde_json::from_str(&report).expect("JSON");
+        assert!(report["refusal"].is_null(), "{out}");
+        let findings = report["verdict"]["findings"]
+            .as_array()
+            .into_iter()
+            .flatten();
+        (
+            out,
+            findings
+                .map(|it| (it["id"].as_str().expect("an ID").to_owned(), it.clone()))
+                .collect(),
+        )
+    }
+
+    /// Does what the lines of a fix say. A generated cluster has any label that a file asks for.
+    fn follow(&self, fix: &str) -> Self {
+        let mut owner = self.clone();
+        owner.has_password |= one_line(fix).contains("export POSTGRES_PASSWORD");
+        for part in fix
+            .replace("At the top level", "Under ``")
+            .split("Under `")
+            .skip(1)
+        {
+            let (path, rest) = part.split_once('`').expect("a path");
+            let (action, rest) = rest.split_once('\n').unwrap_or((rest, ""));
+            let code: Vec<&str> = rest
+                .lines()
+                .map_while(|it| it.strip_prefix("          "))
+                .collect();
+            let place = path
+                .split_terminator('.')
+                .fold(&mut owner.stack, |node, key| {
+                    node.get_mut(key).expect("the file has the key")
+                });
+            if let Some((_, item)) = action.split_once("item ") {
+                let item: usize = item
+                    .split([' ', '.'])
+                    .next()
+                    .expect("a word")
+                    .parse()
+                    .expect("a number");
+                place.as_array_mut().expect("a list").remove(item - 1);
+            }
+            match serde_yaml::from_str(&code.join("\n")).expect(fix) {
+                Value::Array(items) => place.as_array_mut().expect("a list").extend(items),
+                Value::Object(keys) => place.as_object_mut().expect("a mapping").extend(keys),
+                other => assert!(other.is_null(), "{fix}"),
+            }
+        }
+        owner
+    }
+
+    /// Follows the first fix of each report until none is left, and checks each fix on the way. Returns those that it followed.
+    fn follow_all(mut self, command: &str) -> Vec<String> {
+        let (mut followed, mut seen) = (Vec::new(), Vec::new());
+        loop {
+            assert!(
+                !seen.contains(&self.stack) && seen.len() < 20,
+                "{followed:#?}"
+            );
+            seen.push(self.stack.clone());
+            let (report, before) = self.ask(command);
+            let mut next = None;
+            for fix in report.split("→ Fix, tested").skip(1) {
+                let fix = fix.split(['✗', '!']).next().expect("a text");
+                let what = |it: &Value| {
+                    it["review"]["change"]["what"]
+                        .as_str()
+                        .map(|it| format!(": {it}."))
+                };
+                let changed = self.follow(fix);
+                let (_, after) = changed.ask(&format!("{command} --no-remedies"));
+                let cured = before
+                    .iter()
+                    .filter(|(_, it)| what(it).is_some_and(|it| one_line(fix).contains(&it)));
+                let cured: Vec<_> = cured.collect();
+                assert!(
+                    cured.iter().all(|(id, _)| !after.contains_key(*id)),
+                    "a finding stays:\n{report}"
+                );
+                for (id, new) in after.iter().filter(|(id, _)| !before.contains_key(*id)) {
+                    let text = new["text"].as_str().expect("a text");
+                    assert!(
+                        one_line(fix).contains(&format!("Cost: {text}")),
+                        "{id}, `{text}`, is no cost in:\n{report}"
+                    );
+                }
+                let (id, finding) = cured[0];
+                changed.assert_update_ends(
+                    finding["review"]["service"].as_str().expect("a service"),
+                    command,
+                );
+                next.get_or_insert((
+                    changed,
+                    format!(
+                        "{id}: {}",
+                        finding["review"]["change"]["stack_line"]
+                            .as_str()
+                            .expect("a line")
+                    ),
+                ));
+            }
+            let Some((changed, told)) = next else {
+                return followed;
+            };
+            followed.push(told);
+            self = changed;
+        }
+    }
+
+    fn assert_update_ends(&self, service: &str, command: &str) {
+        let nodes = command.find(" --nodes").map_or("", |at| &command[at..]);
+        let (report, findings) = self.ask(&format!("run --set update={service}{nodes}"));
+        assert!(
+            !findings.contains_key(&format!("run/update-stuck/{service}")),
+            "{report}"
+        );
+    }
+}
+
+fn one_line(text: &str) -> String {
+    text.split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+fn service(port: u32) -> impl Strategy<Value = String> {
+    let image = select(
+        &[
+            "nginx",
+            "shop/app",
+            "redis, volumes: ['data:/data']",
+            "'postgres:16', environment: [TZ=UTC], volumes: ['/srv/db:/var/lib/postgresql/data']",
+            "'httpd:alpine', healthcheck: {test: curl -f localhost}",
+            "nginx, healthcheck: {test: 'true', interval: 2m}",
+        ][..],
+    );
+    let ports = select(vec![
+        String::new(),
+        format!("ports: ['{port}:80'],"),
+        format!("ports: [{{mode: host, published: {port}, target: 80}}],"),
+    ]);
+    let restart = select(
+        &[
+            "",
+            "",
+            "condition: on-failure",
+            "condition: none",
+            "max_attempts: 1",
+        ][..],
+    );
+    let update = select(&["", "order: start-first", "parallelism: 0"][..]);
+    let placement = select(
+        &[
+            "",
+            "constraints: [node.role == worker]",
+            "max_replicas_per_node: 1",
+            "constraints: [node.role == worker, node.platform.arch == amd64]",
+        ][..],
+    );
+    (
+        image,
+        ports,
+        select(&[1, 1, 2, 3][..]),
+        restart,
+        update,
+        placement,
+    )
+        .prop_map(|(image, ports, replicas, restart, update, placement)| {
+            let keys = [
+                ("restart_policy", restart),
+                ("update_config", update),
+                ("placement", placement),
+            ];
+            let keys = keys.map(|(key, it)| {
+                if it.is_empty() {
+                    String::new()
+                } else {
+                    format!(", {key}: {{{it}}}")
+                }
+            });
+            format!(
+                "{{image: {image}, {ports} deploy: {{replicas: {replicas}{}}}}}",
+                keys.concat()
+            )
+        })
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig {
+        failure_persistence: None,
+        max_shrink_iters: 0,
+        ..ProptestConfig::with_cases(super::law_case_count(6))
+    })]
+
+    #[test]
+    fn a_fix_removes_its_finding_and_names_each_new_one(
+        a in service(81),
+        b in service(82),
+        command in select(&["plan", "plan --nodes 1+2", "size", "maintain", "check --runs 20", "check --runs 20 --nodes 1+2", "check --depth 1 --runs 30"][..]),
+    ) {
+        Owner::of(&format!("a: {a}, b: {b}")).follow_all(command);
+    }
+}
+
+#[test]
+fn each_mistake_gets_its_fix_from_check_and_from_plan() {
+    let pinned = "placement: {constraints: [node.labels.db == a]}";
+    let mut told = Vec::new();
+    for services in [
+        "a: {image: 'postgres:18', volumes: ['/srv/a:/var/lib/postgresql/data']}",
+        "a: {image: redis, healthcheck: {test: redis-cli ping}, deploy: {restart_policy: {condition: on-failure}}}",
+        "a: {image: nginx, ports: ['80:80']}",
+        "a: {image: app, deploy: {mode: global, placement: {constraints: [node.platform.arch == amd64]}}}",
+        &format!("a: &a {{image: redis, volumes: ['data:/data'], deploy: {{{pinned}}}}}, b: *a"),
+    ] {
+        let [plan, check] = ["plan", "check --faults 0 --ties by-name"]
+            .map(|it| Owner::of(services).follow_all(it).join("\n"));
+        assert_eq!(plan.replace("plan/s/", "check/"), check);
+        told.push(check);
+    }
+    expect_test::expect![[""]].assert_eq(&told.join("\n\n"));
+}
+
+#[test]
+fn a_pin_labels_the_node_of_the_user_that_has_the_data() {
+    let cluster = "cluster: {managers: 1, workers: 2}\nsteps:\n- run: docker service create -d --name db --mount src=rows,dst=/data redis\n";
+    let (out, _) = Project::of(&[("c.yaml", cluster)]).run("check c.yaml --kind power --runs 30");
+    let command = out
+        .lines()
+        .map(str::trim)
+        .find(|it| it.starts_with("docker node update"))
+        .expect(&out);
+    // The task has moved by the time that the owner types the command.
+    let steps = format!(
+        "- {{at: 5s, run: docker node update --availability drain manager1}}\n- {{at: 20s, run: {}}}\n- {{at: 40s, crash: worker1}}\n- {{at: 2m, recover: worker1}}\n",
+        json!(command)
+    );
+    let expected = "expect: [{always: {from: 15s}, service: db, node: worker2, running: 0}, {at: end, service: db, serving: 1}]";
+    let (out, code) =
+        Project::of(&[("c.yaml", &format!("{cluster}{steps}{expected}"))]).run("run c.yaml");
+    assert_eq!(code, Some(0), "{out}");
+}
+
+#[test]
+fn no_advice_is_harmful() {
+    for (services, said, unsaid) in [
+        (
+            "a: {image: app, command: reset, deploy: {restart_policy: {condition: none}}}",
+            "The check passes",
+            "Fix",
+        ),
+        (
+            "migrate: {image: app, deploy: {restart_policy: {condition: on-failure, max_attempts: 1}}}",
+            "meant to end",
+            "Fix",
+        ),
+        (
+            "a: {image: app, ports: ['80:81'], deploy: {replicas: 3}}",
+            "Not tested: write a health check",
+            "healthcheck:",
+        ),
+        (
+            "a: {image: 'httpd:2.4', healthcheck: {test: curl -f localhost}}",
+            "Not tested: write a health check",
+            "disable",
+        ),
+        (
+            "a: {image: 'postgres:16', environment: {POSTGRES_PASSWORD: $DB_KEY}}",
+            "DB_KEY",
+            "Fix",
+        ),
+        (
+            "a: {image: redis, ports: ['1:1']}",
+            "Each update of s_a drops requests",
+            "start-first",
+        ),
+        (
+            "a: {image: redis, volumes: ['data:/data']}",
+            "Cost: a task of s_a does not run",
+            "node.hostname",
+        ),
+        (
+            "a: {image: app, deploy: {resources: {reservations: {memory: 900G}}}}",
+            "unusually large machine",
+            "Fix",
+        ),
+    ] {
+        let report = one_line(
+            &Owner::of(services)
+                .ask("check --kind power --ties by-name")
+                .0,
+        );
+        assert!(
+            report.contains(said) && !report.contains(unsaid),
+            "{report}"
+        );
+    }
+}
+
+#[test]
+fn the_printed_command_accepts_trade_offs_and_an_outage_covers_its_requests() {
+    let stack = "services: {a: {image: nginx, ports: [{mode: host, published: 80, target: 80}]}}";
+    let project = Project::of(&[
+        ("s.yml", stack),
+        ("own.yml", "[{id: outage/s_a, reason: known}]"),
+    ]);
+    let check = "check s.yml --kind power --ties by-name --no-remedies";
+    let (out, code) = project.run(check);
+    assert_eq!(code, Some(1), "{out}");
+    assert!(project.findings(check).contains("check/answered/"));
+    let command = out
+        .lines()
+        .find_map(|it| it.strip_prefix("  swarmlab "))
+        .expect(&out);
+    for line in [
+        command.replace("'a known trade-off'", "known"),
+        format!("{check} --accepted accepted.yml"),
+        format!("{check} --accepted own.yml"),
+    ] {
+        let (out, code) = project.run(&line);
+        assert_eq!(code, Some(0), "{line}: {out}");
+    }
+}
+
+#[test]
+fn a_file_for_compose_is_skipped_unless_it_has_keys_of_a_swarm() {
+    for (keys, code, said) in [
+        ("", 0, "so they are skipped: compose.yml"),
+        (", deploy: {replicas: 2}", 1, "docker refuses it"),
+    ] {
+        let file = format!("services: {{a: {{build: .{keys}}}}}");
+        let project = Project::of(&[
+            ("compose.yml", &file),
+            ("deploy/stack.yml", super::projects::WEB),
+        ]);
+        let (out, own) = project.run("plan .");
+        assert!(own == Some(code) && one_line(&out).contains(said), "{out}");
+    }
+}

@@ -1,0 +1,132 @@
+//! A tested change, and the lines in which every report prints it.
+
+use serde::Serialize;
+
+use crate::run::report::certainty::Certainty;
+use crate::run::report::document::verbatim;
+
+/// A change that was tested, and has removed a finding.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct Advice {
+    /// The change in words.
+    pub what: String,
+    /// The command that makes it, with its preparation; none for new nodes.
+    pub command: Option<String>,
+    /// The same in the service's entry of a stack file.
+    pub stack_line: Option<String>,
+    /// What it takes, and what is worse with it.
+    pub costs: Vec<String>,
+    /// What has to be true of the program for it to be safe.
+    pub assumes: Option<String>,
+    /// The command that labels a node, to be run before the changed stack file is deployed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub preparation: Option<String>,
+    /// What to type into the stack files, if the command was given any.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub edits: Vec<StackEdit>,
+    /// The value of `--set` that tries a change of the nodes.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub setting: Option<String>,
+    /// The IDs of the findings that are new or more severe with it. `costs` has them in words.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub adds: Vec<String>,
+    /// For which choices a search has tested it.
+    #[serde(skip)]
+    pub(crate) certainty: Option<Certainty>,
+}
+
+/// Lines to type at one place of a stack file.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct StackEdit {
+    /// The stack file.
+    pub file: String,
+    /// The keys under which the lines belong. The file has all of them.
+    pub path: Vec<String>,
+    /// The line of the last of these keys.
+    pub line: u32,
+    /// The lines as block YAML. A key replaces the key of that name, and an item is added to the list.
+    pub yaml: String,
+    /// The position of an item that has to be removed from the list, from 1.
+    pub removed_item: Option<usize>,
+    /// Whether the place comes from a YAML anchor, so that other services may have it too.
+    pub is_shared: bool,
+}
+
+impl StackEdit {
+    fn lines(&self) -> Vec<String> {
+        let place = match self.path.join(".") {
+            path if path.is_empty() => format!("At the top level of {}", self.file),
+            path => format!("Under `{path}` ({}:{})", self.file, self.line),
+        };
+        let action = match self.removed_item {
+            Some(item) if self.yaml.is_empty() => format!("remove item {item}."),
+            Some(item) => format!("replace item {item} with:"),
+            None if self.yaml.starts_with("- ") => "add:".to_owned(),
+            None => "set:".to_owned(),
+        };
+        let mut lines = vec![format!("{place}, {action}")];
+        lines.extend((!self.yaml.is_empty()).then(|| verbatim(&self.yaml)));
+        lines.extend(self.is_shared.then(|| {
+            "This part comes from a YAML anchor. Copy it into the service first.".to_owned()
+        }));
+        lines
+    }
+}
+
+impl Advice {
+    /// Returns the change, what to type, its costs and its assumption.
+    pub(crate) fn lines(&self) -> Vec<String> {
+        let scope = self
+            .certainty
+            .map(|it| format!(" {it}"))
+            .unwrap_or_default();
+        let mut lines = vec![format!("→ Fix, tested{scope}: {}.", self.what)];
+        if self.edits.is_empty() {
+            lines.extend(self.command.iter().map(|it| verbatim(it)));
+            lines.extend(
+                self.stack_line
+                    .iter()
+                    .map(|it| format!("In a stack file, that is `{it}`.")),
+            );
+        } else if let Some(command) = &self.preparation {
+            lines.push("First label the node that has the data (before a first deployment, any node that may run it):".to_owned());
+            lines.push(verbatim(command));
+        }
+        lines.extend(self.edits.iter().flat_map(StackEdit::lines));
+        lines.extend(
+            self.setting
+                .iter()
+                .map(|it| format!("To try it, add `--set {it}`.")),
+        );
+        lines.extend(self.costs.iter().map(|it| format!("Cost: {it}.")));
+        lines.extend(
+            self.assumes
+                .iter()
+                .map(|it| format!("The fix assumes that {it}.")),
+        );
+        lines
+    }
+}
+
+/// Returns the lines on the change that helps, or else on those that were tried in vain or not at all.
+pub(crate) fn trial_lines(
+    found: Option<&Advice>,
+    rejected: &[String],
+    untried: &[String],
+) -> Vec<String> {
+    if let Some(advice) = found {
+        return advice.lines();
+    }
+    let lists = [
+        ("→ No fix was found. Tried", rejected),
+        ("Not tried, for lack of `--runs`", untried),
+    ];
+    let lists = lists.into_iter().filter(|(_, changes)| !changes.is_empty());
+    lists
+        .map(|(start, changes)| format!("{start}: {}.", changes.join("; ")))
+        .collect()
+}

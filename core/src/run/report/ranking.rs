@@ -1,0 +1,148 @@
+//! Orders the findings of a verdict for its reader, and notes their remedies.
+
+use std::cmp::Reverse;
+
+use super::finding::{Advice, FindingKind, FindingReview, FindingSeverity, RatedFinding};
+use super::verdict::Verdict;
+use crate::base::collections::{FlatSet, StableSort as _};
+use crate::state::message::Message;
+
+/// This many kinds of findings are explained in full, and get tested remedies.
+pub(super) const WORST_COUNT: usize = 3;
+
+impl RatedFinding {
+    /// Whether a short report may begin with it. A small thing that was there before is no news.
+    pub(super) fn is_notable(&self) -> bool {
+        let is_general = self.kind.is_remark() && self.place.is_none()
+            || matches!(
+                self.kind,
+                FindingKind::DependsOn | FindingKind::BusyManagers
+            );
+        self.fails
+            || !is_general
+                && !self.is_minor()
+                && (!self.is_old() || self.severity > FindingSeverity::Low)
+    }
+
+    /// Whether another finding about the same service says it already.
+    fn is_implied_by(&self, other: &Self) -> bool {
+        use FindingKind as Kind;
+        self.subject == other.subject
+            && (other.fails || !self.fails)
+            && match self.kind {
+                Kind::Outage | Kind::LateHealthCheck => {
+                    other.kind.is_shortage() && (self.is_minor() || !other.is_minor())
+                }
+                Kind::LocalVolume => other.kind == Kind::DataLeftBehind,
+                Kind::BindMount => other.kind == Kind::HostData,
+                Kind::NeverRestarts | Kind::NoRestartWindow => other.kind == Kind::RestartsUsedUp,
+                _ => false,
+            }
+    }
+}
+
+impl Verdict {
+    /// Returns the findings that are neither accepted nor follow from a single replica, by kind, the worst first.
+    pub(super) fn ranked(&self) -> Vec<Vec<&RatedFinding>> {
+        let mut all: Vec<&RatedFinding> = self.findings.iter().collect();
+        all.order_by(|a, b| a.subject.cmp(&b.subject));
+        let distinct = all.chunk_by(|a, b| a.subject == b.subject).flat_map(|own| {
+            own.iter()
+                .filter(|it| !own.iter().any(|other| it.is_implied_by(other)))
+        });
+        let mut all: Vec<&RatedFinding> = distinct
+            .copied()
+            .filter(|it| it.accepted.is_none() && !it.is_obvious())
+            .collect();
+        all.order_by_key(|it| {
+            let is_grave = it.severity > FindingSeverity::Low && !it.is_minor();
+            Reverse((
+                it.is_notable(),
+                it.fails || !it.is_old(),
+                is_grave,
+                it.fails,
+                it.severity,
+                it.place.is_some(),
+                it.lasting_ns,
+            ))
+        });
+        let mut seen = FlatSet::new();
+        all.retain(|&it| seen.insert(it.weakness()));
+        let mut groups: Vec<Vec<&RatedFinding>> = Vec::new();
+        for one in all {
+            // Services lack tasks for different reasons, and no two expectations are alike.
+            let remedy =
+                |it: &RatedFinding| it.remedy.as_ref().map(Message::code).map(str::to_owned);
+            let is_alike = |it: &RatedFinding| {
+                (it.kind, it.fails, it.is_notable()) == (one.kind, one.fails, one.is_notable())
+                    && !matches!(one.kind, FindingKind::Expected | FindingKind::Exits)
+                    && (!one.kind.is_shortage() || remedy(it) == remedy(one))
+            };
+            match groups.iter_mut().find(|it| is_alike(it[0])) {
+                Some(group) => group.push(one),
+                None => groups.push(vec![one]),
+            }
+        }
+        groups
+    }
+
+    /// Returns the findings with which a report begins.
+    pub(crate) fn worst_news(&self) -> Vec<&RatedFinding> {
+        self.ranked()
+            .iter()
+            .map(|it| it[0])
+            .take(WORST_COUNT)
+            .filter(|it| it.is_notable())
+            .collect()
+    }
+
+    /// Returns the findings against which changes are tested.
+    pub(crate) fn curable(&self) -> Vec<RatedFinding> {
+        self.worst_news()
+            .into_iter()
+            .filter(|it| !it.is_intended())
+            .cloned()
+            .collect()
+    }
+
+    /// Whether it fails only for what its owner may well choose to live with: single points of failure, and outages of less
+    /// than a minute that no tested change removes.
+    pub fn fails_only_for_trade_offs(&self) -> bool {
+        let is_trade_off = |it: &RatedFinding| {
+            it.is_obvious()
+                || matches!(
+                    it.kind,
+                    FindingKind::Outage | FindingKind::Requests | FindingKind::RunsTwice
+                ) && it.severity <= FindingSeverity::Medium
+                    && it
+                        .review
+                        .as_ref()
+                        .is_some_and(|it| it.file.is_some() && it.change.is_none())
+        };
+        !self.passes
+            && self.error_count() == 0
+            && self.findings.iter().filter(|it| it.fails).all(is_trade_off)
+    }
+
+    /// Notes which change removes some findings, and which do not.
+    pub(crate) fn note_trial(
+        &mut self,
+        is_meant: &dyn Fn(&RatedFinding) -> bool,
+        change: Option<&Advice>,
+        rejected: &[String],
+    ) {
+        for review in self.reviews(is_meant).filter(|it| it.change.is_none()) {
+            (review.change, review.rejected) = (change.cloned(), rejected.to_vec());
+        }
+    }
+
+    pub(crate) fn reviews(
+        &mut self,
+        is_meant: &dyn Fn(&RatedFinding) -> bool,
+    ) -> impl Iterator<Item = &mut FindingReview> {
+        self.findings
+            .iter_mut()
+            .filter(|it| is_meant(it))
+            .filter_map(|it| it.review.as_deref_mut())
+    }
+}

@@ -1,0 +1,106 @@
+//! What both searches do to test a remedy: they replay its counterexample, and then search again.
+
+use crate::run::report::finding::{FindingKind, RatedFinding, SwarmObserver};
+use crate::run::report::verdict::Verdict;
+use crate::run::scenario::ParsedScenario;
+use crate::run::simulation::{Budget, End, ExpectationOutcome, RunOptions, Simulation};
+use crate::tools::rehearse::SettledCluster;
+use crate::tools::remedy::{
+    RemedyChange, RemedyInput, RemedyNeed, TrialCluster, TrialFailure, Trials,
+};
+
+/// Repeats a search on a changed scenario, with all of its options.
+type SearchAgain<'a> =
+    &'a mut dyn FnMut(&ParsedScenario, &RemedyChange) -> Result<Verdict, TrialFailure>;
+
+/// The input of a search, settled.
+pub(super) struct SearchedCluster<'s> {
+    input: &'s dyn RemedyInput,
+    scenario: &'s ParsedScenario,
+    options: RunOptions,
+    pub(super) settled: Simulation,
+}
+
+impl<'s> SearchedCluster<'s> {
+    pub(super) fn new(
+        input: &'s dyn RemedyInput,
+        scenario: &'s ParsedScenario,
+        budget: Budget,
+    ) -> Option<Self> {
+        let options = RunOptions {
+            untraced: true,
+            forget_past: true,
+            ..budget.into()
+        };
+        let settled = SettledCluster::of(scenario, &options).ok()?.simulation;
+        Some(Self {
+            input,
+            scenario,
+            options,
+            settled,
+        })
+    }
+
+    /// Tests changes against a finding of a verdict. `kept` is its counterexample, if it violates a requirement.
+    pub(super) fn try_changes(
+        &self,
+        verdict: &Verdict,
+        need: &RemedyNeed<'_>,
+        kept: Option<&ParsedScenario>,
+        search: SearchAgain<'_>,
+    ) -> Trials {
+        let Self {
+            input,
+            scenario,
+            ref options,
+            ref settled,
+        } = *self;
+        let cluster = TrialCluster {
+            input,
+            scenario,
+            settled,
+            before: settled.swarm(),
+            verdict,
+        };
+        cluster.try_changes(need, &mut |change, probe| {
+            // A repeated command is an operation of the search, and cannot be written into a counterexample.
+            let replay = kept
+                .filter(|_| !matches!(change, RemedyChange::ForcedUpdate(_)))
+                .and_then(|it| change.applied_to(it));
+            if replay.is_some_and(|it| self.shows(&it, need.finding)) {
+                return Err(TrialFailure::Rejected);
+            }
+            let changed = input
+                .changed(scenario, change)
+                .ok_or(TrialFailure::Rejected)?;
+            let settled = SettledCluster::of(&changed, options)
+                .or(Err(TrialFailure::Rejected))?
+                .simulation;
+            probe(&settled)?;
+            let mut verdict = search(&changed, change)?;
+            input.complete(&mut verdict, &changed, &settled);
+            Ok(verdict)
+        })
+    }
+
+    /// Whether the run of a counterexample has a finding.
+    fn shows(&self, kept: &ParsedScenario, finding: &RatedFinding) -> bool {
+        let Ok(mut run) = Simulation::start(kept, &self.options) else {
+            return true;
+        };
+        let end = run.run_to_end();
+        // The expectation of a built-in requirement has the counts and times of the unchanged service.
+        if finding.kind == FindingKind::Expected {
+            return run
+                .judgements()
+                .iter()
+                .any(|it| it.outcome == ExpectationOutcome::Fails);
+        }
+        let found = SwarmObserver::of(&run)
+            .after_waiting(end == End::Overtime)
+            .findings();
+        found
+            .iter()
+            .any(|it| (it.kind, &it.subject) == (finding.kind, &finding.subject))
+    }
+}

@@ -1,0 +1,129 @@
+//! Writes a change as the lines that one would type into a stack file, under the deepest key that the file has.
+
+use serde_json::{Map, Value, json};
+
+use super::StackReview;
+use crate::docker::compose::StackOutline;
+use crate::run::report::finding::StackEdit;
+use crate::state::model::{MountType, SpecEdit, SpecRepair};
+
+impl StackReview<'_> {
+    /// Returns what to type for an edit of a service. `shown` is the edit without hidden values. None if the files do not
+    /// have the service, or the item that has to be replaced.
+    pub(super) fn write_edit(
+        &self,
+        service: &str,
+        edit: &SpecEdit,
+        shown: &SpecEdit,
+    ) -> Option<Vec<StackEdit>> {
+        let written = self.services.get(service)?;
+        let keys: Value = serde_yaml::from_str(&shown.forms(service).keys).ok()?;
+        let mut path = vec!["services", written.name.as_str()];
+        let mut leaf = &keys;
+        while let Some((key, value)) = leaf.as_object().and_then(|it| it.iter().next_back()) {
+            path.push(key);
+            leaf = value;
+        }
+        // A later file overrides an earlier one.
+        let files = written
+            .stack
+            .files
+            .iter()
+            .filter_map(|it| Some((it, self.outlines.get(it.as_str())?)));
+        let (file, outline) = files.max_by_key(|(_, it)| {
+            it.line_of(path[1..].iter().copied())
+                .map(|(depth, _)| depth)
+        })?;
+        let mut writer = EditWriter {
+            file: self.project.relative(file),
+            outline,
+            edits: Vec::new(),
+        };
+        let position = |path: &[&str], is_meant: &dyn Fn(&str) -> bool| {
+            outline.key(path)?.items.iter().position(|it| is_meant(it))
+        };
+        match (edit, shown) {
+            (
+                SpecEdit::Repair(SpecRepair::Constraint { old, .. }),
+                SpecEdit::Repair(SpecRepair::Constraint { new, .. }),
+            ) => {
+                writer.push(
+                    &path,
+                    &json!(new.as_slice()),
+                    Some(position(&path, &|it| it == old)?),
+                );
+            }
+            (
+                SpecEdit::Repair(SpecRepair::Remount { old_target, .. }),
+                SpecEdit::Repair(SpecRepair::Remount { new, written, .. }),
+            ) => {
+                writer.push(
+                    &path,
+                    leaf,
+                    Some(position(&path, &|it| {
+                        it.split(':').skip(1).any(|it| it == old_target)
+                    })?),
+                );
+                if new.kind == MountType::Volume && outline.key(&["volumes", written]).is_none() {
+                    let options = if *written == new.source {
+                        json!({"name": written})
+                    } else {
+                        json!({})
+                    };
+                    writer.merge(&[], &json!({"volumes": {written: options}}));
+                }
+            }
+            (SpecEdit::Repair(SpecRepair::Variable(name)), _)
+                if outline.key(&path[..3]).is_some_and(|it| it.is_list) =>
+            {
+                let old = position(&path[..3], &|it| it.split('=').next() == Some(name));
+                writer.push(&path[..3], &json!([format!("{name}=${{{name}}}")]), old);
+            }
+            _ => writer.merge(&path[..2], &keys),
+        }
+        Some(writer.edits)
+    }
+}
+
+/// Collects the edits of one file.
+struct EditWriter<'o> {
+    file: String,
+    outline: &'o StackOutline,
+    edits: Vec<StackEdit>,
+}
+
+impl EditWriter<'_> {
+    /// Writes keys into the mapping at a path. Typing a key that is there already would replace all that is below it.
+    fn merge(&mut self, path: &[&str], keys: &Value) {
+        let mut own = Map::new();
+        for (key, value) in keys.as_object().into_iter().flatten() {
+            let below = [path, &[key]].concat();
+            match self.outline.key(&below) {
+                Some(known) if known.is_map && value.is_object() => self.merge(&below, value),
+                Some(known) if known.is_list && value.is_array() => self.push(&below, value, None),
+                _ => _ = own.insert(key.clone(), value.clone()),
+            }
+        }
+        if !own.is_empty() {
+            self.push(path, &own.into(), None);
+        }
+    }
+
+    fn push(&mut self, path: &[&str], value: &Value, removed: Option<usize>) {
+        let key = self.outline.key(path);
+        let owner = self.outline.key(&path[..path.len().min(2)]);
+        let yaml = serde_yaml::to_string(value)
+            .ok()
+            .filter(|_| *value != json!([]));
+        self.edits.push(StackEdit {
+            file: self.file.clone(),
+            path: path.iter().map(|&it| it.to_owned()).collect(),
+            line: key.as_ref().map_or(1, |it| it.line),
+            yaml: yaml.unwrap_or_default().trim_end().to_owned(),
+            removed_item: removed.map(|index| index + 1),
+            is_shared: key
+                .zip(owner)
+                .is_some_and(|(key, owner)| key.value_line < owner.line),
+        });
+    }
+}

@@ -1,0 +1,48 @@
+//! Recognises services whose tasks are meant to end, such as migrations.
+
+use super::replicas;
+use crate::docker::cli::stack::LABEL_NAMESPACE;
+use crate::state::engine::WellKnownImage;
+use crate::state::model::{RestartCondition, Service};
+
+/// The words by which the name of a service says that it runs once.
+const NAME_WORDS: [&str; 14] = [
+    "bootstrap",
+    "collectstatic",
+    "configurator",
+    "init",
+    "initdb",
+    "install",
+    "migrate",
+    "migration",
+    "migrations",
+    "migrator",
+    "prestart",
+    "seed",
+    "seeder",
+    "setup",
+];
+
+/// Whether a service looks as if its task were meant to end. The simulator cannot run its program, so this is a guess.
+pub(crate) fn is_one_off(service: &Service) -> bool {
+    let (task, container) = (&service.spec.task, &service.spec.task.container);
+    let image = WellKnownImage::of(container.origin());
+    let is_server = service.spec.endpoint.iter().any(|it| !it.ports.is_empty())
+        || replicas(service).is_some_and(|count| count > 1)
+        || image.is_some_and(|it| it.port.is_some() && it.starts_server(container));
+    let stack = service.spec.annotations.labels.get(LABEL_NAMESPACE);
+    let name = stack
+        .and_then(|it| service.name().strip_prefix(it.as_str()))
+        .unwrap_or(service.name());
+    let is_named_so = name
+        .split(['_', '-', '.'])
+        .any(|it| NAME_WORDS.contains(&it));
+    !is_server
+        && match task.restart.unwrap_or_default().condition {
+            RestartCondition::None => {
+                is_named_so || container.command.len() + container.args.len() > 0
+            }
+            RestartCondition::OnFailure => is_named_so,
+            RestartCondition::Any => false,
+        }
+}

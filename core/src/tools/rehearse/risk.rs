@@ -1,0 +1,179 @@
+//! A risk is a mistake that shows only when a node fails, a task moves, or a service is updated.
+
+use serde::Serialize;
+
+use crate::base::mask::ValueMask;
+use crate::run::report::finding::{FindingKind, SwarmFinding};
+use crate::state::message::{Message, finding};
+
+/// A kind of risk, the worst first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[serde(rename_all = "kebab-case")]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub enum RiskKind {
+    /// A task starts without its data: it moves and its volume does not, or it mounts another volume.
+    DataLeftBehind,
+    /// A service is removed, and no task uses its volume any more.
+    DataPruned,
+    /// A service takes a name that another one has on the same network.
+    NameTaken,
+    /// An update can never finish, because the new task waits for the old one.
+    UpdateStuck,
+    /// During an update, the old and the new task write to the same volume.
+    TwoWriters,
+    /// A network exists already, and the stack file describes it differently: docker leaves it as it is.
+    NetworkKept,
+    /// A volume exists already, and the stack file describes it differently: docker leaves it as it is.
+    VolumeKept,
+    /// Published ports change while old tasks run, and engines before 29.7 lose the new tasks.
+    PortChange,
+    /// The tasks of a node do not fit on the others if it fails.
+    NodeLoss,
+    /// Only one node can run the tasks of a service.
+    OneNode,
+    /// A service whose tasks are never started again.
+    NeverRestarts,
+    /// All tasks of a service run on one node, though others could take them.
+    SameNode,
+    /// A local volume of a task that may move to another node.
+    LocalVolume,
+    /// An update stops all tasks at once.
+    Update,
+    /// The next task of a slot starts before the previous one has stopped.
+    TwoInSlot,
+    /// A limit of restarts that is never reached.
+    RestartWindow,
+    /// A port that is published on the host, with fewer nodes than tasks.
+    HostPort,
+    /// A bind mount of a path that may not exist on every node.
+    BindMount,
+    /// A key of the stack file that has no effect in a swarm.
+    DependsOn,
+    /// So few managers are reachable that the loss of another one ends the quorum.
+    Quorum,
+    /// A swarm with one manager.
+    SingleManager,
+    /// A service has one task.
+    OneTask,
+    /// A service without a health check.
+    NoHealthCheck,
+    /// Managers that run tasks.
+    BusyManagers,
+}
+
+impl RiskKind {
+    /// The kind of finding that it is, or is the risk of.
+    pub(crate) const fn finding(self) -> FindingKind {
+        match self {
+            Self::DataLeftBehind => FindingKind::DataLeftBehind,
+            Self::DataPruned => FindingKind::DataPruned,
+            Self::NameTaken => FindingKind::NameTaken,
+            Self::UpdateStuck => FindingKind::UpdateStuck,
+            Self::TwoWriters => FindingKind::TwoWriters,
+            Self::PortChange => FindingKind::PortChange,
+            Self::NetworkKept => FindingKind::NetworkKept,
+            Self::VolumeKept => FindingKind::VolumeKept,
+            Self::NodeLoss => FindingKind::NodeLoss,
+            Self::OneNode => FindingKind::Outage,
+            Self::NeverRestarts => FindingKind::NeverRestarts,
+            Self::SameNode => FindingKind::SameNode,
+            Self::LocalVolume => FindingKind::LocalVolume,
+            Self::Update => FindingKind::UpdateStopsAll,
+            Self::TwoInSlot => FindingKind::TwoInSlot,
+            Self::HostPort => FindingKind::HostPort,
+            Self::Quorum => FindingKind::QuorumAtRisk,
+            Self::RestartWindow => FindingKind::RestartWindow,
+            Self::BindMount => FindingKind::BindMount,
+            Self::DependsOn => FindingKind::DependsOn,
+            Self::SingleManager => FindingKind::SingleManager,
+            Self::OneTask => FindingKind::OneTask,
+            Self::NoHealthCheck => FindingKind::NoHealthCheck,
+            Self::BusyManagers => FindingKind::BusyManagers,
+        }
+    }
+}
+
+/// A risk.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct Risk {
+    /// The kind of risk.
+    pub kind: RiskKind,
+    /// The service, network or node that it is about, or the cluster.
+    pub subject: String,
+    /// The risk in words.
+    pub text: String,
+    /// `text` as data.
+    pub message: Message,
+    /// Whether the deployment causes it. If not, it existed before.
+    pub is_new: bool,
+    /// The text below a heading that already names the kind.
+    #[serde(skip)]
+    pub(crate) detail: String,
+}
+
+impl Risk {
+    pub(crate) fn new(
+        kind: RiskKind,
+        subject: &str,
+        detail: impl Into<String>,
+        message: Message,
+    ) -> Self {
+        Self {
+            kind,
+            subject: subject.to_owned(),
+            text: message.to_string(),
+            message,
+            is_new: true,
+            detail: detail.into(),
+        }
+    }
+
+    /// A risk whose heading does not say it all.
+    pub(crate) fn told(kind: RiskKind, subject: &str, message: Message) -> Self {
+        Self::new(kind, subject, message.to_string(), message)
+    }
+
+    /// Returns the risk as a finding about a service, a network or a node.
+    pub(crate) fn finding(&self, name: &str) -> SwarmFinding {
+        use RiskKind as Kind;
+        let say = match self.kind {
+            // These messages are sentences without their subject.
+            Kind::DataPruned
+            | Kind::NameTaken
+            | Kind::NetworkKept
+            | Kind::OneNode
+            | Kind::NeverRestarts
+            | Kind::TwoInSlot
+            | Kind::DependsOn
+            | Kind::SingleManager
+            | Kind::OneTask
+            | Kind::NoHealthCheck
+            | Kind::BusyManagers => finding::sentence,
+            Kind::DataLeftBehind | Kind::NodeLoss | Kind::PortChange => finding::about,
+            _ => finding::within,
+        };
+        SwarmFinding::new(
+            self.kind.finding(),
+            name,
+            say(&self.subject, self.message.clone()),
+        )
+    }
+
+    /// Hides the values in the paths that it quotes.
+    pub(crate) fn hide_values(&mut self, mask: &ValueMask) {
+        let message = self.message.masked(mask);
+        if message != self.message {
+            mask.edit(&mut self.detail);
+            (self.text, self.message) = (message.to_string(), message);
+        }
+    }
+
+    /// Whether both are the same risk, even if their numbers differ.
+    pub(crate) fn is_same(&self, other: &Self) -> bool {
+        let only_counts = matches!(self.kind, RiskKind::Quorum | RiskKind::BusyManagers);
+        self.kind == other.kind
+            && self.subject == other.subject
+            && (only_counts || self.detail == other.detail)
+    }
+}

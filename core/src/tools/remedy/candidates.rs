@@ -1,0 +1,372 @@
+//! The table of the changes that follow from a finding and its cause.
+
+use super::{RemedyChange, TrialCluster, repairs};
+use crate::base::collections::StableSort as _;
+use crate::base::time::MINUTE;
+use crate::node::traffic::TrafficTarget;
+use crate::run::report::finding::{FindingKind, FindingSeverity, RatedFinding};
+use crate::run::scenario::{Claim, NodeSetup};
+use crate::state::engine::{Behaviour, WellKnownImage};
+use crate::state::model::{
+    FailureAction, NodeRole, RestartCondition, Service, SpecEdit, SpecRepair, UpdateOrder,
+};
+use crate::swarm::ServiceStatus;
+use crate::tools::rehearse::{is_meant, is_one_off, late_check_ns, replicas, zone_keys};
+
+/// Changes are tried for this many services, and with this many kinds of new nodes.
+const SUBJECTS_MAX: usize = 3;
+
+/// A finding that needs a remedy, and what has led to it.
+pub(crate) struct RemedyNeed<'n> {
+    pub(crate) finding: &'n RatedFinding,
+    /// The claim of the requirement that it violates.
+    pub(crate) claim: Option<&'n Claim>,
+    /// Other services that have a part in it.
+    pub(crate) others: Vec<&'n str>,
+    /// The nodes and zones that fail.
+    pub(crate) lost: Vec<&'n str>,
+    /// Whether a node or a task fails or is drained on the way to it.
+    pub(crate) has_failure: bool,
+    /// Whether a service is updated on the way to it.
+    pub(crate) has_update: bool,
+    /// Whether a command after each maintenance and outage could help.
+    pub(crate) may_repeat: bool,
+}
+
+impl<'n> RemedyNeed<'n> {
+    /// Returns the need of a finding of which only its chain of causes is known, if it has one.
+    pub(crate) fn of(finding: &'n RatedFinding) -> Self {
+        Self {
+            finding,
+            claim: None,
+            others: Vec::new(),
+            lost: Vec::new(),
+            has_failure: finding.cause.as_ref().is_some_and(|it| it.blames_node),
+            has_update: finding.cause.as_ref().is_some_and(|it| it.blames_update),
+            may_repeat: false,
+        }
+    }
+}
+
+impl TrialCluster<'_> {
+    /// Returns the changes that may remove a finding, the smallest first.
+    pub(super) fn candidates(&self, need: &RemedyNeed<'_>) -> Vec<RemedyChange> {
+        use FindingKind as Kind;
+        let (store, kind) = (&self.swarm().kernel.store, need.finding.kind);
+        let managers: Vec<_> = store
+            .nodes()
+            .filter(|it| it.role == NodeRole::Manager)
+            .collect();
+        let totals = (managers.len() + 1..).filter(|it| it % 2 == 1);
+        let more_managers = totals
+            .take(if self.input.may_add_nodes() { 2 } else { 0 })
+            .map(|total| RemedyChange::Managers {
+                added: total - managers.len(),
+                total,
+            });
+        if kind == Kind::Quorum || matches!(need.claim.map(Claim::strict), Some(Claim::Quorum(_))) {
+            return more_managers.collect();
+        }
+        let is_of_placement = matches!(
+            kind,
+            Kind::Outage | Kind::Requests | Kind::Expected | Kind::Short | Kind::UpdateStuck
+        );
+        let mut all = Vec::new();
+        for (index, service) in self
+            .services_of(need)
+            .take(if is_of_placement { SUBJECTS_MAX } else { 1 })
+            .enumerate()
+        {
+            all.extend(self.of_service(need, service));
+            if is_of_placement && need.may_repeat && !is_one_off(service) {
+                all.push(RemedyChange::ForcedUpdate(service.name().to_owned()));
+            }
+            // A new node would not have the data of a volume.
+            if is_of_placement
+                && index == 0
+                && service.spec.task.container.mounts.is_empty()
+                && self.input.may_add_nodes()
+            {
+                all.extend(self.new_workers(service));
+            }
+        }
+        // Without a quorum, no task is replaced.
+        let lost = managers
+            .iter()
+            .filter(|node| need.lost.iter().any(|it| is_meant(node, it)));
+        if is_of_placement && 2 * lost.count() >= managers.len() {
+            all.extend(more_managers.take(1));
+        }
+        all.retain(|it| self.input.allows(it));
+        all.order_by_key(RemedyChange::rank);
+        all
+    }
+
+    /// Returns the services that a finding is about, and then the others that have a part in it.
+    fn services_of(&self, need: &RemedyNeed<'_>) -> impl Iterator<Item = &Service> {
+        let store = &self.swarm().kernel.store;
+        let mut names = Vec::from_iter(need.finding.service());
+        names.extend(need.claim.into_iter().flat_map(Claim::services));
+        if let Some(Claim::Traffic(claim)) = need.claim.map(Claim::strict) {
+            for client in self
+                .scenario
+                .traffic
+                .iter()
+                .filter(|it| it.name == claim.client)
+            {
+                match &client.target {
+                    TrafficTarget::Port { port, .. } => {
+                        names.extend(store.services_by_port(*port).map(|it| it.name()))
+                    }
+                    TrafficTarget::Name { service, .. } => names.push(service),
+                }
+            }
+        }
+        let mut services: Vec<&Service> = Vec::new();
+        for service in names
+            .iter()
+            .chain(&need.others)
+            .filter_map(|it| store.service_by_name(it))
+        {
+            if services.iter().all(|it| it.id != service.id) {
+                services.push(service);
+            }
+        }
+        services.into_iter()
+    }
+
+    fn of_service(&self, need: &RemedyNeed<'_>, service: &Service) -> Vec<RemedyChange> {
+        use FindingKind as Kind;
+        let (swarm, count) = (self.swarm(), replicas(service).unwrap_or(0));
+        let starts_first = service.spec.update.unwrap_or_default().order == UpdateOrder::StartFirst;
+        let stop_first = starts_first.then_some(SpecEdit::Order(UpdateOrder::StopFirst));
+        let early_check = late_check_ns(&service.spec).map(|_| SpecEdit::StartPeriod(MINUTE));
+        let restart_always = self
+            .restarts(service)
+            .into_iter()
+            .find(|it| *it == SpecEdit::RestartAlways);
+        let of_image = || vec![repairs::of_image(service)];
+        let edits = match need.finding.kind {
+            Kind::DataLeftBehind
+                if let Some(old) = repairs::former_volume(service, self.before) =>
+            {
+                each([SpecEdit::Repair(old)])
+            }
+            Kind::DataLeftBehind | Kind::LocalVolume | Kind::HostData => {
+                return Vec::from_iter(repairs::pin(service, [self.before, swarm]));
+            }
+            // The spec asks for this overlap, and the other order would only bring a gap instead.
+            Kind::RunsTwice if need.finding.severity == FindingSeverity::Low => Vec::new(),
+            Kind::RunsTwice if !need.has_update => Vec::new(),
+            Kind::TwoWriters | Kind::RunsTwice | Kind::UpdateStuck => each(stop_first),
+            Kind::RestartsUsedUp => [of_image(), each(self.restarts(service))].concat(),
+            Kind::NeverRestarts | Kind::EndsIfUnhealthy => each(restart_always),
+            Kind::NoRestartWindow | Kind::RestartWindow if !is_one_off(service) => each(
+                repairs::restart_window(&service.spec.task.restart.unwrap_or_default()),
+            ),
+            Kind::Short if self.lacks_tasks(service) => [
+                each(early_check),
+                of_image(),
+                each(repairs::loosened(swarm, service)),
+            ]
+            .concat(),
+            Kind::Outage | Kind::Requests | Kind::Expected | Kind::Short => {
+                let mut all = Vec::new();
+                if need.has_failure {
+                    all.extend(each(self.restarts(service)));
+                }
+                if need.has_failure || !need.has_update || need.finding.kind == Kind::Expected {
+                    all.extend(each(self.spreads(service)));
+                }
+                if need.has_update {
+                    all.extend(
+                        [
+                            self.smooth_updates(service),
+                            each(stop_first),
+                            each(early_check),
+                            each(self.rollback(service)),
+                        ]
+                        .concat(),
+                    );
+                } else if need.finding.kind == Kind::Requests
+                    || matches!(
+                        need.claim.map(Claim::strict),
+                        Some(Claim::Traffic(_) | Claim::Page(_))
+                    )
+                {
+                    all.extend(each(repairs::health_check(swarm, service)));
+                }
+                [all, each(self.more_replicas(service))].concat()
+            }
+            Kind::SameNode => each(self.spreads(service)),
+            Kind::UpdateGap | Kind::UpdateStopsAll => self.smooth_updates(service),
+            Kind::LateHealthCheck => each(early_check),
+            // With another restart condition, a task that fails the new check might not be replaced.
+            Kind::NoHealthCheck => Vec::from_iter(
+                repairs::health_check(swarm, service)
+                    .map(|check| [check].into_iter().chain(restart_always).collect()),
+            ),
+            Kind::Loss | Kind::NoNode => each(repairs::loosened(swarm, service)),
+            // Going on is only right if the new version is not to blame.
+            Kind::RolledBack | Kind::UpdatePaused if need.has_failure => {
+                each([SpecEdit::ContinueOnFailure])
+            }
+            Kind::Exits | Kind::RolledBack | Kind::UpdatePaused => of_image(),
+            Kind::Loop => [
+                of_image(),
+                each([SpecEdit::Repair(SpecRepair::RestartOnFailure)]),
+            ]
+            .concat(),
+            Kind::SharedData if count > 1 => each([SpecEdit::Repair(SpecRepair::FewerReplicas(1))]),
+            Kind::SharedData => each(repairs::own_volume(service).map(SpecEdit::Repair)),
+            Kind::HostPort => {
+                let nodes = swarm.eligible_nodes(service).count() as u64;
+                let counts = [nodes, nodes.saturating_sub(1)]
+                    .into_iter()
+                    .filter(|it| (1..count).contains(it));
+                each(counts.map(|it| SpecEdit::Repair(SpecRepair::FewerReplicas(it))))
+            }
+            Kind::TwoInSlot => each([SpecEdit::StopGrace(MINUTE / 2)]),
+            _ => Vec::new(),
+        };
+        let edits = edits.into_iter().filter(|it| !it.is_empty());
+        edits
+            .map(|it| RemedyChange::Spec(service.name().to_owned(), it))
+            .collect()
+    }
+
+    /// Returns the edits that let the restart policy replace more tasks.
+    fn restarts(&self, service: &Service) -> Vec<SpecEdit> {
+        let restart = service.spec.task.restart.unwrap_or_default();
+        if is_one_off(service)
+            || service.spec.mode.is_job()
+            || self.swarm().runs_now_and_then(service)
+        {
+            return Vec::new();
+        }
+        let all = [
+            repairs::restart_window(&restart).filter(|_| restart.window_ns == 0),
+            (restart.max_attempts > 0).then_some(SpecEdit::UnlimitedRestarts),
+            (restart.condition != RestartCondition::Any).then_some(SpecEdit::RestartAlways),
+        ];
+        all.into_iter().flatten().collect()
+    }
+
+    /// Returns the limits per node to try for a number of replicas. The first leaves room for all while a node is down.
+    fn limits(&self, service: &Service, count: u64) -> Vec<u64> {
+        let node_count = self.swarm().eligible_nodes(service).count().max(1) as u64;
+        let mut limits = vec![
+            count.div_ceil((node_count - 1).max(1)),
+            count.div_ceil(node_count),
+        ];
+        limits.dedup();
+        limits.retain(|&most| most < count && most != service.spec.task.placement.max_replicas);
+        limits
+    }
+
+    /// Returns the edits that keep replicas apart.
+    fn spreads(&self, service: &Service) -> Vec<SpecEdit> {
+        let count = replicas(service).unwrap_or(0);
+        let labels = zone_keys(self.swarm(), self.scenario)
+            .into_iter()
+            .map(|key| format!("node.labels.{key}"));
+        let labels =
+            labels.filter(|it| count > 1 && !service.spec.task.placement.preferences.contains(it));
+        self.limits(service, count)
+            .into_iter()
+            .map(SpecEdit::PerNode)
+            .chain(labels.map(SpecEdit::Spread))
+            .collect()
+    }
+
+    fn more_replicas(&self, service: &Service) -> Vec<SpecEdit> {
+        let Some(count) = replicas(service).filter(|_| may_run_twice(service)) else {
+            return Vec::new();
+        };
+        let limits = [None]
+            .into_iter()
+            .chain(self.limits(service, count + 1).into_iter().map(Some));
+        limits
+            .map(|most| SpecEdit::Replicas(count + 1, most))
+            .collect()
+    }
+
+    /// Returns the changes that may keep a task available during an update.
+    fn smooth_updates(&self, service: &Service) -> Vec<Vec<SpecEdit>> {
+        let update = service.spec.update.unwrap_or_default();
+        let one_by_one = (replicas(service) != Some(1) && update.parallelism != 1)
+            .then_some(SpecEdit::Parallelism(1));
+        let start_first = (update.order == UpdateOrder::StopFirst && may_run_twice(service))
+            .then_some(SpecEdit::Order(UpdateOrder::StartFirst));
+        let check = repairs::health_check(self.swarm(), service);
+        let mut all = each(
+            [one_by_one, start_first.clone(), check.clone()]
+                .into_iter()
+                .flatten(),
+        );
+        all.extend(
+            start_first
+                .zip(check)
+                .map(|(order, check)| vec![order, check]),
+        );
+        all
+    }
+
+    /// Only an update to another image can fail where the present spec does not.
+    fn rollback(&self, service: &Service) -> Option<SpecEdit> {
+        let mut images = self.scenario.images.values();
+        let may_be_bad = images
+            .any(|it| it.missing || it.behaviour != Behaviour::Forever || it.health.is_some());
+        (may_be_bad
+            && service.spec.update.unwrap_or_default().failure_action != FailureAction::Rollback)
+            .then_some(SpecEdit::RollBackOnFailure)
+    }
+
+    /// Returns a new worker for each kind of node that a service can use.
+    fn new_workers(&self, service: &Service) -> Vec<RemedyChange> {
+        let mut models: Vec<&NodeSetup> = Vec::new();
+        let nodes = self.swarm().eligible_nodes(service);
+        for node in nodes.filter_map(|node| {
+            self.scenario
+                .nodes
+                .iter()
+                .find(|it| it.name == node.hostname())
+        }) {
+            let is_alike = |it: &&NodeSetup| {
+                (&it.labels, it.cpu_nano, it.memory_bytes)
+                    == (&node.labels, node.cpu_nano, node.memory_bytes)
+            };
+            if models.len() < SUBJECTS_MAX && !models.iter().any(is_alike) {
+                models.push(node);
+            }
+        }
+        models
+            .iter()
+            .map(|it| RemedyChange::Worker(it.name.clone()))
+            .collect()
+    }
+
+    /// Whether a service lacks tasks while nothing fails.
+    pub(super) fn lacks_tasks(&self, service: &Service) -> bool {
+        let status = ServiceStatus::of(self.swarm(), service);
+        status.started() < status.wanted.max(1)
+    }
+}
+
+/// Makes each edit a change of its own.
+fn each(edits: impl IntoIterator<Item = SpecEdit>) -> Vec<Vec<SpecEdit>> {
+    edits.into_iter().map(|it| vec![it]).collect()
+}
+
+/// Whether one more task of a service is likely to be harmless. A second database is not, even without a volume.
+pub(crate) fn may_run_twice(service: &Service) -> bool {
+    let container = &service.spec.task.container;
+    let is_database =
+        WellKnownImage::of(container.origin()).is_some_and(|it| it.data_path(container).is_some());
+    match replicas(service) {
+        Some(1) => {
+            container.mounts.iter().all(|it| it.read_only) && !is_database && !is_one_off(service)
+        }
+        count => count > Some(1),
+    }
+}

@@ -1,0 +1,220 @@
+//! The one meaning of "tested": the user's own question, asked again with a change, no longer has the finding.
+
+use super::probe::{self, ServiceProbe};
+use super::{RemedyChange, RemedyNeed};
+use crate::run::report::finding::{Advice, FindingKind, FindingSeverity, RatedFinding, StackEdit};
+use crate::run::report::verdict::Verdict;
+use crate::run::scenario::ParsedScenario;
+use crate::run::simulation::Simulation;
+use crate::swarm::Swarm;
+
+/// What a command was given. The defaults are those of a scenario.
+pub(crate) trait RemedyInput: Sync {
+    /// Whether the user can ask again with more machines.
+    fn may_add_nodes(&self) -> bool {
+        true
+    }
+
+    /// Whether a change can be written into the input.
+    fn allows(&self, _change: &RemedyChange) -> bool {
+        true
+    }
+
+    /// Returns the scenario that the command would play if its input had a change.
+    fn changed(&self, scenario: &ParsedScenario, change: &RemedyChange) -> Option<ParsedScenario> {
+        change.applied_to(scenario)
+    }
+
+    /// Completes a verdict on such a scenario as the command does. `settled` is its cluster after its steps.
+    fn complete(&self, _verdict: &mut Verdict, _scenario: &ParsedScenario, _settled: &Simulation) {}
+
+    /// Returns what to type into stack files. `shown` is the change without hidden values.
+    fn stack_edits(&self, _change: &RemedyChange, _shown: &RemedyChange) -> Vec<StackEdit> {
+        Vec::new()
+    }
+}
+
+/// A scenario that a library was given.
+pub(crate) struct ScenarioInput;
+
+impl RemedyInput for ScenarioInput {}
+
+/// Why a change is no remedy.
+#[derive(Clone, Debug)]
+pub(crate) enum TrialFailure {
+    /// The change cannot be made, or the finding stays.
+    Rejected,
+    /// The change does this harm.
+    Harms(String),
+    /// The question was not asked to its end.
+    Untried,
+}
+
+/// The changes that were tried against a finding.
+#[derive(Default)]
+pub(crate) struct Trials {
+    pub(crate) found: Option<(RemedyChange, Advice)>,
+    pub(crate) rejected: Vec<String>,
+    pub(crate) untried: Vec<String>,
+}
+
+/// Asks the question of a command with a change. It has to pass the changed, settled cluster to its second argument, and
+/// does that before any long search.
+type AskAgain<'a> = &'a mut dyn FnMut(
+    &RemedyChange,
+    &mut dyn FnMut(&Simulation) -> Result<(), TrialFailure>,
+) -> Result<Verdict, TrialFailure>;
+
+/// A cluster without any change, and the answer to the user's question about it.
+pub(crate) struct TrialCluster<'c> {
+    pub(crate) input: &'c dyn RemedyInput,
+    pub(crate) scenario: &'c ParsedScenario,
+    /// The cluster after its steps and deployments.
+    pub(crate) settled: &'c Simulation,
+    /// The swarm that has the data. For a plan, that is the one before the deployment.
+    pub(crate) before: &'c Swarm,
+    pub(crate) verdict: &'c Verdict,
+}
+
+impl TrialCluster<'_> {
+    pub(super) fn swarm(&self) -> &Swarm {
+        self.settled.swarm()
+    }
+
+    /// Tests the candidates for a finding in turn, up to the first that passes.
+    pub(crate) fn try_changes(&self, need: &RemedyNeed<'_>, ask: AskAgain<'_>) -> Trials {
+        let mut trials = Trials::default();
+        for change in self.candidates(need) {
+            let shown = change.masked(self.swarm());
+            let mut advice = shown.advice(self.swarm());
+            let answer = ask(&change, &mut |settled| {
+                advice
+                    .costs
+                    .extend(self.probe(need.finding, &change, settled)?);
+                Ok(())
+            });
+            let answer = answer.and_then(|after| {
+                for added in self.added(need.finding, &change, &after)? {
+                    advice.costs.push(added.text.clone());
+                    advice.adds.push(added.id.clone());
+                }
+                Ok(after.certainty)
+            });
+            match answer {
+                Ok(certainty) => {
+                    advice.costs.dedup();
+                    advice.edits = self.input.stack_edits(&change, &shown);
+                    trials.found = Some((
+                        change,
+                        Advice {
+                            certainty,
+                            ..advice
+                        },
+                    ));
+                    break;
+                }
+                Err(TrialFailure::Rejected) => trials.rejected.push(advice.what),
+                Err(TrialFailure::Harms(how)) => {
+                    trials.rejected.push(format!("{} ({how})", advice.what))
+                }
+                Err(TrialFailure::Untried) => trials.untried.push(advice.what),
+            }
+        }
+        trials
+    }
+
+    /// Returns what is worse in an update and a drain with a change, unless that rules the change out.
+    fn probe(
+        &self,
+        finding: &RatedFinding,
+        change: &RemedyChange,
+        settled: &Simulation,
+    ) -> Result<Vec<String>, TrialFailure> {
+        use FindingKind as Kind;
+        let Some(service) = change.service() else {
+            return Ok(Vec::new());
+        };
+        let new = ServiceProbe::of(settled, service);
+        let has_gap = new
+            .of_update
+            .iter()
+            .any(|it| it.kind == Kind::Outage && it.subject.name == service);
+        if !new.ends {
+            return Err(TrialFailure::Harms(
+                "an update or a drain would not end".to_owned(),
+            ));
+        } else if has_gap && matches!(finding.kind, Kind::UpdateGap | Kind::UpdateStopsAll) {
+            return Err(TrialFailure::Rejected);
+        } else if change
+            .command()
+            .is_some_and(|it| !probe::takes(self.settled, it))
+        {
+            return Err(TrialFailure::Harms(
+                "the running cluster does not take it".to_owned(),
+            ));
+        }
+        let old = ServiceProbe::of(self.settled, service);
+        let mut costs =
+            Vec::from_iter((new.waiting_count > old.waiting_count).then(
+                || match new.waiting_count {
+                    1 => format!("a task of {service} does not run while its node is drained"),
+                    count => {
+                        format!("{count} tasks of {service} do not run while their node is drained")
+                    }
+                },
+            ));
+        let added = new
+            .of_update
+            .iter()
+            .filter(|it| old.of_update.iter().all(|known| !known.is_like(it)));
+        costs.extend(added.map(|it| format!("during an update, {it}")));
+        Ok(costs)
+    }
+
+    /// Returns the findings that are new or more severe with a change. Fails if the finding stays, or is only traded for
+    /// one that is as bad. So advice cannot lead in a circle.
+    fn added<'v>(
+        &self,
+        finding: &RatedFinding,
+        change: &RemedyChange,
+        after: &'v Verdict,
+    ) -> Result<Vec<&'v RatedFinding>, TrialFailure> {
+        use FindingKind as Kind;
+        let stays = after.findings.iter().any(|it| {
+            it.id == finding.id
+                || it.weakness() == finding.weakness()
+                    && it.severity >= finding.severity
+                    && !it.is_obvious()
+        });
+        let is_known = |new: &RatedFinding| {
+            self.verdict
+                .findings
+                .iter()
+                .any(|it| it.id == new.id && it.severity >= new.severity)
+        };
+        let added: Vec<&RatedFinding> = after.findings.iter().filter(|it| !is_known(it)).collect();
+        let service = change
+            .service()
+            .and_then(|it| self.swarm().kernel.store.service_by_name(it));
+        // The other faults of a service show only once it runs.
+        let was_down = service.is_some_and(|it| self.lacks_tasks(it));
+        let is_worse = |it: &&RatedFinding| match it.kind {
+            Kind::Expected | Kind::Short | Kind::Loop | Kind::UpdateStuck => true,
+            Kind::DataLeftBehind if service.is_none() => true,
+            _ => {
+                let is_own = service.is_some() && it.service() == change.service();
+                is_own
+                    && !was_down
+                    && !it.is_obvious()
+                    && it.severity >= finding.severity.max(FindingSeverity::Medium)
+            }
+        };
+        if stays || after.error_count() > self.verdict.error_count() {
+            return Err(TrialFailure::Rejected);
+        }
+        match added.iter().copied().find(is_worse) {
+            Some(worse) => Err(TrialFailure::Harms(format!("with that, {}", worse.text))),
+            None => Ok(added),
+        }
+    }
+}
