@@ -18,7 +18,14 @@ struct Owner {
 
 impl Owner {
     fn of(services: &str) -> Self {
-        let text = format!("{{services: {{{services}}}, volumes: {{data: {{}}}}}}");
+        // The oldest version that has the keys, so that a fix may need a newer one.
+        let version = if services.contains("max_replicas") {
+            "3.8"
+        } else {
+            "3.4"
+        };
+        let text =
+            format!("{{version: '{version}', services: {{{services}}}, volumes: {{data: {{}}}}}}");
         Self {
             stack: serde_yaml::from_str(&text).expect(&text),
             has_password: false,
@@ -375,4 +382,26 @@ fn a_file_for_compose_is_skipped_unless_it_has_keys_of_a_swarm() {
         let (out, own) = project.run("plan .");
         assert!(own == Some(code) && one_line(&out).contains(said), "{out}");
     }
+}
+
+#[test]
+fn a_fix_follows_the_style_of_the_file() {
+    let stack = "\
+x-deploy: &deploy
+  restart_policy:
+    max_attempts: 1
+services:
+  db:
+    image: mariadb-galera
+    volumes: [./rows:/var/lib/mysql]
+    deploy:
+      placement:
+        constraints: [node.role == worker]
+  web:
+    image: nginx
+    deploy: *deploy
+  other: {image: mongo}
+";
+    let (out, _) = Project::of(&[("s.yml", stack)]).run("check s.yml --faults 0 --ties by-name");
+    expect_test::expect![[""]].assert_eq(&out);
 }

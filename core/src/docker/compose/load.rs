@@ -394,13 +394,13 @@ fn section<'n>(root: &'n ComposeNode, name: &str) -> &'n [ComposeEntry] {
 }
 
 /// The version of the format.
-fn version(root: &ComposeNode) -> String {
+pub(super) fn version(root: &ComposeNode) -> String {
     let text = root.get("version").map(ComposeNode::go_value);
     text.filter(|text| !matches!(text.as_str(), "" | "3"))
         .unwrap_or_else(|| NEWEST.to_owned())
 }
 
-fn minor_version(text: &str, span: Span) -> Result<u8, ComposeError> {
+pub(super) fn minor_version(text: &str, span: Span) -> Result<u8, ComposeError> {
     let minor = text
         .strip_prefix("3.")
         .filter(|minor| !minor.starts_with('0') || *minor == "0");

@@ -1,6 +1,9 @@
 //! What one file tells before it is loaded: whether it is a stack file, its services, and the lines of their keys.
 
+use super::load::{minor_version, version};
 use super::parse::parse;
+use super::schema::validate;
+use super::tables::FILE;
 use super::value::{ComposeNode, ComposeValue};
 
 /// The top-level keys that stack files have and scenarios do not.
@@ -26,9 +29,11 @@ pub(crate) struct WrittenKey {
     pub(crate) line: u32,
     /// The line of its last item or entry. That is above the key if the value comes from an anchor.
     pub(crate) value_line: u32,
+    /// The first byte of its value.
+    pub(crate) value_start: usize,
     pub(crate) is_list: bool,
     pub(crate) is_map: bool,
-    /// Its items as texts, or its entries as `KEY=VALUE`. A mount in the long syntax is `:TARGET`.
+    /// Its items as texts, or its entries as `KEY=VALUE`. A mount in the long syntax is `SOURCE:TARGET`.
     pub(crate) items: Vec<String>,
 }
 
@@ -121,6 +126,14 @@ impl StackOutline {
         self.service_entries().any(|it| it.get("build").is_some())
     }
 
+    /// Returns the version that it has to declare in order to take the keys of another file, if its own is too old.
+    pub(crate) fn version_for(&self, other: &str) -> Option<String> {
+        let (root, other) = (self.root.as_ref()?, parse(other).ok()?.root);
+        let own = minor_version(&version(root), root.span).ok()?;
+        let needed = (own..u8::MAX).find(|&minor| validate(&other, minor, FILE).is_ok())?;
+        (needed > own).then(|| format!("3.{needed}"))
+    }
+
     /// Returns the key at the end of a path from the top level.
     pub(crate) fn key(&self, path: &[&str]) -> Option<WrittenKey> {
         let (last, above) = path.split_last()?;
@@ -134,8 +147,10 @@ impl StackOutline {
             .map(|it| it.span.line)
             .chain(entries.clone().map(|it| it.key_span.line));
         let items = items.map(|it| {
-            it.text()
-                .map_or_else(|| format!(":{}", it.text_of("target")), str::to_owned)
+            it.text().map_or_else(
+                || format!("{}:{}", it.text_of("source"), it.text_of("target")),
+                str::to_owned,
+            )
         });
         let entries = entries.map(|it| {
             it.value
@@ -145,6 +160,7 @@ impl StackOutline {
         Some(WrittenKey {
             line: entry.key_span.line,
             value_line: lines.max().unwrap_or(entry.key_span.line),
+            value_start: entry.value.span.range().start,
             is_list: matches!(entry.value.data, ComposeValue::List(_)),
             is_map: matches!(entry.value.data, ComposeValue::Map(_)),
             items: items.chain(entries).collect(),

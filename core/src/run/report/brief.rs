@@ -15,7 +15,8 @@ const WIDTH: usize = 100;
 const NAME_COUNT_MAX: usize = 12;
 
 /// The assumptions that are never folded: the report may be about another input than the user thinks.
-const NEVER_FOLDED: [AssumptionKind; 11] = [
+const NEVER_FOLDED: [AssumptionKind; 12] = [
+    AssumptionKind::ImageVersion,
     AssumptionKind::MadeUpVariable,
     AssumptionKind::Variable,
     AssumptionKind::Dollar,
@@ -202,9 +203,26 @@ impl Verdict {
             .filter(|it| it.fails)
             .map(RatedFinding::service)
             .collect();
-        let all: Vec<&RatedFinding> = obvious()
-            .filter(|it| failing.contains(&it.service()) == fails)
-            .collect();
+        let accepted = self
+            .findings
+            .iter()
+            .filter(|it| it.accepted.is_some() && it.is_obvious());
+        let accepted: FlatSet<_> = accepted.map(RatedFinding::service).collect();
+        let all = obvious().filter(|it| {
+            failing.contains(&it.service()) == fails && (fails || !accepted.contains(&it.service()))
+        });
+        let all: Vec<&RatedFinding> = all.collect();
+        let scalable = all
+            .iter()
+            .filter(|it| fails && it.review.as_ref().is_some_and(|it| it.may_scale));
+        let scalable: FlatSet<&str> = scalable.filter_map(|it| it.service()).collect();
+        let scalable: Vec<&str> = scalable.into_iter().collect();
+        let hint = (!scalable.is_empty()).then(|| {
+            format!(
+                "→ Not tested: set `replicas: 2` for {}, if two tasks may run at once.",
+                named(&scalable)
+            )
+        });
         let services = |kinds: &[FindingKind]| {
             let names: FlatSet<&str> = all
                 .iter()
@@ -238,6 +256,7 @@ impl Verdict {
         }
         Some(
             ListItem::judged(if fails { Rating::Bad } else { Rating::Warning }, text)
+                .with(hint)
                 .with(self.entry_lines(&all)),
         )
     }

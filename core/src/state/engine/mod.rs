@@ -29,7 +29,7 @@ pub use image_store::{
 };
 pub use ports::{BoundPort, HostPorts, endpoint_error};
 pub use session::{Assignments, StatusReport};
-pub(crate) use tag::{is_official, tag_version};
+pub(crate) use tag::{image_name, is_official, tag_version};
 pub use timing::{EngineTiming, STORAGE_PLUGIN_NS};
 pub(crate) use well_known::WellKnownImage;
 

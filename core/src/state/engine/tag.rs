@@ -10,6 +10,15 @@ pub(super) fn repository_and_tag(reference: &str) -> (&str, &str) {
         .unwrap_or((name, ""))
 }
 
+/// Returns the name of an image without its registry, its owner and its tag.
+pub(crate) fn image_name(reference: &str) -> &str {
+    repository_and_tag(reference)
+        .0
+        .rsplit('/')
+        .next()
+        .unwrap_or_default()
+}
+
 /// Whether a reference names an official image, on Docker Hub or a mirror of it.
 pub(crate) fn is_official(reference: &str, name: &str) -> bool {
     let before = repository_and_tag(reference).0.strip_suffix(name);

@@ -79,6 +79,8 @@ messages! {
     host_data(service: &str, #[quoted] path: &str) =
         "{service} keeps its data in {path} on the host, and may move to another node. Unless all nodes share that path, it is \
          rejected there or starts without its data";
+    /// A database has no volume.
+    no_volume(service: &str, path: &str) = "{service} has no volume at {path}, so it loses its data whenever its task is replaced";
     /// A global service has no node.
     no_node(service: &str, #[quoted] constraints: &str) =
         "{service} has no task, because no active node meets its constraints ({constraints})";
@@ -103,6 +105,8 @@ messages! {
     check_reservation() = "check the unit of the reservation, or name your cluster with `--against`";
     /// What helps against a path that a node lacks.
     create_path() = "create the path on each of these nodes, or put a file that is only read into `configs`";
+    /// What helps a database without a volume.
+    add_volume() = "dump the data, mount a named volume there, and restore the data into it";
     /// What a health check has to test.
     add_health_check() =
         "write a health check that fails until the server answers on its own port, with a program that the image has";

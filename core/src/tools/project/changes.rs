@@ -42,10 +42,15 @@ impl RemedyInput for StackReview<'_> {
 
     fn stack_edits(&self, change: &RemedyChange, shown: &RemedyChange) -> Vec<StackEdit> {
         let pairs = change.spec_edits().into_iter().zip(shown.spec_edits());
-        pairs
-            .filter_map(|((service, edit), (_, shown))| self.write_edit(&service, &edit, &shown))
-            .flatten()
-            .collect()
+        let edits = pairs
+            .filter_map(|((service, edit), (_, shown))| self.write_edit(&service, &edit, &shown));
+        let keys: Vec<String> = change
+            .spec_edits()
+            .iter()
+            .map(|(name, it)| it.forms(name).keys)
+            .collect();
+        let version = self.write_version(change.service().unwrap_or_default(), &keys.join(", "));
+        edits.flatten().chain(version).collect()
     }
 }
 

@@ -207,10 +207,14 @@ impl<'p> StackReview<'p> {
                 file: finding.place.as_ref().map(|it| it.file.clone()),
                 line: finding.place.as_ref().and_then(|it| it.line),
                 is_obvious: single.is_some_and(|it| self.follows_from_one_node(finding, it)),
+                may_scale: single.is_some_and(|it| {
+                    may_run_twice(it) && self.simulation.swarm().eligible_nodes(it).nth(1).is_some()
+                }),
                 ..FindingReview::default()
             }));
             if let Some(service) = services.first() {
                 self.excuse(finding, service);
+                self.restore_relative_paths(finding, service);
             }
         }
         verdict
@@ -228,6 +232,43 @@ impl<'p> StackReview<'p> {
             one.merge_into(&mut verdict.assumed);
         }
         verdict.fail(project.refusals().map(str::to_owned));
+    }
+
+    /// Shows a relative path of a mount as it is written. Docker has resolved it against the folder of the simulated client.
+    fn restore_relative_paths(&self, finding: &mut RatedFinding, service: &Service) {
+        for item in self
+            .written_items(service, "volumes")
+            .iter()
+            .filter(|it| it.starts_with(['.', '~']))
+        {
+            let mut parts = item.split(':');
+            let (written, target) = (
+                parts.next().unwrap_or_default(),
+                parts.next().unwrap_or_default(),
+            );
+            let mut mounts = service.spec.task.container.mounts.iter();
+            if let Some(mount) = mounts.find(|it| it.target == target) {
+                finding.message.edit_texts(&|text| {
+                    if *text == mount.source {
+                        written.clone_into(text);
+                    }
+                });
+                finding.text = finding.message.to_string().replace('\n', " / ");
+            }
+        }
+    }
+
+    /// Returns the items or entries under a key of a service, from all its files.
+    fn written_items(&self, service: &Service, key: &str) -> Vec<String> {
+        let Some(WrittenService { name, stack }) = self.services.get(service.name()) else {
+            return Vec::new();
+        };
+        let keys = stack.files.iter().filter_map(|it| {
+            self.outlines
+                .get(it.as_str())?
+                .key(&["services", name, key])
+        });
+        keys.flat_map(|it| it.items).collect()
     }
 
     /// Marks a finding that the files ask for.
@@ -271,21 +312,17 @@ impl<'p> StackReview<'p> {
     fn password_from_shell(&self, service: &Service) -> Option<&'static str> {
         let container = &service.spec.task.container;
         let image = WellKnownImage::of(container.origin())?;
-        let WrittenService { name, stack } = self.services.get(service.name())?;
-        let keys = stack.files.iter().filter_map(|it| {
-            self.outlines
-                .get(it.as_str())?
-                .key(&["services", name, "environment"])
-        });
         image.lacking(container)?;
-        keys.flat_map(|it| it.items).find_map(|entry| {
-            let (key, value) = entry.split_once('=').unwrap_or((&entry, "$"));
-            image
-                .needs
-                .iter()
-                .find(|it| *it == key.trim_end_matches("_FILE") && value.contains('$'))
-                .map(String::as_str)
-        })
+        self.written_items(service, "environment")
+            .into_iter()
+            .find_map(|entry| {
+                let (key, value) = entry.split_once('=').unwrap_or((&entry, "$"));
+                image
+                    .needs
+                    .iter()
+                    .find(|it| *it == key.trim_end_matches("_FILE") && value.contains('$'))
+                    .map(String::as_str)
+            })
     }
 
     /// Whether a service may get a variable from a file that is missing here.

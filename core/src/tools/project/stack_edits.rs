@@ -34,11 +34,7 @@ impl StackReview<'_> {
             it.line_of(path[1..].iter().copied())
                 .map(|(depth, _)| depth)
         })?;
-        let mut writer = EditWriter {
-            file: self.project.relative(file),
-            outline,
-            edits: Vec::new(),
-        };
+        let mut writer = self.writer(file)?;
         let position = |path: &[&str], is_meant: &dyn Fn(&str) -> bool| {
             outline.key(path)?.items.iter().position(|it| is_meant(it))
         };
@@ -83,11 +79,39 @@ impl StackReview<'_> {
         }
         Some(writer.edits)
     }
+
+    /// Raises the `version` of the files of a service, if it does not have some keys yet. Docker wants the same in each.
+    pub(super) fn write_version(&self, service: &str, keys: &str) -> Vec<StackEdit> {
+        let files = self
+            .services
+            .get(service)
+            .into_iter()
+            .flat_map(|it| &it.stack.files);
+        let edits = files.filter_map(|file| {
+            let mut writer = self.writer(file)?;
+            let version = writer
+                .outline
+                .version_for(&format!("services: {{any: {{{keys}}}}}"))?;
+            writer.merge(&[], &json!({"version": version}));
+            writer.edits.pop()
+        });
+        edits.collect()
+    }
+
+    fn writer(&self, file: &str) -> Option<EditWriter<'_>> {
+        Some(EditWriter {
+            file: self.project.relative(file),
+            text: self.project.files.get(file)?,
+            outline: self.outlines.get(file)?,
+            edits: Vec::new(),
+        })
+    }
 }
 
 /// Collects the edits of one file.
 struct EditWriter<'o> {
     file: String,
+    text: &'o str,
     outline: &'o StackOutline,
     edits: Vec<StackEdit>,
 }
@@ -112,18 +136,42 @@ impl EditWriter<'_> {
     fn push(&mut self, path: &[&str], value: &Value, removed: Option<usize>) {
         let key = self.outline.key(path);
         let owner = self.outline.key(&path[..path.len().min(2)]);
-        let yaml = serde_yaml::to_string(value)
-            .ok()
-            .filter(|_| *value != json!([]));
+        let is_flow = key
+            .as_ref()
+            .and_then(|it| self.text.get(it.value_start..))
+            .is_some_and(|it| it.starts_with(['[', '{']));
+        let yaml = if is_flow || *value == json!([]) {
+            flow_entries(value)
+        } else {
+            serde_yaml::to_string(value).unwrap_or_default()
+        };
         self.edits.push(StackEdit {
             file: self.file.clone(),
             path: path.iter().map(|&it| it.to_owned()).collect(),
             line: key.as_ref().map_or(1, |it| it.line),
-            yaml: yaml.unwrap_or_default().trim_end().to_owned(),
+            yaml: yaml.trim_end().to_owned(),
+            is_flow,
+            is_list: value.is_array(),
             removed_item: removed.map(|index| index + 1),
             is_shared: key
                 .zip(owner)
                 .is_some_and(|(key, owner)| key.value_line < owner.line),
         });
     }
+}
+
+/// Returns what stands between the brackets of a list or a mapping in flow style.
+fn flow_entries(value: &Value) -> String {
+    let whole = |value: &Value| match value {
+        Value::Array(_) => format!("[{}]", flow_entries(value)),
+        Value::Object(_) => format!("{{{}}}", flow_entries(value)),
+        _ => value.to_string(),
+    };
+    let items = value.as_array().into_iter().flatten().map(whole);
+    let entries = value
+        .as_object()
+        .into_iter()
+        .flatten()
+        .map(|(key, it)| format!("{key}: {}", whole(it)));
+    items.chain(entries).collect::<Vec<_>>().join(", ")
 }

@@ -9,7 +9,7 @@ use crate::run::report::finding::{FindingKind, RatedFinding, SwarmFinding};
 use crate::run::report::rooms::NodeCapacity;
 use crate::run::scenario::Scenario;
 use crate::state::context::Context;
-use crate::state::engine::{Image, WellKnownImage};
+use crate::state::engine::{Image, WellKnownImage, image_name};
 use crate::state::message::{finding as message, tip};
 use crate::state::model::{
     Mount, MountType, RestartCondition, Service, ServiceMode, ServiceSpec, UpdateOrder,
@@ -22,6 +22,8 @@ use crate::swarm::{Entrance, Swarm};
 const FIRST_CHECK_MAX_NS: u64 = MINUTE;
 /// The well-known images of which several containers may share their data.
 const SHARING_IMAGES: [&str; 2] = ["registry", "wordpress"];
+/// The well-known databases that hardly ever serve as a mere cache.
+const DURABLE_IMAGES: [&str; 5] = ["elasticsearch", "mariadb", "mongo", "mysql", "postgres"];
 /// Where databases keep their data, also in images that are built on the well-known ones.
 const DATABASE_PATHS: [&str; 3] = ["/data/db", "/var/lib/mysql", "/var/lib/postgresql"];
 
@@ -51,6 +53,7 @@ pub(crate) fn spec_findings(
         ending.extend(exits(context, scenario, service));
         found.extend(shared_data(swarm, service, &databases));
         found.extend(host_data(swarm, service));
+        found.extend(no_volume(service));
         found.extend(no_node(swarm, service));
         found.extend(ends_if_unhealthy(service));
         found.extend(update_gap(service, &entrances));
@@ -93,18 +96,40 @@ pub(crate) fn spec_findings(
         .collect()
 }
 
-/// Finds a database that keeps its data in a path of the host, and may move to another host.
-fn host_data(swarm: &Swarm, service: &Service) -> Option<SwarmFinding> {
-    let mut mounts = service.spec.task.container.mounts.iter();
-    let by_target = mounts.find(|it| {
+/// Returns the mount with the data of a database, also of one whose image is not known.
+fn data_mount(service: &Service) -> Option<&Mount> {
+    let is_of_data = |it: &&Mount| {
         !it.read_only
+            && !it.source.is_empty()
+            && !it.source.contains("{{")
             && DATABASE_PATHS
                 .iter()
                 .any(|path| it.target.starts_with(path))
+    };
+    database_mount(service).or_else(|| service.spec.task.container.mounts.iter().find(is_of_data))
+}
+
+/// Finds a database whose data is lost with each task.
+fn no_volume(service: &Service) -> Option<SwarmFinding> {
+    let (name, container) = (service.name(), &service.spec.task.container);
+    let image = WellKnownImage::of(image_name(container.origin()))
+        .filter(|it| DURABLE_IMAGES.contains(&it.name) && it.starts_server(container))?;
+    let path = image.data_path(container)?;
+    // Any other mount may have the data, if the server is configured so.
+    let has_mount = container.mounts.iter().any(|it| {
+        !it.read_only
+            && !it.target.starts_with("/docker-entrypoint")
+            && !it.target.starts_with("/etc/")
     });
-    let path = host_path(database_mount(service).or(by_target)?)?;
+    (!has_mount)
+        .then(|| SwarmFinding::new(FindingKind::NoVolume, name, message::no_volume(name, path)))
+}
+
+/// Finds a database that keeps its data in a path of the host, and may move to another host.
+fn host_data(swarm: &Swarm, service: &Service) -> Option<SwarmFinding> {
+    let path = host_path(data_mount(service)?)?;
     let message = message::host_data(service.name(), path).masked(&swarm.kernel.mask);
-    (replicas(service).is_some() && swarm.eligible_nodes(service).nth(1).is_some())
+    (replicas(service) == Some(1) && swarm.eligible_nodes(service).nth(1).is_some())
         .then(|| SwarmFinding::new(FindingKind::HostData, service.name(), message))
 }
 
@@ -221,7 +246,7 @@ fn shared_data(
     service: &Service,
     databases: &[(&Service, &Mount)],
 ) -> Option<SwarmFinding> {
-    let (name, mount) = (service.name(), database_mount(service)?);
+    let (name, mount) = (service.name(), data_mount(service)?);
     let is_on_node = is_local_volume(mount) || host_path(mount).is_some();
     let can_meet = |other: &Service| match service.spec.mode {
         _ if other.id != service.id => {
@@ -237,8 +262,13 @@ fn shared_data(
             mode == ServiceMode::Global && !is_on_node && swarm.eligible_nodes(service).count() > 1
         }
     };
-    let (other, _) = databases
+    // An unknown image beside a database is rather its backup.
+    let others = databases
         .iter()
+        .copied()
+        .filter(|_| database_mount(service).is_some());
+    let (other, _) = others
+        .chain([(service, mount)])
         .find(|(other, its)| its.source == mount.source && can_meet(other))?;
     let message = if other.id == service.id {
         message::replicas_share_data(name, &mount.source)

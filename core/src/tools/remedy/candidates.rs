@@ -6,15 +6,21 @@ use crate::base::time::MINUTE;
 use crate::node::traffic::TrafficTarget;
 use crate::run::report::finding::{FindingKind, FindingSeverity, RatedFinding};
 use crate::run::scenario::{Claim, NodeSetup};
-use crate::state::engine::{Behaviour, WellKnownImage};
+use crate::state::engine::{Behaviour, image_name};
 use crate::state::model::{
     FailureAction, NodeRole, RestartCondition, Service, SpecEdit, SpecRepair, UpdateOrder,
 };
 use crate::swarm::ServiceStatus;
-use crate::tools::rehearse::{is_meant, is_one_off, late_check_ns, replicas, zone_keys};
+use crate::tools::rehearse::{
+    database_mount, is_meant, is_one_off, late_check_ns, replicas, zone_keys,
+};
 
 /// Changes are tried for this many services, and with this many kinds of new nodes.
 const SUBJECTS_MAX: usize = 3;
+/// Words in the names of images whose containers each have a state of their own.
+const STATEFUL_IMAGES: &str = "cassandra clickhouse consul couchdb database db elasticsearch etcd ghost grafana influxdb jenkins \
+    kafka mariadb memcached minio mongo mongodb mosquitto mssql mysql nats neo4j opensearch portainer postgis postgres postgresql \
+    prometheus rabbitmq redis registry solr timescaledb valkey vault wordpress zookeeper";
 
 /// A finding that needs a remedy, and what has led to it.
 pub(crate) struct RemedyNeed<'n> {
@@ -217,6 +223,8 @@ impl TrialCluster<'_> {
                 each([SpecEdit::Repair(SpecRepair::RestartOnFailure)]),
             ]
             .concat(),
+            // An image that is not known may replicate its data, as Galera does.
+            Kind::SharedData if database_mount(service).is_none() => each([SpecEdit::PerNode(1)]),
             Kind::SharedData if count > 1 => each([SpecEdit::Repair(SpecRepair::FewerReplicas(1))]),
             Kind::SharedData => each(repairs::own_volume(service).map(SpecEdit::Repair)),
             Kind::HostPort => {
@@ -361,8 +369,8 @@ fn each(edits: impl IntoIterator<Item = SpecEdit>) -> Vec<Vec<SpecEdit>> {
 /// Whether one more task of a service is likely to be harmless. A second database is not, even without a volume.
 pub(crate) fn may_run_twice(service: &Service) -> bool {
     let container = &service.spec.task.container;
-    let is_database =
-        WellKnownImage::of(container.origin()).is_some_and(|it| it.data_path(container).is_some());
+    let mut words = image_name(container.origin()).split(['-', '_']);
+    let is_database = words.any(|word| STATEFUL_IMAGES.split(' ').any(|it| it == word));
     match replicas(service) {
         Some(1) => {
             container.mounts.iter().all(|it| it.read_only) && !is_database && !is_one_off(service)

@@ -69,8 +69,10 @@ pub(super) fn of_image(service: &Service) -> Vec<SpecEdit> {
     let Some(image) = WellKnownImage::of(container.origin()) else {
         return Vec::new();
     };
+    // Whoever uses secrets does not want a password in the environment.
     let variable = image
         .lacking(container)
+        .filter(|_| container.runtime.secrets.is_empty())
         .map(|it| SpecRepair::Variable(it.to_owned()));
     let moved = image
         .stale_mount(container)

@@ -3,7 +3,7 @@
 use super::probe::{self, ServiceProbe};
 use super::{RemedyChange, RemedyNeed};
 use crate::run::report::finding::{Advice, FindingKind, FindingSeverity, RatedFinding, StackEdit};
-use crate::run::report::verdict::Verdict;
+use crate::run::report::verdict::{CertaintyKind, Verdict};
 use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::Simulation;
 use crate::swarm::Swarm;
@@ -95,7 +95,17 @@ impl TrialCluster<'_> {
             });
             let answer = answer.and_then(|after| {
                 for added in self.added(need.finding, &change, &after)? {
-                    advice.costs.push(added.text.clone());
+                    let is_sample = after
+                        .certainty
+                        .is_some_and(|it| it.kind == CertaintyKind::Sample);
+                    let is_of_other =
+                        change.service().is_some() && added.service() != change.service();
+                    let doubt = if is_sample && is_of_other {
+                        ". The first sample may only have missed that"
+                    } else {
+                        ""
+                    };
+                    advice.costs.push(format!("{}{doubt}", added.text));
                     advice.adds.push(added.id.clone());
                 }
                 Ok(after.certainty)
@@ -154,10 +164,23 @@ impl TrialCluster<'_> {
             ));
         }
         let old = ServiceProbe::of(self.settled, service);
+        // The other costs name this node, which need not be the one of the finding.
+        let pinned = settled
+            .swarm()
+            .kernel
+            .store
+            .service_by_name(service)
+            .filter(|_| matches!(change, RemedyChange::Pin { .. }));
+        let node = pinned.and_then(|it| settled.swarm().eligible_nodes(it).next());
+        let node = node
+            .map(|it| format!(" ({} in the test)", it.hostname()))
+            .unwrap_or_default();
         let mut costs =
             Vec::from_iter((new.waiting_count > old.waiting_count).then(
                 || match new.waiting_count {
-                    1 => format!("a task of {service} does not run while its node is drained"),
+                    1 => {
+                        format!("a task of {service} does not run while its node{node} is drained")
+                    }
                     count => {
                         format!("{count} tasks of {service} do not run while their node is drained")
                     }

@@ -50,6 +50,10 @@ pub struct StackEdit {
     pub line: u32,
     /// The lines as block YAML. A key replaces the key of that name, and an item is added to the list.
     pub yaml: String,
+    /// Whether the file has a list at that place.
+    pub is_list: bool,
+    /// Whether the file has brackets at that place. `yaml` is then in flow style, and belongs between them.
+    pub is_flow: bool,
     /// The position of an item that has to be removed from the list, from 1.
     pub removed_item: Option<usize>,
     /// Whether the place comes from a YAML anchor, so that other services may have it too.
@@ -65,10 +69,15 @@ impl StackEdit {
         let action = match self.removed_item {
             Some(item) if self.yaml.is_empty() => format!("remove item {item}."),
             Some(item) => format!("replace item {item} with:"),
-            None if self.yaml.starts_with("- ") => "add:".to_owned(),
+            None if self.is_list => "add:".to_owned(),
             None => "set:".to_owned(),
         };
-        let mut lines = vec![format!("{place}, {action}")];
+        let within = if self.is_flow {
+            " between the brackets,"
+        } else {
+            ""
+        };
+        let mut lines = vec![format!("{place},{within} {action}")];
         lines.extend((!self.yaml.is_empty()).then(|| verbatim(&self.yaml)));
         lines.extend(self.is_shared.then(|| {
             "This part comes from a YAML anchor. Copy it into the service first.".to_owned()
@@ -93,7 +102,7 @@ impl Advice {
                     .map(|it| format!("In a stack file, that is `{it}`.")),
             );
         } else if let Some(command) = &self.preparation {
-            lines.push("First label the node that has the data (before a first deployment, any node that may run it):".to_owned());
+            lines.push("First label that node. Before a first deployment, write its name in place of `$(…)`.".to_owned());
             lines.push(verbatim(command));
         }
         lines.extend(self.edits.iter().flat_map(StackEdit::lines));

@@ -166,6 +166,8 @@ findings! {
     NothingReserved "nothing-reserved", Swarm, Low..=Low, finding::reserve;
     /// A database keeps its data in a path of the host, and may move to another node.
     HostData "host-data" or &["data-left-behind"], Service, High..=High, finding::keep_with_data;
+    /// A well-known database has no volume, so each new task starts empty.
+    NoVolume "no-volume", Service, Medium..=Medium, finding::add_volume;
     /// With a health check and the restart condition `on-failure`, an unhealthy task may never be replaced.
     EndsIfUnhealthy "ends-if-unhealthy" or &["restarts-used-up", "recovers"], Service, High..=High, finding::restart_always;
     /// Each update of a single replica drops requests, because the old task stops first.
@@ -235,6 +237,7 @@ impl FindingKind {
             self,
             Self::Exits
                 | Self::HostData
+                | Self::NoVolume
                 | Self::EndsIfUnhealthy
                 | Self::UpdateGap
                 | Self::NoNode

@@ -8,6 +8,7 @@ use crate::run::report::certainty::Odds;
 /// What a finding means to the owner of the stack files.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub(crate) struct FindingReview {
     /// The service that it is about, or that its route leads to.
     pub(crate) service: Option<String>,
@@ -21,6 +22,9 @@ pub(crate) struct FindingReview {
     pub(crate) is_intended: bool,
     /// Whether the cluster has it without these files.
     pub(crate) is_old: bool,
+    /// Whether its service has one replica, and nothing in the spec speaks against a second on another node.
+    #[serde(skip)]
+    pub(crate) may_scale: bool,
     /// How often it happens, if that depends on chance.
     pub(crate) odds: Option<Odds>,
     /// A change that was tested and removes it. Only the three worst findings get one.
