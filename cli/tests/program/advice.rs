@@ -403,5 +403,33 @@ services:
   other: {image: mongo}
 ";
     let (out, _) = Project::of(&[("s.yml", stack)]).run("check s.yml --faults 0 --ties by-name");
-    expect_test::expect![[""]].assert_eq(&out);
+    expect_test::expect![[r#"
+        Stack s: what breaks if something fails
+
+        Generated cluster: 3 managers and 2 workers, each with 4 CPUs and 8GiB.
+
+          ! s.yml:7: s_db keeps its data in ./rows on the host, and may move to another node. Unless all
+            nodes share that path, it is rejected there or starts without its data.
+              → Fix, tested in a sample of 1 draw: pin s_db to the node that has its data.
+              First label that node. Before a first deployment, write its name in place of `$(…)`.
+                  docker node update --label-add s_db_data=true "$(docker service ps -f desired-state=running --format '{{.Node}}' s_db)"
+              Under `services.db.deploy.placement.constraints` (s.yml:10), between the brackets, add:
+                  "node.labels.s_db_data==true"
+              Cost: a task of s_db does not run while its node (worker1 in the test) is drained.
+          ! s.yml:14: s_other has no volume at /data/db, so it loses its data whenever its task is replaced.
+              → Not tested: dump the data, mount a named volume there, and restore the data into it.
+          ! s.yml:2: `max_attempts` of s_web has no `window`, so a task gets 1 restart in all and then stays
+            down.
+              → Fix, tested in a sample of 1 draw: count only the restarts of s_web in the last 30s.
+              Under `services.web.deploy.restart_policy` (s.yml:2), set:
+                  window: 30s
+              This part comes from a YAML anchor. Copy it into the service first.
+              The fix assumes that s_web may start again and again, unlike a migration.
+
+        `--depth 2` also tries updates, drains and one failure after another.
+
+          `--all` shows the whole report, with 1 minor finding and 1 routine assumption.
+
+        ! The check passes with 3 warnings. It was tested in a sample of 1 draw.
+    "#]].assert_eq(&out);
 }
