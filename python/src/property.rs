@@ -18,6 +18,9 @@ pub(crate) struct PropertyFields {
     at_least: Option<u64>,
     at_most: Option<u64>,
     tolerance: Option<String>,
+    nodes: Option<String>,
+    cpu_percent: u8,
+    memory_percent: u8,
 }
 
 impl PropertyFields {
@@ -30,14 +33,24 @@ impl PropertyFields {
         } = self;
         let bound = |limit: Option<u64>| limit.map_or(Bound::Unbounded, Bound::Included);
         let count = (bound(self.at_least), bound(self.at_most));
-        let property = match self.kind.as_str() {
+        let nodes = self.nodes.as_deref().unwrap_or_default();
+        let mut property = match self.kind.as_str() {
             "serving" => Property::serving(service, count),
             "serving_per" => Property::serving_per(service, per, count),
             "distinct" => Property::distinct(service, per, count),
             "together" => Property::together(service, other, per),
             "apart" => Property::apart(service, other, per),
+            "running" => Property::running(service, count),
+            "pending" => Property::pending(service, count),
+            "max_skew" => Property::max_skew(service, per, self.at_most.unwrap_or(0)),
+            "stays" => Property::stays(service, per),
+            "tasks" => Property::tasks(nodes, count),
+            "max_reserved" => Property::max_reserved(nodes, self.cpu_percent, self.memory_percent),
             kind => return Err(error::of_value(format!("there is no property `{kind}`"))),
         };
+        if self.nodes.is_some() && !matches!(self.kind.as_str(), "tasks" | "max_reserved") {
+            property = property.on(nodes);
+        }
         Ok(match &self.tolerance {
             Some(text) => property.tolerate(Duration::from_nanos(error::duration_ns(text)?)),
             None => property,

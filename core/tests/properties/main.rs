@@ -27,6 +27,8 @@ mod run;
 mod runner;
 mod scene;
 mod secrets;
+mod selector_searches;
+mod selectors;
 mod sequences;
 mod spread;
 mod stack_files;

@@ -56,6 +56,7 @@ mod released;
 mod requests;
 mod runner;
 mod scenarios;
+mod selectors;
 mod sequences;
 mod shell;
 mod shortcuts;

@@ -21,7 +21,7 @@ steps:
 expect:
 ";
 
-fn judge(text: &str) -> (String, ParsedScenario) {
+pub(crate) fn judge(text: &str) -> (String, ParsedScenario) {
     let (scenario, mut run) = simulation(text, Options::default());
     run.run_to_end();
     let mut told = String::new();

@@ -1059,6 +1059,42 @@ export interface MessageArgs {
   /** A claim names a label that no node has.
    * @example no node has the label {name} */
   "expect.no_label": { name: string };
+  /** A pattern or a label of a claim selects no service.
+   * @example no service matches {selector} */
+  "expect.no_service_matches": { selector: string };
+  /** A pattern or a label of a claim selects no node.
+   * @example no node matches {selector} */
+  "expect.no_node_matches": { selector: string };
+  /** The tasks of a service on some nodes, for each node or value of a label.
+   * @example {service} on {nodes} per {group} */
+  "expect.per_on": { service: string; nodes: string; group: string };
+  /** The tasks of several services, or on several nodes, count together.
+   * @example {subject} in total */
+  "expect.in_total": { subject: Message };
+  /** Each of several nodes is checked.
+   * @example each node of {nodes} */
+  "expect.each_node": { nodes: string };
+  /** The observed values of one of these nodes.
+   * @example {node} ({seen}) */
+  "expect.of_node": { node: string; seen: Message };
+  /** The number of further nodes with the same result.
+   * @example and {count} more */
+  "expect.more_nodes": { count: number };
+  /** The limit for the reserved share of a resource.
+   * @example {what} at most {percent}% */
+  "expect.share_at_most": { what: string; percent: number };
+  /** The limit for the difference between the fullest and the emptiest node or zone.
+   * @example task counts differ by at most {count} */
+  "expect.skew_at_most": { count: number };
+  /** No replica may move.
+   * @example each task stays where it first ran */
+  "expect.stays": Record<never, never>;
+  /** A replica runs elsewhere than at first.
+   * @example {service}.{slot} has moved from {from} to {to} */
+  "expect.has_moved": { service: string; slot: number; from: string; to: string };
+  /** No replica runs elsewhere than at first.
+   * @example no task runs elsewhere than at first */
+  "expect.none_moved": Record<never, never>;
   /** A claim may be false for a while.
    * @example {claim}, except for {limit_ns} at a time */
   "expect.tolerating": { claim: Message; limit_ns: number };

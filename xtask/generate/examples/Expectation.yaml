@@ -16,6 +16,9 @@ expect:
 - {at: end, service: web, per: node, serving: {at_most: 1}, distinct: {at_least: 2}}
 - {at: end, service: admin, together_with: web}
 - {at: 20s, service: admin, apart_from: report}
+- {at: end, service: web, max_skew: 1, stays: true}
+- {at: end, service: [web, "rep*"], node: node.role=worker, running: {at_least: 3}}
+- {at: end, node: "worker*", max_reserved: {memory: 80%}}
 - {always: {from: 5s}, service: db, serving: 1, tolerate: 15s}
 - {at: end, service: cache, exists: false}
 - {at: end, node: worker1, role: worker}

@@ -6,6 +6,7 @@ use crate::base::collections::{BTreeSet, CollectTree as _};
 use crate::base::diagnostic::{Code, Diagnostic, Diagnostics, Span, nearest, quoted_list};
 use crate::base::time::SimTime;
 use crate::base::yaml::NodeRef;
+use crate::shell::matches_pattern;
 
 /// Collects diagnostics.
 pub(super) struct Checker<'d> {
@@ -92,6 +93,23 @@ impl DefinedNames {
         }
     }
 
+    pub(super) fn has_node(&self, name: &str) -> bool {
+        self.nodes.contains(name)
+    }
+
+    /// Reports a pattern that matches no node.
+    pub(super) fn check_node_pattern(&self, pattern: &str, span: Span, checker: &mut Checker<'_>) {
+        if !self.nodes.is_empty() && !self.nodes.iter().any(|it| matches_pattern(pattern, it)) {
+            let message = format!("no node matches `{pattern}`");
+            checker.error(Code::UnknownNode, span, message).help = Some(self.node_list());
+        }
+    }
+
+    fn node_list(&self) -> String {
+        let names = quoted_list(self.nodes.iter().map(String::as_str));
+        format!("the nodes are {}", names.replace(" or ", " and "))
+    }
+
     /// Reports a node that does not exist.
     pub(super) fn check_node(&self, name: &str, span: Span, checker: &mut Checker<'_>) {
         if self.nodes.contains(name) || self.nodes.is_empty() {
@@ -102,13 +120,9 @@ impl DefinedNames {
             checker.error(Code::UnknownNode, span, message);
             return;
         }
-        let known = || self.nodes.iter().map(String::as_str);
-        let help = match nearest(name, known()) {
+        let help = match nearest(name, self.nodes.iter().map(String::as_str)) {
             Some(near) => format!("did you mean `{near}`?"),
-            None => format!(
-                "the nodes are {}",
-                quoted_list(known()).replace(" or ", " and ")
-            ),
+            None => self.node_list(),
         };
         checker.error(Code::UnknownNode, span, message).help = Some(help);
     }

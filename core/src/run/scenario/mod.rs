@@ -52,6 +52,9 @@ pub use expect::{
     Claim, Expectation, NodeClaim, OutputClaim, PageClaim, PlacementClaim, ServiceClaim, TaskClaim,
     TolerantClaim, TrafficClaim, When,
 };
+pub(crate) use expect::{
+    NodeLimits, Percent, ReservedShares, Selector, SelectorTerm, TaskTotals, node_label,
+};
 pub(crate) use freedom::{EXISTS, Freedom, ThingKind};
 pub use lesson::{Countdown, Lesson, Question, Translated};
 pub(crate) use operations::OperationFilter;

@@ -19,6 +19,7 @@ const COMPARISON_COUNT_MAX: usize = 200_000;
 
 /// What a scenario cannot tell apart.
 #[derive(Clone, Debug, Default)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub(crate) struct Likeness {
     /// By hostname: a number that equal machines have in common.
     pub(crate) kinds: FlatMap<String, usize>,
@@ -30,6 +31,8 @@ pub(crate) struct Likeness {
     pub(crate) managers_differ: bool,
     /// Whether a node that has pulled an image starts its next task sooner.
     pub(crate) has_slow_images: bool,
+    /// Whether a claim distinguishes a node with a task that is stopping from a node without one.
+    pub(crate) counts_stopping_tasks: bool,
     /// How long a failure lasts. All times after that are alike for noticing it: it is not noticed.
     pub(crate) lasting_ns: u64,
 }
@@ -184,7 +187,10 @@ impl Explorer {
                 || (task.endpoint.iter().flat_map(|it| &it.ports))
                     .any(|it| it.publish_mode == PublishMode::Host);
             task.status.state <= TaskState::Running
-                && (task.is_wanted() || holds || self.awaits_fault)
+                && (task.is_wanted()
+                    || holds
+                    || self.awaits_fault
+                    || self.likeness.counts_stopping_tasks)
         });
         let tasks = digest_all(tasks.map(|it| (self.task_kind(store, it), it.status.state)));
         let spec = (&node.spec.annotations.labels, node.spec.availability as u8);

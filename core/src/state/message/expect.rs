@@ -45,6 +45,30 @@ messages! {
     apart_from(service: &str) = "apart from {service}";
     /// A claim names a label that no node has.
     no_label(name: &str) = "no node has the label {name}";
+    /// A pattern or a label of a claim selects no service.
+    no_service_matches(#[quoted] selector: &str) = "no service matches {selector}";
+    /// A pattern or a label of a claim selects no node.
+    no_node_matches(#[quoted] selector: &str) = "no node matches {selector}";
+    /// The tasks of a service on some nodes, for each node or value of a label.
+    per_on(service: &str, nodes: &str, group: &str) = "{service} on {nodes} per {group}";
+    /// The tasks of several services, or on several nodes, count together.
+    in_total(subject: Message) = "{subject} in total";
+    /// Each of several nodes is checked.
+    each_node(nodes: &str) = "each node of {nodes}";
+    /// The observed values of one of these nodes.
+    of_node(node: &str, seen: Message) = "{node} ({seen})";
+    /// The number of further nodes with the same result.
+    more_nodes(count: u64) = "and {count} more";
+    /// The limit for the reserved share of a resource.
+    share_at_most(what: &str, percent: u64) = "{what} at most {percent}%";
+    /// The limit for the difference between the fullest and the emptiest node or zone.
+    skew_at_most(count: u64) = "task counts differ by at most {count}";
+    /// No replica may move.
+    stays() = "each task stays where it first ran";
+    /// A replica runs elsewhere than at first.
+    has_moved(service: &str, slot: u64, #[quoted] from: &str, #[quoted] to: &str) = "{service}.{slot} has moved from {from} to {to}";
+    /// No replica runs elsewhere than at first.
+    none_moved() = "no task runs elsewhere than at first";
     /// A claim may be false for a while.
     tolerating(claim: Message, limit_ns: Duration) = "{claim}, except for {limit_ns} at a time";
     /// What a line prints.

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use super::cases::CaseList;
 use crate::base::collections::FlatSet;
-use crate::run::scenario::{Action, Claim, NodeSetup, ParsedScenario};
+use crate::run::scenario::{Action, Claim, NodeSetup, ParsedScenario, PlacementClaim};
 use crate::run::simulation::RunOptions;
 use crate::state::chance::Likeness;
 use crate::state::context::Ties;
@@ -97,7 +97,8 @@ pub(super) fn of(
         match claim {
             Claim::Service(it) => names.extend(it.node.clone()),
             Claim::Node(it) => names.push(it.node.clone()),
-            Claim::Placement(_) | Claim::Quorum(_) => {}
+            Claim::Placement(it) => names_slots |= it.stays,
+            Claim::Quorum(_) => {}
             Claim::Task(_)
             | Claim::Output(_)
             | Claim::Page(_)
@@ -163,8 +164,19 @@ pub(super) fn of(
         names_slots: sees_all || names_slots,
         scalable: scaled,
         lasting_ns,
+        counts_stopping_tasks: placements(scenario).any(PlacementClaim::counts_stopping_tasks),
         has_slow_images: scenario.images.values().any(|it| it.size.is_some()),
     })
+}
+
+fn placements(scenario: &ParsedScenario) -> impl Iterator<Item = &PlacementClaim> {
+    scenario
+        .expectations
+        .iter()
+        .filter_map(|it| match it.claim.strict() {
+            Claim::Placement(claim) => Some(claim),
+            _ => None,
+        })
 }
 
 /// The nodes by name, with the same number for those that can be exchanged. One that is named is like no other.
@@ -172,7 +184,11 @@ fn kinds(scenario: &ParsedScenario, is_named: &dyn Fn(&NodeSetup) -> bool) -> Ve
     let mut firsts: Vec<&NodeSetup> = Vec::new();
     let kinds = scenario.nodes.iter().enumerate().map(|(index, node)| {
         let version = |it: &NodeSetup| scenario.engine_versions.get(&it.name);
-        let is_twin = |it: &&NodeSetup| is_like(it, node) && version(it) == version(node);
+        let is_twin = |it: &&NodeSetup| {
+            is_like(it, node)
+                && version(it) == version(node)
+                && !placements(scenario).any(|claim| claim.distinguishes(it, node))
+        };
         let kind = (!is_named(node)).then(|| {
             firsts.iter().position(is_twin).unwrap_or_else(|| {
                 firsts.push(node);

@@ -25,6 +25,7 @@ use crate::run::scenario::{
 use crate::run::simulation::{ExpectationOutcome, RunOptions, Simulation};
 use crate::state::message::{Message, check as message};
 use crate::state::model::{NodeState, TaskState};
+use crate::swarm::Swarm;
 
 /// Something that must hold.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -313,6 +314,14 @@ impl Judged {
             Some(claim) => claim.services(),
             None => vec![self.promise.subject()],
         }
+    }
+
+    /// Returns these services, and those that a pattern or a label singles out in a swarm.
+    pub(super) fn main_services<'s>(&'s self, swarm: &'s Swarm) -> Vec<&'s str> {
+        (self.claim()).map_or_else(
+            || self.services(),
+            |it| it.main_services(&swarm.kernel.store),
+        )
     }
 
     /// Whether it is an expectation of the scenario that says the same as a built-in requirement.

@@ -2,7 +2,7 @@
 
 use super::{
     ClusterSnapshot, Counterexample, Error, Operation, OperationKind, Outcome, Problem, Session,
-    Verdict,
+    Verdict, rivals,
 };
 use crate::base::time::{MINUTE, SimTime};
 use crate::run::report::problems;
@@ -177,7 +177,11 @@ impl Session {
         if lines.is_empty() {
             return Ok(());
         }
-        let named: Vec<&str> = failed().flat_map(|(it, _)| it.claim.services()).collect();
+        let store = &end.swarm().kernel.store;
+        let mut named: Vec<&str> = failed()
+            .flat_map(|(it, _)| it.claim.main_services(store))
+            .collect();
+        named.extend(rivals::of(end.swarm(), &named));
         Err(self.violation(&lines, &named))
     }
 

@@ -28,6 +28,7 @@ mod fault;
 mod property;
 mod questions;
 mod reports;
+mod rivals;
 mod session;
 mod view;
 

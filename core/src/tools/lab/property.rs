@@ -7,11 +7,15 @@ use super::session::nanoseconds;
 use crate::base::diagnostic::Span;
 use crate::base::yaml::ScalarPlace;
 use crate::run::scenario::{
-    Claim, Count, Expectation, PlacementClaim, ServiceClaim, Translated, When,
+    Claim, Count, Expectation, NodeClaim, NodeLimits, Percent, PlacementClaim, ReservedShares,
+    Selector, ServiceClaim, TaskTotals, Translated, When,
 };
 
-/// Something that should be true of the serving tasks of a service. Where a function takes `per`, that is `"node"`
-/// or the key of a label.
+/// Something that should be true of tasks or nodes. Where a function takes `per`, that is `"node"` or the key of a label.
+///
+/// `service` and `nodes` are selectors: a name, a pattern (`"shop_*"`), a label (`"zone=a"`, `"node.role=manager"`), or
+/// several of these with commas between them. The tasks of several services count together. A property fails if a part
+/// of a selector matches nothing.
 #[derive(Clone, Debug)]
 pub struct Property(Claim);
 
@@ -19,10 +23,41 @@ impl Property {
     /// So many tasks serve: `Property::serving("web", 1..)`. The lower bound counts the healthy tasks that could answer a
     /// new connection, and the upper bound every container that runs and is healthy.
     pub fn serving(service: &str, count: impl RangeBounds<u64>) -> Self {
-        Self(Claim::Service(ServiceClaim {
-            service: service.to_owned(),
-            serving: Some(count_of(&count)),
-            ..ServiceClaim::default()
+        Self::counting(
+            service,
+            TaskTotals {
+                serving: Some(count_of(&count)),
+                ..TaskTotals::default()
+            },
+        )
+    }
+
+    /// So many tasks are in the state RUNNING, as far as the managers know.
+    pub fn running(service: &str, count: impl RangeBounds<u64>) -> Self {
+        Self::counting(
+            service,
+            TaskTotals {
+                running: Some(count_of(&count)),
+                ..TaskTotals::default()
+            },
+        )
+    }
+
+    /// So many tasks wait for a node.
+    pub fn pending(service: &str, count: impl RangeBounds<u64>) -> Self {
+        Self::counting(
+            service,
+            TaskTotals {
+                pending: Some(count_of(&count)),
+                ..TaskTotals::default()
+            },
+        )
+    }
+
+    fn counting(service: &str, total: TaskTotals) -> Self {
+        Self(simplest(PlacementClaim {
+            total: Some(Box::new(total)),
+            ..placement(service, "node")
         }))
     }
 
@@ -55,6 +90,78 @@ impl Property {
         Self(Claim::Placement(PlacementClaim {
             apart_from: Some(other.to_owned()),
             ..placement(service, per)
+        }))
+    }
+
+    /// The numbers of serving tasks differ by at most so many between the nodes or zones that have one or could take one.
+    pub fn max_skew(service: &str, per: &str, most: u64) -> Self {
+        Self(Claim::Placement(PlacementClaim {
+            max_skew: Some(most),
+            ..placement(service, per)
+        }))
+    }
+
+    /// Each replica runs on the node, or in the zone, where it first ran.
+    pub fn stays(service: &str, per: &str) -> Self {
+        Self(Claim::Placement(PlacementClaim {
+            stays: true,
+            ..placement(service, per)
+        }))
+    }
+
+    /// Each of the nodes runs so many tasks of all services. A node that a pattern or a label selects may have fewer while
+    /// it is down, paused or drained.
+    pub fn tasks(nodes: &str, count: impl RangeBounds<u64>) -> Self {
+        let (nodes, tasks) = (Selector::parse(nodes), Some(count_of(&count)));
+        if let Some(name) = nodes.single_name() {
+            return Self(Claim::Node(NodeClaim {
+                node: name.to_owned(),
+                tasks,
+                ..NodeClaim::default()
+            }));
+        }
+        let limits = NodeLimits {
+            tasks,
+            ..NodeLimits::default()
+        };
+        Self(Claim::Placement(PlacementClaim::about_nodes(nodes, limits)))
+    }
+
+    /// On each of the nodes, tasks reserve at most these shares of the CPUs and of the memory. More than 100 counts as 100.
+    pub fn max_reserved(nodes: &str, cpu_percent: u8, memory_percent: u8) -> Self {
+        let [cpus, memory] =
+            [cpu_percent, memory_percent].map(|it| Some(Percent(it.min(100).into())));
+        let limits = NodeLimits {
+            max_reserved: ReservedShares { cpus, memory },
+            ..NodeLimits::default()
+        };
+        Self(Claim::Placement(PlacementClaim::about_nodes(
+            Selector::parse(nodes),
+            limits,
+        )))
+    }
+
+    /// Looks only at these nodes: `Property::running("shop_*", ..=0).on("node.role=manager")`.
+    ///
+    /// # Panics
+    ///
+    /// If the property is not about the number or the placement of the tasks of services.
+    #[must_use]
+    pub fn on(self, nodes: &str) -> Self {
+        let claim = match self.0 {
+            Claim::Tolerant(it) => {
+                return Self(Self(*it.claim).on(nodes).0.tolerating(it.tolerance_ns));
+            }
+            Claim::Placement(claim) if claim.each_node.is_none() => claim,
+            Claim::Service(claim) if !claim.has_properties() => PlacementClaim {
+                total: Some(Box::new(claim.totals())),
+                ..placement(&claim.service, "node")
+            },
+            claim => panic!("`on` needs a property about the tasks of services, found `{claim}`"),
+        };
+        Self(simplest(PlacementClaim {
+            nodes: Some(Selector::parse(nodes)),
+            ..claim
         }))
     }
 
@@ -91,9 +198,27 @@ impl From<Claim> for Property {
 
 fn placement(service: &str, per: &str) -> PlacementClaim {
     PlacementClaim {
-        service: service.to_owned(),
         label: (per != "node").then(|| per.to_owned()),
-        ..PlacementClaim::default()
+        ..PlacementClaim::about(Selector::parse(service))
+    }
+}
+
+/// Returns the claim as a scenario file would have it: plain counts for plain names are a `ServiceClaim`.
+fn simplest(claim: PlacementClaim) -> Claim {
+    let node = claim.nodes.as_ref().map(Selector::single_name);
+    match &claim.total {
+        Some(total) if claim.services.is_none() && node != Some(None) => {
+            Claim::Service(ServiceClaim {
+                service: claim.service.clone(),
+                node: node.flatten().map(str::to_owned),
+                running: total.running,
+                serving: total.serving,
+                desired: total.desired,
+                pending: total.pending,
+                ..ServiceClaim::default()
+            })
+        }
+        _ => Claim::Placement(claim),
     }
 }
 

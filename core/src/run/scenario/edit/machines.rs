@@ -4,7 +4,7 @@ use super::{EditError, MachineCount};
 use crate::base::collections::{BTreeSet, CollectTree as _, FlatMap};
 use crate::node::traffic::TrafficTarget;
 use crate::run::scenario::{
-    Action, Claim, NODE_COUNT_MAX, NodeSetup, ParsedScenario, Scenario, default_address,
+    Action, Claim, NODE_COUNT_MAX, NodeSetup, ParsedScenario, Scenario, Selector, default_address,
 };
 use crate::state::model::{Availability, NodeRole};
 
@@ -267,7 +267,7 @@ impl ParsedScenario {
             }
         }
         for expectation in &self.expectations {
-            if let Some(node) = machine_of(&expectation.claim) {
+            for node in machines_of(&expectation.claim) {
                 note(node, "an expectation");
             }
         }
@@ -297,17 +297,19 @@ impl ParsedScenario {
     }
 }
 
-/// The machine that a claim is about, or on which it is judged.
-fn machine_of(claim: &Claim) -> Option<&String> {
-    match claim.strict() {
+/// The machines that a claim names, or on which it is judged.
+fn machines_of(claim: &Claim) -> Vec<&str> {
+    let machine = match claim.strict() {
+        Claim::Placement(it) => return it.nodes.iter().flat_map(Selector::names).collect(),
         Claim::Service(it) => it.node.as_ref(),
         Claim::Task(it) => it.node.as_ref(),
         Claim::Traffic(it) => it.node.as_ref(),
         Claim::Node(it) => Some(&it.node),
         Claim::Output(it) => Some(&it.on),
         Claim::Page(it) => Some(&it.on),
-        Claim::Placement(_) | Claim::Quorum(_) | Claim::Tolerant(_) => None,
-    }
+        Claim::Quorum(_) | Claim::Tolerant(_) => None,
+    };
+    machine.map(String::as_str).into_iter().collect()
 }
 
 /// A name without the number at its end.

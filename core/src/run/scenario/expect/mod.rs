@@ -1,8 +1,10 @@
 //! Expectations: claims about the swarm, and when they are evaluated.
 
 mod file;
+mod load;
 mod moment;
 mod placement;
+mod selector;
 
 use std::fmt;
 
@@ -16,7 +18,10 @@ use crate::state::message::{CommandLine, Message, expect};
 use crate::state::model::{Availability, NodeState, TaskState, UpdateState};
 
 pub(super) use file::{ExpectFile, lower, lower_one, raise};
+pub(crate) use load::{NodeLimits, Percent, ReservedShares};
+pub(crate) use placement::TaskTotals;
 pub use placement::{PlacementClaim, TolerantClaim};
+pub(crate) use selector::{Selector, SelectorTerm, node_label};
 
 /// An expectation.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -77,7 +82,7 @@ pub enum Claim {
     Traffic(TrafficClaim),
     /// About the page on a port.
     Page(PageClaim),
-    /// About where the tasks of a service are.
+    /// About where tasks are, of one service or of several.
     Placement(PlacementClaim),
     /// Another claim, which may be false for a while.
     Tolerant(TolerantClaim),
@@ -181,14 +186,19 @@ pub struct ServiceClaim {
 }
 
 impl ServiceClaim {
+    /// Returns the expected numbers of tasks.
+    pub(crate) const fn totals(&self) -> TaskTotals {
+        TaskTotals {
+            running: self.running,
+            serving: self.serving,
+            desired: self.desired,
+            pending: self.pending,
+        }
+    }
+
     /// The expected counts with their names.
-    pub(crate) fn counts(&self) -> [(&'static str, Option<Count>); 4] {
-        [
-            ("running", self.running),
-            ("serving", self.serving),
-            ("desired", self.desired),
-            ("pending", self.pending),
-        ]
+    pub(crate) const fn counts(&self) -> [(&'static str, Option<Count>); 4] {
+        self.totals().named()
     }
 
     /// Whether it claims a number of tasks.

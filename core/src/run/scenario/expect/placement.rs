@@ -1,15 +1,21 @@
-//! Claims about where the tasks of a service are, and claims that may be false for a while.
+//! Claims about where tasks are, and claims that may be false for a while.
 
-use super::{Claim, numbers};
-use crate::run::scenario::Count;
+use super::{Claim, NodeLimits, Selector, SelectorTerm, numbers};
+use crate::run::scenario::{Count, NodeSetup};
 use crate::state::message::{Message, expect};
-use crate::state::model::TaskName;
+use crate::state::model::{Service, TaskName};
+use crate::state::store::Store;
+
+/// A pattern or a label that matches more services than this singles out none of them.
+const MAIN_SERVICE_COUNT_MAX: usize = 6;
 
 /// A claim about how the serving tasks of a service are spread over nodes, or over the values of a label.
+///
+/// Scenario files and [`Property`](crate::lab::Property) also make such claims about several services or nodes.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct PlacementClaim {
-    /// The service's name.
+    /// The service's name. It is empty if the claim is not about one service.
     pub service: String,
     /// The label whose values group the nodes. Without one, each node is a group.
     pub label: Option<String>,
@@ -21,6 +27,38 @@ pub struct PlacementClaim {
     pub together_with: Option<String>,
     /// A service that has a task in none of them.
     pub apart_from: Option<String>,
+    /// The largest difference between the numbers of tasks in two groups.
+    pub(crate) max_skew: Option<u64>,
+    /// Whether each task has to run in the group in which the first task of its slot ran.
+    pub(crate) stays: bool,
+    /// The services whose tasks count together, in place of `service`.
+    pub(crate) services: Option<Selector>,
+    /// The nodes to which the claim is limited.
+    pub(crate) nodes: Option<Selector>,
+    /// The numbers of all selected tasks. A claim that has them forms no groups.
+    pub(crate) total: Option<Box<TaskTotals>>,
+    /// What each of `nodes` has to meet. A claim that has this names no service.
+    pub(crate) each_node: Option<Box<NodeLimits>>,
+}
+
+/// Expected numbers of tasks, with the meanings that they have in a `ServiceClaim`.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct TaskTotals {
+    pub(crate) running: Option<Count>,
+    pub(crate) serving: Option<Count>,
+    pub(crate) desired: Option<Count>,
+    pub(crate) pending: Option<Count>,
+}
+
+impl TaskTotals {
+    pub(super) const fn named(&self) -> [(&'static str, Option<Count>); 4] {
+        [
+            ("running", self.running),
+            ("serving", self.serving),
+            ("desired", self.desired),
+            ("pending", self.pending),
+        ]
+    }
 }
 
 /// A claim of an `always` expectation that may be false for a while.
@@ -37,12 +75,104 @@ pub struct TolerantClaim {
 pub(super) const PER_NODE: &str = "node";
 
 impl PlacementClaim {
+    /// Returns a claim about some services that expects nothing yet.
+    pub(crate) fn about(services: Selector) -> Self {
+        Self {
+            service: services.single_name().unwrap_or_default().to_owned(),
+            services: services.single_name().is_none().then_some(services),
+            ..Self::default()
+        }
+    }
+
+    pub(crate) fn about_nodes(nodes: Selector, limits: NodeLimits) -> Self {
+        Self {
+            nodes: Some(nodes),
+            each_node: Some(Box::new(limits)),
+            ..Self::default()
+        }
+    }
+
+    pub(crate) fn service_terms(&self) -> impl Iterator<Item = SelectorTerm<'_>> {
+        let is_named = self.services.is_none() && self.each_node.is_none();
+        let terms = self.services.iter().flat_map(Selector::terms);
+        terms.chain(is_named.then_some(SelectorTerm::Name(&self.service)))
+    }
+
+    pub(crate) fn node_terms(&self) -> impl Iterator<Item = SelectorTerm<'_>> {
+        self.nodes.iter().flat_map(Selector::terms)
+    }
+
+    /// Returns the name of the service, or the selector of several.
+    pub(crate) fn service_text(&self) -> String {
+        (self.services.as_ref()).map_or_else(|| self.service.clone(), Selector::to_string)
+    }
+
+    pub(crate) fn selected_services<'s>(&self, store: &'s Store) -> Vec<&'s Service> {
+        let Some(selector) = &self.services else {
+            return store
+                .service_by_name(&self.service)
+                .map(|it| &**it)
+                .into_iter()
+                .collect();
+        };
+        let all = store.services().map(|it| &**it);
+        all.filter(|it| selector.terms().any(|term| term.matches_service(it)))
+            .collect()
+    }
+
+    /// Whether the claim can distinguish two machines that differ only in their names.
+    pub(crate) fn distinguishes(&self, one: &NodeSetup, other: &NodeSetup) -> bool {
+        // A node that a task has left looks like any other, but only there may the task run again. A label shows that.
+        let has_label =
+            self.label
+                .as_deref()
+                .is_some_and(|key| match key.strip_prefix("engine.labels.") {
+                    Some(key) => one.engine_labels.contains_key(key),
+                    None => one
+                        .labels
+                        .contains_key(key.strip_prefix("node.labels.").unwrap_or(key)),
+                });
+        self.stays && !has_label
+            || self
+                .node_terms()
+                .any(|it| it.matches_name(&one.name) != it.matches_name(&other.name))
+    }
+
+    /// Whether a task that is stopping can change the result for a task that starts on the same node.
+    pub(crate) const fn counts_stopping_tasks(&self) -> bool {
+        self.each_node.is_some()
+            || self.max_skew.is_some()
+            || self.services.is_some() && self.total.is_none()
+    }
+
     pub(super) fn message(&self) -> Message {
-        let subject = expect::per(&self.service, self.label.as_deref().unwrap_or(PER_NODE));
+        let (service, nodes) = (
+            self.service_text(),
+            self.nodes.as_ref().map(Selector::to_string),
+        );
+        let group = self.label.as_deref().unwrap_or(PER_NODE);
+        if let Some(limits) = &self.each_node {
+            let subject = match self.nodes.as_ref().and_then(Selector::single_name) {
+                Some(name) => expect::subject(name),
+                None => expect::each_node(&nodes.unwrap_or_default()),
+            };
+            return expect::claim(subject, limits.parts());
+        }
+        let subject = match (&self.total, &nodes) {
+            (Some(_), Some(nodes)) => expect::on_node(&service, nodes),
+            (Some(_), None) => expect::subject(&service),
+            (None, Some(nodes)) => expect::per_on(&service, nodes, group),
+            (None, None) => expect::per(&service, group),
+        };
+        if let Some(total) = &self.total {
+            return expect::claim(expect::in_total(subject), numbers(total.named()).collect());
+        }
         let parts = numbers([("serving", self.serving), ("distinct", self.distinct)]);
         let parts = parts
             .chain(self.together_with.as_deref().map(expect::together_with))
-            .chain(self.apart_from.as_deref().map(expect::apart_from));
+            .chain(self.apart_from.as_deref().map(expect::apart_from))
+            .chain(self.max_skew.map(expect::skew_at_most))
+            .chain(self.stays.then(expect::stays));
         expect::claim(subject, parts.collect())
     }
 }
@@ -64,15 +194,30 @@ impl Claim {
         }
     }
 
+    /// Returns the services that it names, and those that its patterns and labels single out.
+    pub(crate) fn main_services<'s>(&'s self, store: &'s Store) -> Vec<&'s str> {
+        let mut names = self.services();
+        if let Self::Placement(claim) = self.strict() {
+            let mut more = claim.selected_services(store);
+            more.retain(|it| !names.contains(&it.name()));
+            if more.len() <= MAIN_SERVICE_COUNT_MAX {
+                names.extend(more.into_iter().map(Service::name));
+            }
+        }
+        names
+    }
+
     /// The services that it names.
     pub(crate) fn services(&self) -> Vec<&str> {
         match self.strict() {
             Self::Service(it) => vec![&it.service],
             Self::Task(it) => vec![TaskName::parse(&it.task).service],
             Self::Placement(it) => std::iter::once(&it.service)
+                .filter(|name| !name.is_empty())
                 .chain(&it.together_with)
                 .chain(&it.apart_from)
                 .map(String::as_str)
+                .chain(it.services.iter().flat_map(Selector::names))
                 .collect(),
             _ => Vec::new(),
         }

@@ -8,7 +8,7 @@ use crate::base::collections::{BTreeSet, CollectTree as _};
 use crate::base::units::{Bytes, Cpus, Duration};
 use crate::docker::cli::Failure;
 use crate::run::scenario::{
-    Claim, Count, Membership, NodeClaim, PageClaim, ServiceClaim, TrafficClaim,
+    Claim, Count, Membership, NodeClaim, PageClaim, ServiceClaim, TaskTotals, TrafficClaim,
 };
 use crate::run::simulation::ask::AskedOutput;
 use crate::run::simulation::stage::Stage;
@@ -29,12 +29,29 @@ pub(in crate::run::simulation) fn holds(stage: &Stage, claim: &Claim) -> bool {
 
 /// Whether a claim holds now, and the observed values.
 pub(super) fn look(stage: &Stage, claim: &Claim) -> (bool, Message) {
-    let mut report = ClaimReport {
-        seen: Some(Vec::new()),
-        ..ClaimReport::default()
-    };
+    let mut report = ClaimReport::with_values();
     compare(stage, claim, &mut report);
-    (report.holds, message::seen(report.seen.unwrap_or_default()))
+    (report.holds, report.into_message())
+}
+
+pub(super) fn look_at_totals<'t, I: Iterator<Item = &'t Arc<Task>>>(
+    stage: &Stage,
+    tasks: impl Fn() -> I,
+    wanted: &TaskTotals,
+    report: &mut ClaimReport,
+) {
+    let count = |counts: &dyn Fn(&Task) -> bool| tasks().filter(|task| counts(task)).count() as u64;
+    let is_desired = |task: &Task| task.desired_state <= TaskState::Running;
+    report.count("running", wanted.running, || {
+        count(&|task| task.status.state == TaskState::Running)
+    });
+    if let Some(serving) = wanted.serving {
+        look_at_serving(stage, tasks(), serving, report);
+    }
+    report.count("desired", wanted.desired, || count(&is_desired));
+    report.count("pending", wanted.pending, || {
+        count(&|task| is_desired(task) && task.status.state <= TaskState::Pending)
+    });
 }
 
 fn look_at_serving<'t>(
@@ -75,32 +92,17 @@ fn compare(stage: &Stage, claim: &Claim, report: &mut ClaimReport) {
                 let tasks = store.tasks_of_service(service.id);
                 tasks.filter(|task| node.is_none_or(|name| is_on(store, task, name)))
             };
-            let count =
-                |wanted: &dyn Fn(&Task) -> bool| tasks().filter(|task| wanted(task)).count() as u64;
-            let is_desired = |task: &Task| task.desired_state <= TaskState::Running;
-            report.count("running", claim.running, || {
-                count(&|task| task.status.state == TaskState::Running)
-            });
-            if let Some(wanted) = claim.serving {
-                look_at_serving(stage, tasks(), wanted, report);
-            }
-            report.count("desired", claim.desired, || count(&is_desired));
-            report.count("pending", claim.pending, || {
-                count(&|task| is_desired(task) && task.status.state <= TaskState::Pending)
-            });
+            look_at_totals(stage, tasks, &claim.totals(), report);
             if claim.has_properties() {
                 look_at_properties(store, service, claim, report);
             }
         }
         Claim::Tolerant(it) => compare(stage, &it.claim, report),
-        Claim::Placement(claim) => match placement::compare(swarm, stage.serving_rule, claim) {
-            Ok((holds, spreads)) => {
-                for spread in spreads {
-                    report.value(holds, || spread.message());
-                }
+        Claim::Placement(claim) => {
+            if let Err(missing) = placement::compare(stage, claim, report) {
+                report.missing(|| missing);
             }
-            Err(missing) => report.missing(|| missing),
-        },
+        }
         Claim::Quorum(wanted) => {
             let has = !swarm.kernel.raft.is_empty() && swarm.can_act();
             report.value(has == *wanted, || Claim::Quorum(has).message());
@@ -322,8 +324,8 @@ pub(in crate::run::simulation) fn newest_task<'s>(
 
 /// Collects whether all parts of a claim hold and, if requested, the observed values, such as `running 2,
 /// pending 1`.
-struct ClaimReport {
-    holds: bool,
+pub(super) struct ClaimReport {
+    pub(super) holds: bool,
     seen: Option<Vec<Message>>,
 }
 
@@ -337,18 +339,34 @@ impl Default for ClaimReport {
 }
 
 impl ClaimReport {
+    pub(super) const fn with_values() -> Self {
+        Self {
+            holds: true,
+            seen: Some(Vec::new()),
+        }
+    }
+
+    pub(super) fn into_message(self) -> Message {
+        message::seen(self.seen.unwrap_or_default())
+    }
+
     fn missing(&mut self, what: impl FnOnce() -> Message) {
         self.value(false, what);
     }
 
-    fn count(&mut self, what: &str, wanted: Option<Count>, count: impl FnOnce() -> u64) {
+    pub(super) fn count(&mut self, what: &str, wanted: Option<Count>, count: impl FnOnce() -> u64) {
         if let Some(wanted) = wanted {
             let seen = count();
             self.value(wanted.holds(seen), || message::exactly(what, seen));
         }
     }
 
-    fn word<T: PartialEq + std::fmt::Display>(&mut self, what: &str, wanted: Option<T>, seen: &T) {
+    pub(super) fn word<T: PartialEq + std::fmt::Display>(
+        &mut self,
+        what: &str,
+        wanted: Option<T>,
+        seen: &T,
+    ) {
         if let Some(wanted) = wanted {
             self.value(wanted == *seen, || message::value(what, &seen.to_string()));
         }
@@ -375,7 +393,7 @@ impl ClaimReport {
         });
     }
 
-    fn value(&mut self, holds: bool, seen: impl FnOnce() -> Message) {
+    pub(super) fn value(&mut self, holds: bool, seen: impl FnOnce() -> Message) {
         self.holds &= holds;
         if let Some(values) = &mut self.seen {
             values.push(seen());

@@ -1,7 +1,10 @@
 //! Evaluates a scenario's expectations during the run.
 
 mod claims;
+mod homes;
+mod load;
 mod placement;
+mod selection;
 mod serving;
 
 use std::sync::Arc;
@@ -10,6 +13,7 @@ use serde::Serialize;
 
 use claims::look;
 pub(super) use claims::{holds, newest_task};
+pub(super) use homes::SlotHomes;
 pub(super) use serving::ServingRule;
 
 use super::stage::Stage;
@@ -441,7 +445,9 @@ impl Expectations {
         } else {
             look(stage, claim)
         };
-        let holds = self.tolerate(index, now, holds);
+        // A tolerance that outlasts the period must not hide a misspelt selector.
+        let is_void = !holds && selection::is_void(&stage.swarm.kernel.store, claim);
+        let holds = self.tolerate(index, now, holds) && !is_void;
         let since = self.end_lapse(index).unwrap_or(now);
         let outcome = if holds {
             ExpectationOutcome::Holds

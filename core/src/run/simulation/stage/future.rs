@@ -8,6 +8,7 @@ impl HasFuture for Stage {
         let Self {
             swarm,
             expectations,
+            homes,
             scripts,
             pending_lines,
             lost_lines,
@@ -40,6 +41,7 @@ impl HasFuture for Stage {
         facts.require(!expectations.has_lapse() && scripts.is_empty());
         facts.require(pending_lines.is_empty() && lost_lines.is_empty());
         facts.require(abandoned.is_empty() && unattended.is_empty());
+        homes.tell(facts);
         swarm.tell(facts);
     }
 }

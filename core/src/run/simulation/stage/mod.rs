@@ -18,7 +18,7 @@ mod terminals;
 use std::sync::Arc;
 
 use super::Input;
-use super::expectations::{Expectations, Judgement, ServingRule};
+use super::expectations::{Expectations, Judgement, ServingRule, SlotHomes};
 use super::lines::Lines;
 use super::machines::{Machine, Machines};
 use super::prepared::StagedStep;
@@ -105,6 +105,7 @@ pub struct Stage {
     struck_leader: Option<Machine>,
     pub(super) account: Account,
     pub(super) serving_rule: ServingRule,
+    pub(super) homes: SlotHomes,
 }
 
 impl Stage {
@@ -124,6 +125,7 @@ impl Stage {
         let room = swarm.kernel.queue.leave_room(LATER_STEP_COUNT);
         swarm.traffic = Traffic::new(&scenario.traffic, swarm.kernel.settings.seed);
         Self {
+            homes: SlotHomes::new(scenario, &swarm),
             swarm,
             steps,
             later_steps: Vec::new(),
@@ -253,6 +255,7 @@ impl Stage {
     }
 
     fn watch_expectations(&mut self) {
+        self.homes.note(&self.swarm);
         let concerned = self.expectations.take_concerned(&mut self.swarm);
         if !concerned.is_empty() {
             self.judge(|expectations, stage| expectations.watch(stage, &concerned));

@@ -263,7 +263,7 @@ pub(super) fn candidates(
     if matches!(broken.claim().map(Claim::strict), Some(Claim::Quorum(_))) {
         return more_managers(swarm, scenario);
     }
-    let mut named = broken.services();
+    let mut named = broken.main_services(swarm);
     if let Some(Claim::Traffic(claim)) = broken.claim().map(Claim::strict) {
         let clients = scenario.traffic.iter().filter(|it| it.name == claim.client);
         for client in clients {

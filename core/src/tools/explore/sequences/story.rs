@@ -308,7 +308,7 @@ impl SearchSpace {
         for client in &mut scenario.traffic {
             client.until = until.max(client.from);
         }
-        let named = judged.services();
+        let named = judged.main_services(branch.run.swarm());
         // The effect is read from a run of the scenario itself, so the two cannot disagree.
         let KeptRun {
             cost,
@@ -351,9 +351,9 @@ impl SearchSpace {
             ..self.search.budget.into()
         };
         let mut run = Simulation::start(scenario, &options).ok()?;
-        let named = judged.services();
         let halt = run.run_while(RunLimit::until(until), |run| {
             let store = &run.swarm().kernel.store;
+            let named = judged.main_services(run.swarm());
             let services = named.iter().filter_map(|name| store.service_by_name(name));
             let mut tasks = services.flat_map(|service| store.tasks_of_service(service.id));
             !tasks.any(|task| task.node_id.is_none() && !task.status.err.is_empty())

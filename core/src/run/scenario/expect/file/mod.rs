@@ -1,14 +1,15 @@
 //! Reads and writes expectations in the scenario file.
 
+mod placement;
 mod write;
 
 use serde::{Deserialize, Serialize};
 
 use super::moment::{Deadline, TimeOrEnd, WindowFile};
-use super::placement::{PER_NODE, PlacementClaim};
+use super::placement::PER_NODE;
 use super::{
-    Claim, Expectation, NodeClaim, OutputClaim, PageClaim, ServiceClaim, TaskClaim, TrafficClaim,
-    When,
+    Claim, Expectation, NodeClaim, OutputClaim, PageClaim, ReservedShares, Selector, ServiceClaim,
+    TaskClaim, TrafficClaim, When,
 };
 use crate::base::diagnostic::{Code, quoted_list};
 use crate::base::time::SimTime;
@@ -40,9 +41,9 @@ pub(in crate::run::scenario) struct ExpectFile {
     /// With `always`: how long the claim may be false at a stretch.
     #[serde(skip_serializing_if = "Option::is_none")]
     tolerate: Option<Duration>,
-    /// The service to check. With `node`: only its tasks on that node.
+    /// The service to check, or several whose tasks count together. With `node`: only the tasks there.
     #[serde(skip_serializing_if = "Option::is_none")]
-    service: Option<String>,
+    service: Option<Selector>,
     /// The task to check, such as `web.3`: the newest one in its slot.
     #[serde(skip_serializing_if = "Option::is_none")]
     task: Option<String>,
@@ -61,10 +62,10 @@ pub(in crate::run::scenario) struct ExpectFile {
     /// needs no other subject.
     #[serde(skip_serializing_if = "Option::is_none")]
     quorum: Option<bool>,
-    /// The node to check. Together with `service`, `task` or `traffic`: the node on which the tasks
-    /// are.
+    /// The node to check, or several of which each is checked. Together with `service`, `task` or `traffic`: where the
+    /// tasks are.
     #[serde(skip_serializing_if = "Option::is_none")]
-    node: Option<String>,
+    node: Option<Selector>,
     /// The node on which the command runs or the page is requested; the first manager by default.
     #[serde(skip_serializing_if = "Option::is_none")]
     on: Option<String>,
@@ -94,6 +95,13 @@ pub(in crate::run::scenario) struct ExpectFile {
     /// A service that serves nowhere that this one does.
     #[serde(skip_serializing_if = "Option::is_none")]
     apart_from: Option<String>,
+    /// The largest difference between the numbers of serving tasks on two nodes, or for two values of the label `per`.
+    /// Those that could take a task count, even if they have none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    max_skew: Option<u64>,
+    /// With `true`, each replica runs on the node where it first ran, or with the same value of the label `per`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    stays: Option<bool>,
     /// Whether the service exists.
     #[serde(skip_serializing_if = "Option::is_none")]
     exists: Option<bool>,
@@ -117,7 +125,11 @@ pub(in crate::run::scenario) struct ExpectFile {
     /// The role of the node; `none` if `docker node ls` does not list it.
     #[serde(skip_serializing_if = "Option::is_none")]
     role: Option<Roles>,
-    /// The number of running tasks on the node.
+    /// The largest shares of the node's CPUs and memory that tasks may reserve.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    max_reserved: Option<ReservedShares>,
+    /// The number of running tasks on the node. A node that a pattern or a label selects may have fewer while it is
+    /// down, paused or drained.
     #[serde(skip_serializing_if = "Option::is_none")]
     tasks: Option<Count>,
     /// The state of the node (`ready`, `down`, ...) or of the task (`running`, `pending`, ...).
@@ -258,7 +270,7 @@ const SUBJECTS: [&str; 7] = [
     "node",
 ];
 /// Each predicate with the subjects that it applies to.
-const PREDICATES: [(&str, &[&str]); 33] = [
+const PREDICATES: [(&str, &[&str]); 36] = [
     ("running", &["service"]),
     ("serving", &["service"]),
     ("desired", &["service"]),
@@ -272,7 +284,10 @@ const PREDICATES: [(&str, &[&str]); 33] = [
     ("distinct", &["service"]),
     ("together_with", &["service"]),
     ("apart_from", &["service"]),
+    ("max_skew", &["service"]),
+    ("stays", &["service"]),
     ("tasks", &["node"]),
+    ("max_reserved", &["node"]),
     ("state", &["node", "task"]),
     ("availability", &["node"]),
     ("role", &["node"]),
@@ -374,6 +389,11 @@ impl Reading<'_, '_> {
                 "{memory: 1GiB}",
             ),
             (
+                "max_reserved",
+                file.max_reserved == Some(ReservedShares::default()),
+                "{memory: 80%}",
+            ),
+            (
                 "role",
                 file.role.as_ref().is_some_and(|role| role.0.is_empty()),
                 "worker",
@@ -434,11 +454,10 @@ impl Reading<'_, '_> {
         self.check_predicates(subject);
         self.check_values();
         let file = self.file;
-        for (key, node) in [("node", &file.node), ("on", &file.on)] {
-            if let Some(node) = node {
-                let span = self.tree.value_span(key);
-                self.names.check_node(node, span, self.checker);
-            }
+        self.check_selectors(subject);
+        if let Some(node) = &file.on {
+            let span = self.tree.value_span("on");
+            self.names.check_node(node, span, self.checker);
         }
         if let Some(client) = &file.traffic {
             let span = self.tree.value_span("traffic");
@@ -446,11 +465,12 @@ impl Reading<'_, '_> {
         }
         let name = |name: &Option<String>| name.clone().unwrap_or_default();
         let on = file.on.as_ref().unwrap_or(&self.names.first_manager);
+        let node = self.single_name("node");
         let claim = match subject {
             "service" if let Some(claim) = self.placement() => Claim::Placement(claim),
             "service" => Claim::Service(ServiceClaim {
-                service: name(&file.service),
-                node: file.node.clone(),
+                service: self.single_name("service").unwrap_or_default(),
+                node,
                 running: file.running,
                 serving: file.serving,
                 desired: file.desired,
@@ -472,11 +492,12 @@ impl Reading<'_, '_> {
             "task" => Claim::Task(TaskClaim {
                 task: name(&file.task),
                 state: self.state(TaskState::ALL, TaskState::as_str),
-                node: file.node.clone(),
+                node,
                 error: file.error.clone(),
             }),
+            "node" if let Some(claim) = self.node_limits() => Claim::Placement(claim),
             "node" => Claim::Node(NodeClaim {
-                node: name(&file.node),
+                node: node.unwrap_or_default(),
                 tasks: file.tasks,
                 state: self.state(NodeState::ALL, NodeState::as_str),
                 availability: file.availability,
@@ -484,7 +505,7 @@ impl Reading<'_, '_> {
             }),
             "traffic" => Claim::Traffic(TrafficClaim {
                 client: name(&file.traffic),
-                node: file.node.clone(),
+                node,
                 sent: file.sent,
                 ok: file.ok,
                 failed: file.failed,
@@ -506,36 +527,6 @@ impl Reading<'_, '_> {
             }),
         };
         Some((claim, subject))
-    }
-
-    /// The claim about a service, if it has a key of placement.
-    fn placement(&mut self) -> Option<PlacementClaim> {
-        const KEYS: [&str; 4] = ["per", "distinct", "together_with", "apart_from"];
-        let (file, tree) = (self.file, self.tree);
-        let has = |key: &&str| tree.get(key).is_some_and(|it| !it.is_null());
-        let own = KEYS.into_iter().find(has)?;
-        let others = PREDICATES.iter().map(|(key, _)| *key).chain(["node"]);
-        if let Some(key) = others
-            .filter(has)
-            .find(|key| !KEYS.contains(key) && (*key != "serving" || own != "per"))
-        {
-            self.checker
-                .error(
-                    Code::KeyConflict,
-                    tree.key_span(key),
-                    format!("`{key}` cannot be used with `{own}`"),
-                )
-                .help =
-                Some("split it into two expectations; `per` counts with `serving`".to_owned());
-        }
-        Some(PlacementClaim {
-            service: file.service.clone()?,
-            label: file.per.clone().filter(|it| it != PER_NODE),
-            serving: file.serving,
-            distinct: file.distinct,
-            together_with: file.together_with.clone(),
-            apart_from: file.apart_from.clone(),
-        })
     }
 
     fn subject(&mut self) -> Option<&'static str> {

@@ -3,7 +3,9 @@
 use super::{Deadline, ExpectFile, PER_NODE, TimeOrEnd, WindowFile};
 use crate::base::time::SimTime;
 use crate::base::units::Duration;
-use crate::run::scenario::{Claim, Expectation, Reserved, Translated, When};
+use crate::run::scenario::{
+    Claim, Expectation, PlacementClaim, Reserved, ReservedShares, Translated, When,
+};
 
 /// Converts an expectation back to its file form, without defaults.
 pub(in crate::run::scenario) fn raise(
@@ -34,6 +36,26 @@ pub(in crate::run::scenario) fn raise(
     file
 }
 
+fn put_placement(file: &mut ExpectFile, claim: PlacementClaim) {
+    file.node = claim.nodes;
+    if let Some(limits) = claim.each_node {
+        (file.tasks, file.availability) = (limits.tasks, limits.availability);
+        file.state = limits.state.map(|state| state.as_str().to_owned());
+        file.max_reserved = Some(limits.max_reserved).filter(|it| *it != ReservedShares::default());
+        return;
+    }
+    file.service = Some(claim.services.unwrap_or_else(|| claim.service.into()));
+    if let Some(total) = claim.total {
+        (file.running, file.serving) = (total.running, total.serving);
+        (file.desired, file.pending) = (total.desired, total.pending);
+        return;
+    }
+    file.per = Some(claim.label.unwrap_or_else(|| PER_NODE.to_owned()));
+    (file.serving, file.distinct) = (claim.serving, claim.distinct);
+    (file.together_with, file.apart_from) = (claim.together_with, claim.apart_from);
+    (file.max_skew, file.stays) = (claim.max_skew, claim.stays.then_some(true));
+}
+
 fn put_claim(file: &mut ExpectFile, claim: Claim, first_manager: &str) {
     match claim {
         Claim::Tolerant(it) => {
@@ -41,15 +63,10 @@ fn put_claim(file: &mut ExpectFile, claim: Claim, first_manager: &str) {
             file.tolerate = Some(Duration(it.tolerance_ns));
         }
         Claim::Quorum(has) => file.quorum = Some(has),
-        Claim::Placement(claim) => {
-            file.service = Some(claim.service);
-            file.per = Some(claim.label.unwrap_or_else(|| PER_NODE.to_owned()));
-            (file.serving, file.distinct) = (claim.serving, claim.distinct);
-            (file.together_with, file.apart_from) = (claim.together_with, claim.apart_from);
-        }
+        Claim::Placement(claim) => put_placement(file, claim),
         Claim::Service(claim) => {
-            file.service = Some(claim.service);
-            file.node = claim.node;
+            file.service = Some(claim.service.into());
+            file.node = claim.node.map(Into::into);
             file.running = claim.running;
             file.serving = claim.serving;
             file.desired = claim.desired;
@@ -68,7 +85,7 @@ fn put_claim(file: &mut ExpectFile, claim: Claim, first_manager: &str) {
             file.equals = claim.equals;
         }
         Claim::Node(claim) => {
-            file.node = Some(claim.node);
+            file.node = Some(claim.node.into());
             file.tasks = claim.tasks;
             file.state = claim.state.map(|state| state.as_str().to_owned());
             file.availability = claim.availability;
@@ -77,7 +94,7 @@ fn put_claim(file: &mut ExpectFile, claim: Claim, first_manager: &str) {
         Claim::Task(claim) => {
             file.task = Some(claim.task);
             file.state = claim.state.map(|state| state.as_str().to_owned());
-            file.node = claim.node;
+            file.node = claim.node.map(Into::into);
             file.error = claim.error;
         }
         Claim::Output(claim) => {
@@ -90,7 +107,7 @@ fn put_claim(file: &mut ExpectFile, claim: Claim, first_manager: &str) {
         }
         Claim::Traffic(claim) => {
             file.traffic = Some(claim.client);
-            file.node = claim.node;
+            file.node = claim.node.map(Into::into);
             file.sent = claim.sent;
             file.ok = claim.ok;
             file.failed = claim.failed;

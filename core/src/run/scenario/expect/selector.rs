@@ -1,0 +1,175 @@
+//! Selectors: the lists, patterns and labels with which a claim names several services or nodes.
+
+use std::fmt;
+
+use serde::de::value::SeqAccessDeserializer;
+use serde::de::{self, Deserializer, SeqAccess, Visitor};
+use serde::{Deserialize, Serialize, Serializer};
+
+use crate::shell::matches_pattern;
+use crate::state::model::{Node, NodeRole, Service};
+
+/// Selects every service or node that one of its terms matches. It has at least one term, which may be empty.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Selector(Vec<String>);
+
+/// One entry of a selector.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum SelectorTerm<'s> {
+    Name(&'s str),
+    Pattern(&'s str),
+    /// A key, and a pattern for its value.
+    Label(&'s str, &'s str),
+}
+
+impl Selector {
+    /// Reads terms that are separated by commas.
+    pub(crate) fn parse(text: &str) -> Self {
+        Self(text.split(',').map(|it| it.trim().to_owned()).collect())
+    }
+
+    pub(crate) fn terms(&self) -> impl Iterator<Item = SelectorTerm<'_>> {
+        self.0.iter().map(|it| SelectorTerm::parse(it))
+    }
+
+    /// Returns the terms that are plain names.
+    pub(crate) fn names(&self) -> impl Iterator<Item = &str> {
+        self.terms().filter_map(|term| match term {
+            SelectorTerm::Name(name) => Some(name),
+            _ => None,
+        })
+    }
+
+    /// Returns the name if the selector has nothing else.
+    pub(crate) fn single_name(&self) -> Option<&str> {
+        self.names().next().filter(|_| self.0.len() == 1)
+    }
+}
+
+impl<'s> SelectorTerm<'s> {
+    fn parse(text: &'s str) -> Self {
+        match text.split_once("==").or_else(|| text.split_once('=')) {
+            Some((key, value)) => Self::Label(key.trim(), value.trim()),
+            None if text.contains(['*', '?', '[']) => Self::Pattern(text),
+            None => Self::Name(text),
+        }
+    }
+
+    /// Whether the term matches by the name alone. A label never does.
+    pub(crate) fn matches_name(self, name: &str) -> bool {
+        match self {
+            Self::Name(own) => own == name,
+            Self::Pattern(pattern) => pattern == "*" || matches_pattern(pattern, name),
+            Self::Label(..) => false,
+        }
+    }
+
+    pub(crate) fn matches_service(self, service: &Service) -> bool {
+        let Self::Label(key, pattern) = self else {
+            return self.matches_name(service.name());
+        };
+        let value = service.spec.annotations.labels.get(key);
+        value.is_some_and(|it| matches_pattern(pattern, it))
+    }
+
+    pub(crate) fn matches_node(self, node: &Node) -> bool {
+        let Self::Label(key, pattern) = self else {
+            return self.matches_name(node.hostname());
+        };
+        let value = match (key, node.role) {
+            ("node.role", NodeRole::Manager) => Some("manager"),
+            ("node.role", NodeRole::Worker) => Some("worker"),
+            _ => node_label(node, key),
+        };
+        value.is_some_and(|it| matches_pattern(pattern, it))
+    }
+}
+
+/// Returns the value of a label such as `zone`, `node.labels.zone` or `engine.labels.disk`.
+pub(crate) fn node_label<'n>(node: &'n Node, key: &str) -> Option<&'n str> {
+    let own = &node.spec.annotations.labels;
+    let value = match key.strip_prefix("engine.labels.") {
+        Some(key) => node.description.as_ref()?.engine.as_ref()?.labels.get(key),
+        None => own.get(key.strip_prefix("node.labels.").unwrap_or(key)),
+    };
+    value.map(String::as_str)
+}
+
+impl From<String> for Selector {
+    /// Makes a selector with one term.
+    fn from(term: String) -> Self {
+        Self(vec![term])
+    }
+}
+
+impl fmt::Display for Selector {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.0.join(", "))
+    }
+}
+
+impl fmt::Display for SelectorTerm<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Name(text) | Self::Pattern(text) => f.write_str(text),
+            Self::Label(key, value) => write!(f, "{key}={value}"),
+        }
+    }
+}
+
+impl<'de> Deserialize<'de> for Selector {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        struct Reader;
+
+        impl<'de> Visitor<'de> for Reader {
+            type Value = Selector;
+
+            fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+                f.write_str("a name, a pattern, a label such as `zone=a`, or a list of these")
+            }
+
+            fn visit_str<E: de::Error>(self, text: &str) -> Result<Selector, E> {
+                Ok(Selector::parse(text))
+            }
+
+            fn visit_u64<E: de::Error>(self, name: u64) -> Result<Selector, E> {
+                Ok(name.to_string().into())
+            }
+
+            fn visit_bool<E: de::Error>(self, name: bool) -> Result<Selector, E> {
+                Ok(name.to_string().into())
+            }
+
+            fn visit_seq<A: SeqAccess<'de>>(self, list: A) -> Result<Selector, A::Error> {
+                let terms = Vec::<String>::deserialize(SeqAccessDeserializer::new(list))?;
+                Ok(Selector::parse(&terms.join(",")))
+            }
+        }
+
+        deserializer.deserialize_any(Reader)
+    }
+}
+
+impl Serialize for Selector {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        match self.0.as_slice() {
+            [term] => serializer.serialize_str(term),
+            terms => terms.serialize(serializer),
+        }
+    }
+}
+
+#[cfg(feature = "schema")]
+impl schemars::JsonSchema for Selector {
+    fn schema_name() -> std::borrow::Cow<'static, str> {
+        "Selector".into()
+    }
+
+    fn json_schema(_: &mut schemars::SchemaGenerator) -> schemars::Schema {
+        schemars::json_schema!({
+            "description": "A name, a pattern such as `shop_*`, a label such as `zone=a`, or a list of these. Nodes also \
+                have `node.role=manager` and `engine.labels.KEY=VALUE`. Each entry has to match something.",
+            "anyOf": [{"type": "string"}, {"type": "array", "items": {"type": "string"}, "minItems": 1}],
+        })
+    }
+}
