@@ -147,6 +147,8 @@ class Property:
 
     def on(self, nodes: Selector) -> Self:
         """Look only at these nodes."""
+        if not self.service:
+            raise ValueError(f"expected a property about services, found `{self.kind}`")
         return replace(self, nodes=_text(nodes))
 
     def tolerate(self, duration: Duration) -> Self:

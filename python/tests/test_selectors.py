@@ -34,6 +34,7 @@ def test_a_selector_that_matches_nothing_is_an_error() -> None:
     [
         lambda: Property.stays([]),
         lambda: Property.tasks("*"),
+        lambda: Property.tasks("*", at_most=1).on("w1"),
         lambda: Property.max_skew("web", -1),
         lambda: Property.max_reserved("*"),
         lambda: Property.max_reserved("*", cpu_percent=101),

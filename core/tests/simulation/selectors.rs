@@ -4,6 +4,7 @@ use std::fmt::Write as _;
 use std::time::Duration;
 
 use expect_test::expect;
+use swarmlab_core::explore::fault::Kind;
 use swarmlab_core::lab::{Error, Lab, Property, Search, SequenceSearch};
 use swarmlab_core::report::verdict::CertaintyKind;
 use swarmlab_core::scenario::ParsedScenario;
@@ -235,6 +236,8 @@ fn a_search_exchanges_only_nodes_that_no_claim_distinguishes() -> Result<(), Err
     (search.only_expected, search.tries_remedies) = (true, false);
     let failures = Search {
         only_expected: true,
+        kinds: vec![Kind::Power],
+        moment_count_max: 2,
         ..Search::default()
     };
     for (flags, claim, holds) in [

@@ -172,13 +172,13 @@ expect:
               |
             7 |   - {at: 5s, service: web}
               |      ^^
-              = help: add one of `running`, `serving`, `desired`, `pending`, `exists`, `image`, `update`, `mounts`, `reserves`, `distinct`, `together_with` or `apart_from`
+              = help: add one of `running`, `serving`, `desired`, `pending`, `exists`, `image`, `update`, `mounts`, `reserves`, `distinct`, `together_with`, `apart_from`, `max_skew` or `stays`
 
             s.yaml:8:28: error[E0017]: `availability` cannot be used with `service`
               |
             8 |   - {at: 5s, service: web, availability: drain}
               |                            ^^^^^^^^^^^^
-              = help: `service` can be combined with `running`, `serving`, `desired`, `pending`, `exists`, `image`, `update`, `mounts`, `reserves`, `distinct`, `together_with` or `apart_from`
+              = help: `service` can be combined with `running`, `serving`, `desired`, `pending`, `exists`, `image`, `update`, `mounts`, `reserves`, `distinct`, `together_with`, `apart_from`, `max_skew` or `stays`
 
             s.yaml:9:20: error[E0013]: there is no node `worker3`
               |
