@@ -49,6 +49,28 @@ class Machines(TypedDict):
     workers: Nodes
 
 
+def describe(cluster: Machines) -> list[str]:
+    """A line for each entry of a cluster, such as `worker w1: zone=a, 4GiB`."""
+    lines = []
+    for role, nodes in (("manager", cluster["managers"]), ("worker", cluster["workers"])):
+        if not isinstance(nodes, Sequence):
+            lines.append(f"{role}s: {nodes}")
+            continue
+        for node in nodes:
+            name = node.name if node.count is None else f"{node.name}1"
+            if (node.count or 1) > 1:
+                name += f" to {node.name}{node.count}"
+            facts = [
+                *(f"{key}={value}" for key, value in node.labels.items()),
+                f"{node.cpus:g} CPUs" if node.cpus else None,
+                node.memory,
+                "drained" if node.drained else None,
+                "not joined" if node.outside else None,
+            ]
+            lines.append(f"{role} {name}: {', '.join(filter(None, facts))}".removesuffix(": "))
+    return lines
+
+
 def cluster_text(managers: Nodes, workers: Nodes) -> str:
     """The section `cluster` of a scenario."""
 

@@ -3,9 +3,10 @@
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass, field
+from typing import Any
 
 from . import _native
-from ._cluster import Machines, Node
+from ._cluster import Machines, describe
 from ._frames import require
 from ._lab import Lab
 from ._pickles import stored
@@ -18,11 +19,20 @@ require("hypothesis", "hypothesis")
 from hypothesis import note, stateful  # noqa: E402
 from hypothesis import strategies as st  # noqa: E402
 
-from ._draws import DrawnWorkers, draw_choices, draw_operations, places_of, valid  # noqa: E402
+from ._dice import Dice  # noqa: E402
+from ._draws import (  # noqa: E402
+    draw_choices,
+    draw_cluster,
+    draw_operations,
+    drawn_places,
+    places_of,
+    valid,
+)
 
 __all__ = ["LabMachine", "Story", "choices", "clusters", "sequences", "stories", "stories_on"]
 
-_ZONES = ("a", "b", "c")
+# A nearly full cluster is the fullest of this many.
+_CANDIDATE_COUNT = 4
 
 
 def _operations_of(lab: Lab) -> list[str]:
@@ -50,7 +60,7 @@ def choices(lab: Lab) -> st.SearchStrategy[list[str]]:
 
     @st.composite
     def entries(draw: st.DrawFn) -> list[str]:
-        return draw_choices(draw, open_choices, places)
+        return draw_choices(Dice(draw), open_choices, places)
 
     return entries()
 
@@ -59,35 +69,18 @@ def clusters(min_workers: int = 2, max_workers: int = 5) -> st.SearchStrategy[Ma
     """One or three drained managers, and the workers `w1`, `w2` and so on.
 
     Each worker has 4 to 16 GiB. The first three are in the zones `a`, `b` and `c` (label `zone`).
+    Clusters with the fewest workers, and with equal memory on all of them, are likely.
     """
     if not 0 <= min_workers <= max_workers:
         raise ValueError(
             f"expected 0 <= min_workers <= max_workers, found {min_workers, max_workers}"
         )
 
-    def machines(managers: int, drawn: tuple[tuple[bool, str, str], ...]) -> Machines:
-        missing = min_workers - sum(is_there for is_there, _, _ in drawn)
-        workers = DrawnWorkers()
-        places: list[str | None] = []
-        for is_there, zone, memory in drawn:
-            if not is_there and missing <= 0:
-                places.append(None)
-                continue
-            missing -= not is_there
-            count = len(workers)
-            labels = {"zone": _ZONES[count] if count < len(_ZONES) else zone}
-            workers.append(Node(f"w{count + 1}", labels=labels, memory=memory))
-            places.append(workers[-1].name)
-        workers.places = places
-        return {"managers": [Node("manager", count=managers, drained=True)], "workers": workers}
+    @st.composite
+    def cluster(draw: st.DrawFn) -> Machines:
+        return draw_cluster(Dice(draw), min_workers, max_workers)
 
-    # Leaving out a worker changes one draw, and shifts no other.
-    is_there = st.sampled_from((False, True, True))
-    worker = st.tuples(
-        is_there, st.sampled_from(_ZONES), st.sampled_from(("4GiB", "8GiB", "16GiB"))
-    )
-    workers = st.tuples(*[worker] * max_workers)
-    return st.tuples(st.sampled_from((1, 3)), workers).map(lambda drawn: machines(*drawn))
+    return cluster()
 
 
 @stored
@@ -107,6 +100,23 @@ class Story:
         """See `Lab.play`."""
         return self.lab.play(self.operations)
 
+    def __str__(self) -> str:
+        lines = [
+            *describe(self.cluster),
+            f"operations: {', '.join(self.operations) or 'none'}",
+            *(f"with {choice}" for choice in self.choices),
+        ]
+        return "\n".join(lines)
+
+    def _repr_pretty_(self, printer: Any, _cycle: bool) -> None:
+        """Hypothesis prints a failing example with this."""
+        printer.text("Story(")
+        for line in str(self).splitlines():
+            printer.break_()
+            printer.text(f"    {line}")
+        printer.break_()
+        printer.text(")")
+
 
 def _stories(lab: Lab, cluster: Machines, max_size: int) -> st.SearchStrategy[Story]:
     operations, open_choices = _operations_of(lab), lab._core.open_choices()
@@ -114,8 +124,11 @@ def _stories(lab: Lab, cluster: Machines, max_size: int) -> st.SearchStrategy[St
 
     @st.composite
     def story(draw: st.DrawFn) -> Story:
-        drawn = draw_operations(draw, operations, places, max_size)
-        entries = draw_choices(draw, open_choices, places)
+        dice = Dice(draw)
+        drawn = draw_operations(
+            dice, operations, places, max_size, drawn_places(cluster["workers"])
+        )
+        entries = draw_choices(dice, open_choices, places)
         return Story(drawn, cluster, lab.choose(*entries), entries)
 
     return story()
@@ -124,8 +137,34 @@ def _stories(lab: Lab, cluster: Machines, max_size: int) -> st.SearchStrategy[St
 def stories(
     clusters: st.SearchStrategy[Machines], lab_of: Callable[[Machines], Lab], max_size: int = 3
 ) -> st.SearchStrategy[Story]:
-    """A cluster, the lab that `lab_of` makes of it, operations and `choices`. All of it shrinks."""
-    return clusters.flatmap(lambda cluster: _stories(lab_of(cluster), cluster, max_size))
+    """A cluster, the lab that `lab_of` makes of it, operations and `choices`. All of it shrinks.
+
+    If the lab reserves resources, every third story is on the fullest of several clusters that
+    have room for its tasks.
+    """
+
+    @st.composite
+    def story(draw: st.DrawFn) -> Story:
+        dice = Dice(draw)
+        count = (1, _CANDIDATE_COUNT)[dice.below(2, [0, 0, 1])]
+        drawn = [draw(clusters) for _ in range(count)]
+        # The index is a draw of its own, so it stays while the clusters shrink.
+        index = _fullest(drawn, lab_of) if count > 1 and dice.dictates else 0
+        cluster = drawn[dice.below(len(drawn), [index])]
+        return draw(_stories(lab_of(cluster), cluster, max_size))
+
+    return story()
+
+
+def _fullest(drawn: list[Machines], lab_of: Callable[[Machines], Lab]) -> int:
+    """The index of the fullest cluster on which every task has a node, or else 0."""
+    shares = []
+    for cluster in drawn:
+        share = lab_of(cluster)._core.reserved_percent()
+        if share == 0:
+            return 0
+        shares.append(share or 0)
+    return shares.index(max(shares))
 
 
 def stories_on(lab: Lab, max_size: int = 3) -> st.SearchStrategy[Story]:

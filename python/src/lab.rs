@@ -184,6 +184,11 @@ impl Lab {
         Ok(all.into_iter().map(String::from).collect())
     }
 
+    /// How full the cluster is after the steps; none if a task has found no node.
+    fn reserved_percent(&self, py: Python<'_>) -> PyResult<Option<u64>> {
+        py.detach(|| self.lab().reserved_percent().map_err(error::of_lab))
+    }
+
     /// Those of all operations that can follow the ones that are done.
     #[staticmethod]
     fn following(done: Vec<String>, operations: Vec<String>) -> PyResult<Vec<String>> {

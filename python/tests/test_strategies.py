@@ -97,12 +97,34 @@ def test_a_cluster_shrinks_to_the_fewest_nodes() -> None:
             failed.append(story)
         return story in failed
 
-    # Such a start is rare, and each new kind of choice shifts all draws.
-    patient = settings(SEARCH, max_examples=3000)
-    story = find(stories(clusters(2, 4), shop, 2), breaks, settings=patient, random=Random(1))
+    story = find(stories(clusters(2, 4), shop, 2), breaks, settings=SEARCH, random=Random(1))
     assert (story.operations, story.choices) == (["outage w1"], [])
     assert "count=1" in repr(story)
     assert "'w3'" not in repr(story)
+
+
+def test_a_failure_shows_its_cluster_and_the_services_that_took_the_room() -> None:
+    large = "{image: nginx, deploy: {replicas: %d, resources: {reservations: {memory: 3G}}}}"
+    services = f"cache: {large % 1}, web: {large % 2}, bystander: {{image: nginx}}"
+    Path("shop.yml").write_text(f"services: {{{services}}}")
+    claim = Property.serving("shop_web", at_least=2)
+
+    @SEARCH
+    @given(stories(clusters(), lambda nodes: Lab.stack("shop.yml", **nodes).at_end(claim)))
+    def holds(story: Story) -> None:
+        story.play()
+
+    with pytest.raises(ViolationError, match="shop_cache on w") as error:
+        holds()
+    assert "bystander" not in str(error.value)
+    assert [line.strip() for line in error.value.__notes__[0].splitlines()[1:7]] == [
+        "story=Story(",
+        "manager manager1: drained",
+        "worker w1: zone=a, 4GiB",
+        "worker w2: zone=b, 4GiB",
+        "operations: none",
+        "),",
+    ]
 
 
 @pytest.mark.parametrize(

@@ -8,8 +8,8 @@ use anyhow::Context as _;
 use crate::test_build::{FEATURES, TestBuild};
 use crate::{install, process, system};
 
-/// Runs the stage.
-pub fn check(build: &TestBuild) -> anyhow::Result<String> {
+/// Runs the stage. `extent` is the variable that shortens the tests.
+pub fn check(build: &TestBuild, extent: Option<(&str, &str)>) -> anyhow::Result<String> {
     system::install(&[system::PYTHON])?;
     let work = process::target_dir().join("python");
     let venv = work.join("venv");
@@ -39,7 +39,7 @@ pub fn check(build: &TestBuild) -> anyhow::Result<String> {
         .path();
     process::run(tool("pip install --no-index --force-reinstall").arg(wheel))?;
     install::run_main_job(&venv.join("bin/swarmlab"))?;
-    let printed = process::run(&mut tool("pytest --quiet"))?;
+    let printed = process::run(tool("pytest --quiet").envs(extent))?;
     let sum = printed.lines().rfind(|line| line.contains(" passed"));
     Ok(sum.unwrap_or_default().to_owned())
 }

@@ -174,3 +174,31 @@ fn a_mistyped_operation_fails_the_property_test() {
     let error = lab.play(&[]).map(drop).expect_err("there is no such node");
     assert!(error.to_string().contains("maintain w9"), "{error}");
 }
+
+#[test]
+fn workers_are_ready_after_the_outage_of_the_leader_beside_a_restart_loop() -> Result<(), Error> {
+    let rejected = "services: {agent: {image: nginx, deploy: {mode: global, resources: {reservations: {memory: 9G}}}}}";
+    let lab = shop(two_workers()).file("shop.yml", rejected);
+    lab.play(&[Operation::outage("m"), Operation::maintain("w2")])
+        .map(drop)
+}
+
+#[test]
+fn a_lab_says_how_full_its_active_nodes_are() -> Result<(), Error> {
+    for (reserved, percent) in [
+        ("", Some(0)),
+        ("memory: 3G", Some(38)),
+        ("memory: 3G, cpus: '2'", Some(50)),
+        ("memory: 5G", None),
+    ] {
+        let deploy = format!("{{resources: {{reservations: {{{reserved}}}}}}}");
+        let stack = format!("services: {{web: {{image: nginx, deploy: {deploy}}}}}");
+        assert_eq!(
+            shop(two_workers())
+                .file("shop.yml", &stack)
+                .reserved_percent()?,
+            percent
+        );
+    }
+    Ok(())
+}

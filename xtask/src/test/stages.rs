@@ -86,7 +86,7 @@ pub(super) const STAGES: &[Stage] = &[
         name: "python",
         about: "the wheel builds, installs, and passes its lints and tests",
         after: &["page", "playground"],
-        run: |shared| python::check(&shared.build),
+        run: |shared| python::check(&shared.build, shared.extent.environment()),
     },
     Stage {
         name: "stacks",

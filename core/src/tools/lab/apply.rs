@@ -10,7 +10,7 @@ use crate::run::scenario::{Action, When};
 use crate::run::simulation::{End, ExpectationOutcome, RunLimit, Simulation};
 use crate::tools::explore::sequences::perform::perform;
 use crate::tools::explore::sequences::{StoryStep, operations};
-use crate::tools::rehearse::{PATIENCE_NS, Patience, SwarmOperator};
+use crate::tools::rehearse::{PATIENCE_NS, Patience, SwarmOperator, live_nodes};
 
 impl SwarmOperator for Session {
     fn simulation(&self) -> &Simulation {
@@ -89,10 +89,17 @@ impl Session {
         let failed_count = self.simulation().failed_lines().len();
         // A command of the session may still be at work, so only a known cause counts.
         let patience = Patience::among_restless(self.simulation());
+        let live_count = live_nodes(self.simulation().swarm()).count();
         if !perform(self, operation, MINUTE, &patience) {
             self.cut_short.push(format!(
                 "`{operation}` did not end: the cluster stayed busy, or a node did not come back"
             ));
+        } else if operation.kind == OperationKind::Outage {
+            // Beside a restart loop, the outage of a leader can end before the other nodes have registered again.
+            let are_back = |run: &Simulation| live_nodes(run.swarm()).count() >= live_count;
+            if !are_back(self.simulation()) {
+                patience.settle(self, &|run| !run.has_lapse() && are_back(run));
+            }
         }
         self.story
             .push(StoryStep::of(self.simulation().swarm(), Some(operation)));

@@ -4,9 +4,12 @@ use std::time::Duration;
 
 use super::session::nanoseconds;
 use super::{Error, Lab, Operation, ParsedScenario, SequenceFindings, SequenceSearch, Session};
+use crate::run::report::rooms::NodeCapacity;
+use crate::run::scenario::Percent;
 use crate::run::scenario::ScenarioVariant;
 use crate::run::simulation::bring_files;
 use crate::run::simulation::bring_files_of;
+use crate::state::model::{Availability, TaskState};
 use crate::tools::experiment::{Experiment, ExperimentResult};
 use crate::tools::explore::sequences::{SequenceBatch, operations};
 use crate::tools::maintenance::{self, Maintenance, MaintenanceOptions, Order, Rehearsal};
@@ -25,6 +28,33 @@ impl Lab {
         session.finish_setup()?;
         let (swarm, scenario) = (session.simulation().swarm(), session.script());
         Ok(operations::derive(swarm, scenario)?)
+    }
+
+    /// Returns how full the active nodes are after the steps: the reserved share of all their CPUs or of all their memory,
+    /// whichever is larger, in percent. It is none if a task has found no node.
+    pub fn reserved_percent(&self) -> Result<Option<u64>, Error> {
+        let mut session = self.start()?;
+        session.finish_setup()?;
+        let store = &session.simulation().swarm().kernel.store;
+        if store
+            .tasks()
+            .any(|it| it.is_wanted() && it.status.state == TaskState::Pending)
+        {
+            return Ok(None);
+        }
+        let nodes = store
+            .nodes()
+            .filter(|it| it.spec.availability == Availability::Active);
+        let nodes: Vec<_> = nodes.map(|it| NodeCapacity::of(store, it)).collect();
+        let sum = |amount: fn(&NodeCapacity) -> i64| {
+            nodes.iter().map(amount).fold(0, i64::saturating_add)
+        };
+        let cpus = Percent::of(sum(|it| it.cpu_reserved_nano), sum(|it| it.cpu_nano));
+        let memory = Percent::of(
+            sum(|it| it.memory_reserved_bytes),
+            sum(|it| it.memory_bytes),
+        );
+        Ok(Some(cpus.max(memory).0))
     }
 
     /// Runs the scenario and then these operations. It fails at the first broken expectation.

@@ -6,6 +6,7 @@ mod chance;
 mod command;
 mod describe;
 mod driver;
+mod machines;
 mod node;
 mod plan;
 mod play;
@@ -16,10 +17,11 @@ mod story;
 
 pub use chance::choices;
 pub use driver::{Driver, run};
+pub use machines::clusters;
 pub use node::{cluster, node};
 pub use plan::{Plan, PlanStep, operations, plan, plan_with};
 pub use scene::{Scene, StandingTask, TaskGroup, scene, scene_with};
 pub use service::{demanding_service, service};
-pub use story::{LabStory, clusters, sequences, stories, stories_on};
+pub use story::{LabStory, sequences, stories, stories_on};
 
 pub use crate::compat::in_tools_strategies::*;

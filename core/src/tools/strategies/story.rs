@@ -1,64 +1,18 @@
-//! Random clusters with names, and random operations and choices on the caller's own lab.
+//! Random operations and choices on the caller's own lab.
 
 use std::fmt;
-use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use proptest::collection::vec;
 use proptest::prelude::*;
-use proptest::sample::{Index, select};
+use proptest::sample::Index;
 use proptest::strategy::{NewTree, ValueTree};
 use proptest::test_runner::TestRunner;
 
 use super::chance;
-use super::shrink::{CandidateSource, CandidateTree, ShrunkBy, replaced, shorter};
-use crate::tools::lab::{Choice, ClusterBuilder, Error, Lab, OpenChoice, Operation, Session, node};
-
-const ZONES: [&str; 3] = ["a", "b", "c"];
-const MEMORY_GIB: [u32; 3] = [4, 8, 16];
-
-/// The number of managers, and the zone and memory of each worker.
-type ClusterDraw = (u32, Vec<(&'static str, u32)>);
-
-/// Clusters of one or three drained managers and so many workers: `w1`, `w2` and so on. Each has 4 to 16 GiB, and
-/// the first three are in the zones `a`, `b` and `c` (the label `zone`).
-pub fn clusters(workers: RangeInclusive<usize>) -> impl Strategy<Value = ClusterBuilder> {
-    let fewest = *workers.start();
-    let worker = (select(&ZONES[..]), select(&MEMORY_GIB[..]));
-    ShrunkBy {
-        source: (select(&[1, 3][..]), vec(worker, workers)),
-        simpler: move |cluster: &ClusterDraw| smaller_clusters(cluster, fewest),
-    }
-    .prop_map(|(managers, workers)| {
-        let cluster = ClusterBuilder::new().manager(node("manager").count(managers).drained());
-        workers
-            .into_iter()
-            .enumerate()
-            .fold(cluster, |cluster, (index, (zone, gib))| {
-                cluster.worker(
-                    node(&format!("w{}", index + 1))
-                        .label("zone", ZONES.get(index).unwrap_or(&zone))
-                        .memory_mib(gib * 1024),
-                )
-            })
-    })
-}
-
-fn smaller_clusters((managers, workers): &ClusterDraw, fewest: usize) -> Vec<ClusterDraw> {
-    let mut lists = vec![workers[..fewest].to_vec()];
-    lists.extend(shorter(workers).into_iter().filter(|it| it.len() >= fewest));
-    for (at, &(zone, gib)) in workers.iter().enumerate() {
-        let less = MEMORY_GIB.into_iter().filter(|&it| it < gib);
-        lists.extend(less.map(|gib| replaced(workers, at, (zone, gib))));
-        let earlier = ZONES
-            .into_iter()
-            .filter(|&it| it < zone && at >= ZONES.len());
-        lists.extend(earlier.map(|zone| replaced(workers, at, (zone, gib))));
-    }
-    let mut all = vec![(1, workers.clone())];
-    all.extend(lists.into_iter().map(|workers| (*managers, workers)));
-    all
-}
+use super::machines::OftenFull;
+use super::shrink::{CandidateSource, CandidateTree, replaced, shorter};
+use crate::tools::lab::{Choice, ClusterBuilder, Error, Lab, OpenChoice, Operation, Session};
 
 /// Up to `most` of the [operations of a lab](Lab::operations), for [`Lab::play`]. A lab with an error has none, and
 /// `play` returns that error. [`stories_on`] draws ties, delays and races too.
@@ -69,11 +23,18 @@ pub fn sequences(lab: &Lab, most: usize) -> impl Strategy<Value = Vec<Operation>
 
 /// A random cluster with the lab that `lab_of` makes of it, entries for its [open choices](Lab::open_choices), and up
 /// to `most` operations. All of it shrinks.
+///
+/// If the lab reserves resources, every third story is on the fullest of several clusters that have room for its tasks.
 pub fn stories(
     clusters: impl Strategy<Value = ClusterBuilder>,
     lab_of: impl Fn(ClusterBuilder) -> Lab,
     most: usize,
 ) -> impl Strategy<Value = LabStory> {
+    let lab_of = Arc::new(lab_of);
+    let clusters = OftenFull {
+        clusters,
+        lab_of: Arc::clone(&lab_of),
+    };
     let stage_of = move |cluster: ClusterBuilder| StoryStage::new(lab_of(cluster.clone()), cluster);
     Stories {
         clusters,
@@ -279,7 +240,9 @@ where
 
     fn new_tree(&self, runner: &mut TestRunner) -> NewTree<Self> {
         let clusters = self.clusters.new_tree(runner)?;
-        let rest = (vec(any::<Index>(), 0..=self.most), any::<u64>());
+        // Long sequences are likelier, because a sequence also tests each of its beginnings.
+        let fewest = (0..=self.most).new_tree(runner)?.current();
+        let rest = (vec(any::<Index>(), fewest..=self.most), any::<u64>());
         let (picks, seed) = rest.new_tree(runner)?.current();
         let stage = (self.stage_of)(clusters.current());
         let operations = picked(&stage.operations, &picks);
