@@ -6,6 +6,7 @@
 //! The rows of `check` compare one run of a search instead, which should cost only what it changes.
 //! Names after `--` select kinds; `--write` prints the larger scenarios instead, for a profiler.
 
+mod check_reports;
 mod whole_commands;
 
 use std::fmt::Write as _;
@@ -484,6 +485,12 @@ fn main() {
     {
         return whole_commands::run_as_program();
     }
+    if arguments
+        .first()
+        .is_some_and(|it| it == check_reports::AS_CHECK)
+    {
+        return check_reports::run_as_check();
+    }
     let (flags, names): (Vec<&String>, Vec<&String>) =
         (arguments.iter()).partition(|argument| argument.starts_with("--"));
     let is_chosen =
@@ -527,6 +534,12 @@ fn main() {
             "{:34}{:>8}{small:>12}{large:>12}{factor:>9.1}",
             row.name, row.size
         );
+    }
+    for &(name, groups, options) in check_reports::ALL
+        .iter()
+        .filter(|it| !writes && is_chosen(it.0))
+    {
+        println!("{name:34}{}", check_reports::measure(groups, options));
     }
     for Comparison { name, prepare } in COMPARISONS.iter().filter(|it| is_chosen(it.name)) {
         if writes {

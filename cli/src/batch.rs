@@ -16,7 +16,7 @@ use swarmlab_core::shell::quoted;
 use crate::args::{Color, Engine, Overrides, Parts};
 use crate::output::{self, complain};
 use crate::progress::Counter;
-use crate::records::Journal;
+use crate::records::{Journal, set_aside_superseded};
 use crate::{files, input, mask};
 
 /// A thread takes about this much work at a time.
@@ -169,6 +169,11 @@ pub(crate) fn run_telling<B: Batch>(
     let mut write = |records: &str| sink.as_mut().map_or(Ok(()), |sink| sink(records));
     let mut cursor = Cursor::new(shard);
     let mut written = Ok(());
+    if let Some(path) = &parts.resume
+        && let Some(notice) = set_aside_superseded(path, batch)?
+    {
+        complain!("warning: {notice}");
+    }
     let journal = parts.resume.as_ref().map(|path| {
         Journal::open(path, |record| {
             let (summary, record) = cursor.resume_masked(batch, record, &mask::current())?;

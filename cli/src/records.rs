@@ -6,7 +6,7 @@ use std::io::{self, BufRead, BufReader, BufWriter, Read as _, Seek as _, SeekFro
 use std::path::{Path, PathBuf};
 
 use crate::output::complain;
-use swarmlab_core::explore::batch::{Header, Merge};
+use swarmlab_core::explore::batch::{Batch, Header, Merge};
 
 use crate::files::{self, Encoding, UTF8_MARK, explained};
 
@@ -78,6 +78,39 @@ impl Journal {
         let written = self.file.write_all(&self.encoding.encode(records));
         written.map_err(|error| explained(&self.path, &error))
     }
+}
+
+/// Empties a file to resume if an earlier version has listed other runs in it, after copying it to a new file beside it.
+/// Returns what to tell the user. [`Journal::open`] reports a file that cannot be read or is in use.
+pub fn set_aside_superseded(path: &Path, batch: &impl Batch) -> io::Result<Option<String>> {
+    let open = || File::options().read(true).write(true).open(path).ok();
+    let Some(mut file) = path.is_file().then(open).flatten() else {
+        return Ok(None);
+    };
+    if matches!(file.try_lock(), Err(TryLockError::WouldBlock))
+        || !files::lines(BufReader::new(&file))
+            .map_while(Result::ok)
+            .any(|it| batch.supersedes(&it))
+    {
+        return Ok(None);
+    }
+    let mut kept = path.to_owned();
+    while kept.symlink_metadata().is_ok() {
+        kept.as_mut_os_string().push(".old");
+    }
+    let copied = File::create_new(&kept).and_then(|mut copy| {
+        copy.set_permissions(file.metadata()?.permissions())?;
+        file.rewind()?;
+        io::copy(&mut file, &mut copy)?;
+        copy.sync_all()
+    });
+    copied.map_err(|error| explained(&kept, &error))?;
+    file.set_len(0).map_err(|error| explained(path, &error))?;
+    Ok(Some(format!(
+        "another version of swarmlab listed other runs in {}, so the search begins again. The stored runs are kept in {}",
+        path.display(),
+        kept.display()
+    )))
 }
 
 /// The first record of a file to resume; empty if there is none. [`Journal::open`] reports errors.

@@ -9,10 +9,11 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use pyo3::prelude::*;
 use serde_json::json;
-use swarmlab::records::Journal;
+use swarmlab::records::{Journal, set_aside_superseded};
 use swarmlab_core::explore::batch::{self, Batch as _, Cursor, Invalid, Shard};
 use swarmlab_core::explore::check::{CaseResult, Search};
 use swarmlab_core::explore::check_batch::CaseBatch;
+use swarmlab_core::explore::conclusion::conclude_in_full;
 use swarmlab_core::explore::document::{Extent, document};
 use swarmlab_core::explore::fault::Kind;
 use swarmlab_core::explore::findings;
@@ -260,6 +261,8 @@ pub(crate) struct Results {
     runs: Runs,
     cursor: Cursor,
     journal: Option<Journal>,
+    /// Says that the runs of the file were set aside.
+    notice: Option<String>,
     summaries: Vec<Summary>,
     verdicts: Vec<CaseResult>,
     sequences: Vec<SequenceResult>,
@@ -332,12 +335,19 @@ impl Results {
             runs: batch.runs.clone(),
             cursor: Cursor::new(Shard::ALL),
             journal: None,
+            notice: None,
             summaries: Vec::new(),
             verdicts: Vec::new(),
             sequences: Vec::new(),
             quoting: Vec::new(),
         };
         if let Some(path) = resume {
+            let notice = match &batch.runs {
+                Runs::Sweep(_) => Ok(None),
+                Runs::Check(pool, _) => set_aside_superseded(&path, &pool.batch),
+                Runs::Sequences(pool, _) => set_aside_superseded(&path, &pool.batch),
+            };
+            results.notice = notice.map_err(error::of_records)?;
             let journal = py.detach(|| Journal::open(&path, |record| results.resume(record)));
             results.journal = Some(journal.map_err(error::of_records)?);
         }
@@ -345,7 +355,7 @@ impl Results {
     }
 
     fn warning(&self) -> Option<String> {
-        self.cursor.warning()
+        self.notice.clone().or_else(|| self.cursor.warning())
     }
 
     const fn count(&self) -> usize {
@@ -408,22 +418,17 @@ impl Results {
         let Runs::Check(pool, search) = &self.runs else {
             return Err(error::of_value("a sweep has no findings"));
         };
-        let conclude = |batch: &CaseBatch, results| {
+        let conclude = |batch: &CaseBatch, results: &[CaseResult]| {
             interruptible(py, |go_on| {
-                let mut findings = batch.findings(results);
-                findings.explain();
-                if remedies {
-                    findings.try_remedies(go_on);
-                }
-                findings
+                conclude_in_full(batch, results, remedies.then_some(go_on))
             })
         };
         let lab = self.lab.get();
         let again = || {
             let batch = prepare_check(py, lab, &lab.masked_scenario(), search)?;
-            conclude(&batch, self.masked(py, &batch, &self.verdicts)?)
+            conclude(&batch, &self.masked(py, &batch, &self.verdicts)?)
         };
-        let plain = conclude(&pool.batch, self.verdicts.clone())?;
+        let plain = conclude(&pool.batch, &self.verdicts)?;
         Masked::new(
             plain,
             lab.mask(),

@@ -284,3 +284,23 @@ fn a_check_of_the_first_version_is_finished_with_its_own_runs() {
     );
     assert_eq!(folder.run(CHECK, "--resume all").0, report);
 }
+
+#[test]
+fn a_search_with_other_runs_is_kept_and_begun_again() {
+    for command in [CHECK, SEQUENCES] {
+        let folder = Folder::new();
+        let (fresh, _, code) = folder.run(command, "--format jsonl");
+        let old = fresh.replace("\"run_count\":", "\"run_count\":1");
+        folder.write("runs", &old);
+        folder.write("runs.old", "another file");
+        assert_eq!(folder.run(command, "--seed 9 --resume runs").2, Some(2));
+
+        let (_, notice, resumed) = folder.run(command, "--quiet --resume runs");
+        assert!(notice.contains("are kept in runs.old.old"), "{notice}");
+        assert_eq!((resumed, folder.read("runs")), (code, fresh));
+        assert_eq!(
+            ["runs.old", "runs.old.old"].map(|it| folder.read(it)),
+            ["another file", &old]
+        );
+    }
+}

@@ -19,6 +19,7 @@ mod operations;
 mod oracle;
 mod pages;
 mod placement;
+mod proofs;
 mod proxies;
 mod queue;
 mod raft;

@@ -168,8 +168,8 @@ fn the_last_line_says_for_which_choices_it_holds() {
     expect![[r#"
         ✓ Every requirement holds for every choice of ties and timing
         ✓ Nothing breaks: 1 of 1 requirements hold for every choice of ties and timing
-        ! Every requirement holds in a sample of 10 runs
-        ! Nothing breaks: 1 of 1 requirements hold in a sample of 7 runs
+        ! Every requirement holds in a sample of 11 runs
+        ! Nothing breaks: 1 of 1 requirements hold in a sample of 9 runs
         ✗ 1 of 1 requirements break
         ✗ 1 of 1 requirements do not hold in every run
         ! Every requirement holds in a sample of 1 draw
@@ -201,16 +201,16 @@ expect: [{always: {from: 10s}, service: web, serving: {at_least: 1}}]",
         What breaks if something fails
 
           ✗ If all nodes with zone=b fail
-              web: serving at least 1: serving 0 for 14.5s (in 9 of 100 random runs)
+              web: serving at least 1: serving 0 for 22s (in 9 of 100 random runs)
 
         What helps:
           web: serving at least 1
-              → spread web over node.labels.zone: then it holds in a sample of 430 runs
+              → spread web over node.labels.zone: then it holds in a sample of 398 runs
               `docker service update --detach --force --placement-pref-add spread=node.labels.zone web`
               or in the stack file: `deploy: {placement: {preferences: [{spread: "node.labels.zone"}]}}`
               it costs: one rolling update of web
 
-        5 runs, 4 of them with one failure that lasts 1m0s; with other choices, 407 in all
+        3 runs, 2 of them with one failure that lasts 1m0s; with other choices, 639 in all
 
         Only single failures were tried. `--depth 2` also tries one operation after another.
 
@@ -356,7 +356,7 @@ operations: {only: [outage]}\n";
         or in the stack file: `deploy: {placement: {preferences: [{spread: "node.labels.zone"}]}}`
         it costs: one rolling update of web
 
-        → 3 managers: then it holds for every choice of ties and timing
+        → 3 managers: then it holds in a sample of 65 runs
         it costs: 2 more machines; the loss of a manager can now break: web never runs twice
 
         → restart web without a limit: then it holds for every choice of ties and timing

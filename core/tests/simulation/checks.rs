@@ -73,6 +73,7 @@ fn one_thing_at_a_time() {
 
             Not known:
               ! what other choices of ties and timing do: `ties` or `--seeds` has fixed them
+              ! what failures do at the moments that `--moments` has left out
 
             ✗ 3 of 4 requirements do not hold; the others do in a sample of 1 draw
         "#]],
@@ -108,15 +109,16 @@ expect:
               ✗ If the process of a task ends
                   shop: serving at least 1: serving 0 (1 running but not available) for 2.6s
 
-            63 runs, 62 of them with one failure that lasts 5s
+            67 runs, 66 of them with one failure that lasts 5s
 
             Only single failures were tried. `--depth 2` also tries one operation after another.
 
             Not known:
-              ! what a failure of m does at 1 of 15 moments: a command is typed there before it would be
+              ! what a failure of m does at 1 of 16 moments: a command is typed there before it would be
                 repaired
               ! what failures do to line 9: `at` and `eventually` are judged only without any
               ! what other choices of ties and timing do: `ties` or `--seeds` has fixed them
+              ! what failures do at the moments that `--moments` has left out
 
             ✗ 1 of 2 requirements do not hold; the others do in a sample of 1 draw
         "#]],
@@ -171,6 +173,7 @@ fn what_needs_two_faults_is_told_only_once() {
 
             Not known:
               ! what other choices of ties and timing do: `ties` or `--seeds` has fixed them
+              ! what failures do at the moments that `--moments` has left out
 
             ✗ 3 of 4 requirements do not hold; the others do in a sample of 1 draw
         "#]],
@@ -316,7 +319,7 @@ expect: [{always: {from: 30s}, service: web, serving: {at_least: 3}}]
               ✗ If worker2 fails
                   web: serving at least 3: serving 2 for 22s [power]
 
-            10 runs, 9 of them with one failure that lasts 1m0s; with other choices, 129 in all
+            4 runs, 3 of them with one failure that lasts 1m0s; with other choices, 33 in all
 
             Only single failures were tried. `--depth 2` also tries one operation after another.
 

@@ -272,6 +272,7 @@ fn an_expectation_that_repeats_a_requirement_is_shown_once() {
 
         Not known:
           ! what other choices of ties and timing do: `ties` or `--seeds` has fixed them
+          ! what failures do at the moments that `--moments` has left out
 
         ✗ 2 of 4 requirements do not hold; the others do in a sample of 1 draw
     "#]]
@@ -290,15 +291,15 @@ fn an_expectation_that_repeats_a_requirement_is_shown_once() {
                 available for new tasks; scheduling constraints not satisfied on 1 node)"
               1s until app_db.1 had started on worker1
 
-        In 12 runs, the search covers all 11 sequences of up to 1 operation. Its operations: maintain
+        In 13 runs, the search covers all 12 sequences of up to 1 operation. Its operations: maintain
         worker1, worker2, new-node; outage m1, m2, m3 and 3 more; update app_db; rollback app_db; scale
-        app_db; join new-node. A node is away for 1m0s. The scheduler's ties are broken by name, which a
-        real one never does.
+        app_db; join new-node; grow app_db. A node is away for 1m0s. The scheduler's ties are broken by
+        name, which a real one never does.
 
         Not known:
           ! what other choices of ties and timing do: `ties` or `--seeds` has fixed them
 
-        ✗ 2 of 4 requirements break; the others hold in a sample of 1 draw
+        ✗ 2 of 5 requirements break; the others hold in a sample of 1 draw
     "#]].assert_eq(&lab.search(&search).expect("a search").to_string());
 }
 
@@ -363,6 +364,7 @@ expect:
         [
             "what a failure of m, zone=a does at 1 of 1 moments: a command is typed there before it would be repaired",
             "what failures do to line 7: `at` and `eventually` are judged only without any",
+            "what failures do at the moments that `--moments` has left out",
         ]
     "#]].assert_debug_eq(&lab.check(&search).expect("a check").verdict.cut_short);
 }
@@ -407,7 +409,7 @@ fn a_check_has_a_client_for_each_of_many_host_ports() {
     assert!(listed(&findings.verdict).contains("check/answered/web:8069"));
     let mut unknown = findings.verdict.cut_short.iter();
     assert!(
-        unknown.all(|it| it.contains("this is a sample")),
+        unknown.all(|it| it.contains("this is a sample") || it.contains("`--moments`")),
         "{findings}"
     );
 }

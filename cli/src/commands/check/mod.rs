@@ -5,14 +5,15 @@ mod live;
 use std::io::{self, Write as _};
 use std::path::Path;
 
-use serde::Serialize;
 use swarmlab_core::explore::check::{DrawTally, Search};
 use swarmlab_core::explore::check_batch::CaseBatch;
-use swarmlab_core::explore::document::{Extent, document};
+use swarmlab_core::explore::conclusion::{
+    PlayedSearch, RemedyJob, ReportRequest, SearchReport, conclude,
+};
+use swarmlab_core::explore::document::Extent;
 use swarmlab_core::explore::fault::Kind;
-use swarmlab_core::explore::sequences::{SequenceBatch, SequenceSearch};
+use swarmlab_core::explore::sequences::{RemedyTrial, SequenceBatch, SequenceSearch};
 use swarmlab_core::project::{ReportSubject, StackReview};
-use swarmlab_core::report::document::Document;
 use swarmlab_core::report::metrics::prometheus;
 use swarmlab_core::report::verdict::Verdict;
 use swarmlab_core::scenario::ParsedScenario;
@@ -67,6 +68,7 @@ pub(crate) fn run(arguments: &args::Check, color: Color) -> io::Result<ExitCode>
         arguments,
         subject: &subject,
         review: subject.review(budget)?,
+        is_written: parts.shard.is_none() && (writes_files || !streams || gate.is_given()),
         gate,
         color,
     };
@@ -74,7 +76,6 @@ pub(crate) fn run(arguments: &args::Check, color: Color) -> io::Result<ExitCode>
         input::report_with(&input.settings, &mistakes, &input.text, name, color);
         Ok(ExitCode::Input)
     };
-    let reports = parts.shard.is_none() && (writes_files || !streams || report.gate.is_given());
     let first_record = parts
         .resume
         .as_deref()
@@ -83,7 +84,7 @@ pub(crate) fn run(arguments: &args::Check, color: Color) -> io::Result<ExitCode>
     if let Some(depth) = arguments.depth {
         let search = sequence_search(arguments, depth, subject.is_made_up());
         let begun = SequenceBatch::begin(input, scenario, &search, &first_record);
-        return begun.map_or_else(refuse, |batch| run_sequences(batch, &report, reports));
+        return begun.map_or_else(refuse, |batch| run_sequences(batch, &report));
     }
     let mut search = search(arguments);
     if arguments.kind.is_empty() && subject.is_made_up() {
@@ -97,11 +98,11 @@ pub(crate) fn run(arguments: &args::Check, color: Color) -> io::Result<ExitCode>
     if let Some(shortfall) = batch.check().shortfall(&search) {
         complain!("swarmlab: warning: {shortfall} with --runs");
     }
-    run_faults(&batch, &report, reports)
+    run_faults(&batch, &report)
 }
 
-fn run_faults(batch: &CaseBatch, report: &CheckReport<'_>, reports: bool) -> io::Result<ExitCode> {
-    let arguments = report.arguments;
+fn run_faults(batch: &CaseBatch, report: &CheckReport<'_>) -> io::Result<ExitCode> {
+    let (arguments, reports) = (report.arguments, report.is_written);
     let mut holds = reports || report.subject.complain_of_stacks();
     for requirement in batch.check().untested().filter(|_| !reports) {
         holds = false;
@@ -144,26 +145,7 @@ fn run_faults(batch: &CaseBatch, report: &CheckReport<'_>, reports: bool) -> io:
         );
     }
     if reports {
-        let mut findings = batch.findings(verdicts);
-        report.judge(&mut findings.verdict)?;
-        findings.note_odds();
-        findings.explain();
-        if !arguments.detail.no_remedies && !arguments.quiet {
-            findings.try_remedies(&|_, _| !batch::is_interrupted());
-        }
-        report.test_deployment(&mut findings.verdict);
-        holds = findings.verdict.passes;
-        let kept = findings
-            .promises
-            .iter()
-            .enumerate()
-            .filter_map(|(number, it)| Some((it.promise.to_string(), findings.kept(number, 0)?)));
-        report.write(
-            &|file, extent| document(&findings, file, extent),
-            &findings,
-            &findings.verdict,
-            kept,
-        )?;
+        holds = report.finish(batch, &verdicts)?.passes;
     }
     Ok(if holds && matches!(end, End::Complete) {
         ExitCode::Ok
@@ -172,11 +154,8 @@ fn run_faults(batch: &CaseBatch, report: &CheckReport<'_>, reports: bool) -> io:
     })
 }
 
-fn run_sequences(
-    mut batch: SequenceBatch,
-    report: &CheckReport<'_>,
-    reports: bool,
-) -> io::Result<ExitCode> {
+fn run_sequences(mut batch: SequenceBatch, report: &CheckReport<'_>) -> io::Result<ExitCode> {
+    let reports = report.is_written;
     let (arguments, mut live) = (report.arguments, Live::new(report.arguments));
     live::list(&mut batch, arguments, &mut live)?;
     let (mut results, mut is_complete) = (Vec::new(), false);
@@ -196,31 +175,7 @@ fn run_sequences(
     let verdict = if arguments.parts.shard.is_some() {
         batch.verdict().clone()
     } else {
-        let mut findings = batch.findings(&results);
-        report.judge(&mut findings.verdict)?;
-        findings.note_odds();
-        if reports {
-            batch.explain(&mut findings);
-            let indexes: Vec<usize> = (0..findings.requirements.len()).collect();
-            let remedies = crate::many::map(&indexes, |&index| {
-                batch.remedy(&findings, index, &|_, _| !batch::is_interrupted())
-            });
-            findings.set_remedies(remedies);
-            report.test_deployment(&mut findings.verdict);
-            let kept = findings.requirements.iter().filter_map(|it| {
-                Some((
-                    it.requirement.to_string(),
-                    it.counterexample.as_ref()?.kept.clone(),
-                ))
-            });
-            report.write(
-                &|file, extent| findings.document(file, extent),
-                &findings,
-                &findings.verdict,
-                kept,
-            )?;
-        }
-        findings.verdict
+        report.finish(&batch, &results)?
     };
     if !reports {
         for line in [&verdict.failed, &verdict.not_simulated, &verdict.cut_short]
@@ -268,11 +223,45 @@ struct CheckReport<'a> {
     subject: &'a Subject,
     review: Option<StackReview<'a>>,
     gate: Gate<'a>,
+    /// Whether there is a report at all, and not only records.
+    is_written: bool,
     color: Color,
 }
 
-impl CheckReport<'_> {
-    fn judge(&self, verdict: &mut Verdict) -> io::Result<()> {
+impl ReportRequest for CheckReport<'_> {
+    type Error = io::Error;
+
+    fn extent(&self) -> Extent {
+        let arguments = self.arguments;
+        if !self.is_written {
+            Extent::BRIEF
+        } else if arguments.format == TEXT
+            && arguments.report.is_empty()
+            && arguments.keep.is_none()
+            && !arguments.detail.all
+        {
+            self.printed_extent()
+        } else {
+            Extent::FULL
+        }
+    }
+
+    fn tries_remedies(&self) -> bool {
+        self.is_written && !self.arguments.detail.no_remedies && !self.arguments.quiet
+    }
+
+    fn goes_on(&self, _: usize, _: usize) -> bool {
+        !batch::is_interrupted()
+    }
+
+    fn each_remedy(&self, count: usize, remedy: RemedyJob<'_>) -> Vec<Option<RemedyTrial>> {
+        let indexes: Vec<usize> = (0..count).collect();
+        crate::many::map(&indexes, |&index| {
+            remedy(index, &|_, _| !batch::is_interrupted())
+        })
+    }
+
+    fn review(&self, verdict: &mut Verdict) -> io::Result<()> {
         if let Some(review) = &self.review {
             review.judge(verdict, &self.subject.scenario);
         }
@@ -283,9 +272,7 @@ impl CheckReport<'_> {
         let Self {
             arguments, subject, ..
         } = self;
-        let is_wanted =
-            !arguments.detail.no_remedies && !arguments.quiet && !batch::is_interrupted();
-        if let Some(review) = self.review.as_ref().filter(|_| is_wanted) {
+        if let Some(review) = self.review.as_ref().filter(|_| !batch::is_interrupted()) {
             review.test_deployment(
                 verdict,
                 &subject.scenario,
@@ -293,22 +280,34 @@ impl CheckReport<'_> {
             );
         }
     }
+}
 
-    /// `kept` has a scenario for each broken requirement.
-    fn write(
-        &self,
-        document: &dyn Fn(&str, Extent) -> Document,
-        findings: &impl Serialize,
-        verdict: &Verdict,
-        kept: impl Iterator<Item = (String, ParsedScenario)>,
-    ) -> io::Result<()> {
-        let (arguments, file) = (self.arguments, self.subject.file.as_deref());
-        let extent = match arguments.format {
+impl CheckReport<'_> {
+    /// Concludes a search, writes its report, and returns its verdict.
+    fn finish<S: PlayedSearch>(&self, search: &S, results: &[S::Run]) -> io::Result<Verdict> {
+        let findings = conclude(search, results, self)?;
+        if self.is_written {
+            self.write(&findings)?;
+        }
+        Ok(findings.verdict().clone())
+    }
+
+    fn printed_extent(&self) -> Extent {
+        let arguments = self.arguments;
+        match arguments.format {
             _ if arguments.quiet => Extent::BRIEF,
             TEXT if arguments.report.is_empty() && !arguments.detail.all => Extent::SHORT,
             _ => Extent::FULL,
-        };
-        let mut document = document(&file.map(Path::to_string_lossy).unwrap_or_default(), extent);
+        }
+    }
+
+    fn write(&self, findings: &impl SearchReport) -> io::Result<()> {
+        let (arguments, file) = (self.arguments, self.subject.file.as_deref());
+        let verdict = findings.verdict();
+        let mut document = findings.to_document(
+            &file.map(Path::to_string_lossy).unwrap_or_default(),
+            self.printed_extent(),
+        );
         if self.review.is_none() {
             cluster::place_cases(&mut document, file, &self.subject.scenario);
         }
@@ -336,7 +335,7 @@ impl CheckReport<'_> {
         }
         out.flush()?;
         match &arguments.keep {
-            Some(directory) => keep(kept, directory, arguments.force),
+            Some(directory) => keep(findings.counterexamples(), directory, arguments.force),
             None => Ok(()),
         }
     }
@@ -359,11 +358,7 @@ fn search(arguments: &args::Check) -> Search {
 }
 
 /// Writes scenarios, each named after its requirement: `web-is-served-at-every-moment.yaml`.
-fn keep(
-    kept: impl Iterator<Item = (String, ParsedScenario)>,
-    directory: &Path,
-    forced: bool,
-) -> io::Result<()> {
+fn keep(kept: Vec<(String, ParsedScenario)>, directory: &Path, forced: bool) -> io::Result<()> {
     std::fs::create_dir_all(directory).map_err(|error| files::explained(directory, &error))?;
     for (requirement, scenario) in kept {
         let words: Vec<&str> = requirement

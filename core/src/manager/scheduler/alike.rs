@@ -143,11 +143,8 @@ impl<O> PlacementState<'_, O> {
                     )
                 };
                 let mut tie: Vec<_> = tie.iter().map(alike).collect();
-                explorer.arrange(
-                    &mut tie,
-                    if is_revisited { usize::MAX } else { left },
-                    is_set,
-                );
+                let count = if is_revisited { usize::MAX } else { left };
+                explorer.decide_for(store, task, |it| it.arrange(&mut tie, count, is_set));
                 left = left.saturating_sub(tie.len());
                 first.extend(tie.into_iter().map(|it| it.1));
             }

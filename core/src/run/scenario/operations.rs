@@ -28,10 +28,14 @@ pub enum OperationKind {
     Join,
     /// Runs a command.
     Run,
+    /// Adds a replica to a service for good.
+    Grow,
+    /// Drains a node for good.
+    Drain,
 }
 
 impl OperationKind {
-    const ALL: [Self; 7] = [
+    const ALL: [Self; 9] = [
         Self::Maintain,
         Self::Outage,
         Self::Update,
@@ -39,6 +43,8 @@ impl OperationKind {
         Self::Scale,
         Self::Join,
         Self::Run,
+        Self::Grow,
+        Self::Drain,
     ];
 
     /// Its word in files and reports.
@@ -51,6 +57,8 @@ impl OperationKind {
             Self::Scale => "scale",
             Self::Join => "join",
             Self::Run => "run",
+            Self::Grow => "grow",
+            Self::Drain => "drain",
         }
     }
 }
@@ -118,6 +126,21 @@ impl Operation {
         Self::new(OperationKind::Run, command)
     }
 
+    /// See [`OperationKind::Grow`].
+    pub fn grow(service: &str) -> Self {
+        Self::new(OperationKind::Grow, service)
+    }
+
+    /// See [`OperationKind::Drain`].
+    pub fn drain(node: &str) -> Self {
+        Self::new(OperationKind::Drain, node)
+    }
+
+    /// Whether it changes for good what the operator asks of the cluster.
+    pub(crate) const fn is_lasting(&self) -> bool {
+        matches!(self.kind, OperationKind::Grow | OperationKind::Drain)
+    }
+
     /// Whether it can follow the operations `done`, among `all` that a lab has. A machine joins once, and nothing
     /// happens to it before.
     pub fn can_follow<'o>(
@@ -136,7 +159,10 @@ impl Operation {
 
     /// Whether it takes a node or a zone away.
     pub(crate) const fn is_on_nodes(&self) -> bool {
-        matches!(self.kind, OperationKind::Maintain | OperationKind::Outage)
+        matches!(
+            self.kind,
+            OperationKind::Maintain | OperationKind::Outage | OperationKind::Drain
+        )
     }
 
     /// Whether it selects another one. Without a subject, it selects all of its kind.
@@ -187,7 +213,7 @@ impl From<Operation> for String {
 #[cfg_attr(feature = "schema", schemars(rename = "Operations"))]
 #[serde(default, deny_unknown_fields)]
 pub(super) struct OperationsFile {
-    /// Try only these: a kind (`maintain`, `outage`, `update`, `rollback`, `scale`, `join`), or one operation such as
+    /// Try only these: a kind (`maintain`, `outage`, `update`, `rollback`, `scale`, `join`, `grow`, `drain`), or one operation such as
     /// `outage zone=a`. By default all.
     #[serde(skip_serializing_if = "Option::is_none")]
     only: Option<Vec<String>>,
@@ -263,10 +289,22 @@ impl OperationFilter {
         })
     }
 
+    /// Whether it lists the operations to try.
+    pub(crate) const fn has_only(&self) -> bool {
+        self.only.is_some()
+    }
+
     pub(crate) fn allows(&self, operation: &Operation) -> bool {
         let is_in =
             |list: &Vec<(Operation, Span)>| list.iter().any(|(it, _)| it.selects(operation));
-        self.only.as_ref().is_none_or(is_in) && !is_in(&self.except)
+        // What must not be done for a while must not be done for good either.
+        let temporary = match operation.kind {
+            OperationKind::Grow => Operation::scale(&operation.subject),
+            OperationKind::Drain => Operation::maintain(&operation.subject),
+            _ => operation.clone(),
+        };
+        let is_implied = || !self.except.iter().any(|(it, _)| it.selects(&temporary));
+        self.only.as_ref().map_or_else(is_implied, is_in) && !is_in(&self.except)
     }
 
     /// Selects from the usual operations. `check` says why one that the file names is impossible.

@@ -216,6 +216,16 @@ impl Simulation {
         self.history.world().expectations.has_lapse()
     }
 
+    /// Returns the indexes of the expectations that have used their tolerance during an election.
+    pub(crate) fn lapses_in_elections(&self) -> impl Iterator<Item = usize> {
+        self.history
+            .world()
+            .expectations
+            .in_election
+            .iter()
+            .copied()
+    }
+
     /// Processes the next event. False if there is none.
     pub fn step(&mut self) -> bool {
         self.history.step()

@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use super::ChoiceKind;
 use super::pace::Pace;
-use super::tape::Tape;
+use super::tape::{DrawPriority, Tape};
 use crate::base::collections::{FlatMap, FlatSet};
 use crate::base::ids::NodeId;
 use crate::state::facts::{digest, digest_all};
@@ -26,6 +26,8 @@ pub(crate) struct Likeness {
     pub(crate) names_slots: bool,
     /// The services for which it does if they are scaled later.
     pub(crate) scalable: FlatSet<String>,
+    /// The services whose ties a sample decides last.
+    pub(crate) unrelated: FlatSet<String>,
     /// Whether it matters which manager leads.
     pub(crate) managers_differ: bool,
     /// Whether a node that has pulled an image starts its next task sooner.
@@ -80,6 +82,21 @@ impl Explorer {
         self.tape = tape;
         self.scaled = None;
         self.pace.begin();
+    }
+
+    /// Makes decisions about the service of a task, with the priority of that service.
+    pub(crate) fn decide_for(
+        &mut self,
+        store: &Store,
+        task: &Task,
+        decide: impl FnOnce(&mut Self),
+    ) {
+        let service = task.service_id.and_then(|it| store.service(it));
+        if service.is_some_and(|it| self.likeness.unrelated.contains(it.name())) {
+            self.tape.priority = DrawPriority::Last;
+        }
+        decide(self);
+        self.tape.priority = DrawPriority::Usual;
     }
 
     /// Decides the first `count` places of an order. With `is_set`, it only matters which items get them.
@@ -151,8 +168,16 @@ impl Explorer {
     #[inline(never)]
     pub(super) fn delay_ns(&mut self, kind: ChoiceKind, node: NodeId, range_ns: [u64; 2]) -> u64 {
         let differ = self.likeness.managers_differ;
-        self.pace
-            .delay_ns(&mut self.tape, (kind, node), range_ns, differ)
+        let is_of_loss = matches!(kind, ChoiceKind::LossNoticed | ChoiceKind::UnknownDown)
+            && self.pace.is_lost(node);
+        let priority = if is_of_loss {
+            DrawPriority::Usual
+        } else {
+            DrawPriority::Last
+        };
+        self.tape.with_priority(priority, |tape| {
+            self.pace.delay_ns(tape, (kind, node), range_ns, differ)
+        })
     }
 
     /// The manager that a worker tries next, of those that would answer, the leader last, and those that would not.
@@ -163,8 +188,9 @@ impl Explorer {
         silent: &[NodeId],
     ) -> Option<NodeId> {
         let differ = self.likeness.managers_differ;
-        self.pace
-            .manager(&mut self.tape, node, (answering, silent), differ)
+        self.tape.with_priority(DrawPriority::Last, |tape| {
+            self.pace.manager(tape, node, (answering, silent), differ)
+        })
     }
 
     /// Equal for nodes that can be exchanged at this moment.

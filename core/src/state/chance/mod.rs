@@ -31,7 +31,7 @@ pub use list::{Choice, ChoiceList, ChoiceValue};
 pub use race::{Race, RaceOutcome};
 pub(crate) use rule::JoinOrder;
 pub use rule::TieRule;
-pub(crate) use tape::{DrawScript, Tape};
+pub(crate) use tape::{DrawPriority, DrawScript, Tape};
 
 use self::ledger::Ledger;
 use crate::base::collections::FlatMap;

@@ -11,6 +11,17 @@ use crate::state::facts::digest;
 /// The decisions that a draw begins with.
 pub(crate) type DrawScript = Arc<[u32]>;
 
+/// How soon a search tries the other options of a decision.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum DrawPriority {
+    /// It chooses the placement that a failure meets.
+    First,
+    #[default]
+    Usual,
+    /// It is about the timing of managers, or about a service that concerns no requirement.
+    Last,
+}
+
 /// A script, and what has been decided so far.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Tape {
@@ -19,6 +30,9 @@ pub(crate) struct Tape {
     lots: Option<Stream>,
     /// The option that each decision has taken, and how many it had.
     pub(crate) taken: Vec<(u32, u32)>,
+    /// The priority of each decision, and that of the next ones.
+    pub(crate) priorities: Vec<DrawPriority>,
+    pub(super) priority: DrawPriority,
     pub(crate) marks: Vec<TapeMark>,
     /// Stands for all that the decisions have changed.
     effect: u64,
@@ -59,6 +73,18 @@ impl Tape {
     /// Whether a decision waits for [`Self::note_effect`].
     pub(crate) const fn is_pending(&self) -> bool {
         self.is_pending
+    }
+
+    /// Makes decisions with a priority.
+    pub(crate) fn with_priority<T>(
+        &mut self,
+        priority: DrawPriority,
+        decide: impl FnOnce(&mut Self) -> T,
+    ) -> T {
+        let before = std::mem::replace(&mut self.priority, priority);
+        let decided = decide(self);
+        self.priority = before;
+        decided
     }
 
     /// One of so many options, each of which has another effect.
@@ -125,6 +151,7 @@ impl Tape {
             (None, _) => 0,
         };
         self.taken.push((index, count));
+        self.priorities.push(self.priority);
         index as usize
     }
 }

@@ -40,6 +40,7 @@ pub use argument::{AnyOf, Argument, CommandLine, Parameter, UpdateKind};
 pub use define::CatalogueEntry;
 use define::messages;
 pub use read::Shape;
+pub(crate) use wording::NAME_COUNT_MAX;
 pub use wording::{any_of, listed};
 
 /// A message for the user.

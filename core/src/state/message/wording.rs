@@ -6,7 +6,7 @@ use std::fmt::{self, Write as _};
 use super::Message;
 
 /// The maximum number of names that are written out.
-const NAME_COUNT_MAX: usize = 4;
+pub(crate) const NAME_COUNT_MAX: usize = 4;
 
 /// A list of names. If there are many, the last ones are only counted.
 pub fn listed<T: AsRef<str>>(names: &[T]) -> String {

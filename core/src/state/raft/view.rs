@@ -90,6 +90,11 @@ impl Group {
         Some(self.seat_of(leader)?.host)
     }
 
+    /// Returns the term in which the leader was elected.
+    pub(crate) fn leader_term(&self) -> Option<u64> {
+        Some(self.seat_of(self.leader()?)?.member.term)
+    }
+
     /// The numbers of reachable and unreachable members that the manager on a node gets from its
     /// leader. None if no leader answers (moby `daemon/cluster/cluster.go` managerStats).
     pub fn member_counts(&self, host: NodeId, now: SimTime) -> Option<(u64, u64)> {

@@ -4,6 +4,7 @@ use super::batch::from_line;
 use super::check::{Case, Search};
 use super::fault::{Mishap, Target, TimedFault};
 use super::undisturbed;
+use super::unrelated::Unrelated;
 use crate::base::collections::{BTreeSet, FlatMap, FlatSet, StableSort as _};
 use crate::base::rng::Stream;
 use crate::base::time::MINUTE;
@@ -151,6 +152,7 @@ pub(super) fn cases(
     seeds: &[u64],
     search: &Search,
     list: CaseList,
+    unrelated: &Unrelated,
 ) -> Vec<Case> {
     let mut lots = Stream::new(seeds.first().copied().unwrap_or_default(), "explore");
     let case = |seed, faults| Case { seed, faults };
@@ -167,6 +169,7 @@ pub(super) fn cases(
     if is_sampled {
         lots.shuffle(&mut alone);
         alone = different_first(alone);
+        alone.order_by_key(|it| unrelated.has_failure(&it.1.mishap));
         alone.truncate(left);
     }
     cases.extend(

@@ -17,7 +17,7 @@ const REPLAY_COUNT_MAX: usize = 8;
 #[derive(Clone, Debug)]
 pub(super) struct FindingOrigin {
     /// The index of the first run that has had it.
-    run: usize,
+    pub(super) run: usize,
     /// The message that the finding has in that run.
     observed: Message,
     /// The finding as the search reports it, with the failures or operations of that run.
@@ -25,6 +25,12 @@ pub(super) struct FindingOrigin {
 }
 
 impl FindingOrigin {
+    /// Whether its finding is the reason why a requirement is violated.
+    pub(super) fn explains(&self, requirement: &Requirement) -> bool {
+        requirement.kinds().1.contains(&self.reported.kind)
+            && self.reported.subject.name == requirement.subject()
+    }
+
     /// Returns the worst findings of all runs. `describe` adds to a message what was done in a run.
     pub(super) fn worst_of(
         runs: &[&[SwarmFinding]],

@@ -10,10 +10,14 @@ use super::cases::{CaseList, cases, counts, singles};
 use super::check_draws::CheckDraws;
 pub use super::check_draws::DrawTally;
 pub use super::check_player::CheckPlayer;
+use super::check_queue::CaseShares;
 use super::client_groups::ClientGroups;
+use super::document::Extent;
 use super::fault::{Kind, TimedFault};
 use super::findings::Findings;
-use super::requirement::{Cost, Judged, Requirement, expectations, requirements};
+use super::moments::MomentLimits;
+use super::requirement::{Cost, Judged, Requirement, expectations, first_judged_at, requirements};
+use super::unrelated::Unrelated;
 use super::unrest::Unrest;
 use super::{as_written, listing, rating, undisturbed};
 use crate::base::collections::StableSort as _;
@@ -90,6 +94,12 @@ pub struct Check {
     pub(super) cases: Vec<Case>,
     /// The number of possible runs with one fault; the cases may be a sample of them.
     pub(super) single_count: usize,
+    /// The moments at which no failure is tried, because there are too many.
+    pub(super) dropped_moments: Vec<SimTime>,
+    pub(super) unrelated: Unrelated,
+    pub(super) shares: CaseShares,
+    /// The version whose cases it has.
+    pub(super) list: CaseList,
     pub(super) lasting_ns: u64,
     pub(super) clients: ClientGroups,
     pub(super) unrest: Option<Unrest>,
@@ -129,6 +139,12 @@ pub struct CaseDraws {
     pub by_chance: Vec<usize>,
     /// Whether a worker has lost its manager, and found another.
     pub has_bystander: bool,
+    /// The requirements whose time limit was running during an election.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(super) in_election: Vec<usize>,
+    /// The violated requirements with the world of their worst draw, unless that is the first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(super) worst_worlds: Vec<(usize, usize)>,
 }
 
 impl From<Violations> for CaseResult {
@@ -152,12 +168,18 @@ impl Check {
 
     /// Runs the whole search, one case after the other.
     pub fn run(self) -> Findings {
+        let results = self.play_all();
+        self.conclude(results)
+    }
+
+    /// Returns the results of all cases, in their order.
+    pub(crate) fn play_all(&self) -> Vec<Option<CaseResult>> {
         let mut player = CheckPlayer::default();
         let mut verdicts = vec![None; self.cases.len()];
         for number in self.play_order() {
-            verdicts[number] = Some(player.observe(&self, &self.cases[number]));
+            verdicts[number] = Some(player.observe(self, &self.cases[number]));
         }
-        self.conclude(verdicts)
+        verdicts
     }
 
     pub(super) fn with_cases(
@@ -171,7 +193,7 @@ impl Check {
         Ok(check)
     }
 
-    /// The same with as many runs for each case, which is quicker to prepare.
+    /// The same without an attempt to pool the runs, which is quicker to prepare.
     pub(super) fn with_even_shares(
         scenario: &ParsedScenario,
         options: &RunOptions,
@@ -186,12 +208,20 @@ impl Check {
                 super::clients::add(&mut scenario, options, search, list)?;
             periods.extend(scenario.expectations.iter().cloned());
         }
-        let run = undisturbed::Undisturbed::play(
-            &scenario,
-            options,
-            (search.moment_count_max, list == CaseList::Current),
-            &periods,
-        )?;
+        // Otherwise the observer judges every failure.
+        let is_narrow = search.only_expected && list == CaseList::Current;
+        let limits = MomentLimits {
+            count_max: search.moment_count_max,
+            from: if is_narrow {
+                first_judged_at(&scenario)
+            } else {
+                SimTime::ZERO
+            },
+            lasting_ns: search.lasting_ns,
+            is_current: list == CaseList::Current,
+        };
+        let mut run = undisturbed::Undisturbed::play(&scenario, options, limits, &periods)?;
+        run.dropped_moments.retain(|_| search.fault_count_max > 0);
         let rounds = search.fault_count_max.clamp(1, 2) as u64;
         let longest = run.settled_at.map(|last| {
             last + search
@@ -225,10 +255,19 @@ impl Check {
                 ..options.clone()
             },
         };
+        let unrelated = if is_narrow {
+            Unrelated::of(run.ended.swarm(), &promises)
+        } else {
+            Unrelated::default()
+        };
         let mut check = Self {
             given: (given, search.clone()),
             draws: None,
-            cases: cases(&singles, &seeds, search, list),
+            cases: cases(&singles, &seeds, search, list, &unrelated),
+            unrelated,
+            list,
+            shares: CaseShares::default(),
+            dropped_moments: run.dropped_moments,
             has_faults: search.fault_count_max > 0,
             scenario,
             options,
@@ -242,6 +281,7 @@ impl Check {
             calm_findings: (!search.only_expected).then_some(run.findings),
         };
         check.draws = explores.then(|| CheckDraws::of(&check, seed));
+        check.share_runs();
         Ok(check)
     }
 
@@ -358,22 +398,20 @@ impl Check {
     }
 
     /// The findings from the results of the cases, in their order. Those without one count as missing.
-    pub fn conclude(mut self, verdicts: Vec<Option<CaseResult>>) -> Findings {
+    pub fn conclude(self, verdicts: Vec<Option<CaseResult>>) -> Findings {
+        let mut findings = self.findings_without_odds(verdicts);
+        findings.measure_odds(Extent::FULL);
+        findings
+    }
+
+    pub(super) fn findings_without_odds(mut self, verdicts: Vec<Option<CaseResult>>) -> Findings {
         let total = self.cases.len();
         let cases = std::mem::take(&mut self.cases).into_iter().zip(verdicts);
         let played = cases.filter_map(|(case, verdict)| Some((case, verdict?)));
-        let (cases, verdicts) = played.unzip();
+        let (cases, verdicts): (_, Vec<_>) = played.unzip();
         self.cases = cases;
         let missing = total - self.cases.len();
-        let mut findings = Findings::new(self, verdicts);
-        findings.missing = missing;
-        if missing > 0 {
-            findings.verdict.abort(format!(
-                "the search was interrupted with {missing} runs left"
-            ));
-            findings.verdict.certainty = findings.verdict.certainty.map(|it| it.unless(true));
-        }
-        findings
+        Findings::new(self, &verdicts, missing)
     }
 
     /// The scenario with the faults of a case and the requirements.
@@ -399,8 +437,8 @@ impl Check {
     }
 
     /// The scenario of a case with one requirement as its only expectation.
-    pub(super) fn kept(&self, case: &Case, promise: usize) -> ParsedScenario {
-        let choices = self.choices_for(case, promise);
+    pub(super) fn kept(&self, case: &Case, promise: usize, worst: &Cost) -> ParsedScenario {
+        let choices = self.choices_for(case, promise, worst);
         let Judged {
             promise,
             expectation,
@@ -442,6 +480,22 @@ impl Check {
         edit(&mut scenario, &mut options);
         let run = Simulation::explored(&scenario, &Prepared::new(&scenario), &options, explorer);
         run.expect("the scenario has been played")
+    }
+
+    /// Plays a case in a fork that is just before its first fault. The clients that it does not affect send no requests.
+    pub(super) fn finish_fork(
+        &self,
+        case: &Case,
+        fork: &dyn Fn() -> Simulation,
+    ) -> (Simulation, End) {
+        let mut run = fork();
+        let resting = self.clients.rest(&mut run, case);
+        let mut end = self.finish(&mut run, case);
+        if resting.have_missed(&run) {
+            run = fork();
+            end = self.finish(&mut run, case);
+        }
+        (run, end)
     }
 
     /// Plays the faults of a case in a run that is not past the first of them, and the rest of the run.

@@ -3,7 +3,9 @@
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use super::batch::{Batch, BatchIds, BatchInput, Header, Invalid, from_line, to_line};
+use super::batch::{
+    Batch, BatchIds, BatchInput, Header, Invalid, from_line, is_of_other_list, to_line,
+};
 use super::cases::CaseList;
 use super::check::{Case, CaseDraws, CaseResult, Check, CheckPlayer, Search};
 use super::findings::Findings;
@@ -44,6 +46,7 @@ struct CheckRecord<'c> {
 /// both are compared.
 #[derive(Deserialize)]
 struct StoredCheckRun {
+    batch: String,
     run: usize,
     faults: Value,
     broken: Vec<StoredViolation<Value, Message>>,
@@ -111,11 +114,16 @@ impl CaseBatch {
 
     /// The findings from the verdicts on the first runs. They do not hold unless these are all runs.
     pub fn findings(&self, verdicts: Vec<CaseResult>) -> Findings {
+        self.check.clone().conclude(self.by_case(verdicts))
+    }
+
+    /// Puts the results of the first runs into the order of the cases.
+    pub(super) fn by_case(&self, verdicts: Vec<CaseResult>) -> Vec<Option<CaseResult>> {
         let mut by_case = vec![None; self.order.len()];
         for (&case, verdict) in self.order.iter().zip(verdicts) {
             by_case[case] = Some(verdict);
         }
-        self.check.clone().conclude(by_case)
+        by_case
     }
 }
 
@@ -129,6 +137,10 @@ impl Batch for CaseBatch {
 
     fn job_id(&self) -> &str {
         &self.ids.job
+    }
+
+    fn supersedes(&self, record: &str) -> bool {
+        self.check.list == CaseList::Current && is_of_other_list(self, record)
     }
 
     fn run_count(&self) -> usize {
@@ -169,8 +181,13 @@ impl Batch for CaseBatch {
             faults,
             broken,
             findings,
-            draws,
+            mut draws,
+            batch,
         } = from_line(record)?;
+        if let Some(draws) = &mut draws {
+            // Another version has had other rules for a proof.
+            draws.is_whole &= batch == self.id();
+        }
         let case = self.order.get(run).map(|&case| &self.check.cases[case]);
         if case.is_none_or(|case| json!(case.faults) != faults) {
             return Err(format!(

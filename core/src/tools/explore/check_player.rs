@@ -1,16 +1,14 @@
 //! Plays the cases of a check, each from a copy of the run without failures.
 
 use super::check::{Case, CaseDraws, CaseResult, Check, Violations, violations};
-use super::check_draws::CheckWorld;
-use super::client_groups::RestingClients;
-use super::draws::{DrawCount, DrawLimits};
-use super::rating;
+use super::draws::DrawCount;
 use super::requirement::Cost;
+use super::{proof, rating};
 use crate::base::collections::FlatMap;
 use crate::base::time::SimTime;
 use crate::run::report::finding::SwarmObserver;
 use crate::run::simulation::{End, Simulation};
-use crate::state::chance::Tape;
+use crate::state::chance::{DrawPriority, Tape};
 
 /// Runs cases one after the other.
 ///
@@ -49,6 +47,9 @@ impl CheckPlayer {
 
     /// The same, with all that is wrong in the run.
     pub fn observe(&mut self, check: &Check, case: &Case) -> CaseResult {
+        if let Some(known) = check.shares.results.get(case) {
+            return known.clone();
+        }
         let mut result = self.draw(check, case, true);
         for without in (0..case.faults.len()).filter(|_| case.faults.len() > 1) {
             if result.broken.is_empty() {
@@ -79,13 +80,15 @@ impl CheckPlayer {
     /// The worst of the draws of a case.
     fn draw(&mut self, check: &Check, case: &Case, observes: bool) -> CaseResult {
         let (mut worst, mut findings) = (FlatMap::<usize, (Cost, usize)>::new(), Vec::new());
-        let mut draws = CaseDraws::default();
-        let played = self.each_draw(check, case, &mut |run, end, world| {
+        let (mut draws, mut worlds) = (CaseDraws::default(), FlatMap::new());
+        let played = self.each_draw(check, case, &mut |run, end, index| {
+            let world = check.draws.as_ref().map(|it| &it.worlds[index]);
             for (promise, cost) in violations(check, case, run) {
                 if world.is_none_or(|it| !it.excused.contains(&promise)) {
                     let known = worst.entry(promise).or_insert_with(|| (cost.clone(), 0));
                     known.1 += 1;
-                    if cost.size > known.0.size {
+                    if known.1 == 1 || cost.size > known.0.size {
+                        worlds.insert(promise, index);
                         known.0 = cost;
                     }
                 }
@@ -102,10 +105,12 @@ impl CheckPlayer {
                 });
                 findings = rating::worst_of(findings.iter().chain(&seen));
             }
+            proof::note_elections(&mut draws.in_election, run);
             draws.has_bystander |= run.explorer().is_some_and(|it| it.pace.has_bystander);
             true
         });
         (draws.count, draws.is_whole) = (played.count, played.is_whole);
+        draws.worst_worlds = worlds.into_iter().filter(|it| it.1 > 0).collect();
         draws.by_chance = worst
             .iter()
             .filter(|it| it.1.1 < played.count)
@@ -121,18 +126,15 @@ impl CheckPlayer {
         }
     }
 
-    /// Shows the end of each draw of a case to `see`, with its world if it has one, until that returns false.
+    /// Shows the end of each draw of a case to `see`, with the index of its world, until that returns false.
     pub(super) fn each_draw(
         &mut self,
         check: &Check,
         case: &Case,
-        see: &mut dyn FnMut(&mut Simulation, End, Option<&CheckWorld>) -> bool,
+        see: &mut dyn FnMut(&mut Simulation, End, usize) -> bool,
     ) -> DrawCount {
         let worlds = check.draws.as_ref().map_or(&[][..], |it| &it.worlds);
-        let limits = check
-            .draws
-            .as_ref()
-            .map_or(DrawLimits::ONE, |it| it.limits(case));
+        let limits = check.limits(case);
         let faults = case.faults.iter().map(|it| {
             format!(
                 "{} {} {}",
@@ -145,11 +147,11 @@ impl CheckPlayer {
             (case.seed, &faults.collect::<String>()),
             false,
             &mut |mut tape| {
-                let index = tape.decide(worlds.len());
+                let index = tape.with_priority(DrawPriority::First, |it| it.decide(worlds.len()));
                 let before = self.before(check, case, index);
                 // Without a fault, a world goes on as it was drawn.
                 let is_drawn = !case.faults.is_empty();
-                let play = |may_rest: bool| {
+                let (mut run, end) = check.finish_fork(case, &|| {
                     let mut run = before.fork();
                     if let Some(explorer) = run.explorer().filter(|_| is_drawn) {
                         let mut own = tape.clone();
@@ -157,16 +159,9 @@ impl CheckPlayer {
                         own.note_rest(explorer.tape.effect());
                         explorer.begin(own);
                     }
-                    let resting = if may_rest {
-                        check.clients.rest(&mut run, case)
-                    } else {
-                        RestingClients::default()
-                    };
-                    let end = check.finish(&mut run, case);
-                    (!resting.have_missed(&run)).then_some((run, end))
-                };
-                let (mut run, end) = play(true).or_else(|| play(false))?;
-                let goes_on = see(&mut run, end, worlds.get(index));
+                    run
+                });
+                let goes_on = see(&mut run, end, index);
                 let own = run
                     .explorer()
                     .filter(|_| is_drawn)

@@ -3,10 +3,12 @@
 use std::fmt::Write as _;
 
 use super::causes::{EffectGroup, FailingPart, FaultEffect, groups};
+use super::check_odds::WayIndex;
 use super::fault::{Kind, Mishap};
 use super::findings::{Finding, Findings};
+use super::proof;
 use super::requirement::Requirement;
-use crate::base::collections::FlatSet;
+use crate::base::collections::{FlatMap, FlatSet};
 use crate::base::time::{briefly, format_duration};
 use crate::run::report::certainty::grouped;
 use crate::run::report::document::{
@@ -14,7 +16,7 @@ use crate::run::report::document::{
 };
 use crate::run::report::finding::{FindingKind, RatedFinding};
 use crate::run::report::problems::ProblemSeverity;
-use crate::state::message::listed;
+use crate::state::message::{NAME_COUNT_MAX, listed};
 
 /// How much a document shows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -128,16 +130,75 @@ impl EffectGroup<'_> {
     }
 }
 
-/// The findings as a document. `file` is the path of the scenario.
-pub fn document(findings: &Findings, file: &str, extent: Extent) -> Document {
-    let groups = groups(findings);
-    let mut parts = Vec::new();
-    let problems = problems(findings, extent);
-    if !problems.is_empty() {
-        parts.push(DocumentPart::List(problems));
+/// Removes the effects that no random run has shown from the failures of a short report, and returns them in words.
+fn take_rare(
+    groups: &mut Vec<EffectGroup<'_>>,
+    findings: &Findings,
+    extent: Extent,
+) -> Vec<String> {
+    let is_rare = |effect: &FaultEffect<'_>| {
+        findings
+            .odds
+            .iter()
+            .any(|it| (it.promise, it.way) == effect.worst && it.odds.broken == 0)
+    };
+    let mut rare = Vec::new();
+    // If nothing else was found, they are the result.
+    if extent != Extent::SHORT || groups.iter().flat_map(|it| &it.effects).all(is_rare) {
+        return rare;
     }
-    let shown = groups.iter().take(extent.failure_count_max);
-    let items = shown.map(|group| {
+    for group in &mut *groups {
+        for effect in group.effects.extract_if(.., |it| is_rare(it)) {
+            let title = format!("`{}`", effect.promise.title());
+            if !rare.contains(&title) {
+                rare.push(title);
+            }
+        }
+    }
+    groups.retain(|it| !it.effects.is_empty());
+    rare
+}
+
+/// Returns the line for the requirements that only rare choices break.
+pub(super) fn rare_item(titles: &[String]) -> Option<ListItem> {
+    (!titles.is_empty()).then(|| {
+        ListItem::judged(
+            Rating::Bad,
+            format!(
+                "Rare choices, which no random run has made, also break {}",
+                listed(titles)
+            ),
+        )
+    })
+}
+
+/// Returns the effects that a document of this extent may name. It only counts the others.
+pub(super) fn named_effects(findings: &Findings, extent: Extent) -> FlatSet<WayIndex> {
+    let (mut groups, mut named) = (groups(findings), FlatSet::new());
+    groups.truncate(if extent.has_details {
+        extent.failure_count_max
+    } else {
+        0
+    });
+    take_rare(&mut groups, findings, extent);
+    for group in groups {
+        let mut counts = FlatMap::<String, usize>::new();
+        for effect in group.effects {
+            let count = counts.entry(heading(effect.promise)).or_default();
+            *count += 1;
+            named.extend((*count <= NAME_COUNT_MAX).then_some(effect.worst));
+        }
+    }
+    named
+}
+
+/// Lists the failures with their effects.
+fn failures(findings: &Findings, extent: Extent) -> Vec<ListItem> {
+    let mut groups = groups(findings);
+    let left = groups.len().saturating_sub(extent.failure_count_max);
+    groups.truncate(extent.failure_count_max);
+    let rare = take_rare(&mut groups, findings, extent);
+    let items = groups.iter().map(|group| {
         let details = if extent.has_details {
             group.details(findings)
         } else {
@@ -145,13 +206,20 @@ pub fn document(findings: &Findings, file: &str, extent: Extent) -> Document {
         };
         ListItem::judged(Rating::Bad, group.cause.text()).with(details)
     });
-    let mut items: Vec<ListItem> = items.collect();
-    if groups.len() > items.len() {
-        let left = groups.len() - items.len();
-        let plural = if left == 1 { "" } else { "s" };
-        let text = format!("and {left} more failure{plural} with less effect");
-        items.push(ListItem::new(text));
+    let plural = if left == 1 { "" } else { "s" };
+    let more = (left > 0)
+        .then(|| ListItem::new(format!("and {left} more failure{plural} with less effect")));
+    items.chain(rare_item(&rare)).chain(more).collect()
+}
+
+/// The findings as a document. `file` is the path of the scenario.
+pub fn document(findings: &Findings, file: &str, extent: Extent) -> Document {
+    let mut parts = Vec::new();
+    let problems = problems(findings, extent);
+    if !problems.is_empty() {
+        parts.push(DocumentPart::List(problems));
     }
+    let items = failures(findings, extent);
     if !items.is_empty() {
         parts.push(DocumentPart::List(items));
     }
@@ -173,6 +241,11 @@ pub fn document(findings: &Findings, file: &str, extent: Extent) -> Document {
             parts.push(DocumentPart::List(remedies));
         }
         parts.push(DocumentPart::Paragraph(tried(findings)));
+        let requirements = findings.promises.iter().map(|it| &it.promise);
+        parts.extend(proof::proved_part(
+            &findings.verdict,
+            requirements.zip(findings.certainties.iter().copied()),
+        ));
     }
     if findings.runs.len() == 2 && (extent.has_details || findings.hold()) {
         parts.push(DocumentPart::Paragraph(

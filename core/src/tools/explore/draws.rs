@@ -1,12 +1,15 @@
 //! Plays something once for each way in which chance can decide it, or for a sample of them.
 //!
-//! Each draw tells which decisions it has met. Their other options become the scripts of further draws, those with the
-//! fewest departures first. When none is left, every way has been played exactly once, or has joined one that was.
+//! Each draw tells which decisions it has met. Their other options become the scripts of further draws, by their
+//! priority and then those with the fewest departures first.
+//! When none is left, every way has been played exactly once, or has joined one that was.
 
-use crate::base::collections::{BTreeSet, FlatSet};
+use crate::base::collections::{BTreeSet, FlatMap, FlatSet};
 use crate::base::rng::Stream;
 use crate::run::simulation::Simulation;
-use crate::state::chance::{Choice, ChoiceKind, ChoiceOptions, ChoiceValue, DrawScript, Tape};
+use crate::state::chance::{
+    Choice, ChoiceKind, ChoiceOptions, ChoiceValue, DrawPriority, DrawScript, Tape,
+};
 
 /// From this many tasks on, a run is slow enough to make do with fewer.
 const LARGE_TASK_COUNT: usize = 200;
@@ -40,6 +43,68 @@ struct Departure {
     option: u32,
 }
 
+/// The place of a draw in the queue: the lowest priority among its departures, and their number.
+type DrawRank = (DrawPriority, usize);
+
+/// The draws that are still to be played.
+#[derive(Default)]
+struct DrawQueue {
+    open: FlatMap<DrawRank, Vec<Departure>>,
+    /// The effects that draws have had.
+    seen: BTreeSet<u64>,
+}
+
+impl DrawQueue {
+    /// Returns the number of draws that have this priority or a higher one.
+    fn count(&self, lowest: DrawPriority) -> usize {
+        self.open
+            .iter()
+            .filter(|it| it.0.0 <= lowest)
+            .map(|it| it.1.len())
+            .sum()
+    }
+
+    /// Adds the other options of the decisions that a draw has met after its script, down to a priority.
+    fn add(&mut self, played: &Tape, (rank, first_new): (DrawRank, usize), lowest: DrawPriority) {
+        // What follows a known effect is left to the draw that had it first.
+        let mut marks = played.marks.iter().filter(|it| it.position >= first_new);
+        let known = marks.find(|it| !self.seen.insert(it.effect));
+        let from = played.script();
+        for position in first_new..known.map_or(played.taken.len(), |it| it.position) {
+            let (taken, options) = played.taken[position];
+            let priority = played.priorities[position].max(rank.0);
+            if priority <= lowest {
+                let others = (0..options)
+                    .filter(|&it| it != taken)
+                    .map(|option| Departure {
+                        from: from.clone(),
+                        position,
+                        option,
+                    });
+                self.open
+                    .entry((priority, rank.1 + 1))
+                    .or_default()
+                    .extend(others);
+            }
+        }
+    }
+
+    /// Removes a random one of the draws with the best rank.
+    fn take(&mut self, lots: &mut Stream) -> Option<(DrawRank, DrawScript)> {
+        let (&rank, all) = self.open.iter_mut().find(|it| !it.1.is_empty())?;
+        let index = usize::try_from(lots.below(all.len() as u64)).unwrap_or(0);
+        let Departure {
+            from,
+            position,
+            option,
+        } = all.swap_remove(index);
+        Some((
+            rank,
+            from[..position].iter().copied().chain([option]).collect(),
+        ))
+    }
+}
+
 impl DrawLimits {
     pub(super) const ONE: Self = Self::sample(1);
 
@@ -60,12 +125,13 @@ impl DrawLimits {
         play: &mut dyn FnMut(Tape) -> Option<Tape>,
     ) -> DrawCount {
         let mut lots: Option<Stream> = None;
-        let (mut tape, mut generation, mut first_new) = (Tape::default(), 0, 0);
-        let (mut open, mut seen) = (Vec::<Vec<Departure>>::new(), BTreeSet::new());
+        let (mut tape, mut queue) = (Tape::default(), DrawQueue::default());
+        // The rank of the present draw and the length of its script, unless it is a random one.
+        let mut origin = Some(((DrawPriority::First, 0), 0));
         let (mut count, mut least_guess, mut is_hopeless) = (0, u64::MAX, false);
         loop {
             if !is_hopeless {
-                let open_count: usize = open.iter().map(Vec::len).sum();
+                let open_count = queue.count(DrawPriority::Last);
                 tape.spare_count = self.most.saturating_sub(count + open_count);
             }
             count += 1;
@@ -75,26 +141,15 @@ impl DrawLimits {
                     is_whole: false,
                 };
             };
-            if !is_hopeless {
-                // What follows a known effect is left to the draw that had it first.
-                let mut marks = played.marks.iter().filter(|it| it.position >= first_new);
-                let known = marks.find(|it| !seen.insert(it.effect));
-                let last = known.map_or(played.taken.len(), |it| it.position);
-                open.resize_with(open.len().max(generation + 1), Vec::new);
-                let from = played.script();
-                for (position, &(taken, options)) in
-                    played.taken[..last].iter().enumerate().skip(first_new)
-                {
-                    let others = (0..options).filter(|&it| it != taken);
-                    open[generation].extend(others.map(|option| Departure {
-                        from: from.clone(),
-                        position,
-                        option,
-                    }));
+            if let Some(origin) = origin {
+                if !is_hopeless {
+                    queue.add(&played, origin, DrawPriority::Last);
+                    least_guess = least_guess.min(guess(&played));
+                } else if count + queue.count(DrawPriority::Usual) < self.sample {
+                    queue.add(&played, origin, DrawPriority::Usual);
                 }
-                least_guess = least_guess.min(guess(&played));
             }
-            let open_count: usize = open.iter().map(Vec::len).sum();
+            let open_count = queue.count(DrawPriority::Last);
             if open_count == 0 && !is_hopeless {
                 return DrawCount {
                     count,
@@ -110,23 +165,14 @@ impl DrawLimits {
                 };
             }
             let lots = lots.get_or_insert_with(|| Stream::new(seed, purpose));
-            // A sample of departures alone would keep to the beginning of the first draw.
-            let is_free = is_hopeless && !is_scripted && count % 2 == 0;
-            let nearest = open.iter_mut().enumerate().find(|(_, it)| !it.is_empty());
-            let script = match nearest.filter(|_| !is_free) {
-                Some((nearest, all)) => {
-                    let index = usize::try_from(lots.below(all.len() as u64)).unwrap_or(0);
-                    let Departure {
-                        from,
-                        position,
-                        option,
-                    } = all.swap_remove(index);
-                    generation = nearest + 1;
-                    from[..position].iter().copied().chain([option]).collect()
-                }
-                None => DrawScript::default(),
-            };
-            first_new = script.len();
+            // A sample of departures alone would keep to the beginning of the first draw, unless it has room for all that matter.
+            let is_urgent = queue.count(DrawPriority::First) > 0
+                || (1..=self.sample.saturating_sub(count))
+                    .contains(&queue.count(DrawPriority::Usual));
+            let is_free = is_hopeless && !is_scripted && !is_urgent && count % 2 == 0;
+            let next = if is_free { None } else { queue.take(lots) };
+            origin = next.as_ref().map(|it| (it.0, it.1.len()));
+            let script = next.map(|it| it.1).unwrap_or_default();
             tape = Tape::new(script, Some(Stream::new(lots.next_u64(), "draw")));
         }
     }

@@ -6,10 +6,12 @@ use serde::Serialize;
 
 use super::chains::{self, FindingOrigin};
 use super::check::{Case, CaseResult, Check, CheckPlayer, DrawTally};
-pub use super::check_draws::WayOdds;
+pub use super::check_odds::WayOdds;
+use super::check_odds::{UnsureWay, WayIndex, unsure_ways};
 pub use super::check_remedy::CheckRemedy;
 use super::document::{Extent, document};
 use super::fault::{Kind, Mishap};
+use super::proof::{self, SearchEvidence};
 use super::rating;
 use super::requirement::{Cost, Requirement};
 use crate::base::collections::{FlatMap, StableSort as _};
@@ -17,7 +19,7 @@ use crate::base::units::Duration;
 use crate::run::report::document::text;
 use crate::run::report::finding::SwarmObserver;
 use crate::run::report::problems::Problem;
-use crate::run::report::verdict::{AssumptionKind, Verdict};
+use crate::run::report::verdict::{AssumptionKind, CertaintyKind, Verdict};
 use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::End;
 use crate::state::message::{AnyOf, Message, check as message, finding, joined};
@@ -45,6 +47,8 @@ pub struct Findings {
     pub problems: Vec<Problem>,
     /// All requirements in order, with the faults that violate them.
     pub promises: Vec<Finding>,
+    /// For each requirement, for which choices it holds; none if it is violated.
+    pub certainties: Vec<Option<CertaintyKind>>,
     /// How often the worst failures have their effect, where that depends on chance.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub odds: Vec<WayOdds>,
@@ -58,6 +62,8 @@ pub struct Findings {
     pub(super) check: Check,
     #[serde(skip)]
     origins: Vec<FindingOrigin>,
+    #[serde(skip)]
+    pub(super) unsure: FlatMap<WayIndex, UnsureWay>,
 }
 
 /// A requirement and the faults that violate it.
@@ -116,12 +122,12 @@ fn runs_by_fault_count(check: &Check) -> Vec<usize> {
 }
 
 /// For each requirement, the ways in which the cases have broken it.
-fn by_requirement(check: &Check, verdicts: Vec<CaseResult>) -> Vec<Finding> {
+fn by_requirement(check: &Check, verdicts: &[CaseResult]) -> Vec<Finding> {
     let mut broken: Vec<FlatMap<Vec<&Mishap>, Broken>> = Vec::new();
     broken.resize_with(check.promises.len(), FlatMap::new);
     for (case, verdict) in check.cases.iter().zip(verdicts) {
-        for (promise, cost) in verdict.broken {
-            let ways = broken[promise].entry(mishaps(case));
+        for (promise, cost) in &verdict.broken {
+            let ways = broken[*promise].entry(mishaps(case));
             let way = ways.or_insert_with(|| Broken {
                 count: 0,
                 cost: cost.clone(),
@@ -129,7 +135,7 @@ fn by_requirement(check: &Check, verdicts: Vec<CaseResult>) -> Vec<Finding> {
             });
             way.count += 1;
             if cost.size > way.cost.size {
-                (way.cost, way.worst) = (cost, case);
+                (way.cost, way.worst) = (cost.clone(), case);
             }
         }
     }
@@ -167,11 +173,11 @@ fn by_requirement(check: &Check, verdicts: Vec<CaseResult>) -> Vec<Finding> {
 }
 
 impl Findings {
-    pub(super) fn new(check: Check, verdicts: Vec<CaseResult>) -> Self {
-        let worst = worst_findings(&check, &verdicts);
+    pub(super) fn new(check: Check, verdicts: &[CaseResult], missing: usize) -> Self {
+        let worst = worst_findings(&check, verdicts);
         let unobserved = verdicts.iter().filter(|it| it.findings.is_none()).count();
         let mut tally = DrawTally::default();
-        for verdict in &verdicts {
+        for verdict in verdicts {
             tally.add(verdict);
         }
         let certainty = check.certainty(tally);
@@ -179,7 +185,6 @@ impl Findings {
             .iter()
             .flat_map(|it| &it.draws)
             .any(|it| it.has_bystander);
-        let unsure = check.unsure(&verdicts);
         let promises = by_requirement(&check, verdicts);
         let mut verdict = check.calm.clone();
         let violated = check
@@ -222,8 +227,28 @@ impl Findings {
         if has_bystander {
             verdict.assume_in_general(AssumptionKind::Straggler);
         }
-        verdict.set_certainty(certainty, promises.iter().any(|it| it.ways.is_empty()));
-        let mut findings = Self {
+        if missing > 0 {
+            verdict.abort(format!(
+                "the search was interrupted with {missing} runs left"
+            ));
+        }
+        let evidence = promises
+            .iter()
+            .enumerate()
+            .map(|(index, it)| match it.broken {
+                0 if it.is_tested && missing == 0 => check.evidence(index, verdicts),
+                0 => SearchEvidence::Undecided,
+                _ => SearchEvidence::Broken,
+            });
+        let evidence: Vec<SearchEvidence> = evidence.collect();
+        proof::certify(
+            &mut verdict,
+            certainty,
+            promises.iter().map(|it| &it.promise).zip(&evidence),
+        );
+        Self {
+            certainties: evidence.iter().map(SearchEvidence::certainty).collect(),
+            unsure: unsure_ways(&check, verdicts, &promises),
             odds: Vec::new(),
             remedies: Vec::new(),
             verdict,
@@ -231,14 +256,12 @@ impl Findings {
             promises,
             problems,
             runs,
-            missing: 0,
+            missing,
             single_count: check.single_count,
             lasting_ns: check.lasting_ns,
             origins: worst,
             check,
-        };
-        findings.odds = findings.odds_of(&unsure);
-        findings
+        }
     }
 
     /// Plays the runs with the worst findings again, and gives those findings their chains of causes.
@@ -266,7 +289,19 @@ impl Findings {
     /// and `way` are indexes.
     pub fn kept(&self, promise: usize, way: usize) -> Option<ParsedScenario> {
         let way = self.promises.get(promise)?.ways.get(way)?;
-        Some(self.check.kept(&way.worst, promise))
+        Some(self.check.kept(&way.worst, promise, &way.cost))
+    }
+
+    /// Returns the way of a requirement whose run the verdict describes, or else its first.
+    pub(super) fn reported_way(&self, promise: usize) -> usize {
+        let Finding { promise, ways, .. } = &self.promises[promise];
+        let origin = self.origins.iter().find(|it| it.explains(promise));
+        origin
+            .and_then(|it| {
+                ways.iter()
+                    .position(|way| way.worst == self.check.cases[it.run])
+            })
+            .unwrap_or(0)
     }
 
     /// The line of the scenario that a requirement is about, if there is one.

@@ -5,6 +5,7 @@
 use std::sync::Arc;
 
 use super::cases::CaseList;
+use super::unrelated::Unrelated;
 use crate::base::collections::FlatSet;
 use crate::run::scenario::{Action, Claim, NodeSetup, ParsedScenario};
 use crate::run::simulation::RunOptions;
@@ -28,8 +29,15 @@ pub(super) fn explores(
 
 /// Whether something is drawn that is no choice, and matters: when requests are sent, and how fast gossip spreads.
 pub(super) fn has_unlisted_chance(scenario: &ParsedScenario) -> bool {
-    let mut claims = scenario.expectations.iter().map(|it| it.claim.strict());
-    claims.any(|it| matches!(it, Claim::Traffic(_) | Claim::Page(_)))
+    scenario
+        .expectations
+        .iter()
+        .any(|it| sees_unlisted_chance(&it.claim))
+}
+
+/// Whether that matters to a claim.
+pub(super) fn sees_unlisted_chance(claim: &Claim) -> bool {
+    matches!(claim.strict(), Claim::Traffic(_) | Claim::Page(_))
 }
 
 /// Texts with the values of the scenario's variables in them. A variable that they may also set stays as it is.
@@ -69,6 +77,7 @@ pub(super) fn of(
     scenario: &ParsedScenario,
     scaled: FlatSet<String>,
     lasting_ns: u64,
+    unrelated: &Unrelated,
 ) -> Arc<Likeness> {
     let lines = scenario.steps.iter().filter_map(|it| match &it.action {
         Action::Run { line, .. } => Some(line.as_str()),
@@ -162,6 +171,7 @@ pub(super) fn of(
         kinds: kinds.into_iter().collect(),
         names_slots: sees_all || names_slots,
         scalable: scaled,
+        unrelated: unrelated.services.clone(),
         lasting_ns,
         has_slow_images: scenario.images.values().any(|it| it.size.is_some()),
     })

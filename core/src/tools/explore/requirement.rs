@@ -17,14 +17,13 @@ use crate::base::time::{SimTime, briefly};
 use crate::base::units::Duration;
 use crate::base::yaml::ScalarPlace;
 use crate::run::report::availability::{Availability, Point};
-use crate::run::report::finding::{FindingKind, RatedFinding, outage_remedy};
-use crate::run::report::outcome::Update;
+use crate::run::report::finding::{FindingKind, RatedFinding, SwarmObserver, outage_remedy};
 use crate::run::scenario::{
     Claim, Count, Expectation, ParsedScenario, ServiceClaim, TrafficClaim, Translated, When,
 };
 use crate::run::simulation::{ExpectationOutcome, RunOptions, Simulation};
 use crate::state::message::{Message, check as message};
-use crate::state::model::{NodeState, TaskState};
+use crate::state::model::{NodeState, TaskState, UpdateState};
 
 /// Something that must hold.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -156,6 +155,15 @@ pub(super) const fn is_lasting(expectation: &Expectation) -> bool {
     matches!(expectation.when, When::Always { .. } | When::End)
 }
 
+/// Returns the first moment at which a failure counts for an expectation of the scenario.
+pub(super) fn first_judged_at(scenario: &ParsedScenario) -> SimTime {
+    own(scenario)
+        .iter()
+        .map(|it| it.from)
+        .min()
+        .unwrap_or_default()
+}
+
 /// The expectations of the scenario.
 fn own(scenario: &ParsedScenario) -> Vec<Judged> {
     let own = scenario.expectations.iter().filter(|it| is_lasting(it));
@@ -181,7 +189,7 @@ fn implied(run: &Undisturbed) -> Vec<Judged> {
     let mut promises: Vec<Judged> = services.flat_map(|it| of_service(it, run)).collect();
     for update in &run.outcome.updates {
         if update.took_ns.is_some() {
-            promises.push(ends(update));
+            promises.push(update_ends(&update.service, update.state));
         }
     }
     for client in &run.outcome.traffic {
@@ -260,16 +268,25 @@ pub(super) fn of_serving(
 }
 
 /// An update that ends without failures also ends with them, in the same state.
-fn ends(update: &Update) -> Judged {
+pub(super) fn update_ends(service: &str, state: UpdateState) -> Judged {
     let claim = ServiceClaim {
-        service: update.service.clone(),
-        update: Some(update.state),
+        service: service.to_owned(),
+        update: Some(state),
         ..ServiceClaim::default()
     };
     let promise = Requirement::Updated {
-        service: update.service.clone(),
+        service: service.to_owned(),
     };
     judged(promise, When::End, Claim::Service(claim))
+}
+
+/// Returns the requirement that no update of a service pauses, hangs or is rolled back by the swarm. The state in which it has
+/// to end depends on the operations, so the observer judges it.
+pub(super) fn updates_finish(service: &str) -> Judged {
+    Judged {
+        expectation: None,
+        ..update_ends(service, UpdateState::Completed)
+    }
 }
 
 fn judged(promise: Requirement, when: When, claim: Claim) -> Judged {
@@ -396,6 +413,16 @@ impl Judged {
             let mut left = run.swarm().kernel.incidents.left_data(self.from);
             let message = left.find(|it| it.service == *service)?.message();
             return Some(Cost::new(0, message, self.promise.remedy()));
+        }
+        if let (Requirement::Updated { service }, None) = (&self.promise, &self.expectation) {
+            let service = run.swarm().kernel.store.service_by_name(service)?;
+            let state = service.update_status.as_ref()?.state;
+            let troubles = SwarmObserver::of(run).after_waiting(true).troubles(service);
+            let is_broken = troubles
+                .iter()
+                .any(|it| self.promise.kinds().1.contains(&it.kind));
+            return is_broken
+                .then(|| Cost::new(0, message::update_state(&state.to_string()), None));
         }
         let judgement = &run.judgements()[number];
         if judgement.outcome != ExpectationOutcome::Fails {

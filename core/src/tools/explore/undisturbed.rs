@@ -1,16 +1,17 @@
 //! The run without failures: the moments at which a failure is worth trying, the tasks that run then,
 //! and the outcome that other runs are compared with.
 
+use super::moments::{GRID_NS, MomentLimits, just_after};
 use super::unrest::Unrest;
-use crate::base::collections::{FlatMap, FlatSet};
+use crate::base::collections::FlatMap;
 use crate::base::diagnostic::Diagnostics;
 use crate::base::ids::ServiceId;
-use crate::base::time::{MILLISECOND, SECOND, SimTime};
+use crate::base::time::{SECOND, SimTime};
 use crate::run::report::availability::{Availability, AvailabilityWatch};
 use crate::run::report::cause::ChainIndex;
 use crate::run::report::finding::{SwarmFinding, SwarmObserver};
 use crate::run::report::outcome::Outcome;
-use crate::run::scenario::{Expectation, ParsedScenario, When};
+use crate::run::scenario::{Expectation, ParsedScenario};
 use crate::run::simulation::{End, Prepared, RunLimit, RunOptions, Simulation};
 use crate::state::context::RecordKind;
 use crate::state::model::TaskState;
@@ -18,8 +19,6 @@ use crate::state::store::Change;
 use crate::swarm::local_data::has_local_volume;
 use crate::tools::rehearse::{FailureDomain, PATIENCE_NS, unfinished_jobs};
 
-/// Moments are rounded to tenths of a second.
-const GRID_NS: u64 = 100 * MILLISECOND;
 /// How long after the last change the swarm counts as settled.
 const REST_NS: u64 = 10 * SECOND;
 
@@ -37,6 +36,9 @@ pub(super) struct FaultMoment {
 pub(super) struct Undisturbed {
     pub(super) outcome: Outcome,
     pub(super) moments: Vec<FaultMoment>,
+    /// The moments that exceed the limit.
+    pub(super) dropped_moments: Vec<SimTime>,
+    pub(super) ended: Simulation,
     /// The moment after the last change of a task.
     pub(super) settled_at: Option<SimTime>,
     pub(super) unrest: Option<Unrest>,
@@ -49,13 +51,12 @@ pub(super) struct Undisturbed {
 }
 
 impl Undisturbed {
-    /// Runs a scenario and chooses at most `count_max` moments: right after tasks have changed, and when
-    /// the swarm has settled. Each period of `expectations` that has none of these gets one more.
-    /// With `skips_noise`, neither the tasks that an import begins with nor the rounds of a restart loop count as changes.
+    /// Runs a scenario and chooses moments: around the changes of tasks, and when the swarm has settled. In the current list,
+    /// neither the tasks that an import begins with nor the rounds of a restart loop count as changes.
     pub(super) fn play(
         scenario: &ParsedScenario,
         options: &RunOptions,
-        (count_max, skips_noise): (usize, bool),
+        limits: MomentLimits,
         expectations: &[Expectation],
     ) -> Result<Self, Diagnostics> {
         // Expectations must not excuse a service that lacks tasks, or change what else is required.
@@ -68,7 +69,7 @@ impl Undisturbed {
             AvailabilityWatch::default(),
             |record| {
                 if let RecordKind::Change(Change::Task(_)) = record.what {
-                    let at = SimTime(record.at.as_nanos().next_multiple_of(GRID_NS));
+                    let at = just_after(record.at);
                     if changes.last() != Some(&at) {
                         changes.push(at);
                     }
@@ -88,30 +89,23 @@ impl Undisturbed {
         )?;
         let mut ended = simulation.fork();
         let end = ended.run_to_end();
-        let unrest = Unrest::of(scenario, &ended, end).filter(|_| skips_noise);
+        let unrest = Unrest::of(scenario, &ended, end).filter(|_| limits.is_current);
         if let Some(unrest) = &unrest {
             changes.retain(|&at| at <= unrest.rests_at.max(served_at) + GRID_NS);
             outcome.verdict.cut_short.push(unrest.gap());
         }
-        let available_since = available_since(&ended);
+        let warm = warmed_up(&ended);
+        let available_since = available_since(&warm);
         // A failure only tests a service that is available by then.
         let warm_at = available_since.values().max().filter(|_| unrest.is_none());
-        let warm_at = SimTime(warm_at.map_or(0, |at| at.as_nanos().next_multiple_of(GRID_NS)));
+        let warm_at = just_after(warm_at.copied().unwrap_or_default());
         changes.extend(changes.last().map(|&last| (last + REST_NS).max(warm_at)));
-        if skips_noise && scenario.steps.iter().all(|it| it.at > SimTime::ZERO) {
+        if limits.is_current && scenario.steps.iter().all(|it| it.at > SimTime::ZERO) {
             changes.retain(|&at| at > SimTime::ZERO);
         }
-        let chosen: Vec<SimTime> = spread(&changes, count_max).collect();
-        let added = expectations.iter().filter_map(|it| match it.when {
-            When::Always { from, to }
-                if !chosen
-                    .iter()
-                    .any(|at| (from..to.unwrap_or(SimTime::MAX)).contains(at)) =>
-            {
-                Some(from)
-            }
-            _ => None,
-        });
+        let mut between = limits.between(scenario, &warm, expectations);
+        between.retain(|&at| unrest.as_ref().is_none_or(|it| at <= it.rests_at));
+        let (chosen, dropped_moments) = limits.choose(&changes, between, expectations);
         outcome
             .verdict
             .cut_short
@@ -119,8 +113,7 @@ impl Undisturbed {
         let services = ended.swarm().kernel.store.services();
         let stateful =
             services.filter(|it| !it.spec.mode.is_of_nodes() && has_local_volume(&it.spec.task));
-        let all: FlatSet<SimTime> = added.chain(chosen.iter().copied()).collect();
-        let moments = all.into_iter().map(|at| {
+        let moments = chosen.into_iter().map(|at| {
             simulation.run_until(at);
             let store = &simulation.swarm().kernel.store;
             let running = store
@@ -140,6 +133,8 @@ impl Undisturbed {
             available_since,
             outcome,
             unrest,
+            dropped_moments,
+            ended,
         })
     }
 }
@@ -156,10 +151,14 @@ fn explained_findings(ended: &Simulation, end: End, traced: &Outcome) -> Vec<Swa
     findings
 }
 
-fn available_since(ended: &Simulation) -> FlatMap<ServiceId, SimTime> {
+fn warmed_up(ended: &Simulation) -> Simulation {
     let mut warm = ended.fork();
     let limit = RunLimit::until(ended.moment().time + PATIENCE_NS);
     warm.run_while(limit, |it| it.swarm().warming_tasks().next().is_some());
+    warm
+}
+
+fn available_since(warm: &Simulation) -> FlatMap<ServiceId, SimTime> {
     let spells = warm.swarm().spells();
     let services = spells.availability.services();
     services
@@ -173,12 +172,6 @@ fn first_served(outcome: &Outcome) -> SimTime {
         points.find(|point| point.running > 0 && point.running >= point.desired)
     });
     served.map(|point| point.at_ns).min().unwrap_or_default()
-}
-
-/// At most `count_max` of the moments, evenly spaced, always including the last.
-fn spread(all: &[SimTime], count_max: usize) -> impl Iterator<Item = SimTime> {
-    let count = all.len().min(count_max);
-    (1..=count).map(move |number| all[number * all.len() / count - 1])
 }
 
 /// Since when a service has had a running task without interruption, up to the end.

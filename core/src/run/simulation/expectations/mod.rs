@@ -66,8 +66,10 @@ pub(super) struct Expectations {
     seen: Option<Version>,
     /// For `always` expectations that currently do not hold: since when, by index.
     failing: FlatMap<usize, SimTime>,
-    /// The same for those that are still within their tolerance.
-    lapses: FlatMap<usize, SimTime>,
+    /// The same for those that are still within their tolerance, with the term of the leader that could act then.
+    lapses: FlatMap<usize, (SimTime, Option<u64>)>,
+    /// The indexes of the expectations that have used their tolerance during an election.
+    pub(super) in_election: FlatSet<usize>,
     watched: WatchedExpectations,
 }
 
@@ -228,6 +230,7 @@ impl Expectations {
             seen: None,
             failing: FlatMap::new(),
             lapses: FlatMap::new(),
+            in_election: FlatSet::new(),
             watched: WatchedExpectations {
                 open: (0..expectations.len()).collect(),
                 ..WatchedExpectations::default()
@@ -261,7 +264,8 @@ impl Expectations {
             when @ (When::Always { to, .. } | When::Within { to, .. }) => {
                 let decisive = matches!(when, When::Within { .. });
                 if to == Some(at)
-                    || self.tolerate(index, at, holds(stage, &self.list[index].claim)) == decisive
+                    || self.tolerate(index, at, holds(stage, &self.list[index].claim), stage)
+                        == decisive
                 {
                     self.settle(stage, index);
                 }
@@ -320,7 +324,7 @@ impl Expectations {
                 (When::Eventually(_) | When::Within { .. }, _) if holds => {
                     self.settle(stage, index);
                 }
-                (When::Always { .. }, _) if !self.tolerate(index, now, holds) => {
+                (When::Always { .. }, _) if !self.tolerate(index, now, holds, stage) => {
                     self.settle(stage, index);
                 }
                 _ => {}
@@ -388,17 +392,25 @@ impl Expectations {
     }
 
     /// Whether an expectation counts as holding, given whether its claim does.
-    fn tolerate(&mut self, index: usize, now: SimTime, holds: bool) -> bool {
+    fn tolerate(&mut self, index: usize, now: SimTime, holds: bool, stage: &Stage) -> bool {
+        let raft = &stage.swarm.kernel.raft;
+        let term = || raft.leader_term().filter(|_| stage.swarm.can_act());
+        if let Some(&(_, before)) = self.lapses.get(&index)
+            && (before.is_none() || before != term())
+            && raft.hosts().count() > 1
+        {
+            self.in_election.insert(index);
+        }
         if holds {
             self.end_lapse(index);
             return true;
         }
-        let since = self.lapses.get(&index).copied();
+        let since = self.lapses.get(&index).map(|it| it.0);
         let Some(deadline) = self.deadline(index, since.unwrap_or(now)) else {
             return false;
         };
         if since.is_none() {
-            self.lapses.insert(index, now);
+            self.lapses.insert(index, (now, term()));
             let place = self.due.partition_point(|due| *due > (deadline, index));
             self.due.insert(place, (deadline, index));
         }
@@ -407,7 +419,7 @@ impl Expectations {
 
     /// Forgets that a claim is false, and returns since when it was.
     fn end_lapse(&mut self, index: usize) -> Option<SimTime> {
-        let since = self.lapses.remove(&index)?;
+        let (since, _) = self.lapses.remove(&index)?;
         let due = (self.deadline(index, since)?, index);
         if let Some(place) = self.due.iter().position(|it| *it == due) {
             self.due.remove(place);
@@ -441,7 +453,7 @@ impl Expectations {
         } else {
             look(stage, claim)
         };
-        let holds = self.tolerate(index, now, holds);
+        let holds = self.tolerate(index, now, holds, stage);
         let since = self.end_lapse(index).unwrap_or(now);
         let outcome = if holds {
             ExpectationOutcome::Holds

@@ -10,7 +10,7 @@ mod shard;
 
 pub use merge::Merge;
 pub use record::{Cursor, Header};
-pub(super) use record::{from_line, to_line};
+pub(super) use record::{from_line, is_of_other_list, to_line};
 pub use shard::Shard;
 
 use crate::base::collections::BTreeMap;
@@ -45,6 +45,12 @@ pub trait Batch: Sync {
     /// The same without the version of swarmlab, so that another version can finish the batch.
     fn job_id(&self) -> &str {
         self.id()
+    }
+
+    /// Whether a record is of the same job, but from a version that has listed other runs for it. Its file cannot be continued,
+    /// so the batch has to begin again.
+    fn supersedes(&self, _record: &str) -> bool {
+        false
     }
 
     /// The number of runs.

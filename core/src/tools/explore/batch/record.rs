@@ -62,6 +62,15 @@ impl RunOrigin {
     }
 }
 
+/// Whether a record is of the job of a batch, and not one of its runs.
+pub(in crate::tools::explore) fn is_of_other_list(batch: &impl Batch, record: &str) -> bool {
+    from_line::<RunOrigin>(record).is_ok_and(|it| {
+        it.job() == batch.job_id()
+            && (it.run_count != batch.run_count()
+                || it.batch != batch.id() && batch.read(record).is_err())
+    })
+}
+
 /// A value as a line of JSON. It is safe for terminals, so files and standard output get the same bytes.
 pub(in crate::tools::explore) fn to_line(value: &impl Serialize) -> String {
     let mut line = serde_json::to_string(value).expect("plain data");

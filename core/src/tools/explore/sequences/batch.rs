@@ -20,9 +20,10 @@ use crate::run::report::verdict::Verdict;
 use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::RunOptions;
 use crate::tools::explore::batch::{
-    Batch, BatchIds, BatchInput, Header, Invalid, from_line, to_line,
+    Batch, BatchIds, BatchInput, Header, Invalid, from_line, is_of_other_list, to_line,
 };
 use crate::tools::explore::cases::CaseList;
+use crate::tools::explore::conclusion::conclude_in_full;
 
 /// The runs of a search for sequences, shortest first.
 #[derive(Clone, Debug)]
@@ -180,12 +181,7 @@ impl SequenceBatch {
         results: &[SequenceResult],
         go_on: GoOn<'_>,
     ) -> SequenceFindings {
-        let mut findings = self.findings(results);
-        self.explain(&mut findings);
-        for index in 0..findings.requirements.len() {
-            findings.requirements[index].remedy = self.remedy(&findings, index, go_on);
-        }
-        findings
+        conclude_in_full(self, results, Some(go_on))
     }
 
     fn of(input: &BatchInput, mask: ValueMask, space: SearchSpace) -> Self {
@@ -247,6 +243,10 @@ impl Batch for SequenceBatch {
         &self.ids.job
     }
 
+    fn supersedes(&self, record: &str) -> bool {
+        self.space.list == CaseList::Current && is_of_other_list(self, record)
+    }
+
     fn run_count(&self) -> usize {
         self.tree.runs.len()
     }
@@ -274,9 +274,11 @@ impl Batch for SequenceBatch {
         let SequenceRecord {
             header,
             operations,
-            result,
+            mut result,
             ..
         } = from_line(record)?;
+        // Another version has had other rules for a proof.
+        result.is_whole &= header.batch == self.id();
         if !self
             .mask
             .matches(&json!(self.operations(header.run)), &json!(operations))

@@ -7,14 +7,14 @@ use crate::base::ids::NodeId;
 use crate::base::time::{MILLISECOND, SimTime};
 use crate::run::scenario::{Action, Operation, OperationKind, Step};
 use crate::run::simulation::{RunLimit, Simulation};
-use crate::state::chance::Tape;
+use crate::state::chance::{DrawPriority, Tape};
 use crate::state::facts::{digest, digest_all};
 use crate::state::model::{Node, TaskState};
 use crate::tools::explore::fault::{Mishap, Target, TimedFault};
-use crate::tools::rehearse::{SwarmOperator, is_meant, live_nodes, next_second, nodes_named};
-
-/// Changes within this time are one moment.
-const GRID_NS: u64 = 100 * MILLISECOND;
+use crate::tools::explore::moments::{GRID_NS, just_after, just_before};
+use crate::tools::rehearse::{
+    PATIENCE_NS, SwarmOperator, is_meant, live_nodes, next_second, nodes_named,
+};
 
 /// A simulation with the steps that operations have added to it.
 #[derive(Clone, Debug)]
@@ -41,6 +41,8 @@ pub(super) struct BranchFault {
     pub(super) step: usize,
     /// The number of moments of that operation before it; none if the operation is over.
     pub(super) moment: Option<usize>,
+    /// Whether it strikes just before the next change, instead of just after that moment.
+    pub(super) is_late: bool,
     pub(super) fault: TimedFault,
 }
 
@@ -227,28 +229,7 @@ impl BusyBranch<'_> {
 
     /// Offers a moment just after this one to failures, if a node or a task has changed in a way that matters.
     fn look(&mut self, at: SimTime) {
-        let swarm = self.branch.run.swarm();
-        let (store, mut tasks) = (&swarm.kernel.store, Vec::new());
-        for task in store
-            .tasks()
-            .filter(|it| it.status.state <= TaskState::Running)
-        {
-            tasks.push((
-                task.id,
-                task.node_id,
-                task.desired_state,
-                swarm.is_healthy(task),
-            ));
-        }
-        let nodes = store.nodes().map(|it| {
-            (
-                it.id,
-                it.status.state as u8,
-                it.spec.availability as u8,
-                swarm.is_up(it.id),
-            )
-        });
-        let seen = digest((tasks, digest_all(nodes)));
+        let seen = outline(&self.branch.run);
         if std::mem::replace(&mut self.seen, seen) != seen {
             self.moment_count += 1;
             self.offer(at + MILLISECOND, Some(self.moment_count - 1));
@@ -262,11 +243,22 @@ impl BusyBranch<'_> {
                 |it: &&BranchFault| moment.is_none() || it.moment.is_some() && it.moment <= moment;
             self.told().filter(is_due).map(|it| it.fault.mishap.clone())
         } else {
-            let mut all = self.mishaps();
-            let taken = self.branch.tape().decide_by_script(1 + all.len());
-            taken.checked_sub(1).map(|index| all.swap_remove(index))
+            let (unrelated, related) = self
+                .mishaps()
+                .into_iter()
+                .partition(|it| self.space.unrelated.has_failure(it));
+            let mut take = |priority, mut all: Vec<Mishap>| {
+                let taken = self
+                    .branch
+                    .tape()
+                    .with_priority(priority, |it| it.decide_by_script(1 + all.len()));
+                taken.checked_sub(1).map(|index| all.swap_remove(index))
+            };
+            take(DrawPriority::Usual, related).or_else(|| take(DrawPriority::Last, unrelated))
         };
         let Some(mishap) = mishap else { return false };
+        let late_at = moment.and_then(|_| self.late_moment(at));
+        let at = late_at.unwrap_or(at);
         let is_of_task = mishap.kind.target() == Target::Task;
         let nodes = nodes_named(self.branch.run.swarm(), &mishap.subject).filter(|_| !is_of_task);
         self.struck.extend(nodes.map(|it| it.id));
@@ -286,6 +278,7 @@ impl BusyBranch<'_> {
         self.branch.faults.push(BranchFault {
             step,
             moment,
+            is_late: late_at.is_some(),
             fault,
         });
         let awaits_fault = self.awaits_fault();
@@ -293,6 +286,24 @@ impl BusyBranch<'_> {
             explorer.awaits_fault = awaits_fault;
         }
         true
+    }
+
+    /// Returns the moment just before the next change, if the failure that is due is to wait for it.
+    fn late_moment(&mut self, at: SimTime) -> Option<SimTime> {
+        let is_late = if let Some(told) = self.told() {
+            told.is_late
+        } else {
+            // Whether there is a decision must not depend on the decisions after it.
+            let mut ahead = self.branch.run.fork();
+            if let Some(explorer) = ahead.explorer() {
+                explorer.tape = Tape::default();
+            }
+            before_next_change(ahead, at)?;
+            self.branch.tape().decide(2) == 1
+        };
+        is_late
+            .then(|| before_next_change(self.branch.run.fork(), at))
+            .flatten()
     }
 
     /// The failures that can strike now. Of equal nodes and tasks, only the first gets them.
@@ -338,6 +349,50 @@ impl BusyBranch<'_> {
     }
 }
 
+/// Stands for all that tells one moment for a failure from another.
+fn outline(run: &Simulation) -> u64 {
+    let swarm = run.swarm();
+    let (store, mut tasks) = (&swarm.kernel.store, Vec::new());
+    for task in store
+        .tasks()
+        .filter(|it| it.status.state <= TaskState::Running)
+    {
+        tasks.push((
+            task.id,
+            task.node_id,
+            task.desired_state,
+            swarm.is_healthy(task),
+        ));
+    }
+    let nodes = store.nodes().map(|it| {
+        (
+            it.id,
+            it.status.state as u8,
+            it.spec.availability as u8,
+            swarm.is_up(it.id),
+        )
+    });
+    digest((tasks, digest_all(nodes), swarm.warming_tasks().count()))
+}
+
+/// Returns a value that is cheap to get, and changes whenever the store does or a task has warmed up.
+fn version(run: &Simulation) -> impl Copy + PartialEq + use<> {
+    (
+        run.swarm().kernel.store.version(),
+        run.swarm().warming_tasks().count(),
+    )
+}
+
+/// Returns the moment just before the next change of a run, unless that is too close to `at` to be another one.
+fn before_next_change(mut run: Simulation, at: SimTime) -> Option<SimTime> {
+    let seen = outline(&run);
+    // A task becomes healthy before the store says so.
+    run.run_while(RunLimit::until(at + PATIENCE_NS), |it| {
+        !it.is_settled() && outline(it) == seen
+    });
+    Some(just_before(run.moment().time)).filter(|&it| it > at + GRID_NS && outline(&run) != seen)
+}
+
 impl SwarmOperator for BusyBranch<'_> {
     fn simulation(&self) -> &Simulation {
         &self.branch.run
@@ -361,7 +416,6 @@ impl SwarmOperator for BusyBranch<'_> {
     }
 
     fn wait(&mut self, limit: SimTime, is_done: &dyn Fn(&Simulation) -> bool) -> bool {
-        let version = |run: &Simulation| run.swarm().kernel.store.version();
         loop {
             let before = self.awaits_fault().then(|| version(&self.branch.run));
             let run = &mut self.branch.run;
@@ -370,7 +424,7 @@ impl SwarmOperator for BusyBranch<'_> {
             if is_same(run) {
                 return !halt.is_cut_short();
             }
-            let at = SimTime(run.moment().time.as_nanos().next_multiple_of(GRID_NS));
+            let at = just_after(run.moment().time);
             run.run_while(RunLimit::until(at.min(limit)), |run| !is_done(run));
             if at < limit && !is_done(run) {
                 self.look(at);

@@ -15,13 +15,13 @@ use crate::run::report::document::{
 use crate::run::report::finding::RatedFinding;
 use crate::state::context::Ties;
 use crate::state::message::listed;
-use crate::tools::explore::document::Extent;
+use crate::tools::explore::document::{Extent, rare_item};
+use crate::tools::explore::proof;
 use crate::tools::explore::requirement::Requirement;
 
 impl SequenceFindings {
     /// The report. `file` is the path of the scenario.
     pub fn document(&self, file: &str, extent: Extent) -> Document {
-        let broken = self.ranked();
         let is_story = |it: &RatedFinding| {
             let mut stories = self
                 .requirements
@@ -42,28 +42,11 @@ impl SequenceFindings {
         let others = self
             .verdict
             .other_findings(|it| it.fails || is_story(it), extent.has_details);
-        let stories = broken
+        let items: Vec<ListItem> = problems.chain(self.stories(extent)).collect();
+        let certainties = self
+            .requirements
             .iter()
-            .enumerate()
-            .map(|(place, (_, finding, story))| {
-                if extent.has_details && place < extent.failure_count_max {
-                    ListItem::judged(Rating::Bad, &finding.text).with(details(finding))
-                } else {
-                    ListItem::judged(
-                        Rating::Bad,
-                        format!(
-                            "{} ({})",
-                            finding.text,
-                            story
-                                .kept
-                                .title
-                                .as_deref()
-                                .unwrap_or("without any operation")
-                        ),
-                    )
-                }
-            });
-        let items: Vec<ListItem> = problems.chain(stories).collect();
+            .map(|it| (&it.requirement, it.certainty));
         let list = (!items.is_empty()).then_some(DocumentPart::List(items));
         let title = "sequences of operations";
         let (headline, holds) = self.headline();
@@ -87,10 +70,48 @@ impl SequenceFindings {
                 .into_iter()
                 .chain(others)
                 .chain([DocumentPart::Paragraph(tried)])
+                .chain(
+                    proof::proved_part(&self.verdict, certainties).filter(|_| extent.has_details),
+                )
                 .collect(),
             cases: self.requirements.iter().map(|it| case(it, file)).collect(),
         };
         self.verdict.sign_search(document, holds)
+    }
+
+    /// Lists the broken requirements. A short report has one line for the built-in ones that no random run has broken.
+    fn stories(&self, extent: Extent) -> Vec<ListItem> {
+        let broken = self.ranked();
+        let is_rare = |finding: &SequenceFinding, story: &Counterexample| {
+            story.odds.is_some_and(|it| it.broken == 0)
+                && !matches!(finding.requirement, Requirement::Expected { .. })
+        };
+        // If nothing else was found, they are the result.
+        let folds = extent == Extent::SHORT
+            && !broken
+                .iter()
+                .take(extent.failure_count_max)
+                .all(|it| is_rare(it.1, it.2));
+        let (mut items, mut rare) = (Vec::new(), Vec::new());
+        for (place, (_, finding, story)) in broken.into_iter().enumerate() {
+            if !extent.has_details || place >= extent.failure_count_max {
+                let title = story
+                    .kept
+                    .title
+                    .as_deref()
+                    .unwrap_or("without any operation");
+                items.push(ListItem::judged(
+                    Rating::Bad,
+                    format!("{} ({title})", finding.text),
+                ));
+            } else if folds && is_rare(finding, story) {
+                rare.push(format!("`{}`", finding.text));
+            } else {
+                items.push(ListItem::judged(Rating::Bad, &finding.text).with(details(finding)));
+            }
+        }
+        items.extend(rare_item(&rare));
+        items
     }
 
     /// The last line, and whether it ends with what holds.

@@ -9,15 +9,19 @@ use super::play::{SequencePlayer, SequenceResult};
 use super::plot::Storyteller;
 use super::remedy::RemedyTrial;
 use super::story::Counterexample;
+use super::tree::TreeRun;
 use crate::base::collections::StableSort as _;
 use crate::run::report::certainty::grouped;
 use crate::run::report::json::SCHEMA_VERSION;
-use crate::run::report::verdict::{AssumptionKind, Certainty, Verdict};
+use crate::run::report::verdict::{AssumptionKind, Certainty, CertaintyKind, Verdict};
 use crate::run::scenario::{FaultKind, Operation};
 use crate::state::context::Ties;
 use crate::state::message::check;
 use crate::state::message::finding::after_operations;
 use crate::tools::explore::chains::{self, FindingOrigin};
+use crate::tools::explore::conclusion::leading_findings;
+use crate::tools::explore::document::Extent;
+use crate::tools::explore::proof::{self, ProofGap, SearchEvidence};
 use crate::tools::explore::rating;
 use crate::tools::explore::requirement::{Cost, Requirement};
 
@@ -85,6 +89,8 @@ pub struct SequenceFinding {
     pub text: String,
     /// Whether an operation has put it to the test. If not, it does not count as holding.
     pub is_tested: bool,
+    /// For which choices it holds; none if it is broken.
+    pub certainty: Option<CertaintyKind>,
     /// What breaks it, if anything does.
     pub counterexample: Option<Counterexample>,
     /// What helps, if remedies were tried.
@@ -92,6 +98,9 @@ pub struct SequenceFinding {
     /// The index of the built-in requirement that says the same.
     #[serde(skip)]
     repeats: Option<usize>,
+    /// Whether its counterexample only names its operations, because the report shows no more of it.
+    #[serde(skip)]
+    pub(in crate::tools::explore) is_outline: bool,
 }
 
 impl SequenceFindings {
@@ -145,23 +154,145 @@ impl fmt::Display for Coverage {
 impl SequenceBatch {
     /// The findings from the results of the first runs, without remedies. They do not hold unless these are all.
     pub fn findings(&self, results: &[SequenceResult]) -> SequenceFindings {
-        let (space, tree) = (&self.space, &self.tree);
-        let results = if results.len() < tree.results.len() {
-            &tree.results
+        self.findings_for(results, Extent::FULL)
+    }
+
+    /// Returns the results that count: those of the levels at least, and none after everything is broken.
+    fn counted<'r>(&'r self, results: &'r [SequenceResult]) -> &'r [SequenceResult] {
+        let results = if results.len() < self.tree.results.len() {
+            &self.tree.results
         } else {
             results
         };
+        &results[..self
+            .space
+            .deciding_count(results.iter())
+            .unwrap_or(results.len())]
+    }
+
+    fn has_every_choice(&self, results: &[SequenceResult]) -> bool {
+        !self.tree.is_sample && results.iter().all(|it| it.is_whole)
+    }
+
+    /// Returns the first run that breaks a requirement, and the equally long ones that break it too or were not played.
+    fn shortest_runs(&self, results: &[SequenceResult], requirement: usize) -> Vec<&TreeRun> {
+        let Some(first) = results
+            .iter()
+            .position(|it| it.broken.contains(&requirement))
+        else {
+            return Vec::new();
+        };
+        let (space, runs) = (&self.space, &self.tree.runs);
+        let level =
+            (first + 1..runs.len()).take_while(|&it| runs[it].path.len() == runs[first].path.len());
+        let others = level.filter(|&it| {
+            results
+                .get(it)
+                .is_none_or(|it| it.broken.contains(&requirement))
+        });
+        // A generated node would add an assumption to the verdict.
+        let is_generated =
+            |&it: &usize| space.spare.as_ref() == Some(&space.operations[it].subject);
+        let others = others.filter(|&it| !runs[it].operations().iter().any(is_generated));
+        [first]
+            .into_iter()
+            .chain(others)
+            .map(|it| &runs[it])
+            .collect()
+    }
+
+    /// Replaces the outlines that a report of this extent shows in full. Each can change which others it shows.
+    pub(in crate::tools::explore) fn complete_shown(
+        &self,
+        findings: &mut SequenceFindings,
+        results: &[SequenceResult],
+        extent: Extent,
+    ) {
+        let results = self.counted(results);
+        let mut teller = Storyteller::new(&self.space, self.has_every_choice(results));
+        loop {
+            findings.note_odds();
+            let (all, news) = (&findings.requirements, leading_findings(&findings.verdict));
+            let leading = (0..all.len()).filter(|&index| {
+                news.iter()
+                    .any(|it| all[index].requirement.is_violated_by(it))
+            });
+            let listed = findings
+                .ranked()
+                .into_iter()
+                .take(extent.failure_count_max)
+                .filter(|_| extent.has_details);
+            let Some(index) = listed
+                .map(|it| it.0)
+                .chain(leading)
+                .find(|&it| all[it].is_outline)
+            else {
+                return;
+            };
+            let finding = &mut findings.requirements[index];
+            finding.counterexample = Some(teller.story(&self.shortest_runs(results, index), index));
+            finding.is_outline = false;
+        }
+    }
+
+    /// Gives each requirement its certainty, and the verdict that of all.
+    fn certify(&self, findings: &mut SequenceFindings, results: &[SequenceResult]) {
+        let (coverage, seeds) = (
+            findings.coverage,
+            self.space
+                .likeness
+                .is_none()
+                .then_some(findings.seeds.len()),
+        );
+        let is_whole = self.has_every_choice(results) && coverage.covered == coverage.sequences;
+        let mut all = Vec::new();
+        for (index, finding) in findings.requirements.iter_mut().enumerate() {
+            let evidence = match finding.counterexample {
+                Some(_) => SearchEvidence::Broken,
+                None if findings.is_interrupted || !finding.is_tested => SearchEvidence::Undecided,
+                None => SearchEvidence::holds(&[
+                    (ProofGap::Choices, !is_whole || seeds.is_some()),
+                    (
+                        ProofGap::SplitVotes,
+                        seeds.is_none() && results.iter().any(|it| it.in_election.contains(&index)),
+                    ),
+                ]),
+            };
+            finding.certainty = evidence.certainty();
+            all.push(evidence);
+        }
+        let requirements = findings.requirements.iter().map(|it| &it.requirement);
+        proof::certify(
+            &mut findings.verdict,
+            Certainty::new(is_whole, coverage.runs, seeds),
+            requirements.zip(&all),
+        );
+    }
+
+    /// Returns the findings. Unless everything is to be shown, most counterexamples are only outlines.
+    pub(in crate::tools::explore) fn findings_for(
+        &self,
+        results: &[SequenceResult],
+        extent: Extent,
+    ) -> SequenceFindings {
+        let (space, tree, results) = (&self.space, &self.tree, self.counted(results));
         let deciding_count = space.deciding_count(results.iter());
-        let results = &results[..deciding_count.unwrap_or(results.len())];
-        let coverage = tree.coverage(space, results);
-        let is_whole = !tree.is_sample && results.iter().all(|it| it.is_whole);
-        let mut teller = Storyteller::new(space, is_whole);
+        let (coverage, origins) = (tree.coverage(space, results), self.worst_findings(results));
+        let mut teller = Storyteller::new(space, self.has_every_choice(results));
         let mut requirements = Vec::new();
         for (index, judged) in space.requirements.iter().chain(&space.untested).enumerate() {
-            let first = results
-                .iter()
-                .position(|result| result.broken.contains(&index));
-            let story = first.map(|run| teller.story(&tree.runs[run], index));
+            let runs = self.shortest_runs(results, index);
+            // The verdict quotes the effect of a counterexample where the observer has no finding.
+            let is_outline = extent != Extent::FULL
+                && !runs.is_empty()
+                && origins.iter().any(|it| it.explains(&judged.promise));
+            let story = runs.first().map(|first| {
+                if is_outline {
+                    teller.outline(first, index)
+                } else {
+                    teller.story(&runs, index)
+                }
+            });
             requirements.push(SequenceFinding {
                 requirement: judged.promise.clone(),
                 text: judged.promise.title().to_string(),
@@ -169,6 +300,8 @@ impl SequenceBatch {
                     || index < space.requirements.len() && coverage.covered > 0,
                 counterexample: story,
                 remedy: None,
+                certainty: None,
+                is_outline,
                 repeats: space
                     .requirements
                     .iter()
@@ -200,20 +333,10 @@ impl SequenceBatch {
                 || deciding_count.is_none() && results.len() < tree.runs.len(),
             requirements,
             verdict: space.calm.clone(),
-            origins: self.worst_findings(results),
+            origins,
         };
         self.judge(&mut findings, results);
-        let seeds = space.likeness.is_none().then_some(findings.seeds.len());
-        let certainty = Certainty::new(
-            is_whole && coverage.covered == coverage.sequences,
-            coverage.runs,
-            seeds,
-        );
-        let does_any_hold = findings
-            .requirements
-            .iter()
-            .any(|it| it.counterexample.is_none());
-        findings.verdict.set_certainty(certainty, does_any_hold);
+        self.certify(&mut findings, results);
         if results.iter().any(|it| it.has_bystander) {
             findings
                 .verdict

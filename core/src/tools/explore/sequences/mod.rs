@@ -14,6 +14,7 @@ pub(super) mod changes;
 mod document;
 mod earlier;
 mod findings;
+mod lasting;
 pub(crate) mod operations;
 pub(crate) mod perform;
 mod play;

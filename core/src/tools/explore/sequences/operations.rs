@@ -14,7 +14,13 @@ pub(crate) fn derive(
     swarm: &Swarm,
     scenario: &ParsedScenario,
 ) -> Result<Vec<Operation>, Diagnostics> {
-    derive_for(swarm, scenario, CaseList::Current)
+    // Sessions and strategies get lasting operations only if `only` names them.
+    derive_for(
+        swarm,
+        scenario,
+        CaseList::Current,
+        scenario.operations.has_only(),
+    )
 }
 
 /// The same as some version has listed them.
@@ -22,6 +28,7 @@ pub(super) fn derive_for(
     swarm: &Swarm,
     scenario: &ParsedScenario,
     list: CaseList,
+    has_lasting: bool,
 ) -> Result<Vec<Operation>, Diagnostics> {
     let joins = outsiders(swarm, scenario).map(Operation::join);
     let joins: Vec<Operation> = joins.filter(|it| scenario.operations.allows(it)).collect();
@@ -34,8 +41,11 @@ pub(super) fn derive_for(
         ]);
     }
     all.extend(on_services(swarm, scenario, list));
+    if has_lasting {
+        all.extend(super::lasting::derive(swarm, scenario, &all));
+    }
     let mut all = scenario.operations.select(all, |operation| {
-        if operation.can_follow([], &joins) {
+        if operation.is_lasting() || operation.can_follow([], &joins) {
             check(swarm, scenario, operation)
         } else {
             Ok(())
@@ -105,19 +115,19 @@ pub(crate) fn check(
     let (subject, services) = (operation.subject.as_str(), swarm.kernel.store.services());
     let (what, known): (_, Vec<&str>) = match operation.kind {
         OperationKind::Run => return Ok(()),
-        OperationKind::Maintain | OperationKind::Outage
+        OperationKind::Maintain | OperationKind::Outage | OperationKind::Drain
             if nodes_named(swarm, subject).next().is_some() =>
         {
             return Ok(());
         }
-        OperationKind::Maintain | OperationKind::Outage => (
+        OperationKind::Maintain | OperationKind::Outage | OperationKind::Drain => (
             "node or label of a node that is ready",
             live_nodes(swarm).map(Node::hostname).collect(),
         ),
         OperationKind::Update | OperationKind::Rollback => {
             ("service", services.map(|it| it.name()).collect())
         }
-        OperationKind::Scale => (
+        OperationKind::Scale | OperationKind::Grow => (
             "replicated service",
             services
                 .filter(|it| replicas(it).is_some())
@@ -173,29 +183,33 @@ pub(super) fn other_labels(swarm: &Swarm, scenario: &Scenario, all: &[Operation]
 
 /// The number of sequences of 1 to `depth` operations.
 pub(super) fn sequence_count(all: &[Operation], depth: usize) -> u64 {
-    /// `outside[n]` machines can still join, and each of them then adds `n` operations.
-    fn count(possible: u64, outside: [u64; 3], depth: usize) -> u64 {
+    /// `outside[n]` machines can still join, and each of them then adds `n` operations. One of the `lasting` ones can be done.
+    fn count(possible: u64, outside: [u64; 3], lasting: u64, depth: usize) -> u64 {
         let Some(depth) = depth.checked_sub(1) else {
             return 0;
         };
         let ways = |first: u64, rest: u64| first.saturating_mul(rest.saturating_add(1));
-        let mut sum = ways(possible, count(possible, outside, depth));
+        let mut sum = ways(possible, count(possible, outside, lasting, depth));
+        if lasting > 0 {
+            sum = sum.saturating_add(ways(lasting, count(possible, outside, 0, depth)));
+        }
         for added in (0..outside.len()).filter(|&it| outside[it] > 0) {
             let mut fewer = outside;
             fewer[added] -= 1;
             sum = sum.saturating_add(ways(
                 outside[added],
-                count(possible + added as u64, fewer, depth),
+                count(possible + added as u64, fewer, lasting, depth),
             ));
         }
         sum
     }
 
-    let (mut possible, mut outside) = (all.len(), [0; 3]);
+    let lasting = all.iter().filter(|it| it.is_lasting()).count();
+    let (mut possible, mut outside) = (all.len() - lasting, [0; 3]);
     for join in all.iter().filter(|it| it.kind == OperationKind::Join) {
         let added = all.iter().filter(|it| !it.can_follow([], [join])).count();
         outside[added] += 1;
         possible -= 1 + added;
     }
-    count(possible as u64, outside, depth)
+    count(possible as u64, outside, lasting as u64, depth)
 }

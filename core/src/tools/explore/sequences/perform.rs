@@ -36,6 +36,7 @@ pub(crate) fn perform(
             operator.rest();
             turn.restore(operator, at + lasting_ns);
         }
+        OperationKind::Drain => NodeTurn::of(swarm, &subject).drain(operator),
         OperationKind::Outage => {
             lost.extend(nodes_named(swarm, &subject).map(|it| it.id));
             let node = subject.clone();
@@ -48,11 +49,15 @@ pub(crate) fn perform(
             let back = format!("docker service rollback --detach {name}");
             type_both(operator, update, back);
         }
-        OperationKind::Scale => {
+        OperationKind::Scale | OperationKind::Grow => {
             let service = swarm.kernel.store.service_by_name(&subject);
             let count = service.and_then(|it| replicas(it)).unwrap_or(0);
             let scale = |count| format!("docker service scale --detach {name}={count}");
-            type_both(operator, scale(count.saturating_mul(2)), scale(count));
+            if operation.is_lasting() {
+                operator.type_at(at, scale(count.saturating_add(1)));
+            } else {
+                type_both(operator, scale(count.saturating_mul(2)), scale(count));
+            }
         }
         OperationKind::Join => operator.act_at(at, Action::Join { node: subject }),
         OperationKind::Run => operator.type_at(at, subject),

@@ -12,7 +12,7 @@ use crate::state::facts::StateDigest;
 use crate::state::message::{check, finding, joined};
 use crate::tools::explore::cases::CaseList;
 use crate::tools::explore::draws::DrawCount;
-use crate::tools::explore::rating;
+use crate::tools::explore::{proof, rating};
 
 /// An operation by its index, or else the set-up, with what chance has decided in it.
 pub(super) type SequenceMove = (Option<usize>, DrawScript);
@@ -39,6 +39,16 @@ pub struct SequenceResult {
     /// Whether a worker has lost its manager, and found another.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_bystander: bool,
+    /// The requirements whose time limit was running during an election.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(super) in_election: Vec<usize>,
+}
+
+impl SequenceResult {
+    /// Whether it proves every requirement that it does not break.
+    pub(crate) fn is_proof(&self) -> bool {
+        self.is_whole && self.in_election.iter().all(|it| self.broken.contains(it))
+    }
 }
 
 const fn one() -> usize {
@@ -166,6 +176,7 @@ impl SearchSpace {
                 .run
                 .explorer()
                 .is_some_and(|it| it.pace.has_bystander);
+            proof::note_elections(&mut result.in_election, &branch.run);
             is_whole &= branch.excused.is_empty();
             if let Some(seen) = self.findings(branch).filter(|it| !it.is_empty()) {
                 findings = rating::worst_of(findings.iter().chain(&seen));

@@ -6,18 +6,23 @@ use super::play::SequencePlayer;
 use super::space::SearchSpace;
 use super::story::Counterexample;
 use super::tree::TreeRun;
-use crate::base::collections::FlatMap;
+use crate::base::collections::{FlatMap, FlatSet};
 use crate::base::rng::Stream;
 use crate::run::report::verdict::Odds;
 use crate::state::chance::{Choice, ChoiceList, DrawScript, Likeness, Tape};
 use crate::tools::explore::draws::{choices_of, needed};
 use crate::tools::explore::likeness::counterpart;
+use crate::tools::explore::odds::OddsTally;
 
-/// For a small cluster and for a large one: the runs that give the odds, and those after which a finding that all of
-/// them have had counts as certain.
-const ODDS_RUN_COUNTS: [(usize, usize); 2] = [(100, 30), (20, 4)];
+/// The runs that give the odds: for a small cluster, and for a large one.
+const ODDS_RUN_COUNTS: [usize; 2] = [100, 20];
 /// The same for the draws in which a shorter plot has to fail.
 const RETRY_COUNTS: [u64; 2] = [24, 2];
+/// The same for the draws that look for a likelier plot, and for the plots that are compared.
+const RIVAL_DRAW_COUNTS: [usize; 2] = [200, 8];
+const RIVAL_COUNTS: [usize; 2] = [8, 2];
+/// The random runs by which those plots are compared.
+const RIVAL_RUN_COUNT: usize = 12;
 
 /// What happens in a story.
 #[derive(Clone, Debug, Default)]
@@ -53,10 +58,20 @@ impl Plot {
     }
 
     /// Returns none for the start, and then each operation.
-    fn steps(&self) -> impl Iterator<Item = Option<usize>> {
+    pub(super) fn steps(&self) -> impl Iterator<Item = Option<usize>> {
         [None]
             .into_iter()
             .chain(self.operations.iter().copied().map(Some))
+    }
+
+    /// Returns the plot of a draw of a run, without its choices.
+    fn of(run: &TreeRun, faults: Vec<BranchFault>) -> Self {
+        Self {
+            seed: run.seed,
+            operations: run.operations(),
+            faults,
+            choices: Vec::new(),
+        }
     }
 
     fn key(&self) -> PlotKey {
@@ -98,21 +113,107 @@ impl<'s> Storyteller<'s> {
         }
     }
 
-    /// Tells how a run breaks a requirement.
-    pub(super) fn story(&mut self, run: &TreeRun, requirement: usize) -> Counterexample {
-        let space = self.space;
-        let mut plot = Plot {
-            seed: run.seed,
-            operations: run.operations(),
-            ..Plot::default()
+    /// Tells how the first of some equally long runs breaks a requirement. If that is unlikely, it looks for a likelier way in all.
+    pub(super) fn story(&mut self, runs: &[&TreeRun], requirement: usize) -> Counterexample {
+        let (plot, script) = self.first_breaking(runs[0], requirement);
+        let plot = self.with_choices(runs[0], plot, script, requirement);
+        let first = self.reduced(plot, requirement);
+        let Some(odds) = first.odds.filter(|it| 2 * it.broken < it.runs) else {
+            return first;
         };
-        let mut script = DrawScript::default();
+        let (mut best, mut best_count) = (None, odds.broken * RIVAL_RUN_COUNT / odds.runs);
+        for (run, plot, script) in self.rivals(runs, &first, requirement) {
+            let plot = self.with_choices(run, plot, script, requirement);
+            let count = self
+                .odds(&plot, requirement, RIVAL_RUN_COUNT)
+                .map_or(RIVAL_RUN_COUNT, |it| it.broken);
+            if count > best_count {
+                (best, best_count) = (Some(plot), count);
+            }
+            if best_count == RIVAL_RUN_COUNT {
+                break;
+            }
+        }
+        let rival = best.map(|it| self.reduced(it, requirement));
+        rival
+            .filter(|it| it.odds.is_none_or(|own| own.broken > odds.broken))
+            .unwrap_or(first)
+    }
+
+    /// Names the operations and the failures with which a run breaks a requirement.
+    pub(super) fn outline(&mut self, run: &TreeRun, requirement: usize) -> Counterexample {
+        self.space
+            .outline(&match self.space.search.fault_count_max {
+                0 => Plot::of(run, Vec::new()),
+                _ => self.first_breaking(run, requirement).0,
+            })
+    }
+
+    /// Returns the first draw of a run that breaks a requirement.
+    fn first_breaking(&mut self, run: &TreeRun, requirement: usize) -> (Plot, DrawScript) {
+        let (space, mut faults, mut script) = (self.space, Vec::new(), DrawScript::default());
         if space.has_draws() {
             space.each_draw(&mut self.player, run, &mut |branch| {
-                (script, plot.faults) = (branch.tape().script(), branch.faults.clone());
+                (script, faults) = (branch.tape().script(), branch.faults.clone());
                 !space.broken(branch).contains(&requirement)
             });
         }
+        (Plot::of(run, faults), script)
+    }
+
+    /// Returns draws that break a requirement with other operations or kinds of failures than a counterexample, and no more of them.
+    fn rivals<'r>(
+        &mut self,
+        runs: &[&'r TreeRun],
+        known: &Counterexample,
+        requirement: usize,
+    ) -> Vec<(&'r TreeRun, Plot, DrawScript)> {
+        let (space, size) = (self.space, usize::from(self.space.is_large));
+        let kinds = |faults: &[BranchFault]| -> Vec<_> {
+            faults.iter().map(|it| it.fault.mishap.kind).collect()
+        };
+        let mut seen = FlatSet::from_iter([(runs[0].operations(), kinds(&known.faults))]);
+        let (mut found, mut left) = (Vec::new(), RIVAL_DRAW_COUNTS[size]);
+        for &run in runs {
+            let operations = run.operations();
+            if left == 0 || operations.len() > known.played.len() {
+                break;
+            }
+            let is_done = |seen: &FlatSet<_>| seen.contains(&(operations.clone(), Vec::new()));
+            if is_done(&seen) {
+                continue;
+            }
+            space.each_draw(&mut self.player, run, &mut |branch| {
+                if branch.faults.len() <= known.faults.len()
+                    && space.broken(branch).contains(&requirement)
+                    && seen.insert((operations.clone(), kinds(&branch.faults)))
+                {
+                    found.push((
+                        run,
+                        Plot::of(run, branch.faults.clone()),
+                        branch.tape().script(),
+                    ));
+                }
+                left = if found.len() < RIVAL_COUNTS[size] {
+                    left - 1
+                } else {
+                    0
+                };
+                left > 0 && !is_done(&seen)
+            });
+        }
+        found
+    }
+
+    /// Gives a plot the choices of its draw, unless it breaks a requirement without them.
+    fn with_choices(
+        &mut self,
+        run: &TreeRun,
+        mut plot: Plot,
+        script: DrawScript,
+        requirement: usize,
+    ) -> Plot {
+        let space = self.space;
         if space.likeness.is_some() && !self.breaks(&plot, requirement) {
             let scripts = run.path.iter().map(|it| it.1.clone()).chain([script]);
             let tapes = scripts.map(|it| Tape::new(it, None));
@@ -122,6 +223,12 @@ impl<'s> Storyteller<'s> {
                     .run,
             );
         }
+        plot
+    }
+
+    /// Drops all that a plot does not need to break a requirement, and tells the rest.
+    fn reduced(&mut self, mut plot: Plot, requirement: usize) -> Counterexample {
+        let space = self.space;
         loop {
             let shorter = plot.shorter().find_map(|it| self.failing(it, requirement));
             let Some(shorter) = shorter else { break };
@@ -137,10 +244,13 @@ impl<'s> Storyteller<'s> {
             )
         });
         let start = self.start(&plot);
-        let branches = self.branches(start.clone(), &plot);
-        let models: Vec<&SequenceBranch> = [&start].into_iter().chain(&branches).collect();
+        let branches = self.branches(start, &plot);
         Counterexample {
-            odds: self.odds(&plot, &models, requirement),
+            odds: self.odds(
+                &plot,
+                requirement,
+                ODDS_RUN_COUNTS[usize::from(space.is_large)],
+            ),
             ..space.story(&plot, &branches, requirement)
         }
     }
@@ -234,7 +344,7 @@ impl<'s> Storyteller<'s> {
         &self,
         mut branch: SequenceBranch,
         plot: &Plot,
-        models: &[&SequenceBranch],
+        models: &[SequenceBranch],
         likeness: &Likeness,
     ) -> Vec<usize> {
         let (space, mut faults) = (self.space, plot.faults.clone());
@@ -262,24 +372,20 @@ impl<'s> Storyteller<'s> {
     }
 
     /// How often a plot breaks a requirement if seeds make its choices. None if it always does, or they are fixed.
-    fn odds(
-        &mut self,
-        plot: &Plot,
-        models: &[&SequenceBranch],
-        requirement: usize,
-    ) -> Option<Odds> {
+    fn odds(&mut self, plot: &Plot, requirement: usize, run_count: usize) -> Option<Odds> {
         let likeness = self.space.likeness.as_ref()?;
         let space = self.space;
-        let (runs, certain_count) = ODDS_RUN_COUNTS[usize::from(space.is_large)];
+        let mut tally = OddsTally::new(run_count, space.is_large, !plot.choices.is_empty());
         let key = plot.key();
         let mut known = self.broken.remove(&key).unwrap_or_default();
-        let mut broken = 0;
-        for run in 0..runs {
-            if run == certain_count && broken == run && plot.choices.is_empty() {
-                broken = runs;
-                break;
-            }
+        let mut models = Vec::new();
+        while tally.is_open() {
+            let run = tally.seen.runs;
             if known.len() == run {
+                if models.is_empty() {
+                    models.push(self.start(plot));
+                    models.extend(self.branches(models[0].clone(), plot));
+                }
                 let seed = plot.seed.wrapping_add(run as u64);
                 let start =
                     || space.start_edited(seed, |it| it.set_tie_rule(it.tie_rule_for_odds()));
@@ -288,11 +394,11 @@ impl<'s> Storyteller<'s> {
                     .entry((seed, true))
                     .or_insert_with(start)
                     .clone();
-                known.push(self.broken_from(start, plot, models, likeness));
+                known.push(self.broken_from(start, plot, &models, likeness));
             }
-            broken += usize::from(known[run].contains(&requirement));
+            tally.add(known[run].contains(&requirement));
         }
         self.broken.insert(key, known);
-        (broken < runs || !plot.choices.is_empty()).then_some(Odds { broken, runs })
+        (!tally.is_unanimous() || !plot.choices.is_empty()).then_some(tally.seen)
     }
 }

@@ -274,7 +274,7 @@ impl SequenceBatch {
                 return TrialResult::Fails;
             }
             let is_whole = !tree.is_sample
-                && results.iter().all(|it| it.is_whole)
+                && results.iter().all(SequenceResult::is_proof)
                 && coverage.covered == coverage.sequences;
             let seeds = new.likeness.is_none().then_some(findings.seeds.len());
             TrialResult::Holds((coverage, Certainty::new(is_whole, coverage.runs, seeds)))

@@ -18,8 +18,12 @@ use crate::state::chance::{Explorer, Likeness, Tape};
 use crate::state::context::Ties;
 use crate::state::model::Availability;
 use crate::tools::explore::cases::CaseList;
-use crate::tools::explore::requirement::{Judged, Requirement, expectations, requirements};
+use crate::tools::explore::moments::MomentLimits;
+use crate::tools::explore::requirement::{
+    Judged, Requirement, expectations, requirements, updates_finish,
+};
 use crate::tools::explore::undisturbed::Undisturbed;
+use crate::tools::explore::unrelated::Unrelated;
 use crate::tools::explore::{as_written, check, draws, likeness, listing, rating};
 use crate::tools::rehearse::{FailureDomain, PATIENCE_NS, Patience, is_zone_key, open_entrances};
 
@@ -56,6 +60,7 @@ pub(super) struct SearchSpace {
     pub(super) is_traced: bool,
     /// The labels whose nodes can fail together.
     pub(super) zones: Vec<String>,
+    pub(super) unrelated: Unrelated,
     pub(super) list: CaseList,
     pub(super) operations: Vec<Operation>,
     pub(super) requirements: Vec<Judged>,
@@ -89,9 +94,9 @@ impl SearchSpace {
             scenario.ties = Ties::Seeded;
         }
         let options = &search.budget.into();
-        let run = Undisturbed::play(&scenario, options, (0, false), &[])?;
+        let run = Undisturbed::play(&scenario, options, MomentLimits::default(), &[])?;
         let mut all = requirements(&scenario, &run, None, options, search.only_expected)?;
-        // Operations start updates of their own. One that does not end leaves a task pending.
+        // Operations start updates of their own, so `require_updates` replaces these.
         all.retain(|it| !matches!(it.promise, Requirement::Updated { .. }));
         all.retain(|it| it.expectation.is_some() || list == CaseList::Current);
         let mut calm = run.outcome.verdict.without_failures();
@@ -129,6 +134,7 @@ impl SearchSpace {
             counts_waiting: false,
             is_traced: false,
             zones: Vec::new(),
+            unrelated: Unrelated::default(),
             scenario,
             spare,
             operations: Vec::new(),
@@ -156,28 +162,60 @@ impl SearchSpace {
         // Only what the user expects says which operations make sense.
         let own =
             (space.scenario).edited(|it| it.expectations.clone_from(&space.given.expectations));
-        space.operations = operations::derive_for(start.run.swarm(), &own, list)?;
+        space.operations =
+            operations::derive_for(start.run.swarm(), &own, list, list == CaseList::Current)?;
         space.try_commands(&start);
         space.look_at(&start, explores);
-        if space.scenario.operations.allows(&Operation::outage("")) {
-            let labels =
-                operations::other_labels(start.run.swarm(), &space.scenario, &space.operations);
-            space.calm.assume(AssumptionKind::Zone, labels);
+        if list == CaseList::Current {
+            space.require_updates(&start);
         }
-        if !has_clients && !search.only_expected {
-            let (open, _) = open_entrances(start.run.swarm(), true);
-            let names = open
-                .into_iter()
-                .filter(|it| !it.is_plain())
-                .map(|it| it.name);
-            space.calm.assume(AssumptionKind::Entrances, names);
-        }
+        space.note_assumptions(&start, has_clients);
         let calm = space.calm_findings.as_deref().unwrap_or_default();
         let findings = rating::rated(calm, &[], &[]).into_iter();
         space
             .calm
             .find("sequences", findings.chain(space.unmet.clone()));
         Ok(space)
+    }
+
+    /// Names the labels that are not taken for zones, and the routes that have no client.
+    fn note_assumptions(&mut self, start: &SequenceBranch, has_clients: bool) {
+        if self.scenario.operations.allows(&Operation::outage("")) {
+            let labels =
+                operations::other_labels(start.run.swarm(), &self.scenario, &self.operations);
+            self.calm.assume(AssumptionKind::Zone, labels);
+        }
+        if !has_clients && !self.search.only_expected {
+            let (open, _) = open_entrances(start.run.swarm(), true);
+            let names = open
+                .into_iter()
+                .filter(|it| !it.is_plain())
+                .map(|it| it.name);
+            self.calm.assume(AssumptionKind::Entrances, names);
+        }
+    }
+
+    /// Requires the updates of each running service to finish, if a step or an operation can start one. These requirements come
+    /// last, so that the others keep the indexes that stored runs have.
+    fn require_updates(&mut self, start: &SequenceBranch) {
+        let store = &start.run.swarm().kernel.store;
+        let is_updated = |name: &str| {
+            store
+                .service_by_name(name)
+                .is_some_and(|it| it.update_status.is_some())
+                || self.operations.iter().any(|it| match it.kind {
+                    OperationKind::Update | OperationKind::Rollback => it.subject == name,
+                    kind => kind == OperationKind::Run,
+                })
+        };
+        let all = self.requirements.iter().filter_map(|it| match &it.promise {
+            Requirement::Recovers { service } if is_updated(service) => {
+                Some(updates_finish(service))
+            }
+            _ => None,
+        });
+        let holding: Vec<Judged> = all.filter(|it| it.cost(0, &start.run).is_none()).collect();
+        self.requirements.extend(holding);
     }
 
     /// What holds as written, but not beyond its own period, is about the set-up.
@@ -225,13 +263,26 @@ impl SearchSpace {
         let scaled = self.operations.iter().filter(|it| {
             let service = swarm.kernel.store.service_by_name(&it.subject);
             let count = service.and_then(|it| operations::replicas(it)).unwrap_or(0);
+            let may_grow = it.kind == OperationKind::Scale
+                && self.search.depth > 1
+                && self.operations.contains(&Operation::grow(&it.subject));
+            let count = count.saturating_add(may_grow.into());
             it.kind == OperationKind::Scale
                 && count > 1
                 && (step_count > 2 || is_seen && count >= NUMBERED_REPLICA_COUNT)
         });
         let scaled: FlatSet<String> = scaled.map(|it| it.subject.clone()).collect();
-        self.likeness =
-            explores.then(|| likeness::of(&self.played, scaled, self.search.lasting_ns));
+        if self.search.only_expected && self.list == CaseList::Current {
+            self.unrelated = Unrelated::of(swarm, &self.requirements);
+        }
+        self.likeness = explores.then(|| {
+            likeness::of(
+                &self.played,
+                scaled,
+                self.search.lasting_ns,
+                &self.unrelated,
+            )
+        });
         if explores && !self.search.only_expected {
             self.require_best_start(start);
             self.set_expectations();
@@ -357,7 +408,7 @@ impl SearchSpace {
             .iter()
             .enumerate()
             .filter(|(index, judged)| {
-                match &judged.expectation {
+                match &self.as_asked(judged, branch).expectation {
                     // A run that was stopped has not shown that anything holds.
                     _ if run.is_over_budget() => true,
                     _ if excused.contains(index) || self.is_waived(judged, branch) => false,
@@ -375,7 +426,9 @@ impl SearchSpace {
             return false;
         };
         let mut done = branch.done.iter().map(|&it| &self.operations[it]);
-        done.any(|it| it.kind == OperationKind::Scale && it.subject == *service)
+        done.any(|it| {
+            matches!(it.kind, OperationKind::Scale | OperationKind::Grow) && it.subject == *service
+        })
     }
 
     /// A sequence in words: `maintain w1, outage w2`.
@@ -388,6 +441,9 @@ impl SearchSpace {
 
     /// Whether an operation can follow a sequence.
     pub(super) fn may_follow(&self, path: &[usize], operation: usize) -> bool {
+        if self.operations[operation].is_lasting() {
+            return self.lasting_operation(path).is_none();
+        }
         let done = path.iter().map(|&it| &self.operations[it]);
         let first_join = self
             .operations

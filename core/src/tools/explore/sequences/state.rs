@@ -53,6 +53,13 @@ impl SearchSpace {
             .iter()
             .filter(|&&it| self.operations[it].kind == OperationKind::Join);
         joins.for_each(|it| facts.of_swarm("joined", it));
+        if let Some(lasting) = self.lasting_operation(&branch.done) {
+            // A drained node tells that itself, so that it can stand for an equal one.
+            facts.of_swarm(
+                "lasting",
+                (!lasting.is_on_nodes()).then_some(&lasting.subject),
+            );
+        }
         for (index, judged) in self.requirements.iter().enumerate() {
             if self.is_waived(judged, branch) {
                 facts.of_swarm("waived", index);
@@ -101,8 +108,8 @@ impl SearchSpace {
         }
         if self
             .operations
-            .last()
-            .is_some_and(|it| it.kind == OperationKind::Run)
+            .iter()
+            .any(|it| it.kind == OperationKind::Run)
         {
             let previous = service.previous_spec.as_ref();
             let differs = previous.map(|it| (it.task != *spec, it.mode != service.spec.mode));

@@ -12,12 +12,13 @@ use crate::base::time::{SimTime, briefly, format_duration};
 use crate::run::report::cause::CauseChain;
 use crate::run::report::verdict::Odds;
 use crate::run::scenario::Scenario;
-use crate::run::scenario::{Operation, ParsedScenario, Step, When};
+use crate::run::scenario::{Expectation, Operation, OperationKind, ParsedScenario, Step, When};
 use crate::run::simulation::{Halt, RunLimit, RunOptions, Simulation};
 use crate::state::message::Message;
+use crate::state::model::UpdateState;
 use crate::swarm::Swarm;
 use crate::tools::explore::fault::Mishap;
-use crate::tools::explore::requirement::{Cost, Judged};
+use crate::tools::explore::requirement::{Cost, Judged, Requirement, update_ends};
 use crate::tools::rehearse::next_second;
 
 /// A story shows this many services besides those that the requirement names.
@@ -244,7 +245,45 @@ impl fmt::Display for Counterexample {
     }
 }
 
+/// Returns the expectation with which `swarmlab run` judges a requirement after some operations.
+fn kept_expectation(judged: &Judged, operations: &[&Operation]) -> Option<Expectation> {
+    let Requirement::Updated { service } = &judged.promise else {
+        return judged.expectation.clone();
+    };
+    let state = match operations.iter().rfind(|it| it.subject == *service) {
+        Some(last) if last.kind == OperationKind::Rollback => UpdateState::RollbackCompleted,
+        _ => UpdateState::Completed,
+    };
+    update_ends(service, state).expectation
+}
+
 impl SearchSpace {
+    /// Returns a counterexample that only names the operations and the failures of a plot, which takes no run.
+    pub(super) fn outline(&self, plot: &Plot) -> Counterexample {
+        let steps = plot.steps().map(|index| StoryStep {
+            operation: index.map(|it| self.operations[it].masked(&self.scenario.mask)),
+            faults: Vec::new(),
+            placement: BTreeMap::new(),
+        });
+        let steps: Vec<StoryStep> = steps.collect();
+        let mut words = Vec::new();
+        for (index, step) in steps.iter().enumerate() {
+            words.extend(step.operation.iter().map(ToString::to_string));
+            let faults = plot.faults.iter().filter(|it| it.step == index);
+            words.extend(faults.map(|it| {
+                let when = if it.moment.is_some() {
+                    "and during it "
+                } else {
+                    ""
+                };
+                format!("{when}{}", it.fault.mishap)
+            }));
+        }
+        let named = ParsedScenario::default()
+            .edited(|it| it.title = (!words.is_empty()).then(|| words.join(", ")));
+        Counterexample::new(steps, &[], String::new(), named)
+    }
+
     /// Tells how a plot breaks a requirement. `branches` are its cluster after the start and after each operation.
     pub(super) fn story(
         &self,
@@ -254,7 +293,8 @@ impl SearchSpace {
     ) -> Counterexample {
         let (seed, path) = (plot.seed, &plot.operations);
         let operations: Vec<&Operation> = path.iter().map(|&it| &self.operations[it]).collect();
-        let (judged, branch) = (&self.requirements[requirement], &branches[path.len()]);
+        let branch = &branches[path.len()];
+        let judged = &*self.as_asked(&self.requirements[requirement], branch);
         let firsts = branches
             .iter()
             .filter_map(|it| branch.steps.get(it.steps.len()));
@@ -293,7 +333,7 @@ impl SearchSpace {
             it.variants.clear();
             it.description = Some(format!("What this breaks: {broken}"));
             (it.seed, it.until) = (seed, Some(until));
-            it.expectations = judged.expectation.iter().cloned().collect();
+            it.expectations = kept_expectation(judged, &operations).into_iter().collect();
         });
         let is_refused = |at| branch.run.failed_lines().iter().any(|it| it.at_ns == at);
         scenario.steps.extend(branch.steps.iter().map(|step| Step {

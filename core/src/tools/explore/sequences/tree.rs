@@ -103,6 +103,13 @@ impl TreeRun {
         }
     }
 
+    /// Whether one of its operations has no visible bearing on a requirement.
+    fn is_unrelated(&self, space: &SearchSpace) -> bool {
+        self.operations()
+            .iter()
+            .any(|&it| space.unrelated.has_operation(&space.operations[it]))
+    }
+
     /// The indexes of its operations.
     pub(super) fn operations(&self) -> Vec<usize> {
         self.path
@@ -267,6 +274,8 @@ impl SequenceTree {
         }
         let operations = (0..space.operations.len()).filter(|&it| space.may_follow(&[], it));
         let operations = operations.filter(|&it| self.states[0].operations[it].0 as usize == it);
+        let operations =
+            operations.filter(|&it| !space.unrelated.has_operation(&space.operations[it]));
         let mut broken = self.broken.clone();
         operations.into_iter().any(|operation| {
             let run = TreeRun {
@@ -329,16 +338,31 @@ impl SequenceTree {
             .min(share);
         lots.shuffle(&mut others);
         others.retain(|_| !self.is_brief);
-        let most = before + first_count.max(size / (4 * least));
+        // Sequences with an unrelated operation get one draw each, so they leave room for more states.
+        let count_unrelated = |tree: &Self| {
+            tree.runs[before..]
+                .iter()
+                .filter(|it| it.is_unrelated(space))
+                .count()
+        };
+        let unrelated_count = count_unrelated(self);
+        let most = before
+            + first_count.max(unrelated_count + size.saturating_sub(unrelated_count) / (4 * least));
         _ = others.iter().all(|&state| self.expand(space, state, most));
-        let draws = (size / (self.runs.len() - before).max(1)).max(1);
+        let unrelated_count = count_unrelated(self);
+        let related_count = self.runs.len() - before - unrelated_count;
+        let draws = (size.saturating_sub(unrelated_count) / related_count.max(1)).max(1);
         let limits = DrawLimits::sample(match least {
             _ if std::mem::take(&mut self.is_brief) => BRIEF_DRAW_COUNT,
             1 => draws.min(DRAW_COUNT_MAX),
             _ => draws,
         });
         for run in self.runs[before..].iter_mut().filter(|_| space.has_draws()) {
-            run.limits = limits;
+            run.limits = if related_count > 0 && run.is_unrelated(space) {
+                DrawLimits::ONE
+            } else {
+                limits
+            };
         }
     }
 
@@ -397,6 +421,12 @@ impl SequenceTree {
             let run = match known {
                 _ if !space.may_follow(&done, operation) => None,
                 Some(run) => Some(run),
+                None if self.is_sample
+                    && !is_first
+                    && space.unrelated.has_operation(&space.operations[operation]) =>
+                {
+                    None
+                }
                 None if self.runs.len() >= most => return false,
                 None => {
                     self.runs.push(TreeRun {

@@ -12,6 +12,7 @@ use crate::run::report::verdict::{Odds, Verdict};
 use crate::run::scenario::ParsedScenario;
 use crate::state::message::Message;
 use crate::tools::explore::batch::{Batch as _, BatchInput};
+use crate::tools::explore::conclusion::conclude_in_full;
 
 /// A search in progress.
 #[derive(Debug)]
@@ -114,7 +115,9 @@ impl StorySearch {
 
     /// The findings of the runs so far.
     pub fn finish(&mut self) -> StoriesView {
-        let findings = self.findings.insert(self.batch.findings(&self.results));
+        let findings = self
+            .findings
+            .insert(conclude_in_full(&self.batch, &self.results, None));
         let stories = findings.ranked().into_iter();
         let stories = stories.map(|(index, finding, story)| StoryView {
             index,

@@ -1,0 +1,149 @@
+//! Spends the runs of a check. All cases draw on them together if that gives a proof. Otherwise they are served in the order of
+//! [`QUEUE`]. The result depends on the scenario and the search alone, so all shards and threads agree on it.
+
+use std::sync::Arc;
+
+use super::check::{Case, CaseResult, Check, CheckPlayer};
+use super::draws::DrawLimits;
+use super::fault::{Kind, Target};
+use crate::base::collections::BTreeMap;
+use crate::base::time::SimTime;
+
+/// The draws of a case in a sample, unless it has more placements or `--runs` is raised for more.
+const SAMPLE_COUNT: usize = 8;
+/// The attempt at a proof takes one thread, and each shard repeats it. So it ends after this many runs.
+const POOLED_RUN_COUNT_MAX: usize = 20_000;
+/// Below this many runs per case and world, a complete search is unlikely.
+const POOLED_SHARE_MIN: usize = 4;
+
+/// How much other draws of a case can tell.
+#[derive(Clone, Copy, Debug)]
+enum CaseRank {
+    /// A zone or a node of the idle cluster is lost, which shows most cheaply what a placement is worth.
+    Loss,
+    Related,
+    /// Its failures have no visible bearing on a requirement.
+    Unrelated,
+}
+
+/// After one draw of every case, the cases up to each rank get so many draws in each world.
+const QUEUE: [(CaseRank, usize); 4] = [
+    (CaseRank::Loss, 1),
+    (CaseRank::Related, 1),
+    (CaseRank::Related, SAMPLE_COUNT),
+    (CaseRank::Unrelated, usize::MAX),
+];
+
+/// The runs that the cases of a check get.
+#[derive(Clone, Debug, Default)]
+pub(super) struct CaseShares {
+    /// The draws of a case beyond its first, by rank.
+    further: [usize; 3],
+    /// The last moment of a single failure.
+    idle_at: Option<SimTime>,
+    /// The most draws of a case while the runs are pooled.
+    pooled: Option<usize>,
+    /// The results of all cases, if the pooled runs were enough for every choice.
+    pub(super) results: Arc<BTreeMap<Case, CaseResult>>,
+}
+
+impl Check {
+    fn rank(&self, case: &Case) -> CaseRank {
+        let is_loss = |kind: Kind| kind == Kind::Power || kind.target() == Target::Zone;
+        match &case.faults[..] {
+            all if all.iter().all(|it| self.unrelated.has_failure(&it.mishap)) => {
+                CaseRank::Unrelated
+            }
+            [one] if Some(one.at_ns) == self.shares.idle_at && is_loss(one.mishap.kind) => {
+                CaseRank::Loss
+            }
+            _ => CaseRank::Related,
+        }
+    }
+
+    /// Returns how many draws a case gets.
+    pub(super) fn limits(&self, case: &Case) -> DrawLimits {
+        let Some(draws) = &self.draws else {
+            return DrawLimits::ONE;
+        };
+        if case.faults.is_empty() {
+            return DrawLimits::sample(draws.worlds.len());
+        }
+        let most = 1 + self.shares.further[self.rank(case) as usize];
+        DrawLimits {
+            most: self.shares.pooled.unwrap_or(most),
+            sample: most.min(
+                SAMPLE_COUNT
+                    .max(most / SAMPLE_COUNT)
+                    .max(draws.worlds.len()),
+            ),
+        }
+    }
+
+    /// Serves the queue until no run is left.
+    pub(super) fn share_runs(&mut self) {
+        let Some(world_count) = self.draws.as_ref().map(|it| it.worlds.len()) else {
+            return;
+        };
+        let singles = self.cases.iter().filter(|it| it.faults.len() == 1);
+        self.shares.idle_at = singles.map(|it| it.faults[0].at_ns).max();
+        let mut counts = [0; 3];
+        for case in self.cases.iter().filter(|it| !it.faults.is_empty()) {
+            counts[self.rank(case) as usize] += 1;
+        }
+        let mut left = self
+            .given
+            .1
+            .run_count_max
+            .saturating_sub(world_count + counts.iter().sum::<usize>());
+        let further = &mut self.shares.further;
+        for (rank, factor) in QUEUE {
+            let wanted = world_count.saturating_mul(factor).saturating_sub(1);
+            let waiting: Vec<usize> = (0..=rank as usize)
+                .filter(|&it| further[it] < wanted)
+                .collect();
+            let case_count: usize = waiting.iter().map(|&it| counts[it]).sum();
+            let missing = wanted - further[rank as usize];
+            // A rank without cases gets no more than a single case could.
+            let granted = missing.min(left / case_count.max(1));
+            for index in waiting {
+                further[index] += granted;
+            }
+            left -= granted * case_count;
+            if granted < missing {
+                break;
+            }
+        }
+    }
+
+    /// Lets each case take the runs that it needs, and keeps the results if that covers all choices of all cases.
+    pub(super) fn pool_runs(&mut self) {
+        let allowed = self.given.1.run_count_max.min(POOLED_RUN_COUNT_MAX);
+        let Some(world_count) = self
+            .draws
+            .as_ref()
+            .filter(|it| !it.is_large)
+            .map(|it| it.worlds.len())
+        else {
+            return;
+        };
+        let least = world_count.saturating_mul(self.cases.len());
+        if !self.may_be_whole() || allowed / POOLED_SHARE_MIN < least {
+            return;
+        }
+        let (mut player, mut results) = (CheckPlayer::default(), BTreeMap::new());
+        let mut spare = allowed - least;
+        for number in self.play_order() {
+            let (case, most) = (&self.cases[number], world_count + spare);
+            self.shares.pooled = Some(most);
+            let result = player.observe(self, case);
+            let Some(draws) = result.draws.as_ref().filter(|it| it.is_whole) else {
+                self.shares.pooled = None;
+                return;
+            };
+            spare = most.saturating_sub(draws.count);
+            results.insert(case.clone(), result);
+        }
+        (self.shares.pooled, self.shares.results) = (Some(allowed), Arc::new(results));
+    }
+}

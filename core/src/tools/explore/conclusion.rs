@@ -1,0 +1,253 @@
+//! The one way from the results of either search to its report, for the program, the page, Rust and Python.
+
+use std::convert::Infallible;
+
+use serde::Serialize;
+
+use super::check::{CaseResult, Check};
+use super::check_batch::CaseBatch;
+use super::document::{Extent, document};
+use super::findings::Findings;
+use super::sequences::{GoOn, RemedyTrial, SequenceBatch, SequenceFindings, SequenceResult};
+use crate::run::report::document::Document;
+use crate::run::report::finding::RatedFinding;
+use crate::run::report::verdict::Verdict;
+use crate::run::scenario::ParsedScenario;
+
+/// What a caller wants of a report, and what it adds to it.
+pub trait ReportRequest {
+    /// Why [`Self::review`] can fail.
+    type Error;
+
+    /// Returns how much is going to be shown. Findings beyond that get no odds, no reduction and no scenario.
+    fn extent(&self) -> Extent {
+        Extent::FULL
+    }
+
+    /// Whether remedies are tested.
+    fn tries_remedies(&self) -> bool;
+
+    /// Is called before each run for a remedy, as a [`GoOn`] is.
+    fn goes_on(&self, done: usize, known: usize) -> bool;
+
+    /// Adds to the verdict what decides which findings come first, such as the review of stack files and a gate.
+    fn review(&self, _verdict: &mut Verdict) -> Result<(), Self::Error> {
+        Ok(())
+    }
+
+    /// Tests remedies for the findings that [`Self::review`] has added.
+    fn test_deployment(&self, _verdict: &mut Verdict) {}
+
+    /// Calls `remedy` for each index below `count`. A caller with threads can do that in parallel.
+    fn each_remedy(&self, count: usize, remedy: RemedyJob<'_>) -> Vec<Option<RemedyTrial>> {
+        (0..count)
+            .map(|index| remedy(index, &|done, known| self.goes_on(done, known)))
+            .collect()
+    }
+}
+
+/// Tests remedies for the requirement with an index.
+pub type RemedyJob<'j> = &'j (dyn Fn(usize, GoOn<'_>) -> Option<RemedyTrial> + Sync);
+
+/// The findings of either search.
+pub trait SearchReport: Serialize {
+    /// Returns whether the search passes, and what that rests on.
+    fn verdict(&self) -> &Verdict;
+
+    /// Returns the report. `file` is the path of the scenario.
+    fn to_document(&self, file: &str, extent: Extent) -> Document;
+
+    /// Returns each broken requirement in words, with a scenario that breaks it.
+    fn counterexamples(&self) -> Vec<(String, ParsedScenario)>;
+}
+
+/// A search whose runs have been played. [`conclude`] calls these steps in their order.
+pub trait PlayedSearch {
+    /// The result of one run.
+    type Run;
+    /// The result of all.
+    type Findings: SearchReport;
+
+    #[doc(hidden)]
+    fn evaluate(&self, results: &[Self::Run], extent: Extent) -> Self::Findings;
+    #[doc(hidden)]
+    fn verdict_of(findings: &mut Self::Findings) -> &mut Verdict;
+    #[doc(hidden)]
+    fn add_details(
+        &self,
+        findings: &mut Self::Findings,
+        results: &[Self::Run],
+        request: &impl ReportRequest,
+    );
+}
+
+/// Returns the findings of a search with their counterexamples, odds, causes and remedies.
+pub fn conclude<S: PlayedSearch, R: ReportRequest>(
+    search: &S,
+    results: &[S::Run],
+    request: &R,
+) -> Result<S::Findings, R::Error> {
+    let mut findings = search.evaluate(results, request.extent());
+    request.review(S::verdict_of(&mut findings))?;
+    search.add_details(&mut findings, results, request);
+    if request.tries_remedies() {
+        request.test_deployment(S::verdict_of(&mut findings));
+    }
+    Ok(findings)
+}
+
+/// Calls [`conclude`] for a library, which keeps everything. Remedies are tested if `remedies` is given, until it returns false.
+pub fn conclude_in_full<S: PlayedSearch>(
+    search: &S,
+    results: &[S::Run],
+    remedies: Option<GoOn<'_>>,
+) -> S::Findings {
+    let Ok(findings) = conclude(search, results, &FullRequest(remedies));
+    findings
+}
+
+struct FullRequest<'f>(Option<GoOn<'f>>);
+
+impl ReportRequest for FullRequest<'_> {
+    type Error = Infallible;
+
+    fn tries_remedies(&self) -> bool {
+        self.0.is_some()
+    }
+
+    fn goes_on(&self, done: usize, known: usize) -> bool {
+        self.0.is_some_and(|go_on| go_on(done, known))
+    }
+}
+
+/// Returns the findings that a report about stack files shows in full, whatever its extent.
+pub(super) fn leading_findings(verdict: &Verdict) -> Vec<&RatedFinding> {
+    if verdict.is_reviewed() {
+        verdict.worst_news()
+    } else {
+        Vec::new()
+    }
+}
+
+fn shows_causes(verdict: &Verdict, extent: Extent) -> bool {
+    extent.has_details || verdict.is_reviewed()
+}
+
+impl PlayedSearch for Check {
+    type Run = Option<CaseResult>;
+    type Findings = Findings;
+
+    fn evaluate(&self, results: &[Self::Run], _: Extent) -> Findings {
+        self.clone().findings_without_odds(results.to_vec())
+    }
+
+    fn verdict_of(findings: &mut Findings) -> &mut Verdict {
+        &mut findings.verdict
+    }
+
+    fn add_details(&self, findings: &mut Findings, _: &[Self::Run], request: &impl ReportRequest) {
+        findings.measure_odds(request.extent());
+        if shows_causes(&findings.verdict, request.extent()) {
+            findings.explain();
+        }
+        if request.tries_remedies() {
+            findings.try_remedies(&|done, known| request.goes_on(done, known));
+        }
+    }
+}
+
+impl PlayedSearch for CaseBatch {
+    type Run = CaseResult;
+    type Findings = Findings;
+
+    fn evaluate(&self, results: &[CaseResult], _: Extent) -> Findings {
+        self.check()
+            .clone()
+            .findings_without_odds(self.by_case(results.to_vec()))
+    }
+
+    fn verdict_of(findings: &mut Findings) -> &mut Verdict {
+        &mut findings.verdict
+    }
+
+    fn add_details(&self, findings: &mut Findings, _: &[CaseResult], request: &impl ReportRequest) {
+        self.check().add_details(findings, &[], request);
+    }
+}
+
+impl PlayedSearch for SequenceBatch {
+    type Run = SequenceResult;
+    type Findings = SequenceFindings;
+
+    fn evaluate(&self, results: &[SequenceResult], extent: Extent) -> SequenceFindings {
+        self.findings_for(results, extent)
+    }
+
+    fn verdict_of(findings: &mut SequenceFindings) -> &mut Verdict {
+        &mut findings.verdict
+    }
+
+    fn add_details(
+        &self,
+        findings: &mut SequenceFindings,
+        results: &[SequenceResult],
+        request: &impl ReportRequest,
+    ) {
+        self.complete_shown(findings, results, request.extent());
+        if shows_causes(&findings.verdict, request.extent()) {
+            self.explain(findings);
+        }
+        if request.tries_remedies() {
+            let remedies = request.each_remedy(findings.requirements.len(), &|index, go_on| {
+                if findings.requirements[index].is_outline {
+                    None
+                } else {
+                    self.remedy(findings, index, go_on)
+                }
+            });
+            findings.set_remedies(remedies);
+        }
+    }
+}
+
+impl SearchReport for Findings {
+    fn verdict(&self) -> &Verdict {
+        &self.verdict
+    }
+
+    fn to_document(&self, file: &str, extent: Extent) -> Document {
+        document(self, file, extent)
+    }
+
+    fn counterexamples(&self) -> Vec<(String, ParsedScenario)> {
+        let all = self.promises.iter().enumerate();
+        all.filter_map(|(index, it)| {
+            Some((
+                it.promise.to_string(),
+                self.kept(index, self.reported_way(index))?,
+            ))
+        })
+        .collect()
+    }
+}
+
+impl SearchReport for SequenceFindings {
+    fn verdict(&self) -> &Verdict {
+        &self.verdict
+    }
+
+    fn to_document(&self, file: &str, extent: Extent) -> Document {
+        self.document(file, extent)
+    }
+
+    fn counterexamples(&self) -> Vec<(String, ParsedScenario)> {
+        let all = self.requirements.iter().filter(|it| !it.is_outline);
+        all.filter_map(|it| {
+            Some((
+                it.requirement.to_string(),
+                it.counterexample.as_ref()?.kept.clone(),
+            ))
+        })
+        .collect()
+    }
+}

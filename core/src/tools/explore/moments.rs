@@ -1,0 +1,111 @@
+//! Chooses the moments at which a check injects failures.
+
+use crate::base::collections::FlatSet;
+use crate::base::time::{MILLISECOND, SimTime};
+use crate::run::scenario::{Expectation, Scenario, When};
+use crate::run::simulation::Simulation;
+
+/// Changes within this time are one moment.
+pub(super) const GRID_NS: u64 = 100 * MILLISECOND;
+
+/// The moments that a search asks for. By default, there are none.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct MomentLimits {
+    pub(super) count_max: usize,
+    /// No requirement judges a failure before this moment.
+    pub(super) from: SimTime,
+    /// How long a failure lasts.
+    pub(super) lasting_ns: u64,
+    /// Whether they are for the current list of cases. Earlier lists have a moment after every change, and none before one.
+    pub(super) is_current: bool,
+}
+
+/// Returns the first moment on the grid that is not before a change.
+pub(super) const fn just_after(change: SimTime) -> SimTime {
+    SimTime(change.0.next_multiple_of(GRID_NS))
+}
+
+/// Returns the last whole millisecond before a change.
+pub(super) const fn just_before(change: SimTime) -> SimTime {
+    SimTime(change.0.saturating_sub(1) / MILLISECOND * MILLISECOND)
+}
+
+impl MomentLimits {
+    /// Returns the moments that do not follow a change. `ended` is the run without failures, after its last warm-up.
+    pub(super) fn between(
+        self,
+        scenario: &Scenario,
+        ended: &Simulation,
+        expectations: &[Expectation],
+    ) -> FlatSet<SimTime> {
+        if !self.is_current {
+            return FlatSet::new();
+        }
+        // A task becomes available before the managers hear of it, or without their knowledge.
+        let spells = ended.swarm().spells();
+        let changes = spells
+            .availability
+            .services()
+            .flat_map(|it| it.1.changes())
+            .map(|it| just_before(it.0));
+        // A failure that is half over at a step may have been noticed, and is not yet repaired.
+        let steps = scenario.steps.iter().flat_map(|it| {
+            [
+                SimTime(it.at.0.saturating_sub(self.lasting_ns / 2)),
+                just_before(it.at),
+            ]
+        });
+        let periods = expectations.iter().filter_map(|it| match it.when {
+            When::Always { from, to: Some(_) } => Some(from),
+            _ => None,
+        });
+        changes.chain(steps).chain(periods).collect()
+    }
+
+    /// Returns the chosen moments and the dropped ones. Those `after` changes are preferred to those `between` them. The period
+    /// of an expectation that has none of them gets one more.
+    pub(super) fn choose(
+        self,
+        after: &[SimTime],
+        between: FlatSet<SimTime>,
+        expectations: &[Expectation],
+    ) -> (FlatSet<SimTime>, Vec<SimTime>) {
+        let is_inside = |at: &SimTime| {
+            after.first().is_some_and(|it| it < at) && after.last().is_some_and(|it| at < it)
+        };
+        let judged = &after[after.partition_point(|&at| at < self.from)..];
+        let mut all: FlatSet<SimTime> = judged.iter().copied().collect();
+        let mut others = Vec::new();
+        for at in between
+            .into_iter()
+            .filter(|at| is_inside(at) && *at >= self.from)
+        {
+            if all
+                .range(SimTime(at.0.saturating_sub(GRID_NS))..=at)
+                .next()
+                .is_none()
+            {
+                all.insert(at);
+                others.push(at);
+            }
+        }
+        let mut chosen: FlatSet<SimTime> = spread(judged, self.count_max).collect();
+        chosen.extend(spread(&others, self.count_max - chosen.len()));
+        let added = expectations.iter().filter_map(|it| {
+            let When::Always { from, to } = it.when else {
+                return None;
+            };
+            let period = from..to.unwrap_or(SimTime::MAX);
+            (!chosen.iter().any(|at| period.contains(at))).then_some(from)
+        });
+        chosen.extend(added.collect::<Vec<_>>());
+        let dropped = all.into_iter().filter(|at| !chosen.contains(at)).collect();
+        (chosen, dropped)
+    }
+}
+
+/// At most `count_max` of the moments, evenly spaced, always including the last.
+fn spread(all: &[SimTime], count_max: usize) -> impl Iterator<Item = SimTime> {
+    let count = all.len().min(count_max);
+    (1..=count).map(move |number| all[number * all.len() / count - 1])
+}

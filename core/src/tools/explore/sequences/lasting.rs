@@ -1,0 +1,153 @@
+//! The operations that are not undone, `grow` and `drain`: where an operator would do them, and what is required after them.
+
+use std::borrow::Cow;
+
+use super::branch::SequenceBranch;
+use super::operations::replicas;
+use super::space::SearchSpace;
+use crate::base::collections::FlatSet;
+use crate::run::scenario::{Claim, Count, Operation, OperationKind, Scenario};
+use crate::state::model::{Node, PublishMode, Service};
+use crate::swarm::{ServiceStatus, Swarm};
+use crate::tools::explore::requirement::{Judged, Requirement, is_lasting};
+use crate::tools::explore::unrelated::eligible_nodes;
+
+/// A drain leaves each service this many nodes. With fewer, it is no news that the next outage stops it.
+const NODE_COUNT_MIN: u64 = 2;
+
+/// Returns the lasting forms of the operations `scale` and `maintain`, except those that contradict a spec or an expectation.
+pub(super) fn derive(swarm: &Swarm, scenario: &Scenario, usual: &[Operation]) -> Vec<Operation> {
+    let lasting = scenario.expectations.iter().filter(|it| is_lasting(it));
+    let claims: Vec<&Claim> = lasting.map(|it| it.claim.strict()).collect();
+    let named = claims.iter().filter_map(|claim| match claim {
+        Claim::Node(it) => Some(it.node.as_str()),
+        Claim::Service(it) => it.node.as_deref(),
+        _ => None,
+    });
+    let (mut needed, mut used): (FlatSet<&str>, _) = (named.collect(), FlatSet::new());
+    let mut growing = FlatSet::new();
+    for service in swarm
+        .kernel
+        .store
+        .services()
+        .filter(|it| !it.spec.mode.is_job())
+    {
+        let nodes = eligible_nodes(swarm, service)
+            .into_iter()
+            .map(|it| (it.hostname(), room(it, service)));
+        let nodes: Vec<_> = nodes.filter(|it| it.1 > 0).collect();
+        let (node_count, total): (_, u64) = (nodes.len() as u64, nodes.iter().map(|it| it.1).sum());
+        let fits = |tasks: u64, nodes: u64, room: u64| {
+            tasks <= room
+                && claims
+                    .iter()
+                    .all(|it| allows(it, service.name(), tasks, nodes))
+        };
+        if replicas(service).is_some_and(|it| fits(it.saturating_add(1), node_count, total)) {
+            growing.insert(service.name());
+        }
+        for (name, own) in nodes {
+            let left = node_count - 1;
+            if left >= NODE_COUNT_MIN && fits(replicas(service).unwrap_or(left), left, total - own)
+            {
+                used.insert(name);
+            } else {
+                needed.insert(name);
+            }
+        }
+    }
+    let all = usual
+        .iter()
+        .filter_map(|it| match (it.kind, it.subject.as_str()) {
+            (OperationKind::Scale, name) if growing.contains(&name) => Some(Operation::grow(name)),
+            (OperationKind::Maintain, name) if used.contains(&name) && !needed.contains(&name) => {
+                Some(Operation::drain(name))
+            }
+            _ => None,
+        });
+    all.collect()
+}
+
+/// Returns how many tasks of a service a node could take if it had no others.
+fn room(node: &Node, service: &Service) -> u64 {
+    let mut ports = service.spec.endpoint.iter().flat_map(|it| &it.ports);
+    let limit = match service.spec.task.placement.max_replicas {
+        _ if ports.any(|it| it.publish_mode == PublishMode::Host && it.published_port != 0) => 1,
+        0 => u64::MAX,
+        most => most,
+    };
+    let reserved = &service.spec.task.resources.reservations;
+    let resources = node.description.iter().flat_map(|it| &it.resources);
+    let amounts = resources.flat_map(|it| {
+        [
+            (it.cpu_nano, reserved.cpu_nano),
+            (it.memory_bytes, reserved.memory_bytes),
+        ]
+    });
+    let counts = amounts.filter_map(|(has, needs)| u64::try_from(has.checked_div(needs)?).ok());
+    // The sum over all nodes must not overflow.
+    counts.fold(limit, u64::min).min(u32::MAX.into())
+}
+
+/// Whether a claim can hold while a service has so many tasks on so many nodes.
+fn allows(claim: &Claim, service: &str, tasks: u64, nodes: u64) -> bool {
+    match claim {
+        Claim::Service(it) if it.service == service && it.node.is_none() => {
+            [it.serving, it.running, it.desired]
+                .iter()
+                .flatten()
+                .all(|it| it.holds(tasks))
+        }
+        Claim::Placement(it) if it.service == service => {
+            let fullest = tasks.div_ceil(nodes.max(1));
+            it.distinct
+                .is_none_or(|count| (0..=nodes).any(|it| count.holds(it)))
+                && (it.label.is_some() || it.serving.is_none_or(|it| it.holds(fullest)))
+        }
+        _ => true,
+    }
+}
+
+impl SearchSpace {
+    /// Returns the lasting operation of a sequence, which has one at most.
+    pub(super) fn lasting_operation(&self, path: &[usize]) -> Option<&Operation> {
+        path.iter()
+            .map(|&it| &self.operations[it])
+            .find(|it| it.is_lasting())
+    }
+
+    /// Returns a requirement with the number of tasks that the operator of a branch has asked for.
+    pub(super) fn as_asked<'j>(
+        &self,
+        judged: &'j Judged,
+        branch: &SequenceBranch,
+    ) -> Cow<'j, Judged> {
+        let (Requirement::Recovers { service }, Some(operation)) =
+            (&judged.promise, self.lasting_operation(&branch.done))
+        else {
+            return Cow::Borrowed(judged);
+        };
+        let (swarm, mut asked) = (branch.run.swarm(), judged.clone());
+        if let Some(Claim::Service(claim)) = asked.expectation.as_mut().map(|it| &mut it.claim)
+            && let Some(Count::Between {
+                at_least: Some(least),
+                ..
+            }) = &mut claim.serving
+            && let Some(service) = swarm.kernel.store.service_by_name(service)
+        {
+            match operation.kind {
+                // A service whose tasks were waiting for a node before cannot be asked for more.
+                OperationKind::Grow
+                    if operation.subject == service.name() && claim.pending.is_some() =>
+                {
+                    *least += 1
+                }
+                OperationKind::Drain if service.spec.mode.is_of_nodes() => {
+                    *least = ServiceStatus::of(swarm, service).wanted.min(*least)
+                }
+                _ => {}
+            }
+        }
+        Cow::Owned(asked)
+    }
+}

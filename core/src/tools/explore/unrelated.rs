@@ -1,0 +1,85 @@
+//! Finds the services and the workers that have no visible bearing on any requirement.
+//!
+//! A sample spends its runs on the others first. A proof still has to try everything.
+
+use super::fault::{Mishap, Target};
+use super::requirement::Judged;
+use crate::base::collections::FlatSet;
+use crate::base::ids::NodeId;
+use crate::manager::orchestrator::task::{node_meets, parse_constraints};
+use crate::run::scenario::Operation;
+use crate::state::model::{Availability, Node, NodeRole, Service, TaskName};
+use crate::swarm::Swarm;
+use crate::tools::rehearse::live_nodes;
+
+/// The services that share no node with those of the requirements, even through others, and the workers that only they can use.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Unrelated {
+    pub(super) services: FlatSet<String>,
+    workers: FlatSet<String>,
+}
+
+/// Returns the active nodes that meet the constraints of a service.
+pub(super) fn eligible_nodes<'s>(swarm: &'s Swarm, service: &Service) -> Vec<&'s Node> {
+    let constraints = parse_constraints(&service.spec.task.placement.constraints);
+    let active = live_nodes(swarm).filter(|it| it.spec.availability == Availability::Active);
+    active
+        .filter(|it| node_meets(&constraints, it, &swarm.kernel.ids))
+        .collect()
+}
+
+impl Unrelated {
+    /// Nothing is unrelated if a requirement is about anything but services of this swarm.
+    pub(super) fn of(swarm: &Swarm, requirements: &[Judged]) -> Self {
+        let store = &swarm.kernel.store;
+        let named: FlatSet<&str> = requirements.iter().flat_map(Judged::services).collect();
+        if named.is_empty()
+            || requirements.iter().any(|it| it.services().is_empty())
+            || named.iter().any(|it| store.service_by_name(it).is_none())
+        {
+            return Self::default();
+        }
+        let mut others: Vec<_> = store
+            .services()
+            .map(|it| (it, eligible_nodes(swarm, it)))
+            .collect();
+        let mut used = FlatSet::<NodeId>::new();
+        while let Some(index) = others.iter().position(|(service, nodes)| {
+            named.contains(&service.name()) || nodes.iter().any(|it| used.contains(&it.id))
+        }) {
+            let (service, nodes) = others.swap_remove(index);
+            // The tasks of a global service never move, so it does not connect its nodes.
+            if named.contains(&service.name()) || !service.spec.mode.is_of_nodes() {
+                used.extend(nodes.iter().map(|it| it.id));
+            }
+        }
+        let workers = live_nodes(swarm).filter(|it| {
+            it.role != NodeRole::Manager
+                && it.spec.availability == Availability::Active
+                && !used.contains(&it.id)
+        });
+        Self {
+            services: others.iter().map(|it| it.0.name().to_owned()).collect(),
+            workers: workers.map(|it| it.hostname().to_owned()).collect(),
+        }
+    }
+
+    pub(super) fn has_failure(&self, failure: &Mishap) -> bool {
+        match failure.kind.target() {
+            Target::Task => self
+                .services
+                .contains(TaskName::parse(&failure.subject).service),
+            Target::Node => self.workers.contains(&failure.subject),
+            Target::Zone => false,
+        }
+    }
+
+    pub(super) fn has_operation(&self, operation: &Operation) -> bool {
+        let names = if operation.is_on_nodes() {
+            &self.workers
+        } else {
+            &self.services
+        };
+        names.contains(&operation.subject)
+    }
+}
