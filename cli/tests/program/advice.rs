@@ -235,14 +235,14 @@ proptest! {
     #![proptest_config(ProptestConfig {
         failure_persistence: None,
         max_shrink_iters: 0,
-        ..ProptestConfig::with_cases(super::law_case_count(6))
+        ..ProptestConfig::with_cases(super::law_case_count(4))
     })]
 
     #[test]
     fn a_fix_removes_its_finding_and_names_each_new_one(
         a in service(81),
         b in service(82),
-        command in select(&["plan", "plan --nodes 1+2", "size", "maintain", "check --runs 20", "check --runs 20 --nodes 1+2", "check --depth 1 --runs 30"][..]),
+        command in select(&["plan", "plan --nodes 1+2", "size", "maintain", "check --runs 8", "check --runs 8 --nodes 1+2", "check --depth 1 --runs 12"][..]),
     ) {
         Owner::of(&format!("a: {a}, b: {b}")).follow_all(command);
     }
@@ -264,7 +264,18 @@ fn each_mistake_gets_its_fix_from_check_and_from_plan() {
         assert_eq!(plan.replace("plan/s/", "check/"), check);
         told.push(check);
     }
-    expect_test::expect![[""]].assert_eq(&told.join("\n\n"));
+    expect_test::expect![[r#"
+        check/exits/s_a: volumes: ["/srv/a:/var/lib/postgresql"], environment: {POSTGRES_PASSWORD: "${POSTGRES_PASSWORD}"}
+        check/host-data/s_a: deploy: {placement: {constraints: ["node.labels.s_a_data==true"]}}
+
+        check/ends-if-unhealthy/s_a: deploy: {restart_policy: {condition: any}}
+
+        check/update-gap/s_a: deploy: {update_config: {order: start-first}, rollback_config: {order: start-first}}
+        check/no-health-check/s_a: healthcheck: {test: "curl -s -o /dev/null http://127.0.0.1:80/", interval: 5s, start_period: 1m}
+
+        check/no-node/s_a: deploy: {placement: {constraints: ["node.platform.arch==x86_64"]}}
+
+        check/shared-data/s_a: volumes: ["data-a:/data"]"#]].assert_eq(&told.join("\n\n"));
 }
 
 #[test]

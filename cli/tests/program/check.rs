@@ -22,42 +22,29 @@ fn everything_goes_wrong_once() {
         &expect![[r#"
             What breaks if something fails
 
-              ✗ If worker1 fails
-                  no task serves: web for 1m2.5s [power, network, engine]
-                  runs twice: web for 250ms [network, freeze]
-              ✗ If the process of a task ends
-                  no task serves: web for 5.6s
-              ✗ If manager1 fails
-                  runs twice: web for 250ms [network]
-
-            Causes in the worst runs:
-              web was down for 1m2.5s because worker1 lost power at 2.1s.
+              ✗ if worker1 loses power, web is down for 1m2.5s.
+                  because worker1 lost power at 2.1s
                   1m1.4s until worker1 was back; web.1 was pending with "no suitable node (1 node not available
                     for new tasks; scheduling constraints not satisfied on 1 node)"
                   1.1s until web.1 had started on worker1
-
-            Also found:
+                  → No fix was found. Tried: run 2 replicas of web; add a worker like worker1.
+                  → Not tested: replicas on several nodes would keep serving.
+              ✗ if manager1 is cut off, web runs twice for 250ms.
+                  → Not tested: swarm cannot stop a task on an unreachable node, so the storage has to lock out
+                    the second one.
               ! if manager1 loses power, the quorum is lost for 1m1.4s, with manager1 away (0 of 1 left):
-                nothing can be changed, and no task is replaced
+                nothing can be changed, and no task is replaced.
                   because manager1 lost power at 2.1s
                   1m1.4s until manager1 was back
-                  → three managers survive the loss of one, and five that of two; put them into three zones
+                  → Fix, tested in a sample of 298 runs: run 3 managers.
+                  To try it, add `--set managers=+2`.
+                  Cost: it takes 2 more machines.
 
-            What helps:
-              web is served at every moment
-                  → none of these removes it without adding another: update web start-first; 2 replicas of web;
-                    add a worker like worker1
-              no task serves (not tested): replicas on several nodes would keep serving
-              web never runs twice
-                  → none of these removes it without adding another: add a worker like worker1; 3 managers
-              runs twice (not tested): swarm cannot stop a task on an unreachable node, so the storage has to
-                lock out the second one
+            `--depth 2` also tries updates, drains and one failure after another.
 
-            19 runs, 18 of them with one failure that lasts 1m0s; with other choices, 127 in all
+              `--all` shows the whole report.
 
-            Only single failures were tried. `--depth 2` also tries one operation after another.
-
-            ✗ 3 of 5 requirements do not hold; the others do for every choice of ties and timing
+            ✗ 2 findings fail the check, and 1 is a warning. It was tested for every choice of ties and timing.
         "#]],
     );
     let calm = ["check", "--kind", "freeze", "--only-expected", "-"];
@@ -68,9 +55,9 @@ fn everything_goes_wrong_once() {
         &expect![[r#"
             What breaks if something fails
 
-            5 runs, 4 of them with one failure that lasts 1m0s; with other choices, 65 in all
+            `--depth 2` also tries updates, drains and one failure after another.
 
-            Only single failures were tried. `--depth 2` also tries one operation after another.
+              `--all` shows the whole report.
 
             ✓ Nothing breaks: 2 of 2 requirements hold for every choice of ties and timing
         "#]],

@@ -54,42 +54,15 @@ fn accepted_findings_pass_until_they_get_worse() {
     expect![[r#"
         What breaks if something fails
 
-        Findings:
-          ✓ check/served/shop_db (medium)
-              if worker1 loses power, shop_db is down for 32.5s
-              accepted: pinned
-          ! check/served/gone (stale)
-              no such finding in this run: remove the entry if it is fixed
+          ! The accepted entry check/served/gone is stale. Remove it if its finding is fixed.
 
-        Details:
-          ✗ If worker1 fails
-              no task serves: shop_db for 32.5s [power]
+        `--depth 2` also tries updates, drains and one failure after another.
 
-        Causes in the worst runs:
-          shop_db was down for 32.5s because worker1 lost power at 1.1s.
-              31.4s until worker1 was back; shop_db.1 was pending with "no suitable node (scheduling
-                constraints not satisfied on 4 nodes; 1 node not available for new tasks)"
-              1.1s until shop_db.1 had started on worker1
+          `--all` shows the whole report, with 1 accepted finding and 1 routine assumption.
 
-        What helps:
-          no task serves (not tested): its data is on one node: another can serve only with storage that
-            both reach, or if the program replicates it
-
-        11 runs, 10 of them with one failure that lasts 30s
-
-        Only single failures were tried. `--depth 2` also tries one operation after another.
-
-        Not known:
-          ! what other choices of ties and timing do: `ties` or `--seeds` has fixed them
-
-        Assumed:
-          these likely mistakes have no effect: shop_db runs postgres, which exits at its first start unless
-            POSTGRES_PASSWORD is set
-              → correct them, or see their effect with `well_known_images: true`
-
-        ! 1 of 4 requirements do not hold; the others do in a sample of 1 draw. Findings: 1 accepted, 1
-          stale.
-    "#]].assert_eq(&run("check c.yaml --kind power --lasting 30s --accepted a.yml").0);
+        ! The check passes with 1 warning. It was tested in a sample of 1 draw.
+    "#]]
+    .assert_eq(&run("check c.yaml --kind power --lasting 30s --accepted a.yml").0);
     // A longer outage is worse than the entry of `check`, but not than that of `maintain`.
     let medium = "- {id: check/served/shop_db, severity: medium, reason: pinned}";
     std::fs::write(folder.join("m.yml"), medium).expect("a file");
@@ -139,7 +112,7 @@ fn a_plan_has_the_worst_first_and_fails_for_it_on_request() {
         Some(1)
         ::error title=Stack shop%3A 0 to create%2C 1 to change%2C 0 to remove; 1 stays as it is::shop_db starts without its data; shop_db is down for 1m42.4s; everything would run, after 1m43.9s. Findings: 2 failing, 1 below --fail-on.
         ::error file=moved.yml,line=2,title=plan/shop/data-left-behind/shop_db::shop_db.1 finds an empty volume shop_data on worker2: what it had is on worker1
-        ::error file=moved.yml,line=2,title=plan/shop/one-node/shop_db::shop_db: can run on worker2 only: it is unavailable while that node is away
+        ::error file=moved.yml,line=2,title=plan/shop/one-node/shop_db::shop_db can run on worker2 only: it is unavailable while that node is away
         Some(0)
         ::warning title=Stack shop%3A 1 to create%2C 0 to change%2C 1 to remove; 1 stays as it is::shop_db is removed and leaves its data unused; everything would run, after 3.8s.
         ::warning file=other.yml,title=shop_db::is removed, and no task uses its volume shop_data on worker1 any more

@@ -174,7 +174,7 @@ fn a_size_names_its_limit() {
         &expect![[r#"
             The smallest cluster that survives the loss of a node
 
-              On one node, so down while that is away: shop_db
+              ! shop_db is a single point of failure. It is down when its node fails.
 
               node                 tasks  CPUs reserved  free  memory reserved   free
               manager1 and 1 more      2              2     0             4GiB  12GiB
@@ -207,15 +207,13 @@ fn a_size_names_its_limit() {
         &expect![[r#"
             The smallest cluster that survives the loss of a zone (label zone)
 
-              On one node, so down while that is away: shop_db
+              ! shop_db is a single point of failure. It is down when its node fails.
 
               node                 tasks  CPUs reserved  free  memory reserved   free
               db1                      3              2     2             4GiB  12GiB
               manager2 and 1 more      2              2     2             4GiB  12GiB
 
-              Assumed: these images start within a second and keep running: app:latest
-              Assumed: what the files refer to exists: node db1, zones a, b, c with the label zone
-              `--all` shows the whole report.
+              `--all` shows the whole report, with 2 routine assumptions.
 
             ! 3 managers without workers are enough. One failure cannot be survived at any size.
         "#]],

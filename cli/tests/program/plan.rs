@@ -135,9 +135,13 @@ services:
     "#]]
     .assert_eq(&rehearsal);
     // The loss of a manager can cost both replicas: its own, and that of a worker whose session went through it.
-    let (out, _, code) = run_in(&directory, &["check", "rehearsal.yaml"], &[]);
+    let (out, _, code) = run_in(
+        &directory,
+        &["check", "rehearsal.yaml", "--no-remedies"],
+        &[],
+    );
     assert_eq!(code, Some(1), "{out}");
-    assert!(out.contains("no task serves: shop_web for 3.8s"), "{out}");
+    assert!(out.contains("shop_web is down for 3.8s"), "{out}");
     std::fs::remove_dir_all(&directory).expect("it is there");
 }
 

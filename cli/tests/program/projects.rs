@@ -176,15 +176,13 @@ fn a_refused_stack_leaves_the_others_of_its_folder_their_answer() {
     expect![[r#"
         Stack shop: 2 to create, 0 to change, 0 to remove
 
-        Made-up cluster: 3 managers and 2 workers, each with 4 CPUs and 8GiB.
+        Generated cluster: 3 managers and 2 workers, each with 4 CPUs and 8GiB.
 
           ✗ bad.yml is left out, because docker refuses it: service a: undefined network "missing"
-          nothing is reserved, so the scheduler puts any number of tasks on a node
 
           + service shop_web; network shop_default
 
-          Assumed: these images are on every node and start within a second: shop:1
-          `--all` shows the whole report.
+          `--all` shows the whole report, with 1 minor finding and 1 routine assumption.
 
         ✗ Without 1 of 2 stacks: Everything would run, after 1.3s.
     "#]]
@@ -265,17 +263,14 @@ volumes: {data: {}}";
     expect![[r#"
         Stack shop: 5 to create, 0 to change, 0 to remove
 
-        Made-up cluster: 3 managers and 8 workers, each with 4 CPUs and 64GiB; db=true on manager1, tier=a
+        Generated cluster: 3 managers and 8 workers, each with 4 CPUs and 64GiB; db=true on manager1, tier=a
         on 5 nodes, tier=b on store.
 
-          On one node, so down while that is away: shop_db, shop_log
+          ! shop_db and shop_log are single points of failure. Each is down when its node fails.
 
           + services shop_big, shop_db, shop_edge, shop_log; network shop_default
 
-          Assumed: what the files refer to exists: label db=true, label tier=a, label tier=b, node store and
-            1 more
-          Assumed: these images are on every node and start within a second: a:latest, redis:7
-          `--all` shows the whole report.
+          `--all` shows the whole report, with 2 routine assumptions.
 
         ✓ Everything would run, after 1.3s.
     "#]].assert_eq(&project.run("plan shop.yml").0);
@@ -325,7 +320,7 @@ fn a_tested_change_removes_its_finding_from_the_file() {
 }
 
 #[test]
-fn the_report_on_ten_services_fits_forty_lines() {
+fn the_report_on_ten_services_fits_forty_lines_besides_its_code() {
     let mut stack = "services:\n".to_owned();
     for number in 0..10 {
         let _ = writeln!(
@@ -351,7 +346,8 @@ fn the_report_on_ten_services_fits_forty_lines() {
             &line.split(' ').collect::<Vec<_>>(),
             &[("SHOP_TAG", "2")],
         );
-        assert!(out.lines().count() <= 40, "{out}");
+        let is_code = |line: &&str| line.starts_with("          ");
+        assert!(out.lines().filter(|it| !is_code(it)).count() <= 40, "{out}");
         for said in [
             "nothing is reserved",
             "the memory limits on",
@@ -415,7 +411,7 @@ fn the_last_line_is_no_plain_success_with_a_known_fault() {
     assert!(
         project
             .words("plan late.yml")
-            .contains("tested: `healthcheck: {start_period: 1m0s}`")
+            .contains(r#"set: start_period: "1m0s""#)
     );
 }
 
@@ -535,7 +531,8 @@ fn a_mistake_in_a_file_gets_a_change_that_removes_it() {
                 &mut file["services"]["a"],
                 serde_yaml::from_str(keys).expect(keys),
             );
-            let left = Project::of(&[("s.yml", &file.to_string())]).findings(&line);
+            let exported = file.to_string().replace("${POSTGRES_PASSWORD}", "k7Qw2zLp");
+            let left = Project::of(&[("s.yml", &exported)]).findings(&line);
             let id = found["id"].as_str().expect("an ID");
             assert!(!left.contains(id), "{line}: {file}");
             let _ = writeln!(told, "{id}: {keys}");

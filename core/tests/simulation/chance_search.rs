@@ -168,8 +168,8 @@ fn the_last_line_says_for_which_choices_it_holds() {
     expect![[r#"
         ✓ Every requirement holds for every choice of ties and timing
         ✓ Nothing breaks: 1 of 1 requirements hold for every choice of ties and timing
-        ! Every requirement holds in a sample of 10 runs
-        ! Nothing breaks: 1 of 1 requirements hold in a sample of 7 runs
+        ! Every requirement holds in a sample of 11 runs
+        ! Nothing breaks: 1 of 1 requirements hold in a sample of 9 runs
         ✗ 1 of 1 requirements break
         ✗ 1 of 1 requirements do not hold in every run
         ! Every requirement holds in a sample of 1 draw
@@ -201,16 +201,16 @@ expect: [{always: {from: 10s}, service: web, serving: {at_least: 1}}]",
         What breaks if something fails
 
           ✗ If all nodes with zone=b fail
-              web: serving at least 1: serving 0 for 14.5s (in 9 of 100 random runs)
+              web: serving at least 1: serving 0 for 22s (in 9 of 100 random runs)
 
         What helps:
           web: serving at least 1
-              → spread web over node.labels.zone: then it holds in a sample of 430 runs
-              `docker service update --detach --force --placement-pref-add spread=node.labels.zone web`
-              or in the stack file: `deploy: {placement: {preferences: [{spread: "node.labels.zone"}]}}`
-              it costs: one rolling update of web
+              → Fix, tested for every choice of ties and timing: spread web over node.labels.zone.
+                  docker service update --detach --force --placement-pref-add spread=node.labels.zone web
+              In a stack file, that is `deploy: {placement: {preferences: [{spread: "node.labels.zone"}]}}`.
+              Cost: it takes a forced update of web to move its tasks.
 
-        5 runs, 4 of them with one failure that lasts 1m0s; with other choices, 407 in all
+        3 runs, 2 of them with one failure that lasts 1m0s; with other choices, 639 in all
 
         Only single failures were tried. `--depth 2` also tries one operation after another.
 
@@ -341,28 +341,30 @@ operations: {only: [outage]}\n";
         ),
     ];
     expect![[r#"
-        → update web after each maintenance and outage: then it holds for every choice of ties and
-        timing
-        `docker service update --force web`
-        it costs: all tasks of web are replaced each time
+        → Fix, tested for every choice of ties and timing: update web after each maintenance and
+        outage.
+        docker service update --force web
+        Cost: all tasks of web are replaced each time.
 
-        → at most 2 of web per node: then it holds for every choice of ties and timing
-        `docker service update --detach --force --replicas-max-per-node 2 web`
-        or in the stack file: `deploy: {placement: {max_replicas_per_node: 2}}`
-        it costs: one rolling update of web; 2 tasks of web wait for a node during `maintain worker1`
+        → Fix, tested for every choice of ties and timing: limit web to 2 per node.
+        docker service update --detach --force --replicas-max-per-node 2 web
+        In a stack file, that is `deploy: {placement: {max_replicas_per_node: 2}}`.
+        Cost: it takes a forced update of web to move its tasks.
+        Cost: 2 tasks of web do not run while their node is drained.
 
-        → spread web over node.labels.zone: then it holds for every choice of ties and timing
-        `docker service update --detach --force --placement-pref-add spread=node.labels.zone web`
-        or in the stack file: `deploy: {placement: {preferences: [{spread: "node.labels.zone"}]}}`
-        it costs: one rolling update of web
+        → Fix, tested for every choice of ties and timing: spread web over node.labels.zone.
+        docker service update --detach --force --placement-pref-add spread=node.labels.zone web
+        In a stack file, that is `deploy: {placement: {preferences: [{spread: "node.labels.zone"}]}}`.
+        Cost: it takes a forced update of web to move its tasks.
 
-        → 3 managers: then it holds for every choice of ties and timing
-        it costs: 2 more machines; the loss of a manager can now break: web never runs twice
+        → Fix, tested in a sample of 65 runs: run 3 managers.
+        To try it, add `--set managers=+2`.
+        Cost: it takes 2 more machines.
 
-        → restart web without a limit: then it holds for every choice of ties and timing
-        `docker service update --detach --restart-max-attempts 0 web`
-        or in the stack file: `deploy: {restart_policy: {max_attempts: 0}}`
-        it assumes that web may start again and again, unlike a migration"#]].assert_eq(&all.join("\n\n"));
+        → Fix, tested for every choice of ties and timing: restart web without a limit.
+        docker service update --detach --restart-max-attempts 0 web
+        In a stack file, that is `deploy: {restart_policy: {max_attempts: 0}}`.
+        The fix assumes that web may start again and again, unlike a migration."#]].assert_eq(&all.join("\n\n"));
 }
 
 #[test]

@@ -221,7 +221,7 @@ fn five_commands_have_five_ids_for_one_weakness() {
         maintain/outage/app_db (high) fails: app_db is down for 1m4.6s, while worker1 is away
         size/loss/app_db (high): app_db is down: no task is available, while worker1 is away
         size/nothing-reserved/swarm (low): nothing is reserved, so the scheduler puts any number of tasks on a node
-        plan/app/one-node/app_db (high): app_db: can run on worker1 only: it is unavailable while that node is away
+        plan/app/one-node/app_db (high): app_db can run on worker1 only: it is unavailable while that node is away
         plan/app/nothing-reserved/swarm (low): nothing is reserved, so the scheduler puts any number of tasks on a node
     "#]].assert_eq(&verdicts.iter().map(listed).collect::<String>());
     let ids = verdicts.iter().map(|it| &*it.findings[0].id);
@@ -272,6 +272,7 @@ fn an_expectation_that_repeats_a_requirement_is_shown_once() {
 
         Not known:
           ! what other choices of ties and timing do: `ties` or `--seeds` has fixed them
+          ! what failures do at the moments that `--moments` has left out
 
         ✗ 2 of 4 requirements do not hold; the others do in a sample of 1 draw
     "#]]
@@ -290,15 +291,15 @@ fn an_expectation_that_repeats_a_requirement_is_shown_once() {
                 available for new tasks; scheduling constraints not satisfied on 1 node)"
               1s until app_db.1 had started on worker1
 
-        In 12 runs, the search covers all 11 sequences of up to 1 operation. Its operations: maintain
+        In 13 runs, the search covers all 12 sequences of up to 1 operation. Its operations: maintain
         worker1, worker2, new-node; outage m1, m2, m3 and 3 more; update app_db; rollback app_db; scale
-        app_db; join new-node. A node is away for 1m0s. The scheduler's ties are broken by name, which a
-        real one never does.
+        app_db; join new-node; grow app_db. A node is away for 1m0s. The scheduler's ties are broken by
+        name, which a real one never does.
 
         Not known:
           ! what other choices of ties and timing do: `ties` or `--seeds` has fixed them
 
-        ✗ 2 of 4 requirements break; the others hold in a sample of 1 draw
+        ✗ 2 of 5 requirements break; the others hold in a sample of 1 draw
     "#]].assert_eq(&lab.search(&search).expect("a search").to_string());
 }
 
@@ -318,18 +319,18 @@ steps: [{{at: 1s, run: 'docker service create -d --name db --mount src=rows,dst=
               during step 1: no task serves for 550ms
               db was down for 550ms because worker1 was drained at 3s.
               550ms until db.1 had started on worker2
-              → none of these removes it without adding another: update db after each maintenance and outage
+              → No fix was found. Tried: update db after each maintenance and outage.
           ✗ db keeps its data
               at first db on worker1
               1. maintain worker1, then db on worker2
               during step 1: db.1 finds an empty volume rows on worker2: what it had is on worker1
               db.1 started on worker2 and left the data in "rows" on worker1 because worker1 was drained at
                 3s.
-              → bind db to node.hostname==worker1: then it holds for every choice of ties and timing
-              `docker service update --detach --constraint-add node.hostname==worker1 db`
-              or in the stack file: `deploy: {placement: {constraints: ["node.hostname==worker1"]}}`
-              it costs: db is down as long as that node is away; 1 task of db waits for a node during
-                `maintain worker1`
+              → Fix, tested for every choice of ties and timing: pin db to the node that has its data.
+                  docker node update --label-add rows=true "$(docker service ps -f desired-state=running --format '{{.Node}}' db)" && docker service update --detach --constraint-add node.labels.rows==true db
+              In a stack file, that is `deploy: {placement: {constraints: ["node.labels.rows==true"]}}`.
+              Cost: a task of db does not run while its node (worker1 in the test) is drained.
+              Cost: after maintain worker1, db is down for 59.6s.
 
         In 3 runs, the search covers all 2 sequences of up to 1 operation. Its operations: maintain worker1,
         worker2. A node is away for 1m0s.
@@ -363,6 +364,7 @@ expect:
         [
             "what a failure of m, zone=a does at 1 of 1 moments: a command is typed there before it would be repaired",
             "what failures do to line 7: `at` and `eventually` are judged only without any",
+            "what failures do at the moments that `--moments` has left out",
         ]
     "#]].assert_debug_eq(&lab.check(&search).expect("a check").verdict.cut_short);
 }
@@ -407,7 +409,7 @@ fn a_check_has_a_client_for_each_of_many_host_ports() {
     assert!(listed(&findings.verdict).contains("check/answered/web:8069"));
     let mut unknown = findings.verdict.cut_short.iter();
     assert!(
-        unknown.all(|it| it.contains("this is a sample")),
+        unknown.all(|it| it.contains("this is a sample") || it.contains("`--moments`")),
         "{findings}"
     );
 }

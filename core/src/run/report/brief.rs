@@ -148,17 +148,32 @@ impl Verdict {
     fn items(&self, explained_count: usize, shows_all: bool) -> (Vec<ListItem>, usize) {
         let errors = self.errors.iter().chain(&self.not_simulated);
         let mut items: Vec<ListItem> = errors.map(|it| ListItem::judged(Rating::Bad, it)).collect();
-        let mut hidden_count = 0;
+        let (mut hidden_count, mut fixes, mut remarks) = (0, FlatSet::new(), Vec::new());
         for (index, group) in self.ranked().iter().enumerate() {
             let first = group[0];
-            let is_explained = shows_all || index < explained_count && first.is_notable();
+            let is_explained = if shows_all {
+                first.is_notable() || first.place.is_some()
+            } else {
+                index < explained_count && first.is_notable()
+            };
             if is_explained
                 || first.fails
                 || first.is_notable() && first.severity > FindingSeverity::Low
             {
-                let mut item = item_of(group, is_explained);
+                let fix = first
+                    .review
+                    .as_ref()
+                    .and_then(|it| it.change.as_ref())
+                    .filter(|_| is_explained);
+                let mut item = item_of(
+                    group,
+                    is_explained,
+                    fix.is_some_and(|it| !fixes.insert(&it.what)),
+                );
                 item.details.extend(self.entry_lines(group));
                 items.push(item);
+            } else if !shows_all && first.kind.is_remark() && !first.is_intended() {
+                remarks.push(ListItem::new(format!("Note: {}.", first.text)));
             } else {
                 hidden_count += 1;
             }
@@ -172,6 +187,7 @@ impl Verdict {
             format!("The accepted entry {id} is stale. Remove it if its finding is fixed.")
         });
         items.extend(stale.map(|it| ListItem::judged(Rating::Warning, it)));
+        items.append(&mut remarks);
         (items, hidden_count)
     }
 
@@ -250,7 +266,12 @@ impl Verdict {
                 "can write to the same volume.",
             ),
         ] {
-            if let (1.., names) = services(&[kind]) {
+            if let (own_count @ 1.., names) = services(&[kind]) {
+                let names = if own_count == count && count > 1 {
+                    "any of them"
+                } else {
+                    &names
+                };
                 text = format!("{text} {start} {names} {end}");
             }
         }
@@ -372,7 +393,7 @@ fn with_all_names(one: &Assumption) -> String {
 }
 
 /// Returns the worst finding of a kind, with the subjects of the others.
-fn item_of(group: &[&RatedFinding], is_explained: bool) -> ListItem {
+fn item_of(group: &[&RatedFinding], is_explained: bool, is_fix_told: bool) -> ListItem {
     let (one, review) = (
         group[0],
         group[0].review.as_deref().cloned().unwrap_or_default(),
@@ -392,9 +413,18 @@ fn item_of(group: &[&RatedFinding], is_explained: bool) -> ListItem {
         .collect();
     let others =
         (!others.is_empty()).then(|| format!(" The same was found for {}.", listed(&others)));
+    let start = if one.kind == FindingKind::Expected {
+        "An expectation fails. "
+    } else {
+        ""
+    };
     let item = ListItem::judged(
         one.rating(),
-        format!("{}.{note}{}", one.placed_text(), others.unwrap_or_default()),
+        format!(
+            "{start}{}.{note}{}",
+            one.placed_text(),
+            others.unwrap_or_default()
+        ),
     );
     if !is_explained {
         return item.with(
@@ -407,6 +437,11 @@ fn item_of(group: &[&RatedFinding], is_explained: bool) -> ListItem {
     // A chain without waits would only repeat the failure or the change that the finding names.
     if lines.is_empty() && one.cause.as_ref().is_some_and(|it| !it.parts.is_empty()) {
         lines = one.cause_lines();
+    }
+    if let Some(fix) = review.change.as_ref().filter(|_| is_fix_told) {
+        return item
+            .with(lines)
+            .with([format!("→ The fix above ({}) removes this too.", fix.what)]);
     }
     lines.extend(trial_lines(review.change.as_ref(), &review.rejected, &[]));
     lines.extend(

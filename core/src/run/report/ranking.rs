@@ -64,6 +64,7 @@ impl Verdict {
                 it.severity,
                 it.place.is_some(),
                 it.lasting_ns,
+                it.kind,
             ))
         });
         let mut seen = FlatSet::new();
@@ -84,6 +85,11 @@ impl Verdict {
             }
         }
         groups
+    }
+
+    /// Whether its findings have been related to the input of a command.
+    pub(crate) fn is_reviewed(&self) -> bool {
+        self.findings.iter().any(|it| it.review.is_some())
     }
 
     /// Returns the findings with which a report begins.

@@ -109,7 +109,7 @@ impl Findings {
                 .services()
                 .any(|it| it.update_status.is_some());
         }
-        let kept = index.and_then(|it| self.kept(it, 0));
+        let kept = index.and_then(|it| self.kept(it, self.reported_way(it)));
         cluster.try_changes(&self.verdict, &need, kept.as_ref(), &mut |changed, _| {
             self.check_again(changed, index, go_on)
         })
@@ -148,7 +148,7 @@ impl Findings {
             }
             results[number] = Some(result);
         }
-        Ok(check.conclude(results).verdict)
+        Ok(check.findings_without_odds(results).verdict)
     }
 
     /// Puts the changes that were tried against a finding into its verdict and into [`Self::remedies`].

@@ -6,8 +6,7 @@ use crate::run::report::verdict::Verdict;
 use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::{RunOptions, Simulation};
 use crate::swarm::Swarm;
-use crate::tools::explore::findings::Findings;
-use crate::tools::explore::sequences::{GoOn, SequenceBatch, SequenceFindings};
+use crate::tools::explore::conclusion::ReviewedInput;
 use crate::tools::maintenance::{self, Maintenance, MaintenanceOptions, Order, Rehearsal};
 use crate::tools::remedy::{RemedyChange, RemedyInput, RemedyNeed, TrialCluster, TrialFailure};
 use crate::tools::sizing::{Lose, ResizableCluster, Sizing};
@@ -55,23 +54,9 @@ impl RemedyInput for StackReview<'_> {
 }
 
 impl StackReview<'_> {
-    /// Tests changes against the worst findings of a check.
-    pub fn test_check(&self, findings: &mut Findings, go_on: GoOn<'_>) {
-        for finding in findings.verdict.curable() {
-            findings.note_trials(&finding, findings.trials(self, &finding, go_on));
-        }
-    }
-
-    /// Tests changes against the worst findings of a search for sequences.
-    pub fn test_sequences(
-        &self,
-        batch: &SequenceBatch,
-        findings: &mut SequenceFindings,
-        go_on: GoOn<'_>,
-    ) {
-        for finding in findings.verdict.curable() {
-            findings.note_trials(&finding, batch.trials(self, findings, &finding, go_on));
-        }
+    /// Returns it as the input that the remedies of a search change.
+    pub fn as_input(&self) -> ReviewedInput<'_> {
+        ReviewedInput(self)
     }
 
     /// Tests changes against the worst findings of the maintenance of a scenario.

@@ -112,7 +112,11 @@ impl TrialCluster<'_> {
     fn services_of(&self, need: &RemedyNeed<'_>) -> impl Iterator<Item = &Service> {
         let store = &self.swarm().kernel.store;
         let mut names = Vec::from_iter(need.finding.service());
-        names.extend(need.claim.into_iter().flat_map(Claim::services));
+        names.extend(
+            need.claim
+                .into_iter()
+                .flat_map(|it| it.main_services(store)),
+        );
         if let Some(Claim::Traffic(claim)) = need.claim.map(Claim::strict) {
             for client in self
                 .scenario

@@ -31,7 +31,7 @@ pub(crate) struct FindingReview {
     pub(crate) change: Option<Advice>,
     /// The changes that were tested and do not.
     pub(crate) rejected: Vec<String>,
-    /// The lines that tell its shortest counterexample, if it needs operations.
+    /// The lines that tell its counterexample, with the odds, where its own text does not.
     #[serde(skip)]
     pub(crate) steps: Vec<String>,
 }

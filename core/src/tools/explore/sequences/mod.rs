@@ -13,6 +13,7 @@ mod branch;
 mod document;
 mod earlier;
 mod findings;
+mod lasting;
 pub(crate) mod operations;
 pub(crate) mod perform;
 mod play;

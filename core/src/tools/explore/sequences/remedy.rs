@@ -16,6 +16,7 @@ use crate::run::scenario::{Operation, OperationKind, ParsedScenario};
 use crate::run::simulation::RunOptions;
 use crate::tools::explore::batch::BatchInput;
 use crate::tools::explore::cases::CaseList;
+use crate::tools::explore::document::Extent;
 use crate::tools::explore::remedies::SearchedCluster;
 use crate::tools::rehearse::next_second;
 use crate::tools::remedy::{RemedyChange, RemedyInput, RemedyNeed, ScenarioInput, TrialFailure};
@@ -92,26 +93,32 @@ impl SequenceFindings {
     /// Gives the odds of their stories to the findings about stack files.
     pub fn note_odds(&mut self) {
         for finding in &self.requirements {
-            let odds = finding.counterexample.as_ref().and_then(|it| it.odds);
-            self.verdict
+            let Some(story) = finding
+                .counterexample
+                .as_ref()
+                .filter(|_| !finding.is_outline)
+            else {
+                continue;
+            };
+            // The text of a finding is that of the worst run, which may be another.
+            let steps = [
+                vec!["The shortest counterexample:".to_owned()],
+                story.lines(),
+            ]
+            .concat();
+            for review in self
+                .verdict
                 .reviews(&|it| finding.requirement.is_violated_by(it))
-                .for_each(|it| {
-                    (it.odds, it.steps) = (
-                        odds,
-                        finding
-                            .counterexample
-                            .iter()
-                            .flat_map(Counterexample::lines)
-                            .collect(),
-                    )
-                });
+            {
+                (review.odds, review.steps) = (story.odds, steps.clone());
+            }
         }
     }
 
     /// Takes the result of [`SequenceBatch::remedy`] for each requirement.
     pub fn set_remedies(&mut self, remedies: Vec<Option<RemedyTrial>>) {
         for (index, remedy) in remedies.into_iter().enumerate() {
-            if let Some(finding) = self.finding_of(index).cloned() {
+            if let Some(finding) = self.finding_of(index).filter(|_| remedy.is_some()).cloned() {
                 self.note_trials(&finding, remedy);
             }
         }
@@ -280,7 +287,7 @@ impl SequenceBatch {
             let result = batch.result(&mut player, number);
             judge(&result, number, count).map(|()| result)
         });
-        Ok(batch.findings(&results.collect::<Result<Vec<_>, _>>()?))
+        Ok(batch.findings_for(&results.collect::<Result<Vec<_>, _>>()?, Extent::BRIEF))
     }
 }
 
