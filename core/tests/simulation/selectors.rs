@@ -40,7 +40,7 @@ fn each_claim_holds_and_fails() {
         30.000s Fails tier=data in total: serving 3 | serving 2
         10.000s Holds zk1, zk? in total: running 3, desired 3 | running 3, desired 3
         180.000s Holds * in total: pending 0, except for 2m0s at a time | pending 0
-        99.935s Fails * in total: pending 0, except for 1m0s at a time | pending 1
+        99.935s Fails * in total: pending 0, except for 1m0s at a time | pending 1, zk3: pending 1
         180.000s Holds * on node.role==manager in total: running 0 | running 0
         10.000s Fails web on a1, engine.labels.disk=ssd in total: running 0 | running 2
         10.000s Holds zk* per node: serving at most 1 | zk* a1×1 a2×1 b1×1

@@ -10,7 +10,10 @@ use crate::base::collections::FlatMap;
 use crate::run::scenario::{Count, PlacementClaim, node_label};
 use crate::run::simulation::stage::Stage;
 use crate::state::message::{Message, expect as message};
-use crate::state::model::{Node, Task};
+use crate::state::model::{Node, Task, TaskState};
+
+/// The observed values name at most this many services whose tasks wait.
+const WAITING_SHOWN: usize = 4;
 
 /// Serving tasks, by node or by value of a label.
 struct TaskSpread<'s>(FlatMap<&'s str, ServingCount>);
@@ -74,6 +77,9 @@ pub(super) fn compare(
         load::compare(&stage.swarm, claim, limits, &subjects, report);
     } else if let Some(total) = &claim.total {
         look_at_totals(stage, || subjects.tasks(), total, report);
+        if !report.holds && total.pending.is_some() && claim.services.is_some() {
+            name_waiting(&subjects, report);
+        }
     } else {
         compare_groups(stage, claim, &subjects, report)?;
     }
@@ -81,6 +87,28 @@ pub(super) fn compare(
         stage.homes.compare(&stage.swarm, claim, &subjects, report);
     }
     Ok(())
+}
+
+/// Adds the services whose tasks wait for a node, which a total does not show.
+fn name_waiting(subjects: &ClaimSubjects<'_>, report: &mut ClaimReport) {
+    let mut counts = FlatMap::<_, u64>::new();
+    for task in subjects.tasks() {
+        if task.desired_state <= TaskState::Running && task.status.state <= TaskState::Pending {
+            *counts.entry(task.service_id).or_default() += 1;
+        }
+    }
+    let waiting = subjects
+        .services
+        .iter()
+        .filter_map(|it| Some((it.name(), *counts.get(&Some(it.id))?)));
+    for (name, count) in waiting.take(WAITING_SHOWN) {
+        report.value(false, || {
+            message::claim(
+                message::subject(name),
+                vec![message::exactly("pending", count)],
+            )
+        });
+    }
 }
 
 fn compare_groups<'s>(
