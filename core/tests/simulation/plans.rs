@@ -253,7 +253,7 @@ steps:
 
         Also found:
           ! nothing is reserved, so the scheduler puts any number of tasks on a node
-              → say what each task needs under `deploy.resources.reservations`
+              → Not tested: say what each task needs under `deploy.resources.reservations`.
 
         What happens:
           after  event

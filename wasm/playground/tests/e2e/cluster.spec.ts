@@ -93,7 +93,7 @@ test("a sequence is played as a story, and its remedy is applied", async ({ page
 
   await page.getByRole("button", { name: "What else breaks it" }).click();
   await story.getByRole("button", { name: "Find a remedy" }).click();
-  await expect(story).toContainText("at most 2 of web per node");
+  await expect(story).toContainText("limit web to 2 per node");
   await expect.poll(() => violations(page)).toEqual([]);
   await story.getByRole("button", { name: "Apply" }).click();
   await expect(page.getByRole("dialog")).toHaveCount(0);
