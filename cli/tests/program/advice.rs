@@ -327,6 +327,11 @@ fn no_advice_is_harmful() {
             "Fix",
         ),
         (
+            "a: {image: app, volumes: ['data:/data'], deploy: {replicas: 2}}",
+            "storage that all replicas reach",
+            "label the node",
+        ),
+        (
             "a: {image: redis, ports: ['1:1']}",
             "Each update of s_a drops requests",
             "start-first",

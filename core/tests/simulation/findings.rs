@@ -451,3 +451,20 @@ until: 90s
     expect!["app_web.1 nginx running, app_web.2 nginx running, app_web.3 nginx running"]
         .assert_eq(&tasks.join(", "));
 }
+
+#[test]
+fn an_expectation_sees_a_leader_step_down_while_the_store_stays_the_same() {
+    let holds = |when: &str| {
+        let text = format!(
+            "cluster: {{managers: 3, workers: 1}}\nuntil: 10m\nexpect: [{{{when}, quorum: true}}]\nsteps:
+- run: docker service create -d --name web --replicas 2 nginx
+- {{at: 10s, partition: [manager1]}}
+- {{at: 5m, heal: network}}"
+        );
+        Lab::new(text).run().is_ok()
+    };
+    assert_eq!(
+        ["at: 301s", "at: 380s", "always: {from: 301s}"].map(holds),
+        [true, false, false]
+    );
+}

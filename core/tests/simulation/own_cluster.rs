@@ -112,7 +112,7 @@ fn with_its_remedy_applied_no_hazard_is_found_again() {
     let mut applied_count = 0;
     for entry in std::fs::read_dir(folder).expect(folder) {
         let text = std::fs::read_to_string(entry.expect(folder).path()).expect("a text");
-        let (search, found) = stories(&format!("{text}ties: by-name"));
+        let (search, found) = stories(&super::sequences::in_one_draw(&text));
         let story = &found.stories[0];
         let run = &search.story(story.index).expect("a run").kept;
         for pair in story.steps.windows(2) {

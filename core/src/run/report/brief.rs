@@ -96,7 +96,13 @@ impl Verdict {
                     (_, 1) => ", and 1 is a warning".to_owned(),
                     _ => format!(", and {warnings} are warnings"),
                 };
-                document.headline = format!("{start}{with}. It was tested {certainty}.");
+                document.headline = match failing {
+                    0 => format!("{start}{with}, {certainty}."),
+                    _ if certainty.kind == CertaintyKind::Sample => {
+                        format!("{start}{with}. The search was a sample, so there may be more.")
+                    }
+                    _ => format!("{start}{with}. The rest was tested {certainty}."),
+                };
                 if warnings > 0 {
                     document.verdict = document.verdict.max(Rating::Warning);
                 }
@@ -172,6 +178,8 @@ impl Verdict {
                 );
                 item.details.extend(self.entry_lines(group));
                 items.push(item);
+            } else if let (FindingKind::Exits, Some(remedy)) = (first.kind, &first.remedy) {
+                remarks.push(ListItem::new(format!("Note: {}. So {remedy}.", first.text)));
             } else if !shows_all && first.kind.is_remark() && !first.is_intended() {
                 remarks.push(ListItem::new(format!("Note: {}.", first.text)));
             } else {

@@ -1,7 +1,7 @@
 //! Behaviour of a service that surprises its operator although swarm works as designed.
 //!
 //! Each pitfall has a cause that docker does not report. It is found once it has happened, in the state
-//! of the swarm: the service, its tasks within the history limit, and their containers. `plan::risks`
+//! of the swarm: the service, its tasks within the history limit, and their containers. `spec_risks`
 //! warns of the first ones before they happen.
 //!
 //! Left out: what docker itself explains, such as a refused update of a config.
@@ -251,7 +251,7 @@ impl<'s> PitfallFinder<'s> {
             message::lost_tasks_counted(
                 running_count,
                 replicas,
-                lost.len() as u64,
+                lost.iter().filter(|it| it.node_id == Some(node.id)).count() as u64,
                 node.hostname(),
             ),
             message::recover_or_remove(remove),

@@ -105,6 +105,8 @@ messages! {
     check_reservation() = "check the unit of the reservation, or name your cluster with `--against`";
     /// What helps against a path that a node lacks.
     create_path() = "create the path on each of these nodes, or put a file that is only read into `configs`";
+    /// What helps replicas with a local volume.
+    share_volume() = "each node has a volume of its own, so move the data to storage that all replicas reach, such as NFS";
     /// What helps a database without a volume.
     add_volume() = "dump the data, mount a named volume there, and restore the data into it";
     /// What a health check has to test.

@@ -250,7 +250,7 @@ impl SearchReport for Findings {
         let proved = proof::proved(&self.verdict, all)
             .map(|it| it + " ")
             .unwrap_or_default();
-        proved + "`--depth 2` also tries updates, drains and one failure after another."
+        proved + "`--depth 2` tries updates, drains and power losses in a row instead."
     }
 
     fn verdict(&self) -> &Verdict {
@@ -283,6 +283,11 @@ impl SearchReport for SequenceFindings {
             .map(|it| it + " ")
             .unwrap_or_default()
             + &self.covered()
+            + if self.fault_count_max == 0 {
+                " Partitions, frozen engines and failing processes need `--faults 1`."
+            } else {
+                ""
+            }
     }
 
     fn verdict(&self) -> &Verdict {

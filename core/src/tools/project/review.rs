@@ -15,11 +15,11 @@ use crate::shell::quoted;
 use crate::state::context::GapKind;
 use crate::state::engine::WellKnownImage;
 use crate::state::message::finding as message;
-use crate::state::model::{Service, ServiceMode, UpdateOrder};
+use crate::state::model::{Service, ServiceMode};
 use crate::swarm::Entrance;
 use crate::swarm::local_data::has_local_data;
 use crate::tools::plan::{self, DeploymentPlan};
-use crate::tools::rehearse::{SettledCluster, depends_on, is_one_off, spec_findings};
+use crate::tools::rehearse::{SettledCluster, depends_on, is_one_off, replicas, spec_findings};
 use crate::tools::remedy::may_run_twice;
 use crate::tools::sizing::{self, Lose, ResizableCluster, Sizing};
 
@@ -213,6 +213,11 @@ impl<'p> StackReview<'p> {
                 ..FindingReview::default()
             }));
             if let Some(service) = services.first() {
+                // No single node has the data of several replicas.
+                if finding.remedy == Some(message::keep_with_data()) && replicas(service) > Some(1)
+                {
+                    finding.remedy = Some(message::share_volume());
+                }
                 self.excuse(finding, service);
                 self.restore_relative_paths(finding, service);
             }
@@ -379,14 +384,12 @@ impl<'p> StackReview<'p> {
                     || finding.severity == FindingSeverity::Low
             }
             FindingKind::Requests | FindingKind::RunsTwice => !self.is_of_deployment,
-            // A node that comes back starts the new task while it stops the old one.
+            // A node that comes back starts the new task while it stops the old one. The overlap of a start-first update has a
+            // finding of its own, which has no time.
             FindingKind::TwoWriters => {
                 !self.is_of_deployment
                     && has_local_data(&service.spec.task)
-                    && service
-                        .spec
-                        .update
-                        .is_none_or(|it| it.order == UpdateOrder::StopFirst)
+                    && finding.lasting_ns > 0
             }
             _ => false,
         }

@@ -139,7 +139,8 @@ impl Risk {
         use RiskKind as Kind;
         let say = match self.kind {
             // These messages are sentences without their subject.
-            Kind::DataPruned
+            Kind::DataLeftBehind
+            | Kind::DataPruned
             | Kind::NameTaken
             | Kind::NetworkKept
             | Kind::OneNode
@@ -150,7 +151,7 @@ impl Risk {
             | Kind::OneTask
             | Kind::NoHealthCheck
             | Kind::BusyManagers => finding::sentence,
-            Kind::DataLeftBehind | Kind::NodeLoss | Kind::PortChange => finding::about,
+            Kind::NodeLoss | Kind::PortChange => finding::about,
             _ => finding::within,
         };
         SwarmFinding::new(

@@ -126,7 +126,7 @@ impl TrialCluster<'_> {
             {
                 match &client.target {
                     TrafficTarget::Port { port, .. } => {
-                        names.extend(store.services_by_port(*port).map(|it| it.name()))
+                        names.extend(store.services_by_port(*port).map(|it| it.name()));
                     }
                     TrafficTarget::Name { service, .. } => names.push(service),
                 }

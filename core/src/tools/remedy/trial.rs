@@ -44,8 +44,8 @@ impl RemedyInput for ScenarioInput {}
 pub(crate) enum TrialFailure {
     /// The change cannot be made, or the finding stays.
     Rejected,
-    /// The change does this harm.
-    Harms(String),
+    /// The change fails for a reason that the report gives.
+    RejectedFor(String),
     /// The question was not asked to its end.
     Untried,
 }
@@ -100,12 +100,13 @@ impl TrialCluster<'_> {
                         .is_some_and(|it| it.kind == CertaintyKind::Sample);
                     let is_of_other =
                         change.service().is_some() && added.service() != change.service();
-                    let doubt = if is_sample && is_of_other {
-                        ". The first sample may only have missed that"
-                    } else {
-                        ""
+                    let note = match added.kind {
+                        _ if is_sample && is_of_other => ". The first sample may only have missed that",
+                        FindingKind::TwoWriters if added.is_obvious() => ". A node that comes back starts the new task while the old one stops, so the program has to lock its files",
+                        FindingKind::Outage if matches!(change, RemedyChange::Pin { .. }) && !is_of_other && added.lasting_ns > 0 => ". It waits for that node, however long that takes",
+                        _ => "",
                     };
-                    advice.costs.push(format!("{}{doubt}", added.text));
+                    advice.costs.push(format!("{}{note}", added.text));
                     advice.adds.push(added.id.clone());
                 }
                 Ok(after.certainty)
@@ -124,8 +125,8 @@ impl TrialCluster<'_> {
                     break;
                 }
                 Err(TrialFailure::Rejected) => trials.rejected.push(advice.what),
-                Err(TrialFailure::Harms(how)) => {
-                    trials.rejected.push(format!("{} ({how})", advice.what))
+                Err(TrialFailure::RejectedFor(how)) => {
+                    trials.rejected.push(format!("{} ({how})", advice.what));
                 }
                 Err(TrialFailure::Untried) => trials.untried.push(advice.what),
             }
@@ -150,7 +151,7 @@ impl TrialCluster<'_> {
             .iter()
             .any(|it| it.kind == Kind::Outage && it.subject.name == service);
         if !new.ends {
-            return Err(TrialFailure::Harms(
+            return Err(TrialFailure::RejectedFor(
                 "an update or a drain would not end".to_owned(),
             ));
         } else if has_gap && matches!(finding.kind, Kind::UpdateGap | Kind::UpdateStopsAll) {
@@ -159,7 +160,7 @@ impl TrialCluster<'_> {
             .command()
             .is_some_and(|it| !probe::takes(self.settled, it))
         {
-            return Err(TrialFailure::Harms(
+            return Err(TrialFailure::RejectedFor(
                 "the running cluster does not take it".to_owned(),
             ));
         }
@@ -236,7 +237,10 @@ impl TrialCluster<'_> {
             return Err(TrialFailure::Rejected);
         }
         match added.iter().copied().find(is_worse) {
-            Some(worse) => Err(TrialFailure::Harms(format!("with that, {}", worse.text))),
+            Some(worse) => Err(TrialFailure::RejectedFor(format!(
+                "with that, {}",
+                worse.text
+            ))),
             None => Ok(added),
         }
     }

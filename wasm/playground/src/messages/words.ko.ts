@@ -599,6 +599,7 @@ export const ko: Wording = {
   "finding.host_data": ({ service, path }) => `${service}의 데이터는 호스트의 ${path}에 있는데, 태스크는 다른 노드로 옮겨질 수 있습니다. 모든 노드가 그 경로를 공유하지 않으면 태스크가 거부되거나 데이터 없이 시작합니다`,
   "finding.no_volume": ({ service, path }) => `${service}의 ${path}에 볼륨이 없어 태스크가 교체될 때마다 데이터를 잃습니다`,
   "finding.add_volume": () => "데이터를 덤프하고, 그 경로에 이름 있는 볼륨을 마운트한 뒤 복원하세요",
+  "finding.share_volume": () => "노드마다 볼륨이 따로 있으므로, NFS처럼 모든 레플리카가 접근하는 스토리지로 데이터를 옮기세요",
   "finding.no_node": ({ service, constraints }) => `제약 조건(${constraints})을 만족하는 활성 노드가 없어 ${service}에 태스크가 없습니다`,
   "finding.ends_if_unhealthy": ({ service }) => `${service}의 태스크는 한 번 unhealthy가 되면 영영 사라질 수 있습니다. Docker가 컨테이너를 멈추면 대부분의 서버는 0으로 종료하고, \`condition: on-failure\`는 그런 태스크를 교체하지 않습니다`,
   "finding.update_gap": ({ service }) => `${service}의 하나뿐인 태스크가 새 태스크보다 먼저 멈추므로 업데이트할 때마다 요청이 실패합니다`,

@@ -102,7 +102,7 @@ impl Advice {
                     .map(|it| format!("In a stack file, that is `{it}`.")),
             );
         } else if let Some(command) = &self.preparation {
-            lines.push("First label that node. Before a first deployment, write its name in place of `$(…)`.".to_owned());
+            lines.push("First label that node. If no service of this name runs, write the node in place of `$(…)`.".to_owned());
             lines.push(verbatim(command));
         }
         lines.extend(self.edits.iter().flat_map(StackEdit::lines));

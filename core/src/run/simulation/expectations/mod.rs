@@ -66,8 +66,9 @@ pub(super) struct Expectations {
     judgements: CopyOnWrite<Vec<Judgement>>,
     /// Times at which expectations are evaluated, with their index; the next one is last.
     due: Vec<(SimTime, usize)>,
-    /// The store version for which watched expectations were last evaluated.
-    seen: Option<Version>,
+    /// The store version for which watched expectations were last evaluated, and whether a leader could act then. One that
+    /// steps down writes nothing.
+    seen: Option<(Version, bool)>,
     /// For `always` expectations that currently do not hold: since when, by index.
     failing: FlatMap<usize, SimTime>,
     /// The same for those that are still within their tolerance, with the term of the leader that could act then.
@@ -287,8 +288,8 @@ impl Expectations {
         if !recounted.is_empty() {
             self.invalidate_services(recounted.into_iter());
         }
-        let version = swarm.kernel.store.version();
-        if self.seen.replace(version) == Some(version) {
+        let state = (swarm.kernel.store.version(), swarm.can_act());
+        if self.seen.replace(state) == Some(state) {
             return Vec::new();
         }
         self.watched.take_open(swarm)

@@ -140,10 +140,10 @@ impl SearchSpace {
                 OperationKind::Grow
                     if operation.subject == service.name() && claim.pending.is_some() =>
                 {
-                    *least += 1
+                    *least += 1;
                 }
                 OperationKind::Drain if service.spec.mode.is_of_nodes() => {
-                    *least = ServiceStatus::of(swarm, service).wanted.min(*least)
+                    *least = ServiceStatus::of(swarm, service).wanted.min(*least);
                 }
                 _ => {}
             }

@@ -264,9 +264,17 @@ impl SequenceBatch {
                 .iter()
                 .position(|it| it.promise == self.space.requirements[index].promise)
         });
-        let judge = |result: &SequenceResult, number, count| match index {
-            Some(index) if result.broken.contains(&index) => Err(TrialFailure::Rejected),
-            _ => go_on(number, count)
+        let judge = |batch: &Self, result: &SequenceResult, number: usize| match index {
+            Some(index) if result.broken.contains(&index) => {
+                Err(match &batch.tree.runs[number].operations()[..] {
+                    [] => TrialFailure::Rejected,
+                    path => TrialFailure::RejectedFor(format!(
+                        "`{}` still breaks it",
+                        batch.space.name(path)
+                    )),
+                })
+            }
+            _ => go_on(number, batch.tree.runs.len())
                 .then_some(())
                 .ok_or(TrialFailure::Untried),
         };
@@ -275,9 +283,9 @@ impl SequenceBatch {
             SequencePlayer::default(),
         );
         while let Some(level) = batch.level() {
-            let runs = level.clone().map(|number| {
+            let runs = level.map(|number| {
                 let run = batch.play_level(&mut player, number);
-                judge(&run.result, number, level.end).map(|()| run)
+                judge(&batch, &run.result, number).map(|()| run)
             });
             let played = runs.collect::<Result<_, _>>()?;
             batch.add_level(played);
@@ -285,7 +293,7 @@ impl SequenceBatch {
         let count = batch.tree.runs.len();
         let results = (0..count).map(|number| {
             let result = batch.result(&mut player, number);
-            judge(&result, number, count).map(|()| result)
+            judge(&batch, &result, number).map(|()| result)
         });
         Ok(batch.findings_for(&results.collect::<Result<Vec<_>, _>>()?, Extent::BRIEF))
     }
