@@ -296,6 +296,13 @@ fn a_pin_labels_the_node_of_the_user_that_has_the_data() {
     let (out, code) =
         Project::of(&[("c.yaml", &format!("{cluster}{steps}{expected}"))]).run("run c.yaml");
     assert_eq!(code, Some(0), "{out}");
+    // If the check has seen that move, it knows that the node of the task lacks the data.
+    let moved = cluster.to_owned() + steps.lines().next().expect("the drain");
+    let (out, _) = Project::of(&[("c.yaml", &moved)]).run("check c.yaml --faults 0 --ties by-name");
+    assert!(
+        out.contains("empty volume") && !out.contains("--label-add"),
+        "{out}"
+    );
 }
 
 #[test]
@@ -427,7 +434,7 @@ services:
           ! s.yml:7: s_db keeps its data in ./rows on the host, and may move to another node. Unless all
             nodes share that path, it is rejected there or starts without its data.
               → Fix, tested in a sample of 1 draw: pin s_db to the node that has its data.
-              First label that node. Before a first deployment, write its name in place of `$(…)`.
+              First label that node. If no service of this name runs, write the node in place of `$(…)`.
                   docker node update --label-add s_db_data=true "$(docker service ps -f desired-state=running --format '{{.Node}}' s_db)"
               Under `services.db.deploy.placement.constraints` (s.yml:10), between the brackets, add:
                   "node.labels.s_db_data==true"
@@ -441,11 +448,12 @@ services:
                   window: 30s
               This part comes from a YAML anchor. Copy it into the service first.
               The fix assumes that s_web may start again and again, unlike a migration.
+          Note: nothing is reserved, so the scheduler puts any number of tasks on a node.
 
-        `--depth 2` also tries updates, drains and one failure after another.
+        `--depth 2` tries updates, drains and power losses in a row instead.
 
-          `--all` shows the whole report, with 1 minor finding and 1 routine assumption.
+          `--all` shows the whole report, with 1 routine assumption.
 
-        ! The check passes with 3 warnings. It was tested in a sample of 1 draw.
+        ! The check passes with 3 warnings, in a sample of 1 draw.
     "#]].assert_eq(&out);
 }

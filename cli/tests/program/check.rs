@@ -40,11 +40,12 @@ fn everything_goes_wrong_once() {
                   To try it, add `--set managers=+2`.
                   Cost: it takes 2 more machines.
 
-            `--depth 2` also tries updates, drains and one failure after another.
+            `--depth 2` tries updates, drains and power losses in a row instead.
 
               `--all` shows the whole report.
 
-            ✗ 2 findings fail the check, and 1 is a warning. It was tested for every choice of ties and timing.
+            ✗ 2 findings fail the check, and 1 is a warning. The rest was tested for every choice of ties and
+              timing.
         "#]],
     );
     let calm = ["check", "--kind", "freeze", "--only-expected", "-"];
@@ -55,7 +56,7 @@ fn everything_goes_wrong_once() {
         &expect![[r#"
             What breaks if something fails
 
-            `--depth 2` also tries updates, drains and one failure after another.
+            `--depth 2` tries updates, drains and power losses in a row instead.
 
               `--all` shows the whole report.
 

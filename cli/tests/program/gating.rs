@@ -56,11 +56,11 @@ fn accepted_findings_pass_until_they_get_worse() {
 
           ! The accepted entry check/served/gone is stale. Remove it if its finding is fixed.
 
-        `--depth 2` also tries updates, drains and one failure after another.
+        `--depth 2` tries updates, drains and power losses in a row instead.
 
           `--all` shows the whole report, with 1 accepted finding and 1 routine assumption.
 
-        ! The check passes with 1 warning. It was tested in a sample of 1 draw.
+        ! The check passes with 1 warning, in a sample of 1 draw.
     "#]]
     .assert_eq(&run("check c.yaml --kind power --lasting 30s --accepted a.yml").0);
     // A longer outage is worse than the entry of `check`, but not than that of `maintain`.

@@ -95,12 +95,6 @@ fn a_change_to_a_real_cluster_is_rehearsed() {
     expect![[r#"
         Stack shop: 0 to create, 1 to change, 0 to remove; 1 stays as it is
 
-          ! nothing is reserved, so the scheduler puts any number of tasks on a node.
-              → Not tested: say what each task needs under `deploy.resources.reservations`.
-          ! alpha is a manager and runs 2 tasks, which compete with it for CPU and memory. The cluster has
-            this already.
-          ! alpha is the only manager: while it is away, nothing can be changed and no task is replaced. The
-            cluster has this already.
           ! shop_web is a single point of failure. It is down when its node fails.
 
           ~ service shop_web (2 of 2 tasks are replaced)

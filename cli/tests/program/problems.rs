@@ -127,11 +127,14 @@ fn a_missing_stack_file_fails_a_run_and_a_check() {
             What breaks if something fails
 
               ✗ line 3: docker stack deploy -c shop.yml shop: open shop.yml: no such file or directory
-                  → shop.yml: put it beside the scenario file, or into `files` in it
 
-            1 run without a failure
+            `--depth 2` tries updates, drains and power losses in a row instead.
 
-            ✗ The scenario has problems even without a failure
+              Not known: what a failure would break: there is no requirement, which takes a running service or
+                an expectation with `always` or `at: end`
+              `--all` shows the whole report.
+
+            ✗ 1 finding fails the check. The rest was tested for every choice of ties and timing.
         "#]],
     );
 }
@@ -145,17 +148,22 @@ fn a_check_tells_what_never_runs() {
         &expect![[r#"
             What breaks if something fails
 
-              ! nowhere: 0 of 1 task running; nowhere.1: no suitable node (scheduling constraints not satisfied
-                on 3 nodes)
-
-            Causes in the worst runs:
-              nowhere has never been available.
+              ✗ nowhere: 0 of 1 task running; nowhere.1 waits for a node: no suitable node (scheduling
+                constraints not satisfied on 3 nodes).
                   250ms so far, and nowhere.1 is pending with "no suitable node (scheduling constraints not
                     satisfied on 3 nodes)"
+                  → Fix, tested for every choice of ties and timing: drop the constraint `node.labels.gpu==1` of
+                    nowhere.
+                      docker service update --detach --constraint-rm node.labels.gpu==1 nowhere
+                  In a stack file, that is `deploy: {placement: {constraints: []}}`.
+                  Cost: during an update, nowhere is down for 600ms.
+                  The fix assumes that nowhere works without `node.labels.gpu==1`.
 
-            1 run without a failure
+            `--depth 2` tries updates, drains and power losses in a row instead.
 
-            ✗ The scenario has problems even without a failure
+              `--all` shows the whole report.
+
+            ✗ 1 finding fails the check. The rest was tested for every choice of ties and timing.
         "#]],
     );
     check(
@@ -166,13 +174,15 @@ fn a_check_tells_what_never_runs() {
             What breaks if something fails
 
               ✗ line 4: docker service create -d --name web --replcas 3 nginx: unknown flag: --replcas
-                  → did you mean --replicas?
               ✗ line 5: dokcer service ls: dokcer: command not found (`help` lists what is simulated)
-              ! line 6: docker service scale wbe=5: wbe: Error response from daemon: service wbe not found
 
-            1 run without a failure
+            `--depth 2` tries updates, drains and power losses in a row instead.
 
-            ✗ The scenario has problems even without a failure
+              Not known: what a failure would break: there is no requirement, which takes a running service or
+                an expectation with `always` or `at: end`
+              `--all` shows the whole report.
+
+            ✗ 2 findings fail the check. The rest was tested for every choice of ties and timing.
         "#]],
     );
     // The scenario itself expects nothing of that service.

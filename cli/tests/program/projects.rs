@@ -179,10 +179,11 @@ fn a_refused_stack_leaves_the_others_of_its_folder_their_answer() {
         Generated cluster: 3 managers and 2 workers, each with 4 CPUs and 8GiB.
 
           ✗ bad.yml is left out, because docker refuses it: service a: undefined network "missing"
+          Note: nothing is reserved, so the scheduler puts any number of tasks on a node.
 
           + service shop_web; network shop_default
 
-          `--all` shows the whole report, with 1 minor finding and 1 routine assumption.
+          `--all` shows the whole report, with 1 routine assumption.
 
         ✗ Without 1 of 2 stacks: Everything would run, after 1.3s.
     "#]]
@@ -539,10 +540,10 @@ fn a_mistake_in_a_file_gets_a_change_that_removes_it() {
         }
     }
     expect![[r#"
-        plan/s/exits/s_a: environment: {POSTGRES_PASSWORD: change-me}
-        size/exits/s_a: environment: {POSTGRES_PASSWORD: change-me}
-        check/exits/s_a: environment: {POSTGRES_PASSWORD: change-me}
-        maintain/exits/s_a: environment: {POSTGRES_PASSWORD: change-me}
+        plan/s/exits/s_a: environment: {POSTGRES_PASSWORD: "${POSTGRES_PASSWORD}"}
+        size/exits/s_a: environment: {POSTGRES_PASSWORD: "${POSTGRES_PASSWORD}"}
+        check/exits/s_a: environment: {POSTGRES_PASSWORD: "${POSTGRES_PASSWORD}"}
+        maintain/exits/s_a: environment: {POSTGRES_PASSWORD: "${POSTGRES_PASSWORD}"}
         plan/s/exits/s_a: volumes: ["data:/var/lib/postgresql"]
         size/exits/s_a: volumes: ["data:/var/lib/postgresql"]
         size/exits/s_a: healthcheck: {test: "wget -q -O /dev/null localhost"}
@@ -553,7 +554,7 @@ fn a_mistake_in_a_file_gets_a_change_that_removes_it() {
         size/no-restart-window/s_a: deploy: {restart_policy: {window: 1m30s}}
         check/no-restart-window/s_a: deploy: {restart_policy: {window: 1m30s}}
         plan/s/short/s_a: deploy: {restart_policy: {condition: on-failure}}
-        plan/s/unplaced/s_a: deploy: {resources: {reservations: {memory: 6144M, cpus: "0"}}}
+        plan/s/unplaced/s_a: deploy: {resources: {reservations: {memory: 6144M}}}
         plan/s/unplaced/s_a: deploy: {placement: {constraints: []}}
     "#]]
     .assert_eq(&told);

@@ -363,3 +363,31 @@ fn a_task_that_starts_after_the_loss_of_the_quorum_counts_at_the_end() {
         "swarm-manager lost power",
     );
 }
+
+#[test]
+fn the_time_without_a_leader_is_that_of_the_timeline() {
+    let scenario = "cluster: {managers: 3, workers: 1}\nsteps: [{at: 5s, crash: manager2}]";
+    let project = super::projects::Project::of(&[("m.yaml", scenario)]);
+    let (timeline, _) = project.run("run m.yaml --set down=manager1@10s..40s");
+    let elected = timeline
+        .lines()
+        .rfind(|it| it.contains("leads in term"))
+        .expect(&timeline);
+    let elected_s: f64 = elected
+        .split('s')
+        .next()
+        .and_then(|it| it.trim().parse().ok())
+        .expect(elected);
+    let table = project.words("run m.yaml --seeds 0 --vary down=manager1@10s..40s --format json");
+    let table: Value = serde_json::from_str(&table).expect(&table);
+    let facts = table["variants"][1]["facts"].as_array().expect("facts");
+    let leader = facts
+        .iter()
+        .find(|it| it["topic"] == "leader")
+        .expect("a fact");
+    let total_s = leader["amount"].as_f64().expect("a time") / 1e9;
+    assert!(
+        (total_s - (elected_s - 10.0)).abs() < 0.5,
+        "{total_s} in {timeline}"
+    );
+}

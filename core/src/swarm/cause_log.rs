@@ -178,6 +178,9 @@ pub(crate) struct CauseLog {
     entries: SharedLog<(SimTime, CauseEntry)>,
     leader: Option<NodeId>,
     lacks_quorum: bool,
+    /// Since when no leader can act, and the total of the earlier times without one.
+    leaderless_since: Option<SimTime>,
+    leaderless_ns: u64,
 }
 
 impl CauseLog {
@@ -224,10 +227,19 @@ impl CauseLog {
         let (raft, leader) = (&swarm.kernel.raft, leader_of(swarm));
         if std::mem::replace(&mut self.leader, leader) != leader {
             self.note(at, CauseEntry::Leader(leader));
+            let since =
+                std::mem::replace(&mut self.leaderless_since, leader.is_none().then_some(at));
+            self.leaderless_ns += since.map_or(0, |since| at.since(since));
         }
         if !std::mem::replace(&mut self.lacks_quorum, lost.is_some()) && lost.is_some() {
             self.note(at, CauseEntry::QuorumLost(raft.hosts().collect()));
         }
+    }
+
+    /// Returns the total of the times without a leader that are over, and whether one still lasts. None if the log is off.
+    pub(crate) fn leaderless_ns(&self) -> Option<(u64, bool)> {
+        self.is_on
+            .then_some((self.leaderless_ns, self.leaderless_since.is_some()))
     }
 
     /// Follows a change of the store.

@@ -175,7 +175,7 @@ fn the_last_line_says_for_which_choices_it_holds() {
         ! Every requirement holds in a sample of 1 draw
         ! Nothing breaks: 1 of 1 requirements hold in a sample of 1 draw
         ✗ No requirement was tested: not decided
-        ! Nothing breaks: 0 of 0 requirements hold for every choice of ties and timing"#]]
+        ! No requirement was tested"#]]
     .assert_eq(&all.join("\n"));
 }
 
@@ -357,9 +357,8 @@ operations: {only: [outage]}\n";
         In a stack file, that is `deploy: {placement: {preferences: [{spread: "node.labels.zone"}]}}`.
         Cost: it takes a forced update of web to move its tasks.
 
-        → Fix, tested in a sample of 65 runs: run 3 managers.
-        To try it, add `--set managers=+2`.
-        Cost: it takes 2 more machines.
+        → No fix was found. Tried: run 3 managers (`outage m` still breaks it); run 5 managers
+        (`outage m` still breaks it).
 
         → Fix, tested for every choice of ties and timing: restart web without a limit.
         docker service update --detach --restart-max-attempts 0 web

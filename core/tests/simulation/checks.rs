@@ -57,7 +57,8 @@ fn one_thing_at_a_time() {
             Also found:
               ! if m loses power, the quorum is lost for 1m1.4s, with m away (0 of 1 left): nothing can be
                 changed, and no task is replaced
-                  → three managers survive the loss of one, and five that of two; put them into three zones
+                  → Not tested: three managers survive the loss of one, and five that of two; put them into
+                    three zones.
 
             What helps:
               no task serves (not tested): its tasks share a node: allow more nodes, and set
@@ -159,7 +160,8 @@ fn what_needs_two_faults_is_told_only_once() {
             Also found:
               ! if m loses power, the quorum is lost for 1m1.4s, with m away (0 of 1 left): nothing can be
                 changed, and no task is replaced
-                  → three managers survive the loss of one, and five that of two; put them into three zones
+                  → Not tested: three managers survive the loss of one, and five that of two; put them into
+                    three zones.
 
             What helps:
               no task serves (not tested): its tasks share a node: allow more nodes, and set

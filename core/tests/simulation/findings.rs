@@ -319,7 +319,8 @@ steps: [{{at: 1s, run: 'docker service create -d --name db --mount src=rows,dst=
               during step 1: no task serves for 550ms
               db was down for 550ms because worker1 was drained at 3s.
               550ms until db.1 had started on worker2
-              → No fix was found. Tried: update db after each maintenance and outage.
+              → No fix was found. Tried: update db after each maintenance and outage (`maintain worker1`
+                still breaks it).
           ✗ db keeps its data
               at first db on worker1
               1. maintain worker1, then db on worker2
@@ -330,7 +331,8 @@ steps: [{{at: 1s, run: 'docker service create -d --name db --mount src=rows,dst=
                   docker node update --label-add rows=true "$(docker service ps -f desired-state=running --format '{{.Node}}' db)" && docker service update --detach --constraint-add node.labels.rows==true db
               In a stack file, that is `deploy: {placement: {constraints: ["node.labels.rows==true"]}}`.
               Cost: a task of db does not run while its node (worker1 in the test) is drained.
-              Cost: after maintain worker1, db is down for 59.6s.
+              Cost: after maintain worker1, db is down for 59.6s. It waits for that node, however long that
+                takes.
 
         In 3 runs, the search covers all 2 sequences of up to 1 operation. Its operations: maintain worker1,
         worker2. A node is away for 1m0s.
@@ -458,7 +460,7 @@ fn an_expectation_sees_a_leader_step_down_while_the_store_stays_the_same() {
         let text = format!(
             "cluster: {{managers: 3, workers: 1}}\nuntil: 10m\nexpect: [{{{when}, quorum: true}}]\nsteps:
 - run: docker service create -d --name web --replicas 2 nginx
-- {{at: 10s, partition: [manager1]}}
+- {{at: 10s, partition: manager1}}
 - {{at: 5m, heal: network}}"
         );
         Lab::new(text).run().is_ok()

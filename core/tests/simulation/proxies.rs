@@ -516,24 +516,26 @@ fn a_check_sends_clients_to_the_routes() {
         Also found:
           ! if the engine of manager1 shuts down, the quorum is lost for 1m1.4s, with manager1 away (0 of 1
             left): nothing can be changed, and no task is replaced
-              → three managers survive the loss of one, and five that of two; put them into three zones
+              → Not tested: three managers survive the loss of one, and five that of two; put them into
+                three zones.
 
         What helps:
           no task serves (not tested): replicas on several nodes would keep serving
 
-        13 runs, 12 of them with one failure that lasts 1m0s; with other choices, 134 in all
+        13 runs, 12 of them with one failure that lasts 1m0s; with other choices, 139 in all
 
         Only single failures were tried. `--depth 2` also tries one operation after another.
 
         Not known:
           ! what other choices of ties and timing do: this is a sample; more `--runs` may cover them
+          ! what failures do at the moments that `--moments` has left out
 
         Assumed:
           these likely mistakes have no effect: shop_db runs postgres, which exits at its first start unless
             POSTGRES_PASSWORD is set
               → correct them, or see their effect with `well_known_images: true`
 
-        ✗ 4 of 10 requirements do not hold; the others do in a sample of 134 runs
+        ✗ 4 of 10 requirements do not hold; the others do in a sample of 139 runs
     "#]]
     .assert_eq(&findings.to_string());
 }

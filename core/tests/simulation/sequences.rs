@@ -197,7 +197,8 @@ fn it_says_so_if_no_remedy_helps() {
               58.7s until a node could take web.1, which was pending with "no suitable node (2 nodes not
                 available for new tasks; scheduling constraints not satisfied on 1 node)"
               900ms until web.1 had started on w1
-              → No fix was found. Tried: update web after each maintenance and outage.
+              → No fix was found. Tried: update web after each maintenance and outage (`maintain w1` still
+                breaks it).
 
         The search has ended after 2 runs, with nothing left to break. Its operations: maintain w1, w2,
         new-node; outage m, w1, w2, new-node; update web; rollback web; join new-node. A node is away for

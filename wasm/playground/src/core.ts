@@ -22,14 +22,22 @@ export interface AccountEntry {
   text: string;
 }
 
-/** A change as a report tells it. */
+/** A change that was tested, and has removed a finding. */
 export interface Advice {
+  /** The IDs of the findings that are new or more severe with it. `costs` has them in words. */
+  adds: string[] | null;
   /** What has to be true of the program for it to be safe. */
   assumes: string | null;
-  /** The command that makes it; none for new nodes. */
+  /** The command that makes it, with its preparation; none for new nodes. */
   command: string | null;
   /** What it takes, and what is worse with it. */
   costs: string[];
+  /** What to type into the stack files, if the command was given any. */
+  edits: StackEdit[] | null;
+  /** The command that labels a node, to be run before the changed stack file is deployed. */
+  preparation: string | null;
+  /** The value of `--set` that tries a change of the nodes. */
+  setting: string | null;
   /** The same in the service's entry of a stack file. */
   stack_line: string | null;
   /** The change in words. */
@@ -175,7 +183,7 @@ export type CertaintyKind = "every-choice" | "sample" | "not-decided";
 export interface CheckRemedy {
   /** For which choices it does. */
   certainty: Certainty | null;
-  /** The smallest change that removes the finding and adds none. */
+  /** The smallest change that removes the finding. */
   found: Advice | null;
   /** The index of the requirement. */
   promise: number;
@@ -429,7 +437,7 @@ export type FactTopic = "data" | "quorum" | "outage" | "requests" | "command" | 
 export type Fate = "ok" | "refused" | "reset" | "open";
 
 /** A kind of thing that is wrong with a swarm. */
-export type FindingKind = "data-left-behind" | "short" | "restarts-used-up" | "loop" | "outage" | "quorum" | "two-writers" | "runs-twice" | "update-stuck" | "update-paused" | "rolled-back" | "requests" | "locked" | "pitfall" | "expected" | "not-back" | "route" | "too-small" | "loss" | "data-pruned" | "name-taken" | "port-change" | "network-kept" | "volume-kept" | "node-loss" | "never-restarts" | "same-node" | "local-volume" | "update" | "two-in-slot" | "host-port" | "quorum-at-risk" | "restart-window" | "bind-mount" | "depends-on" | "single-manager" | "one-task" | "no-health-check" | "busy-managers" | "exits" | "shared-data" | "late-health-check" | "no-restart-window" | "overcommitted" | "nothing-reserved";
+export type FindingKind = "data-left-behind" | "short" | "restarts-used-up" | "loop" | "outage" | "quorum" | "two-writers" | "runs-twice" | "update-stuck" | "update-paused" | "rolled-back" | "requests" | "locked" | "pitfall" | "expected" | "not-back" | "route" | "too-small" | "loss" | "data-pruned" | "name-taken" | "port-change" | "network-kept" | "volume-kept" | "node-loss" | "never-restarts" | "same-node" | "local-volume" | "update" | "two-in-slot" | "host-port" | "quorum-at-risk" | "restart-window" | "bind-mount" | "depends-on" | "single-manager" | "one-task" | "no-health-check" | "busy-managers" | "exits" | "shared-data" | "late-health-check" | "no-restart-window" | "overcommitted" | "nothing-reserved" | "host-data" | "no-volume" | "ends-if-unhealthy" | "update-gap" | "no-node" | "large-machine";
 
 /** What a finding means to the owner of the stack files. */
 export interface FindingReview {
@@ -1645,7 +1653,7 @@ export interface MessageArgs {
    * @example the databases {service} and {other} can both write to {storage} */
   "finding.services_share_data": { service: string; other: string; storage: string };
   /** Restarts are counted for ever.
-   * @example {service}: `max_attempts` has no `window`, so a task gets {attempts} {attempts?restart|restarts} in all */
+   * @example `max_attempts` of {service} has no `window`, so a task gets {attempts} {attempts?restart|restarts} in all and then stays down */
   "finding.no_window": { service: string; attempts: number };
   /** The tasks of a node may use more than it has.
    * @example the memory limits on {node} add up to {limits}, and it has {memory} */
@@ -1653,6 +1661,57 @@ export interface MessageArgs {
   /** The scheduler knows nothing of what tasks need.
    * @example nothing is reserved, so the scheduler puts any number of tasks on a node */
   "finding.nothing_reserved": Record<never, never>;
+  /** A subject, and the rest of its sentence.
+   * @example {subject} {what} */
+  "finding.sentence": { subject: string; what: Message };
+  /** A sentence about a part of a service.
+   * @example in {subject}, {what} */
+  "finding.within": { subject: string; what: Message };
+  /** A database may move away from a path of its host.
+   * @example {service} keeps its data in {path} on the host, and may move to another node. Unless all nodes share that path, it is rejected there or starts without its data */
+  "finding.host_data": { service: string; path: string };
+  /** A database has no volume.
+   * @example {service} has no volume at {path}, so it loses its data whenever its task is replaced */
+  "finding.no_volume": { service: string; path: string };
+  /** A global service has no node.
+   * @example {service} has no task, because no active node meets its constraints ({constraints}) */
+  "finding.no_node": { service: string; constraints: string };
+  /** An unhealthy task completes.
+   * @example {service} can lose a task for good once that is unhealthy. Docker then stops the container, most servers exit with 0, and `condition: on-failure` does not replace such a task */
+  "finding.ends_if_unhealthy": { service: string };
+  /** An update of a single replica has a gap.
+   * @example each update of {service} drops requests, because its only task stops before the new one starts */
+  "finding.update_gap": { service: string };
+  /** Few machines have what a task reserves.
+   * @example {service} needs an unusually large machine, because each of its tasks reserves {amount} */
+  "finding.large_machine": { service: string; amount: string };
+  /** What helps against tasks that are not replaced.
+   * @example use the restart condition `any`, unless the task is meant to end */
+  "finding.restart_always": Record<never, never>;
+  /** What helps against the gap of an update.
+   * @example update it with `order: start-first`, if two of its tasks may run at once */
+  "finding.start_first": Record<never, never>;
+  /** What helps against constraints that no node meets.
+   * @example compare the constraints with the output of `docker node inspect` */
+  "finding.compare_constraints": Record<never, never>;
+  /** What helps against a reservation that is too large.
+   * @example check the unit of the reservation, or name your cluster with `--against` */
+  "finding.check_reservation": Record<never, never>;
+  /** What helps against a path that a node lacks.
+   * @example create the path on each of these nodes, or put a file that is only read into `configs` */
+  "finding.create_path": Record<never, never>;
+  /** What helps replicas with a local volume.
+   * @example each node has a volume of its own, so move the data to storage that all replicas reach, such as NFS */
+  "finding.share_volume": Record<never, never>;
+  /** What helps a database without a volume.
+   * @example dump the data, mount a named volume there, and restore the data into it */
+  "finding.add_volume": Record<never, never>;
+  /** What a health check has to test.
+   * @example write a health check that fails until the server answers on its own port, with a program that the image has */
+  "finding.add_health_check": Record<never, never>;
+  /** What helps if the shell lacks the value of a variable.
+   * @example export the value of {variable} in the shell that deploys; the file takes it from there */
+  "finding.export_value": { variable: string };
   /** What helps against a late first health check.
    * @example add a `start_period`, in which docker checks every 5s, or shorten the `interval` */
   "finding.add_start_period": Record<never, never>;
@@ -1678,7 +1737,7 @@ export interface MessageArgs {
    * @example three managers survive the loss of one, and five that of two; put them into three zones */
   "finding.more_managers": Record<never, never>;
   /** What helps against data that is left behind.
-   * @example bind the service to the node with its data by a constraint, or use storage that all nodes reach */
+   * @example label the node that has the data and pin the service to that label, or use storage that all nodes reach */
   "finding.keep_with_data": Record<never, never>;
   /** What helps against two writers.
    * @example update it with `order: stop-first`, and let the storage lock out a second writer */
@@ -3178,7 +3237,7 @@ export interface RatedFinding {
   message: Message;
   /** What helps, if that is known. */
   remedy: Message | null;
-  /** What it means for the stack files, if the command was given any. */
+  /** What it means for the input of the command, and which change removes it. */
   review: FindingReview | null;
   /** How bad it is. */
   severity: FindingSeverity;
@@ -3190,7 +3249,7 @@ export interface RatedFinding {
 
 /** The changes that were tried against a finding. */
 export interface RemedyTrial {
-  /** The smallest change that removes the finding and adds none. */
+  /** The smallest change that removes the finding. */
   found: TestedRemedy | null;
   /** The changes that do not. */
   rejected: string[];
@@ -3403,6 +3462,26 @@ export interface SnapshotDate {
   is_exact: boolean;
   /** Seconds since 1970. */
   unix_s: number;
+}
+
+/** Lines to type at one place of a stack file. */
+export interface StackEdit {
+  /** The stack file. */
+  file: string;
+  /** Whether the file has brackets at that place. `yaml` is then in flow style, and belongs between them. */
+  is_flow: boolean;
+  /** Whether the file has a list at that place. */
+  is_list: boolean;
+  /** Whether the place comes from a YAML anchor, so that other services may have it too. */
+  is_shared: boolean;
+  /** The line of the last of these keys. */
+  line: number;
+  /** The keys under which the lines belong. The file has all of them. */
+  path: string[];
+  /** The position of an item that has to be removed from the list, from 1. */
+  removed_item: number | null;
+  /** The lines as block YAML. A key replaces the key of that name, and an item is added to the list. */
+  yaml: string;
 }
 
 /** A container that no task manages. */

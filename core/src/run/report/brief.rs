@@ -98,6 +98,7 @@ impl Verdict {
                 };
                 document.headline = match failing {
                     0 => format!("{start}{with}, {certainty}."),
+                    _ if self.error_count() > 0 => format!("{start}{with}."),
                     _ if certainty.kind == CertaintyKind::Sample => {
                         format!("{start}{with}. The search was a sample, so there may be more.")
                     }
@@ -270,8 +271,8 @@ impl Verdict {
             ),
             (
                 FindingKind::TwoWriters,
-                "When a node comes back, the old and the new task of",
-                "can write to the same volume.",
+                "The old and the new task of",
+                "can write to the same volume, as when a node comes back.",
             ),
         ] {
             if let (own_count @ 1.., names) = services(&[kind]) {
@@ -419,8 +420,14 @@ fn item_of(group: &[&RatedFinding], is_explained: bool, is_fix_told: bool) -> Li
         .iter()
         .map(|it| it.subject.name.as_str())
         .collect();
-    let others =
-        (!others.is_empty()).then(|| format!(" The same was found for {}.", listed(&others)));
+    let others = (!others.is_empty()).then(|| {
+        let names = if is_explained {
+            listed(&others)
+        } else {
+            format!("{} more", others.len())
+        };
+        format!(" The same was found for {names}.")
+    });
     let start = if one.kind == FindingKind::Expected {
         "An expectation fails. "
     } else {

@@ -10,6 +10,8 @@ messages! {
 
     /// A row: whether a majority of the managers could agree.
     quorum() = "quorum";
+    /// Whether a manager could act.
+    leader() = "leader";
     /// A row: the requests of all clients.
     requests() = "requests";
     /// A row: those of one of several clients.

@@ -12,6 +12,7 @@ use super::proof;
 use super::sequences::{GoOn, SequenceBatch, SequenceFindings, SequenceResult};
 use crate::run::report::document::Document;
 use crate::run::report::finding::RatedFinding;
+use crate::run::report::problems::{Problem, ProblemSeverity};
 use crate::run::report::verdict::Verdict;
 use crate::run::scenario::ParsedScenario;
 use crate::tools::remedy::{RemedyInput, ScenarioInput};
@@ -250,7 +251,19 @@ impl SearchReport for Findings {
         let proved = proof::proved(&self.verdict, all)
             .map(|it| it + " ")
             .unwrap_or_default();
-        proved + "`--depth 2` tries updates, drains and power losses in a row instead."
+        // The verdict has the failed steps without their hints, and lacks those that only the cluster refuses.
+        let steps = self
+            .problems
+            .iter()
+            .filter(|it| matches!(it, Problem::Line(_) | Problem::Fault(_)));
+        let mut lines: Vec<String> = steps
+            .filter_map(|it| match it.severity() {
+                ProblemSeverity::Error => Some(format!("Hint: {}", it.remedy()?)),
+                _ => Some(format!("Even without a failure, a step fails in {it}")),
+            })
+            .collect();
+        lines.push(proved + "`--depth 2` tries updates, drains and power losses in a row instead.");
+        lines.join("\n")
     }
 
     fn verdict(&self) -> &Verdict {

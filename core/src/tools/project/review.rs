@@ -15,7 +15,7 @@ use crate::shell::quoted;
 use crate::state::context::GapKind;
 use crate::state::engine::WellKnownImage;
 use crate::state::message::finding as message;
-use crate::state::model::{Service, ServiceMode};
+use crate::state::model::{Service, ServiceMode, UpdateOrder};
 use crate::swarm::Entrance;
 use crate::swarm::local_data::has_local_data;
 use crate::tools::plan::{self, DeploymentPlan};
@@ -385,11 +385,13 @@ impl<'p> StackReview<'p> {
             }
             FindingKind::Requests | FindingKind::RunsTwice => !self.is_of_deployment,
             // A node that comes back starts the new task while it stops the old one. The overlap of a start-first update has a
-            // finding of its own, which has no time.
+            // finding of its own, which has no time, but only for stack files.
             FindingKind::TwoWriters => {
                 !self.is_of_deployment
                     && has_local_data(&service.spec.task)
                     && finding.lasting_ns > 0
+                    && (self.services.contains_key(service.name())
+                        || service.spec.update.unwrap_or_default().order == UpdateOrder::StopFirst)
             }
             _ => false,
         }

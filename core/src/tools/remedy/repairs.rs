@@ -2,7 +2,7 @@
 
 use super::RemedyChange;
 use crate::base::diagnostic::nearest;
-use crate::base::time::SECOND;
+use crate::base::time::{SECOND, SimTime};
 use crate::docker::cli::stack::LABEL_NAMESPACE;
 use crate::docker::compose;
 use crate::shell::quoted;
@@ -100,6 +100,15 @@ pub(super) fn of_image(service: &Service) -> Vec<SpecEdit> {
 
 /// Pins a single replica to its node in the first of some swarms that runs it.
 pub(super) fn pin(service: &Service, swarms: [&Swarm; 2]) -> Option<RemedyChange> {
+    // The command labels the node that runs the task, which is the wrong one once the task has left its data.
+    if swarms[0]
+        .kernel
+        .incidents
+        .left_data(SimTime::ZERO)
+        .any(|it| it.service == service.name())
+    {
+        return None;
+    }
     let node = swarms.iter().find_map(|swarm| {
         let store = &swarm.kernel.store;
         let mut tasks = store.tasks_of_service(store.service_by_name(service.name())?.id);

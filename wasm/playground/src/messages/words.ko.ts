@@ -596,21 +596,30 @@ export const ko: Wording = {
   "finding.about": ({ subject, what }) => `${subject}: ${say(what)}`,
   "finding.sentence": ({ subject, what }) => `${subject}: ${say(what)}`,
   "finding.within": ({ subject, what }) => `${subject}: ${say(what)}`,
-  "finding.host_data": ({ service, path }) => `${service}의 데이터는 호스트의 ${path}에 있는데, 태스크는 다른 노드로 옮겨질 수 있습니다. 모든 노드가 그 경로를 공유하지 않으면 태스크가 거부되거나 데이터 없이 시작합니다`,
-  "finding.no_volume": ({ service, path }) => `${service}의 ${path}에 볼륨이 없어 태스크가 교체될 때마다 데이터를 잃습니다`,
+  "finding.host_data": ({ service, path }) =>
+    `${service}의 데이터는 호스트의 ${path}에 있는데, 태스크는 다른 노드로 옮겨질 수 있습니다. 모든 노드가 그 경로를 공유하지 않으면 태스크가 거부되거나 데이터 없이 시작합니다`,
+  "finding.no_volume": ({ service, path }) =>
+    `${service}의 ${path}에 볼륨이 없어 태스크가 교체될 때마다 데이터를 잃습니다`,
   "finding.add_volume": () => "데이터를 덤프하고, 그 경로에 이름 있는 볼륨을 마운트한 뒤 복원하세요",
-  "finding.share_volume": () => "노드마다 볼륨이 따로 있으므로, NFS처럼 모든 레플리카가 접근하는 스토리지로 데이터를 옮기세요",
-  "finding.no_node": ({ service, constraints }) => `제약 조건(${constraints})을 만족하는 활성 노드가 없어 ${service}에 태스크가 없습니다`,
-  "finding.ends_if_unhealthy": ({ service }) => `${service}의 태스크는 한 번 unhealthy가 되면 영영 사라질 수 있습니다. Docker가 컨테이너를 멈추면 대부분의 서버는 0으로 종료하고, \`condition: on-failure\`는 그런 태스크를 교체하지 않습니다`,
-  "finding.update_gap": ({ service }) => `${service}의 하나뿐인 태스크가 새 태스크보다 먼저 멈추므로 업데이트할 때마다 요청이 실패합니다`,
-  "finding.large_machine": ({ service, amount }) => `${service}의 태스크마다 ${amount}을(를) 예약하므로 매우 큰 머신이 필요합니다`,
+  "finding.share_volume": () =>
+    "노드마다 볼륨이 따로 있으므로, NFS처럼 모든 레플리카가 접근하는 스토리지로 데이터를 옮기세요",
+  "finding.no_node": ({ service, constraints }) =>
+    `제약 조건(${constraints})을 만족하는 활성 노드가 없어 ${service}에 태스크가 없습니다`,
+  "finding.ends_if_unhealthy": ({ service }) =>
+    `${service}의 태스크는 한 번 unhealthy가 되면 영영 사라질 수 있습니다. Docker가 컨테이너를 멈추면 대부분의 서버는 0으로 종료하고, \`condition: on-failure\`는 그런 태스크를 교체하지 않습니다`,
+  "finding.update_gap": ({ service }) =>
+    `${service}의 하나뿐인 태스크가 새 태스크보다 먼저 멈추므로 업데이트할 때마다 요청이 실패합니다`,
+  "finding.large_machine": ({ service, amount }) =>
+    `${service}의 태스크마다 ${amount}을(를) 예약하므로 매우 큰 머신이 필요합니다`,
   "finding.restart_always": () => "끝나야 하는 태스크가 아니라면 재시작 조건을 `any`로 하세요",
   "finding.start_first": () => "태스크 둘이 동시에 실행되어도 된다면 `order: start-first`로 업데이트하세요",
   "finding.compare_constraints": () => "제약 조건을 `docker node inspect`의 출력과 비교하세요",
   "finding.check_reservation": () => "예약의 단위를 확인하거나 `--against`로 클러스터를 지정하세요",
   "finding.create_path": () => "각 노드에 그 경로를 만들거나, 읽기만 하는 파일은 `configs`에 넣으세요",
-  "finding.add_health_check": () => "이미지에 있는 프로그램으로, 서버가 자기 포트에서 응답할 때까지 실패하는 헬스 체크를 작성하세요",
-  "finding.export_value": ({ variable }) => `파일이 셸에서 값을 가져오므로, 배포하는 셸에서 ${variable}의 값을 export하세요`,
+  "finding.add_health_check": () =>
+    "이미지에 있는 프로그램으로, 서버가 자기 포트에서 응답할 때까지 실패하는 헬스 체크를 작성하세요",
+  "finding.export_value": ({ variable }) =>
+    `파일이 셸에서 값을 가져오므로, 배포하는 셸에서 ${variable}의 값을 export하세요`,
   "finding.task_error": ({ error }) => error,
   "finding.unmet": ({ claim, seen }) => `기대: ${say(claim)}; 실제: ${say(seen)}`,
   "finding.violated": ({ requirement, cost }) => `${say(requirement)}: ${say(cost)}`,
@@ -777,6 +786,7 @@ export const ko: Wording = {
   "compare.not_ended": () => "끝나지 않음",
   "compare.not_judged": () => "판정 안 됨",
 
+  "experiment.leader": () => "리더",
   "experiment.quorum": () => "쿼럼",
   "experiment.requests": () => "요청",
   "experiment.requests_of": ({ client }) => `${client}의 요청`,

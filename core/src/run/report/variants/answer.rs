@@ -11,9 +11,10 @@ pub(super) fn of(rows: &[OutcomeRow], column: usize) -> Option<(Message, bool)> 
     let has_grave_news = rows
         .iter()
         .any(|it| it.differs && it.topic <= FactTopic::Outage && it.has_bad_news());
-    // An update that only some variants have is their change. Response times matter least, and a placement less than an outage.
+    // An update that only some variants have is their change. Response times and elections matter least, and a placement less
+    // than an outage.
     let (row, cell) = candidates.min_by_key(|(row, _)| {
-        row.topic == FactTopic::Latency
+        matches!(row.topic, FactTopic::Latency | FactTopic::Leader)
             || (has_grave_news && matches!(row.topic, FactTopic::Nodes | FactTopic::Zones))
             || !(row.is_in_all() || row.has_bad_news())
     })?;

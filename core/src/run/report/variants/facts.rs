@@ -60,6 +60,8 @@ pub enum FactTopic {
     Zones,
     /// For how many nanoseconds a service had fewer available tasks than before.
     Shortage,
+    /// For how many nanoseconds no leader could act, in total. Unlike `Quorum`, it includes elections.
+    Leader,
 }
 
 /// One thing that has become of a variant.
@@ -178,6 +180,7 @@ pub(super) fn of(
         facts: Vec::new(),
     };
     source.quorum();
+    source.leader();
     source.commands();
     source.clients(&outcome.traffic);
     let finder = CauseFinder::new(simulation.swarm(), SimTime::ZERO);
@@ -277,6 +280,20 @@ impl<'r> FactSource<'r> {
                 .because(lost.cause.clone());
         }
         self.facts.push(fact);
+    }
+
+    /// An election is how a swarm recovers, so it is no bad news by itself.
+    fn leader(&mut self) {
+        let (value, amount) = match self.simulation.swarm().causes.leaderless_ns() {
+            None => return,
+            Some((_, true)) => (message::lost(), 0),
+            Some((0, false)) => (message::kept(), 0),
+            Some((total_ns, false)) => (message::lost_for(lasting(total_ns)), total_ns),
+        };
+        self.facts.push(OutcomeFact {
+            amount,
+            ..OutcomeFact::new(FactTopic::Leader, "", message::leader(), value)
+        });
     }
 
     fn commands(&mut self) {

@@ -165,6 +165,8 @@ impl OutcomeRow {
         match self.topic {
             FactTopic::Expectation if !self.is_in_all() => self.cells.iter().any(|it| it.is_bad),
             FactTopic::Command | FactTopic::Expectation => self.has_bad_news(),
+            // Without a recovery, it would only repeat the row of the quorum.
+            FactTopic::Leader => self.outcomes().any(|it| it.most > 0),
             _ => true,
         }
     }

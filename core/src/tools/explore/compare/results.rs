@@ -80,7 +80,7 @@ fn name(row: &OutcomeRow) -> Message {
         FactTopic::Latency => message::latency(),
         FactTopic::Expectation => message::expected(),
         FactTopic::Pitfall => message::notice(),
-        FactTopic::Start | FactTopic::Zones => row.title.clone(),
+        FactTopic::Start | FactTopic::Zones | FactTopic::Leader => row.title.clone(),
         _ => message::finding(),
     }
 }
