@@ -28,7 +28,6 @@ fn everything_goes_wrong_once() {
                     for new tasks; scheduling constraints not satisfied on 1 node)"
                   1.1s until web.1 had started on worker1
                   → No fix was found. Tried: run 2 replicas of web; add a worker like worker1.
-                  → Not tested: replicas on several nodes would keep serving.
               ✗ if manager1 is cut off, web runs twice for 250ms.
                   → Not tested: swarm cannot stop a task on an unreachable node, so the storage has to lock out
                     the second one.

@@ -128,13 +128,14 @@ fn a_missing_stack_file_fails_a_run_and_a_check() {
 
               ✗ line 3: docker stack deploy -c shop.yml shop: open shop.yml: no such file or directory
 
+            Hint: shop.yml: put it beside the scenario file, or into `files` in it
             `--depth 2` tries updates, drains and power losses in a row instead.
 
               Not known: what a failure would break: there is no requirement, which takes a running service or
                 an expectation with `always` or `at: end`
               `--all` shows the whole report.
 
-            ✗ 1 finding fails the check. The rest was tested for every choice of ties and timing.
+            ✗ 1 finding fails the check.
         "#]],
     );
 }
@@ -176,13 +177,16 @@ fn a_check_tells_what_never_runs() {
               ✗ line 4: docker service create -d --name web --replcas 3 nginx: unknown flag: --replcas
               ✗ line 5: dokcer service ls: dokcer: command not found (`help` lists what is simulated)
 
+            Hint: did you mean --replicas?
+            Even without a failure, a step fails in line 6: docker service scale wbe=5: wbe: Error response from
+            daemon: service wbe not found
             `--depth 2` tries updates, drains and power losses in a row instead.
 
               Not known: what a failure would break: there is no requirement, which takes a running service or
                 an expectation with `always` or `at: end`
               `--all` shows the whole report.
 
-            ✗ 2 findings fail the check. The rest was tested for every choice of ties and timing.
+            ✗ 2 findings fail the check.
         "#]],
     );
     // The scenario itself expects nothing of that service.

@@ -431,7 +431,7 @@ export interface ExperimentView {
 }
 
 /** What a fact is about, the most important first. */
-export type FactTopic = "data" | "quorum" | "outage" | "requests" | "command" | "tasks" | "fewest" | "update" | "copies" | "notice" | "latency" | "nodes" | "pitfall" | "expectation" | "start" | "zones" | "shortage";
+export type FactTopic = "data" | "quorum" | "outage" | "requests" | "command" | "tasks" | "fewest" | "update" | "copies" | "notice" | "latency" | "nodes" | "pitfall" | "expectation" | "start" | "zones" | "shortage" | "leader";
 
 /** The result of requests at the end of their second. */
 export type Fate = "ok" | "refused" | "reset" | "open";
@@ -1166,6 +1166,9 @@ export interface MessageArgs {
   /** A row: whether a majority of the managers could agree.
    * @example quorum */
   "experiment.quorum": Record<never, never>;
+  /** Whether a manager could act.
+   * @example leader */
+  "experiment.leader": Record<never, never>;
   /** A row: the requests of all clients.
    * @example requests */
   "experiment.requests": Record<never, never>;

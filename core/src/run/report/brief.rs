@@ -11,6 +11,8 @@ use crate::state::message::listed;
 /// A short report explains fewer findings until it has this many lines of this width, besides the lines to copy.
 const LINE_COUNT_MAX: usize = 40;
 const WIDTH: usize = 100;
+/// The program adds these lines for the command that accepts trade-offs.
+const OFFER_LINE_COUNT: usize = 3;
 /// The most names of variables or services in a line.
 const NAME_COUNT_MAX: usize = 12;
 
@@ -49,6 +51,11 @@ impl Verdict {
         mut document: Document,
         own: &dyn Fn(bool) -> Vec<DocumentPart>,
     ) -> Document {
+        let reserved = if self.fails_only_for_trade_offs() {
+            OFFER_LINE_COUNT
+        } else {
+            0
+        };
         let headline = (document.headline.clone(), document.verdict);
         for (count, is_tight) in [
             (WORST_COUNT, false),
@@ -61,7 +68,7 @@ impl Verdict {
                 .iter()
                 .flat_map(|it| &it.details)
                 .filter_map(|it| code_of(it));
-            let allowed = LINE_COUNT_MAX + code.flat_map(str::lines).count();
+            let allowed = LINE_COUNT_MAX - reserved + code.flat_map(str::lines).count();
             (document.headline, document.verdict) = headline.clone();
             self.conclude(&mut document, &items);
             document.parts = self.opening(items);
@@ -458,10 +465,12 @@ fn item_of(group: &[&RatedFinding], is_explained: bool, is_fix_told: bool) -> Li
             .with(lines)
             .with([format!("→ The fix above ({}) removes this too.", fix.what)]);
     }
+    // The general advice against an outage is among the changes that were tried.
+    let is_refuted = one.kind == FindingKind::Outage && !review.rejected.is_empty();
     lines.extend(trial_lines(review.change.as_ref(), &review.rejected, &[]));
     lines.extend(
         one.fitting_remedy()
-            .filter(|_| review.change.is_none())
+            .filter(|_| review.change.is_none() && !is_refuted)
             .map(|it| format!("→ Not tested: {it}.")),
     );
     item.with(lines)

@@ -4,7 +4,7 @@ use crate::run::report::finding::{FindingKind, RatedFinding, SwarmObserver};
 use crate::run::report::verdict::Verdict;
 use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::{Budget, End, ExpectationOutcome, RunOptions, Simulation};
-use crate::tools::rehearse::SettledCluster;
+use crate::tools::rehearse::{PATIENCE_NS, SettledCluster};
 use crate::tools::remedy::{
     RemedyChange, RemedyInput, RemedyNeed, TrialCluster, TrialFailure, Trials,
 };
@@ -85,7 +85,9 @@ impl<'s> SearchedCluster<'s> {
 
     /// Whether the run of a counterexample has a finding.
     fn shows(&self, kept: &ParsedScenario, finding: &RatedFinding) -> bool {
-        let Ok(mut run) = Simulation::start(kept, &self.options) else {
+        // An operation may take longer with the change.
+        let kept = kept.edited(|it| it.until = it.until.map(|until| until + PATIENCE_NS));
+        let Ok(mut run) = Simulation::start(&kept, &self.options) else {
             return true;
         };
         let end = run.run_to_end();

@@ -1,7 +1,9 @@
 //! Asks the question of each command again with a remedy, as the user would after changing the stack files.
 
 use super::StackReview;
-use crate::run::report::finding::{Advice, FindingKind, RatedFinding, StackEdit, SwarmObserver};
+use crate::run::report::finding::{
+    Advice, FindingKind, FindingSeverity, RatedFinding, StackEdit, SwarmObserver,
+};
 use crate::run::report::verdict::Verdict;
 use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::{RunOptions, Simulation};
@@ -171,6 +173,7 @@ impl StackReview<'_> {
         self.at_rest(scenario)
             .worst_news()
             .into_iter()
+            .filter(|it| it.severity > FindingSeverity::Low || it.kind.is_remark())
             .map(RatedFinding::placed_text)
             .collect()
     }

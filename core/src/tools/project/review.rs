@@ -19,8 +19,9 @@ use crate::state::model::{Service, ServiceMode, UpdateOrder};
 use crate::swarm::Entrance;
 use crate::swarm::local_data::has_local_data;
 use crate::tools::plan::{self, DeploymentPlan};
-use crate::tools::rehearse::{SettledCluster, depends_on, is_one_off, replicas, spec_findings};
-use crate::tools::remedy::may_run_twice;
+use crate::tools::rehearse::{
+    SettledCluster, depends_on, is_one_off, may_run_twice, replicas, spec_findings,
+};
 use crate::tools::sizing::{self, Lose, ResizableCluster, Sizing};
 
 /// What a sound cluster has only because it is made up.

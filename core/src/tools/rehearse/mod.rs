@@ -6,8 +6,8 @@
 mod clients;
 mod domains;
 mod loss;
-mod one_off;
 mod operator;
+mod purpose;
 mod risk;
 mod settle;
 mod spec_risks;
@@ -19,8 +19,8 @@ pub(crate) use domains::{
     FailureDomain, is_meant, is_zone_key, live_nodes, nodes_named, zone_keys,
 };
 pub(crate) use loss::{Aftermath, Majority, lose};
-pub(crate) use one_off::is_one_off;
 pub(crate) use operator::{NodeTurn, PATIENCE_NS, Patience, SwarmOperator, next_second};
+pub(crate) use purpose::{is_one_off, may_run_twice};
 pub use risk::{Risk, RiskKind};
 pub use settle::SettledCluster;
 pub(crate) use settle::without_reads;

@@ -1,6 +1,6 @@
 //! The findings that need no failure: the specs of the services show them.
 
-use super::{replicas, spec_risks};
+use super::{may_run_twice, replicas, spec_risks};
 use crate::base::collections::FlatMap;
 use crate::base::time::MINUTE;
 use crate::base::units::Duration;
@@ -174,7 +174,10 @@ fn update_gap(service: &Service, entrances: &[Entrance]) -> Option<SwarmFinding>
         && entrances
             .iter()
             .any(|it| it.service == name || it.upstream.as_deref() == Some(name)))
-    .then(|| SwarmFinding::new(FindingKind::UpdateGap, name, message::update_gap(name)))
+    .then(|| SwarmFinding {
+        remedy: may_run_twice(service).then(message::start_first),
+        ..SwarmFinding::new(FindingKind::UpdateGap, name, message::update_gap(name))
+    })
 }
 
 /// The time until the first health check of a service, if that is long.

@@ -6,21 +6,17 @@ use crate::base::time::MINUTE;
 use crate::node::traffic::TrafficTarget;
 use crate::run::report::finding::{FindingKind, FindingSeverity, RatedFinding};
 use crate::run::scenario::{Claim, NodeSetup};
-use crate::state::engine::{Behaviour, image_name};
+use crate::state::engine::Behaviour;
 use crate::state::model::{
     FailureAction, NodeRole, RestartCondition, Service, SpecEdit, SpecRepair, UpdateOrder,
 };
 use crate::swarm::ServiceStatus;
 use crate::tools::rehearse::{
-    database_mount, is_meant, is_one_off, late_check_ns, replicas, zone_keys,
+    database_mount, is_meant, is_one_off, late_check_ns, may_run_twice, replicas, zone_keys,
 };
 
 /// Changes are tried for this many services, and with this many kinds of new nodes.
 const SUBJECTS_MAX: usize = 3;
-/// Words in the names of images whose containers each have a state of their own.
-const STATEFUL_IMAGES: &str = "cassandra clickhouse consul couchdb database db elasticsearch etcd ghost grafana influxdb jenkins \
-    kafka mariadb memcached minio mongo mongodb mosquitto mssql mysql nats neo4j opensearch portainer postgis postgres postgresql \
-    prometheus rabbitmq redis registry solr timescaledb valkey vault wordpress zookeeper";
 
 /// A finding that needs a remedy, and what has led to it.
 pub(crate) struct RemedyNeed<'n> {
@@ -368,17 +364,4 @@ impl TrialCluster<'_> {
 /// Makes each edit a change of its own.
 fn each(edits: impl IntoIterator<Item = SpecEdit>) -> Vec<Vec<SpecEdit>> {
     edits.into_iter().map(|it| vec![it]).collect()
-}
-
-/// Whether one more task of a service is likely to be harmless. A second database is not, even without a volume.
-pub(crate) fn may_run_twice(service: &Service) -> bool {
-    let container = &service.spec.task.container;
-    let mut words = image_name(container.origin()).split(['-', '_']);
-    let is_database = words.any(|word| STATEFUL_IMAGES.split(' ').any(|it| it == word));
-    match replicas(service) {
-        Some(1) => {
-            container.mounts.iter().all(|it| it.read_only) && !is_database && !is_one_off(service)
-        }
-        count => count > Some(1),
-    }
 }

@@ -9,6 +9,6 @@ mod probe;
 mod repairs;
 mod trial;
 
-pub(crate) use candidates::{RemedyNeed, may_run_twice};
+pub(crate) use candidates::RemedyNeed;
 pub(crate) use change::RemedyChange;
 pub(crate) use trial::{RemedyInput, ScenarioInput, TrialCluster, TrialFailure, Trials};

@@ -1,10 +1,14 @@
-//! Recognises services whose tasks are meant to end, such as migrations.
+//! Guesses what a service is for: whether its task is meant to end, and whether it may run twice.
 
 use super::replicas;
 use crate::docker::cli::stack::LABEL_NAMESPACE;
-use crate::state::engine::WellKnownImage;
+use crate::state::engine::{WellKnownImage, image_name};
 use crate::state::model::{RestartCondition, Service};
 
+/// Words in the names of images whose containers each have a state of their own.
+const STATEFUL_IMAGES: &str = "cassandra clickhouse consul couchdb database db elasticsearch etcd ghost grafana influxdb jenkins \
+    kafka mariadb memcached minio mongo mongodb mosquitto mssql mysql nats neo4j opensearch portainer postgis postgres postgresql \
+    prometheus rabbitmq redis registry solr timescaledb valkey vault wordpress zookeeper";
 /// The words by which the name of a service says that it runs once.
 const NAME_WORDS: [&str; 14] = [
     "bootstrap",
@@ -45,4 +49,17 @@ pub(crate) fn is_one_off(service: &Service) -> bool {
             RestartCondition::OnFailure => is_named_so,
             RestartCondition::Any => false,
         }
+}
+
+/// Whether one more task of a service is likely to be harmless. A second database is not, even without a volume.
+pub(crate) fn may_run_twice(service: &Service) -> bool {
+    let container = &service.spec.task.container;
+    let mut words = image_name(container.origin()).split(['-', '_']);
+    let is_database = words.any(|word| STATEFUL_IMAGES.split(' ').any(|it| it == word));
+    match replicas(service) {
+        Some(1) => {
+            container.mounts.iter().all(|it| it.read_only) && !is_database && !is_one_off(service)
+        }
+        count => count > Some(1),
+    }
 }
