@@ -1,10 +1,10 @@
 <script lang="ts">
   /** The change of a swarm that helps, or those that were tried in vain. */
-  import type { CheckRemedy } from "../core";
+  import type { CheckRemedy, RemedyTrial } from "../core";
   import { texts } from "./texts";
 
   interface Props {
-    trial: Pick<CheckRemedy, "found" | "rejected" | "untried"> | undefined;
+    trial: CheckRemedy | RemedyTrial | undefined;
     /** How the change was tested. */
     proof: string;
   }
