@@ -33,6 +33,10 @@ impl<'s> SearchedCluster<'s> {
             ..budget.into()
         };
         let settled = SettledCluster::of(scenario, &options).ok()?.simulation;
+        // No search of such a cluster decides anything, and each trial would use the whole budget in every run.
+        if settled.is_over_budget() {
+            return None;
+        }
         Some(Self {
             input,
             scenario,
