@@ -13,7 +13,6 @@ use swarmlab::records::{Journal, set_aside_superseded};
 use swarmlab_core::explore::batch::{self, Batch as _, Cursor, Invalid, Shard};
 use swarmlab_core::explore::check::{CaseResult, Search};
 use swarmlab_core::explore::check_batch::CaseBatch;
-use swarmlab_core::explore::conclusion::conclude_in_full;
 use swarmlab_core::explore::document::{Extent, document};
 use swarmlab_core::explore::fault::Kind;
 use swarmlab_core::explore::findings;
@@ -21,6 +20,7 @@ use swarmlab_core::explore::sequences::{GoOn, SequenceBatch, SequenceResult, Seq
 use swarmlab_core::explore::sweep::{self, Summary, Sweep, SweepBatch, Variation};
 use swarmlab_core::scenario::ParsedScenario;
 
+use crate::conclusion::conclude_reviewed;
 use crate::error;
 use crate::lab::Lab;
 use crate::questions::Answer;
@@ -404,13 +404,18 @@ impl Results {
         let Runs::Sequences(pool, search) = &self.runs else {
             return Err(error::of_value("only a search has stories"));
         };
-        let conclude = |batch: &SequenceBatch, results: &[SequenceResult]| {
-            interruptible(py, |go_on| batch.findings_with_remedies(results, go_on))
-        };
         let lab = self.lab.get();
-        Answer::of_search(&conclude(&pool.batch, &self.sequences)?, lab.mask(), || {
-            let batch = prepare_sequences(py, lab, &lab.masked_scenario(), search)?;
-            conclude(&batch, &self.masked(py, &batch, &self.sequences)?)
+        let conclude =
+            |scenario: &ParsedScenario, batch: &SequenceBatch, results: &[SequenceResult]| {
+                interruptible(py, |go_on| {
+                    conclude_reviewed(batch, results, scenario, lab.budget, Some(go_on))
+                })
+            };
+        let plain = conclude(&lab.scenario, &pool.batch, &self.sequences)?;
+        Answer::of_search(&plain, lab.mask(), || {
+            let masked = lab.masked_scenario();
+            let batch = prepare_sequences(py, lab, &masked, search)?;
+            conclude(&masked, &batch, &self.masked(py, &batch, &self.sequences)?)
         })
     }
 
@@ -418,17 +423,24 @@ impl Results {
         let Runs::Check(pool, search) = &self.runs else {
             return Err(error::of_value("a sweep has no findings"));
         };
-        let conclude = |batch: &CaseBatch, results: &[CaseResult]| {
+        let lab = self.lab.get();
+        let conclude = |scenario: &ParsedScenario, batch: &CaseBatch, results: &[CaseResult]| {
             interruptible(py, |go_on| {
-                conclude_in_full(batch, results, remedies.then_some(go_on))
+                conclude_reviewed(
+                    batch,
+                    results,
+                    scenario,
+                    lab.budget,
+                    remedies.then_some(go_on),
+                )
             })
         };
-        let lab = self.lab.get();
         let again = || {
-            let batch = prepare_check(py, lab, &lab.masked_scenario(), search)?;
-            conclude(&batch, &self.masked(py, &batch, &self.verdicts)?)
+            let masked = lab.masked_scenario();
+            let batch = prepare_check(py, lab, &masked, search)?;
+            conclude(&masked, &batch, &self.masked(py, &batch, &self.verdicts)?)
         };
-        let plain = conclude(&pool.batch, &self.verdicts)?;
+        let plain = conclude(&lab.scenario, &pool.batch, &self.verdicts)?;
         Masked::new(
             plain,
             lab.mask(),
