@@ -219,7 +219,10 @@ def test_the_machine_draws_choices_and_operations() -> None:
         lab = Lab(LATE)
 
     steps, replay = report(Late)
-    assert re.search(r"choose\(choices=\['{choice: loss-noticed, (of: w., )?is: latest}'\]", steps)
+    # An order of nodes can stay: Hypothesis would have to drop it and change the node in one step.
+    order = r"('{choice: node-order, order: \[w.\]}', )?"
+    late = r"'{choice: loss-noticed, (of: w., )?is: latest}'"
+    assert re.search(rf"choose\(choices=\[{order}{late}\]", steps)
     assert "state.apply(operation='outage w" in steps
     assert not replay.run(check=False)
 
