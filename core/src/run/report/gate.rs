@@ -75,7 +75,7 @@ impl Verdict {
         self.count_findings();
     }
 
-    /// Whoever accepts the outage of a service accepts the requests that fail meanwhile.
+    /// Accepts the failed requests of each service whose outage is accepted.
     fn accept_dropped_requests(&mut self) {
         let outages = self.findings.iter().filter(|it| {
             it.kind == FindingKind::Outage && it.lasting_ns > 0 && it.accepted.is_some()

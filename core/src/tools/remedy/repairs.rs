@@ -69,7 +69,7 @@ pub(super) fn of_image(service: &Service) -> Vec<SpecEdit> {
     let Some(image) = WellKnownImage::of(container.origin()) else {
         return Vec::new();
     };
-    // Whoever uses secrets does not want a password in the environment.
+    // Where secrets are in use, a password does not belong in the environment.
     let variable = image
         .lacking(container)
         .filter(|_| container.runtime.secrets.is_empty())
