@@ -1,6 +1,6 @@
 //! The file of accepted findings: a YAML list of IDs, each with a severity and a reason.
 //!
-//! An entry names a weakness, which is a kind and a subject, and accepts it in every command.
+//! An entry names a weakness, which is a kind of finding and its subject. The entry applies to every swarmlab command.
 
 use serde::Deserialize;
 
@@ -19,7 +19,7 @@ const DAY_LENGTH: usize = "2027-03-01".len();
 const HEADER: &str =
     "# Findings that do not fail swarmlab, as long as they get no worse than their severity.\n";
 
-/// The commands that begin an ID, each with the number of parts before the kind.
+/// The commands with which a finding ID can begin, each with the number of `/`-separated parts before the kind.
 const QUESTIONS: [(&str, usize); 6] = [
     ("check", 1),
     ("maintain", 1),
@@ -42,18 +42,18 @@ pub struct AcceptedFindings {
 #[serde(deny_unknown_fields)]
 struct AcceptedEntry {
     id: String,
-    /// Needed only where the word in the ID stands for other kinds.
+    /// The kind of the finding. It is only needed if the kind cannot be derived from `id`.
     kind: Option<FindingKind>,
-    /// None accepts any.
+    /// The highest severity that the entry accepts. `None` accepts any severity.
     severity: Option<FindingSeverity>,
     reason: AcceptedReason,
     owner: Option<EntryNote>,
     ticket: Option<EntryNote>,
-    /// The last day on which it accepts.
+    /// The last day on which the entry is valid.
     expires: Option<CalendarDay>,
 }
 
-/// A text without the line break that a block scalar ends with.
+/// The owner or ticket of an entry. The text is trimmed, because a YAML block scalar ends with a line break.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(from = "String")]
 struct EntryNote(String);
@@ -64,7 +64,7 @@ impl From<String> for EntryNote {
     }
 }
 
-/// An ID without its command: the word for its kind, and its subject.
+/// Returns the kind and the subject in a finding ID, such as `("served", "db")` for `check/served/db`.
 fn weakness_of(id: &str) -> Option<(&str, &str)> {
     let first = id.split('/').next()?;
     let question = QUESTIONS.iter().find(|(name, _)| *name == first);
@@ -72,7 +72,7 @@ fn weakness_of(id: &str) -> Option<(&str, &str)> {
     id.splitn(skipped + 1, '/').nth(skipped)?.split_once('/')
 }
 
-/// Whether an ID names the weakness of a finding.
+/// Whether `id` names the kind and the subject of `finding`. If `kind` is given, it overrides the kind in the ID.
 fn names(id: &str, kind: Option<FindingKind>, finding: &RatedFinding) -> bool {
     weakness_of(id).is_some_and(|(word, subject)| {
         let word = kind.map_or(word, |it| it.as_str());
@@ -82,8 +82,8 @@ fn names(id: &str, kind: Option<FindingKind>, finding: &RatedFinding) -> bool {
 }
 
 impl AcceptedEntry {
-    /// The lowest severity with which it accepts a finding of a question, if `id` is taken for its own. None if it is
-    /// about something else.
+    /// Returns the lowest severity that this entry needs to accept `finding`, or `None` if the entry does not match.
+    /// `id` is used in place of the entry's ID, and `question` is the ID prefix of the command, such as `check/`.
     fn needs(&self, id: &str, question: &str, finding: &RatedFinding) -> Option<FindingSeverity> {
         let is_own = id == finding.id;
         let own = id.strip_prefix(question);
@@ -112,7 +112,7 @@ impl TryFrom<String> for AcceptedReason {
     }
 }
 
-/// A day such as `2027-03-01`. These sort as their texts do.
+/// A date such as `2027-03-01`. In this format, string order is chronological order.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Deserialize)]
 #[serde(try_from = "String")]
 struct CalendarDay(String);
@@ -149,7 +149,8 @@ impl AcceptedFindings {
         }
     }
 
-    /// The same at a time, in seconds since 1970. An entry accepts nothing after the day on which it `expires`, in UTC.
+    /// Sets the current time, in seconds since 1970. An entry accepts nothing after the day on which it `expires`, in
+    /// UTC.
     #[must_use]
     pub fn at(self, unix_s: u64) -> Self {
         let mut today = format_unix(unix_s);
@@ -160,15 +161,16 @@ impl AcceptedFindings {
         }
     }
 
-    /// The same for reports that pass through a mask. An entry then matches with or without the values in its ID, and
-    /// new entries have none.
+    /// Sets the mask that hides the values of variables in reports. An entry then matches whether or not its ID is
+    /// masked, and new entries get masked IDs.
     #[must_use]
     pub fn masked_by(self, mask: ValueMask) -> Self {
         Self { mask, ..self }
     }
 
-    /// `text`, the file that this was read from, with entries for all findings that fail a verdict. Its entries and
-    /// comments stay as they are. None if the result would not read as exactly these.
+    /// Returns `text`, the file that `self` was parsed from, with a new entry for each finding that fails `verdict`.
+    /// Existing entries and comments are kept. Returns `None` if the result would not parse as exactly the old entries
+    /// followed by the new ones.
     pub fn appended(&self, text: &str, verdict: &Verdict, reason: &str) -> Option<String> {
         let items = self.items(verdict, reason);
         if items.is_empty() && !text.trim().is_empty() {
@@ -184,7 +186,7 @@ impl AcceptedFindings {
         read.entries.iter().eq(expected).then_some(whole)
     }
 
-    /// What [`Self::appended`] adds to a file that ends with a list with dashes, or is empty.
+    /// Returns the text that [`Self::appended`] adds to a file that is empty or ends with a block-style YAML list.
     pub fn additions(&self, text: &str, verdict: &Verdict, reason: &str) -> String {
         let items = self.items(verdict, reason);
         if text.trim().is_empty() {
@@ -194,12 +196,12 @@ impl AcceptedFindings {
         }
     }
 
-    /// An entry for each finding that fails a verdict and is not accepted.
+    /// Returns an entry for each finding that fails a verdict and is not accepted.
     fn items(&self, verdict: &Verdict, reason: &str) -> Vec<NewItem> {
-        // A string of JSON is one of YAML, and has one line.
+        // A JSON string is also a valid YAML string, and always fits on one line.
         let quoted = |text: &str| serde_json::Value::from(text).to_string();
         let item = |finding: &RatedFinding| {
-            // The other subjects are names.
+            // Only expectations and clients can quote a hidden value. All other subjects are plain names.
             let has_quote = finding.kind == FindingKind::Expected
                 || finding.subject.kind == SubjectKind::Client;
             let id = if has_quote {
@@ -220,7 +222,8 @@ impl AcceptedFindings {
         open.map(item).collect()
     }
 
-    /// Why a finding of a question, such as `plan/shop/`, is accepted, if it is, and what else its entry says.
+    /// Looks up the entry that covers `finding`. Returns its reason, unless it has expired, and its owner, ticket and
+    /// expiry date, if it has any. `question` is the ID prefix of the command, such as `plan/shop/`.
     pub(super) fn judge(
         &self,
         question: &str,
@@ -247,7 +250,8 @@ impl AcceptedFindings {
         (reason, has_more.then_some(acceptance))
     }
 
-    /// The lowest severity with which an entry accepts a finding of a question. None if it is about something else.
+    /// Returns a function that gives the lowest severity that an entry needs to accept `finding`, or `None` if the
+    /// entry does not match. The function compares both the masked and the unmasked IDs.
     fn needs_of<'f>(
         &'f self,
         question: &'f str,
@@ -269,8 +273,8 @@ impl AcceptedFindings {
         }
     }
 
-    /// The IDs of the entries that were made for a question and are about none of its findings. One file may serve all
-    /// commands, and each finds other things.
+    /// Returns the IDs of the entries that were written for the command with the ID prefix `question`, but match none
+    /// of its findings. Entries for other commands are not stale, because one file may serve all commands.
     pub(super) fn stale(&self, question: &str, findings: &[RatedFinding]) -> Vec<String> {
         let is_of_others = |id: &str| {
             let first = id.split('/').next().unwrap_or_default();

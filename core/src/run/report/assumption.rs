@@ -1,8 +1,8 @@
-//! The table of all that a result may take for granted.
+//! The table of all assumptions that a result can depend on.
 
 use crate::state::context::GapKind;
 
-/// Declares [`AssumptionKind`]. A row has the ID, what is assumed, and what replaces it by a fact.
+/// Declares [`AssumptionKind`]. A row has the ID, what is assumed, and how the user can avoid the assumption.
 macro_rules! assumptions {
     ($($name:ident $id:literal, $what:literal, $remedy:literal;)*) => {
         /// A kind of thing that the simulation takes for granted.
@@ -145,22 +145,23 @@ assumptions! {
 }
 
 impl AssumptionKind {
-    /// Its stable name, such as `health-check`.
+    /// Returns the stable name of this kind, such as `health-check`.
     pub const fn as_str(self) -> &'static str {
         Self::ROWS[self as usize][0]
     }
 
-    /// What is assumed.
+    /// Returns a clause that states the assumption.
     pub const fn what(self) -> &'static str {
         Self::ROWS[self as usize][1]
     }
 
-    /// The option or key that replaces it by a fact.
+    /// Returns how the user can avoid the assumption, usually with an option or a scenario key.
     pub const fn remedy(self) -> &'static str {
         Self::ROWS[self as usize][2]
     }
 
-    /// That of a gap in a run. None for a gap that fails the verdict.
+    /// Returns the assumption that a run makes for something that it cannot simulate. Returns `None` if the gap fails
+    /// the verdict instead.
     pub(super) const fn of_gap(gap: GapKind) -> Option<Self> {
         Some(match gap {
             GapKind::NotSimulated | GapKind::Engine | GapKind::Limit => return None,

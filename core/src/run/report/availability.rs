@@ -1,13 +1,13 @@
 //! Docker's count of the running tasks of each service, over time. Whether those tasks answer is in
 //! [`uptime`](super::uptime).
 //!
-//! A task counts while it is RUNNING, which it is not before its health check has passed, and while its
-//! node is neither DOWN nor without power. A service is *short* while fewer tasks run than before: the
-//! baseline is the largest number that has run, up to the number that is wanted now. So a service that
-//! starts or scales up is not short, and one whose update stops tasks before it starts new ones is.
+//! A task counts while it is RUNNING, which it is not before its health check has passed, and while its node is neither
+//! DOWN nor without power. A service is *under-replicated* (`short` in field names) while fewer tasks run than before:
+//! the baseline is the largest number that has run, up to the number that is wanted now. So a service that starts or
+//! scales up is not under-replicated, and one whose update stops tasks before it starts new ones is.
 //!
-//! Left out: jobs, and the seconds in which an unhealthy container is being stopped, because SwarmKit
-//! still reports it as RUNNING. A service that has never run is never short.
+//! Left out: jobs, and the seconds in which an unhealthy container is being stopped, because SwarmKit still reports it
+//! as RUNNING. A service that has never run is never under-replicated.
 
 use std::fmt::{self, Write as _};
 
@@ -31,15 +31,15 @@ pub struct Availability {
     pub id: ServiceId,
     /// The name of the service.
     pub service: String,
-    /// The first time with the fewest running tasks while the service was short.
+    /// The first time with the fewest running tasks while the service was under-replicated.
     pub lowest: Option<Lowest>,
-    /// The total time for which it was short.
+    /// The total time for which the service was under-replicated.
     pub short_ns: u64,
-    /// The longest time for which it was short without interruption.
+    /// The longest uninterrupted time for which the service was under-replicated.
     pub longest_ns: u64,
-    /// The number of times it was short.
+    /// How often the service became under-replicated.
     pub short_count: u64,
-    /// Whether it is short now.
+    /// Whether the service is under-replicated now.
     pub is_short: bool,
     /// Whether any task has run.
     pub has_served: bool,
@@ -52,13 +52,13 @@ pub struct Availability {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Lowest {
-    /// When this number was first reached.
+    /// When the service first dropped to `running` tasks.
     pub at_ns: SimTime,
     /// The number of running tasks.
     pub running: u64,
-    /// The baseline at that time.
+    /// The number of tasks that should have been running: the most that had run before, up to the desired number.
     pub of: u64,
-    /// The total time with this number of tasks.
+    /// The total time that the service spent at its lowest number of tasks.
     pub for_ns: u64,
 }
 
@@ -75,8 +75,8 @@ pub struct Point {
 }
 
 impl fmt::Display for Availability {
-    /// `web: short of tasks for 1.8s in 3 periods (the longest 600ms); lowest 2 of 3, first at
-    /// 11.500s`.
+    /// Writes a line such as
+    /// `web: short of tasks for 1.8s in 3 periods (the longest 600ms); lowest 2 of 3, first at 11.500s`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let duration = |ns: u64| format_duration(ns / MILLISECOND * MILLISECOND);
         write!(f, "{}: ", self.service)?;
@@ -154,7 +154,7 @@ struct Numbered<'a> {
     id: ServiceId,
     #[serde(flatten)]
     availability: &'a Availability,
-    /// The same service as its clients see it.
+    /// The availability of the service as its clients see it.
     uptime: Option<ServiceUptime>,
 }
 
@@ -194,7 +194,7 @@ pub struct AvailabilityWatch {
     forgets_series: bool,
 }
 
-/// The current numbers of a service.
+/// The current task counts of a service, and the totals of its under-replicated periods.
 #[derive(Clone, Debug)]
 struct ServiceCounts {
     name: String,
@@ -203,10 +203,10 @@ struct ServiceCounts {
     /// The number of wanted tasks of a global service, by node.
     wanted_on: FlatMap<NodeId, u64>,
     is_gone: bool,
-    /// The baseline (see the module).
+    /// The most tasks that have run, up to the desired number. With fewer, the service is under-replicated.
     due: u64,
     lowest: Option<Lowest>,
-    /// Start of the time at the lowest number that `lowest` does not include yet.
+    /// Since when the service has been at its lowest task count, if `lowest.for_ns` does not include that time yet.
     lowest_since: Option<SimTime>,
     short_since: Option<SimTime>,
     short_ns: u64,
@@ -221,7 +221,7 @@ struct ServiceCounts {
 }
 
 impl AvailabilityWatch {
-    /// Keeps no series, so that long runs need little memory.
+    /// Creates a watch that leaves [`Availability::series`] empty, so that long runs need little memory.
     pub fn without_series() -> Self {
         Self {
             forgets_series: true,
@@ -264,7 +264,7 @@ impl AvailabilityWatch {
         }
     }
 
-    /// Discards the results up to a time, but keeps the baselines and the present numbers.
+    /// Discards the results before `at`, but keeps how many tasks each service has and should have.
     pub fn begin_anew(&mut self, at: SimTime) {
         self.enter(at);
         self.close_moment();

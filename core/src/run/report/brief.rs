@@ -9,15 +9,17 @@ use super::verdict::{Assumption, AssumptionKind, Certainty, CertaintyKind, Verdi
 use crate::base::collections::FlatSet;
 use crate::state::message::listed;
 
-/// A short report explains fewer findings until it has this many lines of this width, besides the lines to copy.
+/// The line limit of a short report, wrapped at `WIDTH`. The report explains fewer findings until it fits. Lines of
+/// code to copy do not count.
 const LINE_COUNT_MAX: usize = 40;
 const WIDTH: usize = 100;
-/// The program adds these lines for the command that accepts trade-offs.
+/// The lines reserved for the CLI, which appends a command that accepts the failing findings as trade-offs.
 const OFFER_LINE_COUNT: usize = 3;
 /// The most names of variables or services in a line.
 const NAME_COUNT_MAX: usize = 12;
 
-/// The assumptions that are never folded: the report may be about another input than the user thinks.
+/// The assumptions that even the short report spells out, because they mean that the simulated input may not be what
+/// the user thinks.
 const NEVER_FOLDED: [AssumptionKind; 12] = [
     AssumptionKind::ImageVersion,
     AssumptionKind::MadeUpVariable,
@@ -34,19 +36,20 @@ const NEVER_FOLDED: [AssumptionKind; 12] = [
 ];
 
 impl Verdict {
-    /// Puts the worst findings before the parts of a signed document.
+    /// Inserts the worst findings at the start of a document that has been through [`Self::append_to`].
     pub(crate) fn with_worst_first(&self, mut document: Document) -> Document {
         let (items, _) = self.items(WORST_COUNT, true);
         self.conclude(&mut document, &items);
         document.parts.splice(..0, self.opening(items));
-        // A requirement is no failed test if its finding is intended.
+        // If the verdict passes, no test case may fail, not even for a requirement whose violation is intended.
         for case in document.cases.iter_mut().filter(|_| self.passes) {
             case.verdict = case.verdict.min(Rating::Warning);
         }
         document
     }
 
-    /// Returns the short form of a signed document. `own` gives the parts of its command that stay, tight ones if asked.
+    /// Returns the short form of a document that has been through [`Self::append_to`]. `own` returns the
+    /// command-specific parts to keep, in a more compact form if its argument is true.
     pub(crate) fn folded(
         &self,
         mut document: Document,
@@ -84,7 +87,8 @@ impl Verdict {
         document
     }
 
-    /// Writes the last line. A search counts the items that are shown; another command keeps its answer.
+    /// Sets the headline of the document. The headline of a search counts the failures and warnings in `items`. Other
+    /// commands keep their headline, and add a serious finding if there is one.
     fn conclude(&self, document: &mut Document, items: &[ListItem]) {
         let count = |rating| items.iter().filter(|it| it.verdict == Some(rating)).count();
         let (failing, warnings) = (count(Rating::Bad), count(Rating::Warning));
@@ -130,7 +134,7 @@ impl Verdict {
         }
     }
 
-    /// Returns a finding beside which an answer with a rating would mislead.
+    /// Returns a finding that is so serious that a headline with `rating` would be misleading without it.
     fn grave_finding(&self, rating: Rating) -> Option<&RatedFinding> {
         use FindingKind as Kind;
         self.ranked()
@@ -208,7 +212,8 @@ impl Verdict {
         (items, hidden_count)
     }
 
-    /// Returns what the owner of a gate needs to know of some findings: their IDs, and entries that have expired.
+    /// Returns the lines that help to maintain the file of accepted findings: the ID and severity of each finding that
+    /// fails or whose entry has expired. Returns none unless [`Self::gate`] was called.
     fn entry_lines(&self, findings: &[&RatedFinding]) -> Vec<String> {
         let failing = findings
             .iter()
@@ -225,7 +230,8 @@ impl Verdict {
         failing.map(line).collect()
     }
 
-    /// Returns one item for all that follows from having one replica or one node, of the services that fail or of the others.
+    /// Returns one list item that sums up the single points of failure. `fails` selects either the services that fail
+    /// the verdict or the services that only get a warning.
     fn single_points(&self, fails: bool) -> Option<ListItem> {
         let obvious = || {
             self.findings
@@ -299,10 +305,11 @@ impl Verdict {
         )
     }
 
-    /// Returns what is not known, the unusual assumptions, and one line for all that is folded.
+    /// Returns the closing notes of the short report: open questions, unusual assumptions, and a line that counts what
+    /// only `--all` shows.
     fn notes(&self, hidden_count: usize) -> Vec<ListItem> {
         let mut lines = Vec::from_iter(self.snapshot.map(|it| format!("{it}.")));
-        // The last line says that a search is a sample.
+        // The headline already says that the search was a sample, so that note is skipped.
         let sample = self.certainty.and_then(Certainty::unknown);
         let mut unknown = self
             .cut_short
@@ -360,7 +367,7 @@ impl Verdict {
 }
 
 impl RatedFinding {
-    /// Returns its text after its line in a stack file, if it has one.
+    /// Returns the text of the finding, prefixed with `file:line: ` if its position in a stack file is known.
     pub(crate) fn placed_text(&self) -> String {
         let place = self
             .review
@@ -377,7 +384,7 @@ fn counted(count: usize, what: &str) -> String {
     format!("{count} {what}{}", if count == 1 { "" } else { "s" })
 }
 
-/// Returns `a, b and c`, or the first of many names and the number of the others.
+/// Joins names as `a, b and c`. A long list is cut off, and ends with `and 3 more`.
 fn named(names: &[impl AsRef<str>]) -> String {
     let names: Vec<&str> = names.iter().map(AsRef::as_ref).collect();
     match names.len() {
@@ -393,7 +400,8 @@ fn named(names: &[impl AsRef<str>]) -> String {
     }
 }
 
-/// Unset variables are all named, with the hint: the owner has to set each.
+/// Formats an assumption. Unset variables are listed, up to [`NAME_COUNT_MAX`], together with the remedy, because the
+/// user has to set each of them.
 fn with_all_names(one: &Assumption) -> String {
     if !one.is_of_variables() {
         return one.to_string();
@@ -409,7 +417,7 @@ fn with_all_names(one: &Assumption) -> String {
     format!("{}: {}{more} → {}", one.what, names.join(", "), one.remedy)
 }
 
-/// Returns the worst finding of a kind, with the subjects of the others.
+/// Returns the list item for a group of similar findings. It describes the first, and names or counts the others.
 fn item_of(group: &[&RatedFinding], is_explained: bool, is_fix_told: bool) -> ListItem {
     let (one, review) = (
         group[0],
@@ -457,7 +465,8 @@ fn item_of(group: &[&RatedFinding], is_explained: bool, is_fix_told: bool) -> Li
         );
     }
     let mut lines = review.steps;
-    // The finding names its failure or its change. A chain adds its waits, and what the swarm then did by itself.
+    // The finding already names the failure or change that caused it. So its chain of causes is only shown if it adds
+    // waits, or later events that no step caused.
     let says_more = |chain: &CauseChain| {
         !chain.parts.is_empty() || chain.triggers.iter().skip(1).any(|it| it.steps.is_empty())
     };
@@ -469,7 +478,7 @@ fn item_of(group: &[&RatedFinding], is_explained: bool, is_fix_told: bool) -> Li
             .with(lines)
             .with([format!("→ The fix above ({}) removes this too.", fix.what)]);
     }
-    // The general advice against an outage is among the changes that were tried.
+    // The generic advice against an outage is among the rejected changes, so it must not be suggested again.
     let is_refuted = one.kind == FindingKind::Outage && !review.rejected.is_empty();
     lines.extend(trial_lines(review.change.as_ref(), &review.rejected, &[]));
     lines.extend(

@@ -1,4 +1,4 @@
-//! How much of all that a real swarm leaves to chance a search has tried, and how often a finding happens.
+//! How completely a search has covered the possible placements and timings, and how often a finding occurs.
 
 use std::fmt;
 
@@ -6,47 +6,47 @@ use serde::Serialize;
 
 use super::document::{Document, Rating, TestCase};
 
-/// What "holds" means in the result of a search.
+/// How thoroughly a search has tested the requirements that it reports as met.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct Certainty {
-    /// For which choices it is known.
+    /// Whether the search was exhaustive, a sample, or undecided.
     pub kind: CertaintyKind,
-    /// The number of runs that it rests on.
+    /// The number of runs that the result is based on.
     pub runs: u64,
-    /// If the ties were fixed, or left to `--seeds`: the number of seeds.
+    /// The number of seeds, if the `ties` setting or `--seeds` made the random choices instead of the search.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub seeds: Option<u64>,
 }
 
-/// For which choices a search knows that its requirements hold.
+/// How many of the possible placements and timings a search has covered.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
 pub enum CertaintyKind {
-    /// Each distinct placement, a loss that is noticed early and late, and each outcome of a race.
+    /// The search tried each distinct placement, early and late detection of a failure, and each outcome of a race.
     EveryChoice,
-    /// Some of them.
+    /// The search tried only some placements and timings.
     Sample,
-    /// None: it was interrupted, or has not tested a requirement.
+    /// The search has no result, because it was interrupted or has not tested a requirement.
     NotDecided,
 }
 
-/// How often something happens if chance has its real odds.
+/// How often a finding occurs in runs whose random choices have realistic probabilities.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct Odds {
-    /// The number of runs in which it does.
+    /// The number of runs in which the finding occurred.
     pub broken: usize,
     /// The number of runs, each with another seed.
     pub runs: usize,
 }
 
 impl CertaintyKind {
-    /// Its name in JSON.
+    /// Returns the name of this kind in JSON.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::EveryChoice => "every-choice",
@@ -57,7 +57,8 @@ impl CertaintyKind {
 }
 
 impl Certainty {
-    /// `seeds` is their number if they, and not the search, have made the choices.
+    /// Creates the certainty of a search. `seeds` is the number of seeds if seeds made the random choices instead of
+    /// the search. In that case the result is always a sample.
     pub(crate) fn new(is_whole: bool, runs: usize, seeds: Option<usize>) -> Self {
         Self {
             kind: if is_whole && seeds.is_none() {
@@ -70,7 +71,7 @@ impl Certainty {
         }
     }
 
-    /// The same for a search that may have been aborted.
+    /// Marks the result as not decided if the search was aborted.
     pub(crate) const fn unless(mut self, is_aborted: bool) -> Self {
         if is_aborted {
             self.kind = CertaintyKind::NotDecided;
@@ -78,7 +79,7 @@ impl Certainty {
         self
     }
 
-    /// What a sample leaves open.
+    /// Returns a note on what was not tested, if the search was a sample.
     pub(super) const fn unknown(self) -> Option<&'static str> {
         match (self.kind, self.seeds) {
             (CertaintyKind::Sample, None) => Some(
@@ -91,7 +92,8 @@ impl Certainty {
         }
     }
 
-    /// Adds it to the test cases of a report, and to its last line if that says that something holds.
+    /// Adds the certainty to a document as a test case. Also appends it to the headline if the search is undecided, or
+    /// if `holds` says that the headline reports a met requirement.
     pub(super) fn sign(self, document: &mut Document, holds: bool) {
         if self.kind == CertaintyKind::NotDecided {
             document.headline = format!("{}: not decided", document.headline);
@@ -139,7 +141,7 @@ impl fmt::Display for Odds {
     }
 }
 
-/// `1,240`
+/// Formats a number with thousands separators, as in `1,240`.
 pub(crate) fn grouped(number: u64) -> String {
     if number < 1000 {
         number.to_string()

@@ -12,7 +12,7 @@ pub(super) fn within_sentence(line: &str) -> String {
     }
 }
 
-/// `scale web=6` for `docker service scale --detach web=6`.
+/// Shortens a command line, for example `docker service scale --detach web=6` to `scale web=6`.
 pub(super) fn shortened(line: &str) -> String {
     let mut words: Vec<&str> = line.split_whitespace().collect();
     words.retain(|it| !["-d", "--detach"].contains(it));

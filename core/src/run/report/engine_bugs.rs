@@ -1,4 +1,4 @@
-//! Which bugs of engines a run has taken to be absent, and which concern an imported cluster.
+//! Lists the Docker Engine bugs that a run assumes not to occur, and those that can affect an imported cluster.
 
 use std::fmt;
 
@@ -14,23 +14,23 @@ use crate::state::model::{
     EndpointMode, Founding, NetworkSpec, NodeRole, Placement, PublishMode, ServiceSpec,
 };
 
-/// The text names this many services.
+/// The description of a bug names at most this many services.
 const SERVICES_SHOWN: usize = 3;
 
-/// A bug that engines of a cluster have, and that some of its services can meet.
+/// A Docker Engine bug that is present in a cluster and can affect some of its services.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct BugExposure {
-    /// Its stable name, such as `job-runs-twice`.
+    /// The bug's stable name, such as `job-runs-twice`.
     pub bug: String,
     /// What users see, and when.
     pub what: String,
-    /// The versions of the cluster that have it.
+    /// The engine versions in the cluster that have the bug.
     pub versions: Vec<String>,
-    /// The services that can meet it.
+    /// The services that the bug can affect.
     pub services: Vec<String>,
-    /// Whether the simulation has it too.
+    /// Whether the simulator reproduces the bug.
     pub is_modelled: bool,
 }
 
@@ -65,7 +65,8 @@ struct Fleet {
 }
 
 impl Fleet {
-    /// The versions that have a bug where it counts.
+    /// Returns the engine versions in which `bug` can occur in this cluster. For a bug of the leader, only managers
+    /// count.
     fn versions_with(&self, bug: EngineBug) -> FlatSet<EngineVersion> {
         let counted = || {
             let engines = self.engines.iter();
@@ -95,7 +96,7 @@ fn uses_any(spec: &ServiceSpec, networks: &[String]) -> bool {
         .any(|it| networks.contains(&it.target))
 }
 
-/// The bugs that are not modelled and whose conditions a run has met, each with its service.
+/// Returns the bugs that are not modelled and whose conditions a run has met, each with its service.
 pub(super) fn assumed_absent(context: &Context) -> Vec<String> {
     let store = &context.store;
     let encrypted = store.networks().filter(|it| is_encrypted(&it.spec));
@@ -125,7 +126,7 @@ pub(super) fn assumed_absent(context: &Context) -> Vec<String> {
         .collect()
 }
 
-/// The bugs that concern the services with which a scenario starts, as those of an import.
+/// Returns the bugs that can affect the services that exist at the start of a scenario, such as imported ones.
 pub(super) fn exposures(scenario: &ParsedScenario) -> Vec<BugExposure> {
     let existing = &scenario.existing;
     let engines = scenario
@@ -173,7 +174,7 @@ pub(super) fn exposures(scenario: &ParsedScenario) -> Vec<BugExposure> {
         .collect()
 }
 
-/// Whether a service has what a bug is about.
+/// Whether a service uses the feature that `bug` affects.
 fn can_meet(spec: &ServiceSpec, bug: EngineBug, encrypted: &[String]) -> bool {
     let task = &spec.task;
     let has_vip = spec
@@ -187,7 +188,7 @@ fn can_meet(spec: &ServiceSpec, bug: EngineBug, encrypted: &[String]) -> bool {
         EngineBug::JobsHoldReservations => {
             spec.mode.is_job() && !task.resources.reservations.is_empty()
         }
-        // A spec does not show their conditions, so only a run that meets them reports them.
+        // A spec does not show whether these bugs apply, so they are only reported by a run that meets their conditions.
         EngineBug::DeniedPullRejects
         | EngineBug::LocalNamesMissing
         | EngineBug::GossipSyncWaits => false,

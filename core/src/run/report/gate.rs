@@ -9,8 +9,8 @@ use super::verdict::Verdict;
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 
 impl Verdict {
-    /// Sets the findings for a question, such as `check` or `plan/shop`. Those with the same ID become one, which is
-    /// the worst of them.
+    /// Sets the findings, and updates whether the verdict passes. `question` is the prefix for their IDs, such as
+    /// `check` or `plan/shop`. Of several findings with the same ID, only the worst is kept.
     pub(crate) fn find(
         &mut self,
         question: &str,
@@ -20,7 +20,7 @@ impl Verdict {
         self.count_findings();
     }
 
-    /// The same for findings that decide nothing: whether it passes is known already.
+    /// Like [`Self::find`], but does not change whether the verdict passes.
     pub(super) fn note(
         &mut self,
         question: &str,
@@ -43,7 +43,7 @@ impl Verdict {
             .order_by_key(|it| std::cmp::Reverse(it.severity));
     }
 
-    /// Adds findings to those of its question, except those whose ID it has.
+    /// Adds findings to the verdict, skipping any whose ID is already present.
     pub(crate) fn add_findings(&mut self, findings: Vec<RatedFinding>) {
         for mut finding in findings {
             finding.id.insert_str(0, &self.question);
@@ -58,8 +58,8 @@ impl Verdict {
         self.count_findings();
     }
 
-    /// Lets accepted findings pass. With `fail_on`, the others fail if they have at least that severity; without it,
-    /// as before. What keeps the question from being answered always fails.
+    /// Lets accepted findings pass. With `fail_on`, the other findings fail if they have at least that severity.
+    /// Without it, they are unchanged. Errors that kept the command from reaching a result always fail the verdict.
     pub fn gate(&mut self, accepted: &AcceptedFindings, fail_on: Option<FindingSeverity>) {
         for finding in &mut self.findings {
             let (reason, acceptance) = accepted.judge(&self.question, finding);
@@ -97,7 +97,7 @@ impl Verdict {
         }
     }
 
-    /// Decides again whether it passes, after a change of its findings.
+    /// Recomputes `failed` and `passes` after the findings have changed.
     pub(crate) fn count_findings(&mut self) {
         let failing = self.findings.iter().filter(|it| it.fails);
         let mut seen = FlatSet::new();
@@ -106,13 +106,13 @@ impl Verdict {
         self.passes = self.failed.is_empty() && self.not_simulated.is_empty() && !self.is_aborted;
     }
 
-    /// Whether it has a finding that is not accepted, and more than a gap or a habit.
+    /// Whether the verdict has a finding above low severity that is not accepted.
     pub(crate) fn has_notable_findings(&self) -> bool {
         let mut findings = self.findings.iter();
         findings.any(|it| it.accepted.is_none() && it.severity > FindingSeverity::Low)
     }
 
-    /// The section for the findings that the rest of a document does not tell.
+    /// Returns the "Also found" section, with the findings that the rest of the document does not report.
     pub(crate) fn other_findings(
         &self,
         is_told: impl Fn(&RatedFinding) -> bool,
@@ -129,7 +129,7 @@ impl Verdict {
             }
         };
         let items: Vec<ListItem> = others.map(item).collect();
-        // A gate lists all findings itself.
+        // After `gate`, `show_gate` lists all findings, so this section would repeat them.
         if items.is_empty() || self.is_gated {
             return Vec::new();
         }
@@ -137,7 +137,7 @@ impl Verdict {
         vec![heading, DocumentPart::List(items)]
     }
 
-    /// Lists the findings first, and makes them the cases that fail.
+    /// Lists all findings at the start of the document, and replaces its failing and warning test cases by the findings.
     pub(super) fn show_gate(&self, document: &mut Document) {
         let rating = RatedFinding::rating;
         let lines = |it: &RatedFinding| {
@@ -154,7 +154,7 @@ impl Verdict {
         let mut findings: Vec<&RatedFinding> = self.findings.iter().collect();
         findings.order_by_key(|it| (std::cmp::Reverse(rating(it)), it.repeats.is_some()));
         let stale = "no such finding in this run: remove the entry if it is fixed";
-        // A command may have several IDs for one weakness.
+        // Findings with different IDs can have the same kind and subject. They are listed once.
         let mut seen = FlatSet::new();
         let mut distinct = findings.clone();
         distinct.retain(|it| seen.insert(it.weakness()));
@@ -230,7 +230,7 @@ impl Verdict {
 }
 
 impl Acceptance {
-    /// `owner: ops, ticket: OPS-12, expires: 2027-03-01`
+    /// Returns a line such as `owner: ops, ticket: OPS-12, expires: 2027-03-01`.
     pub(super) fn line(&self) -> String {
         let terms = [
             ("owner", &self.owner),
@@ -265,7 +265,7 @@ impl RatedFinding {
         }
     }
 
-    /// The finding and its remedy in a list.
+    /// Returns a list item with the finding, its causes and its remedy.
     pub(super) fn item(&self) -> ListItem {
         let remedy = self.fitting_remedy().map(untested);
         ListItem::judged(self.rating(), &self.text)

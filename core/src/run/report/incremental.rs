@@ -20,7 +20,7 @@ pub struct News {
     pub view: View,
 }
 
-/// The last view of a run. Another run needs a new one.
+/// Remembers the last view of a run, to report only what has changed. Each run needs its own instance.
 #[derive(Clone, Debug, Default)]
 pub struct IncrementalView {
     nodes: Vec<Sight>,

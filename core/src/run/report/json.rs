@@ -14,7 +14,7 @@ pub const SCHEMA_VERSION: u32 = 1;
 /// The parts of an object that the swarm writes, and not its user.
 const STATE_KEYS: [&str; 4] = ["Description", "DesiredState", "Status", "UpdateStatus"];
 
-/// The endings of the names of maps whose keys the user chooses.
+/// The suffixes of the JSON fields that hold maps with user-defined keys.
 const FREE_MAPS: [&str; 4] = ["Labels", "Options", "Opts", "Sysctls"];
 
 /// A record as a JSON object: `at_ns`, `kind`, and the fields of that kind. Objects of the swarm have
@@ -77,7 +77,7 @@ pub fn record(record: &Record, ids: &IdTexts) -> Value {
     Value::Object(object)
 }
 
-/// The same with the values hidden in commands, outputs, errors and specs.
+/// Like [`record`], but hides the values of `mask` in commands, outputs, errors and specs.
 pub fn masked_record(plain: &Record, ids: &IdTexts, mask: &ValueMask) -> Value {
     let mut shown = record(&mask.record(plain), ids);
     if let Some(Value::Object(fields)) = shown.get_mut("value").filter(|_| !mask.is_empty()) {

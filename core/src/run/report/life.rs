@@ -30,17 +30,17 @@ const PREDECESSOR_COUNT_MAX: usize = 5;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Life {
-    /// Its id, as docker prints it.
+    /// The task's id, as docker prints it.
     pub id: String,
-    /// Its state.
+    /// The task's state.
     pub state: TaskState,
-    /// Its desired state.
+    /// The task's desired state.
     pub desired_state: TaskState,
-    /// Its events, in order.
+    /// The task's events, in order.
     pub chapters: Vec<Chapter>,
-    /// The id of the task that replaced it, if any.
+    /// The id of the task that replaced this one, if any.
     pub successor: Option<String>,
-    /// Earlier tasks of its slot (of its node for a global service), the newest first.
+    /// Earlier tasks of the task's slot (of its node for a global service), the newest first.
     pub predecessors: Vec<Predecessor>,
 }
 
@@ -55,9 +55,9 @@ pub struct Chapter {
     /// The cause. Absent for the normal steps of an agent.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub why: Option<String>,
-    /// `what` as data.
+    /// `what` in structured form.
     pub message: Message,
-    /// `why` as data.
+    /// `why` in structured form.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cause: Option<Message>,
     /// Whether `cause` says why the task ended or was shut down.
@@ -76,17 +76,17 @@ impl Chapter {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Predecessor {
-    /// Its id, as docker prints it.
+    /// The task's id, as docker prints it.
     pub id: String,
-    /// Its last state.
+    /// The task's last state.
     pub state: TaskState,
-    /// Its error; empty if there was none.
+    /// The task's error; empty if there was none.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub err: String,
-    /// Why it ended or was shut down.
+    /// Why the task ended or was shut down.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub why: Option<String>,
-    /// `why` as data.
+    /// `why` in structured form.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cause: Option<Message>,
 }
@@ -306,7 +306,7 @@ impl LifeReader {
         }
     }
 
-    /// Why a task is shut down or removed. Absent if it ended by itself.
+    /// Returns why a task is shut down or removed. Absent if it ended by itself.
     fn why_unwanted(&self, task: &Task) -> Option<Message> {
         let service = task
             .service_id
@@ -357,7 +357,7 @@ fn is_same_place(a: &Task, b: &Task) -> bool {
         && a.job_iteration == b.job_iteration
 }
 
-/// What the restart policy does after a task has ended.
+/// Returns what the restart policy does after a task has ended.
 fn after_the_end(task: &Task, successor: Option<&str>) -> Message {
     let policy = restart_policy(task);
     match successor {
@@ -369,7 +369,7 @@ fn after_the_end(task: &Task, successor: Option<&str>) -> Message {
     }
 }
 
-/// When a task is replaced: `restart condition is any, with at most 3 attempts`.
+/// Returns when a task is replaced: `restart condition is any, with at most 3 attempts`.
 pub(super) fn restart_policy(task: &Task) -> Message {
     let policy = task.spec.restart.unwrap_or_default();
     let (condition, attempts) = (policy.condition, policy.max_attempts);

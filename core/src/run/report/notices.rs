@@ -16,7 +16,7 @@ use crate::state::message::{self, CommandLine, Message, cluster};
 use crate::state::model::{Availability, Node, NodeRole, NodeState, Service, TaskState};
 use crate::swarm::{Quorum, Swarm};
 
-/// The maximum number of notices about workers. More would only repeat the same.
+/// The maximum number of notices about workers. More would be repetitive.
 const NODE_COUNT_MAX: usize = 8;
 
 /// The command that removes all network partitions.
@@ -34,9 +34,9 @@ pub struct Notice {
     pub is_wanted: bool,
     /// The service or node concerned, if `message` does not name it.
     pub subject: Option<String>,
-    /// `what` as data, without the subject.
+    /// `what` in structured form, without the subject.
     pub message: Message,
-    /// `way_out` as data.
+    /// `way_out` in structured form.
     pub remedy: Option<Message>,
 }
 
@@ -65,7 +65,7 @@ impl Notice {
 pub fn of(simulation: &Simulation) -> Vec<Notice> {
     let swarm = simulation.swarm();
     let mut notices: Vec<Notice> = of_managers(swarm).into_iter().collect();
-    // The managers have their notice, and a service that is down has the reason in its stalls and failures.
+    // Quorum losses and outages are skipped, because the notices on managers, stalls and failing tasks cover them.
     let events = SwarmObserver::of(simulation).events(&[]).into_iter();
     let events = events.filter(|it| !matches!(it.kind, FindingKind::Quorum | FindingKind::Outage));
     let present = events.filter(|it| !it.is_over && it.severity > FindingSeverity::Low);
@@ -84,7 +84,7 @@ pub fn of(simulation: &Simulation) -> Vec<Notice> {
     notices
 }
 
-/// Whether managers are unreachable, and whether the rest still has a quorum.
+/// Returns a notice if managers are unreachable or there is no leader. It says whether the quorum still holds.
 fn of_managers(swarm: &Swarm) -> Option<Notice> {
     let quorum = Quorum::of(swarm);
     let (away, count) = (&quorum.away, quorum.total);
@@ -112,7 +112,7 @@ fn of_managers(swarm: &Swarm) -> Option<Notice> {
     Some(Notice::new(message, Some(remedy)))
 }
 
-/// Failing tasks, grouped by error. A task that runs after a single failure does not count.
+/// Returns failing tasks, grouped by error. A task that runs after a single failure does not count.
 fn of_failures(swarm: &Swarm, service: &Service) -> Vec<Notice> {
     let store = &swarm.kernel.store;
     let mut names: FlatMap<&str, Vec<String>> = FlatMap::new();
@@ -160,7 +160,7 @@ fn revival(swarm: &Swarm, id: NodeId) -> Message {
     }
 }
 
-/// Why a worker gets no tasks, or why its tasks are not reported.
+/// Returns why a worker gets no tasks, or why its tasks are not reported.
 fn of_worker(swarm: &Swarm, node: &Node) -> Option<Notice> {
     let name = node.hostname();
     let is_silent = !swarm.is_up(node.id) || swarm.is_frozen(node.id);

@@ -31,11 +31,11 @@ const EVENTS_PER_LOOK: u64 = 4096;
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Outcome {
-    /// Identifies everything that happened.
+    /// A hash of everything that happened in the run.
     pub fingerprint: Fingerprint,
-    /// When it ended.
+    /// When the run ended.
     pub ended_at_ns: SimTime,
-    /// Why it ended.
+    /// Why the run ended.
     pub end: End,
     /// The number of events.
     pub events: u64,
@@ -55,9 +55,9 @@ pub struct Outcome {
     pub updates: Vec<Update>,
     /// Tasks that fit on no node, by service.
     pub unplaced: Vec<UnplacedTasks>,
-    /// What waits forever.
+    /// The updates, tasks and commands that are stuck until an operator acts.
     pub stalls: Vec<Stall>,
-    /// Whether it passes, and what that rests on.
+    /// Whether the run passes, with its findings and assumptions.
     pub verdict: Verdict,
 }
 
@@ -65,11 +65,11 @@ pub struct Outcome {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Expected {
-    /// Its line in the scenario.
+    /// The expectation's line in the scenario.
     pub line: u32,
     /// The expected state.
     pub claim: String,
-    /// `claim` as data, for translations.
+    /// `claim` in structured form, for translations.
     #[serde(skip)]
     pub message: Message,
     /// The reason that the scenario gives, if any.
@@ -85,9 +85,9 @@ pub struct Expected {
 pub struct Update {
     /// The service.
     pub service: String,
-    /// Its state.
+    /// The update's state.
     pub state: UpdateState,
-    /// Its duration; absent if it has not ended.
+    /// The update's duration; absent if it has not ended.
     pub took_ns: Option<u64>,
 }
 
@@ -117,7 +117,7 @@ impl Outcome {
         Ok(Self::with_simulation(scenario, prepared, options)?.0)
     }
 
-    /// The same, with the simulation at its end.
+    /// Like [`Self::run_prepared`], but also returns the finished simulation.
     pub(crate) fn with_simulation(
         scenario: &ParsedScenario,
         prepared: &Prepared,
@@ -222,7 +222,7 @@ impl Outcome {
         expectations.filter(|one| one.judgement.outcome == ExpectationOutcome::Fails)
     }
 
-    /// The findings that its other parts do not tell: what has happened, rather than how it ends.
+    /// Returns the findings about what happened during the run. The other fields of the outcome describe how it ended.
     pub fn incidents(&self) -> impl Iterator<Item = &RatedFinding> {
         let findings = || self.verdict.findings.iter();
         let stays_down = move |outage: &RatedFinding| {
@@ -235,8 +235,8 @@ impl Outcome {
         })
     }
 
-    /// The chains of causes that say more than the [`incidents`](Self::incidents) and the problems do. Of the rounds of a
-    /// restart loop, it has only the first.
+    /// Returns the chains of causes that add something to the [`incidents`](Self::incidents) and the problems. For a
+    /// restart loop, only the chain of the first round is included.
     pub fn other_causes(&self) -> impl Iterator<Item = &CauseChain> {
         let shown = self.incidents().filter_map(|it| it.cause.as_deref());
         let shown: FlatSet<_> = shown
@@ -258,7 +258,7 @@ impl Outcome {
         })
     }
 
-    /// The services that have lacked available tasks for longer than any one chain of causes says.
+    /// Returns the services whose total time with too few available tasks is not covered by a single chain of causes.
     pub fn totals(&self) -> impl Iterator<Item = &ServiceUptime> {
         let index = ChainIndex::new(&self.verdict.causes);
         self.verdict.uptime.iter().filter(move |service| {
@@ -294,7 +294,7 @@ impl Outcome {
     }
 }
 
-/// What a scenario has after the end of its run.
+/// Returns a note about the steps and expectations that are scheduled after the run has ended, if there are any.
 fn unreached(scenario: &Scenario, end: SimTime) -> Option<String> {
     let steps = scenario
         .steps

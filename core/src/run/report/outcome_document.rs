@@ -14,12 +14,12 @@ use crate::run::simulation::ExpectationOutcome;
 /// The maximum number of rows of the timeline.
 const EVENTS_TOLD: usize = 200;
 
-/// What a document tells beside the outcome.
+/// The inputs for the report of a run, besides its outcome.
 #[derive(Clone, Debug)]
 pub struct Story<'s> {
     /// The scenario.
     pub scenario: &'s Scenario,
-    /// Its path, as the caller wrote it.
+    /// The scenario's path, as the caller wrote it.
     pub file: &'s str,
     /// The events of the run.
     pub lines: &'s [TimelineEntry],
@@ -182,7 +182,7 @@ fn timeline(lines: &[TimelineEntry]) -> Table {
     table
 }
 
-/// The expectations, and the other problems.
+/// Returns a test case for each expectation and for each other problem.
 fn cases(outcome: &Outcome, file: &str) -> Vec<TestCase> {
     let place = |line: u32| FileLocation {
         file: file.to_owned(),

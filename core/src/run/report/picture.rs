@@ -17,7 +17,7 @@ use crate::state::store::Store;
 
 /// For how long an ended task is still drawn.
 const ENDED_SHOWN_NS: u64 = 4 * SECOND;
-/// Of more tasks on a node, the rest is counted.
+/// At most this many tasks are drawn on a node. The others are only counted.
 const TASK_COUNT_MAX: usize = 24;
 const COLUMN_COUNT_MAX: usize = 8;
 
@@ -143,13 +143,13 @@ fn draw(simulation: &Simulation, scenario: &Scenario, cards: &[Card]) -> String 
     )
 }
 
-/// A node, or the tasks without one.
+/// A box in the picture. It shows a node with its tasks, or the tasks that have no node.
 struct Card {
     node: Option<NodeId>,
     name: String,
-    /// Its role.
+    /// The node's role.
     about: String,
-    /// Its state, in one word where that is enough.
+    /// The node's state, in one word where that is enough.
     state: String,
     colour: &'static str,
     tasks: Vec<DrawnTask>,
@@ -174,7 +174,7 @@ fn cards(simulation: &Simulation, now: SimTime) -> Vec<Card> {
         is_changed: false,
         name: store.task_name(task),
         state: match task.status.state {
-            // The managers have heard nothing else.
+            // The task is lost, but the managers still have its last reported state.
             state if !is_known && state <= TaskState::Running => format!("was {state}"),
             state if task.desired_state > TaskState::Complete && state <= TaskState::Running => {
                 "stopping".to_owned()
@@ -368,7 +368,7 @@ impl TaskStyle {
         }
     }
 
-    /// The shapes differ, too, for people who cannot tell the colours apart.
+    /// Draws the icon of this style. Icons differ in shape as well as in colour, for colour-blind readers.
     fn draw(self, out: &mut String, left: usize, top: usize) {
         let ring = "<circle cx=\"8\" cy=\"8\" r=\"6\" fill=\"none\"/>";
         let shapes = match self {
@@ -389,7 +389,7 @@ impl TaskStyle {
     }
 }
 
-/// Draws the signs that the picture contains, and returns where they end.
+/// Draws a legend of the task icons that the picture uses, and returns the y coordinate of its bottom.
 fn legend(out: &mut String, looks: &FlatSet<TaskStyle>, width: usize, top: usize) -> usize {
     let (mut left, mut top) = (MARGIN, top);
     for look in looks {

@@ -1,8 +1,8 @@
 //! Behaviour of a service that surprises its operator although swarm works as designed.
 //!
-//! Each pitfall has a cause that docker does not report. It is found once it has happened, in the state
-//! of the swarm: the service, its tasks within the history limit, and their containers. `spec_risks`
-//! warns of the first ones before they happen.
+//! Each pitfall has a cause that docker does not report. It is found once it has happened, in the state of the swarm:
+//! the service, its tasks within the history limit, and their containers. `spec_risks` warns of some pitfalls before
+//! they happen.
 //!
 //! Left out: what docker itself explains, such as a refused update of a config.
 
@@ -19,7 +19,7 @@ use crate::state::model::{
 };
 use crate::swarm::Swarm;
 
-/// The pitfalls into which a service has fallen.
+/// Returns the pitfalls into which a service has fallen.
 pub(super) fn of_service(swarm: &Swarm, service: &Service) -> Vec<Stall> {
     let look = PitfallFinder { swarm, service };
     let found = [
@@ -81,13 +81,13 @@ impl<'s> PitfallFinder<'s> {
         self.swarm.agent(task.node_id?)?.container(task.id)
     }
 
-    /// `docker service update FLAG VALUE web`.
+    /// Returns the command `docker service update FLAGS SERVICE` for this service.
     fn update(&self, flags: &str) -> CommandLine {
         let command = format!("docker service update {flags}");
         CommandLine::with(&command, self.service.name())
     }
 
-    /// A health check that stops containers. A server then exits with 0, so docker shows no error.
+    /// Detects a health check that stops containers. A server then exits with 0, so docker shows no error.
     fn health_check(&self) -> Pitfall {
         let settings = &self.swarm.kernel.settings;
         let is_own = |task: &&Task| task.spec == self.service.spec.task;
@@ -135,7 +135,7 @@ impl<'s> PitfallFinder<'s> {
         })
     }
 
-    /// Two tasks of a slot that ran at once, because the older one took too long to stop.
+    /// Detects two tasks of a slot that ran at once, because the older one took too long to stop.
     fn two_in_slot(&self) -> Pitfall {
         let spec = &self.service.spec;
         let starts_first = spec.update.unwrap_or_default().order == UpdateOrder::StartFirst;
@@ -166,7 +166,7 @@ impl<'s> PitfallFinder<'s> {
         None
     }
 
-    /// Restarts that the policy should have ended.
+    /// Detects tasks that restart more often than `max_attempts`, because the restart window is too short.
     fn restart_window(&self) -> Pitfall {
         let policy = self.service.spec.task.restart.unwrap_or_default();
         if !endless_attempts(&policy) {
@@ -187,7 +187,7 @@ impl<'s> PitfallFinder<'s> {
         ))
     }
 
-    /// A rollback that leads, or has led, back to the same version.
+    /// Detects a rollback that leads, or has led, back to the same version.
     fn same_version(&self) -> Pitfall {
         if !is_own_predecessor(self.service) {
             return None;
@@ -229,7 +229,7 @@ impl<'s> PitfallFinder<'s> {
         Some((message, remedy))
     }
 
-    /// Tasks on lost nodes, which docker still counts as running besides their replacements.
+    /// Detects tasks on lost nodes, which docker still counts as running besides their replacements.
     fn lost_tasks(&self) -> Pitfall {
         let ServiceMode::Replicated { replicas } = self.service.spec.mode else {
             return None;

@@ -1,6 +1,6 @@
 //! The problems of a run: what decides its exit code. What is wrong with its swarm is a `finding`.
 //!
-//! They can be determined at any time of a simulation. Missing tasks matter only at the end of a run;
+//! Problems can be determined at any time of a simulation. Missing tasks matter only at the end of a run;
 //! before that, they may still be starting.
 
 use std::fmt;
@@ -48,7 +48,7 @@ pub enum Problem {
 #[serde(rename_all = "kebab-case")]
 #[cfg_attr(feature = "schema", schemars(rename = "Severity"))]
 pub enum ProblemSeverity {
-    /// The scenario expects it.
+    /// The scenario expects the problem.
     Expected,
     /// A command that the cluster refused, a fault without effect, missing tasks or a restart loop. Only
     /// strict runs fail because of it.
@@ -61,13 +61,13 @@ pub enum ProblemSeverity {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct ShortService {
-    /// Its name.
+    /// The service's name.
     pub service: String,
     /// The number of running tasks; for a job, of complete tasks.
     pub running: u64,
-    /// The number of tasks it wants.
+    /// The number of tasks the service wants.
     pub wanted: u64,
-    /// Whether it is a job.
+    /// Whether the service is a job.
     pub is_job: bool,
     /// Why tasks are missing, each reason once: `web.2: no suitable node (...)`.
     pub reasons: Vec<String>,
@@ -96,7 +96,7 @@ pub struct RestartLoop {
 }
 
 impl Problem {
-    /// Its severity.
+    /// The problem's severity.
     pub fn severity(&self) -> ProblemSeverity {
         match self {
             Self::Line(line) if line.failure == Some(Failure::Refused) => ProblemSeverity::Warning,
@@ -115,13 +115,13 @@ impl Problem {
 }
 
 impl Problem {
-    /// Whether it is a command that is wrong in any cluster or that the simulator does not support. The
-    /// rest of the run is then not what the scenario asked for.
+    /// Whether the problem is a command that is wrong in any cluster or that the simulator does not support. The rest
+    /// of the run is then not what the scenario asked for.
     pub fn is_mistake(&self) -> bool {
         matches!(self, Self::Line(_)) && self.severity() == ProblemSeverity::Error
     }
 
-    /// The line in the scenario file that it is about, if there is one.
+    /// The line in the scenario file that the problem is about, if there is one.
     pub fn line(&self) -> Option<u32> {
         match self {
             Self::Line(line) => line.line,
@@ -139,7 +139,7 @@ impl Problem {
         }
     }
 
-    /// An expectation that does not hold as a finding, which fails.
+    /// Returns a failing finding if this problem is an unmet expectation.
     pub(crate) fn unmet(&self) -> Option<RatedFinding> {
         let Self::Expectation(expected) = self else {
             return None;
@@ -179,15 +179,14 @@ impl Problem {
     }
 }
 
-/// The data of a problem, with its `kind`, its `severity` and a readable `text`.
-/// A problem as JSON: its data, and in words.
+/// A problem as JSON: its data, with its `kind`, its `severity` and a readable `text`.
 #[derive(Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schema", schemars(rename = "Problem"))]
 struct Told<'p> {
     #[serde(flatten)]
     data: ProblemData<'p>,
-    /// How bad it is.
+    /// How bad the problem is.
     severity: ProblemSeverity,
     /// The problem in words.
     text: String,
@@ -241,7 +240,7 @@ impl fmt::Display for Problem {
 }
 
 impl FailedLine {
-    /// `line 4: docker service ls --all: unknown flag: --all`
+    /// Returns a line such as `line 4: docker service ls --all: unknown flag: --all`.
     fn message(&self) -> Message {
         let command = self.command.trim_end();
         match self.line {
@@ -259,7 +258,7 @@ impl fmt::Display for FailedLine {
 }
 
 impl Expected {
-    /// `line 9: web: running 3: seen running 2`
+    /// Returns a line such as `line 9: web: running 3: seen running 2`.
     fn message(&self) -> Message {
         let (claim, seen) = (self.message.clone(), self.judgement.observed.clone());
         message::expectation(u64::from(self.line), claim, seen)
@@ -277,7 +276,7 @@ impl ShortService {
         count(&self.service, self.running, self.wanted)
     }
 
-    /// `web: 1 of 3 tasks running; web.2, web.3: no suitable node (...)`
+    /// Returns a line such as `web: 1 of 3 tasks running; web.2, web.3: no suitable node (...)`.
     fn message(&self) -> Message {
         let reasons = self.reasons.iter();
         reasons.fold(self.counts(), |what, reason| {
@@ -287,7 +286,7 @@ impl ShortService {
 }
 
 impl RestartLoop {
-    /// `web: web.1 fails every 5s, indefinitely: task: non-zero exit (1)`
+    /// Returns a line such as `web: web.1 fails every 5s, indefinitely: task: non-zero exit (1)`.
     fn message(&self) -> Message {
         let what = match self.state {
             TaskState::Rejected => message::tasks_keep_being_rejected,
@@ -390,7 +389,7 @@ pub(crate) fn of_containers(simulation: &Simulation) -> Vec<Problem> {
 /// The reason for a task that the managers count as running, although it is not.
 const DEAD: &str = "its container no longer runs";
 
-/// Why services have not converged: their problems, and updates that are not complete.
+/// Returns why services have not converged: their problems, and updates that are not complete.
 pub(crate) fn of_unconverged(simulation: &Simulation) -> Vec<Problem> {
     let mut problems = of(simulation, &[]);
     problems.retain(|one| matches!(one, Problem::Short(_) | Problem::Loop(_)));

@@ -1,4 +1,4 @@
-//! What chance has decided in a run: the races that its result hangs on, and listed choices that were not made.
+//! Reports the races that decided the result of a run, and the entries of `choices` that the run did not follow.
 
 use std::fmt;
 
@@ -9,20 +9,20 @@ use crate::base::time::SimTime;
 use crate::state::chance::{Choice, ChoiceFate, ChoiceValue, RaceRun};
 use crate::state::context::Context;
 
-/// A race after whose other outcome a service would have fared otherwise.
+/// A race condition whose other outcome would have changed what happened to a service.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct DecidingRace {
-    /// Its name in `choices`, such as `instant-exit`.
+    /// The race's name in `choices`, such as `instant-exit`.
     pub choice: String,
     /// The service.
     pub service: String,
-    /// When it was first run.
+    /// When the race first occurred.
     pub at_ns: SimTime,
-    /// Its outcome, such as `seen-running`.
+    /// The race's outcome, such as `seen-running`.
     pub is: String,
-    /// The probability of that, in per cent.
+    /// The probability of the outcome that occurred, in per cent.
     pub percent: u64,
     /// What has happened.
     pub what: String,
@@ -47,7 +47,7 @@ impl DecidingRace {
         }
     }
 
-    /// Adds it to those of other runs, which keep one entry for each kind and service.
+    /// Adds this race to `all`, unless `all` already has a race of the same kind for the same service.
     pub fn merge_into(self, all: &mut Vec<Self>) {
         if !all
             .iter()
@@ -68,7 +68,7 @@ impl fmt::Display for DecidingRace {
     }
 }
 
-/// The races that have decided something, in order of time.
+/// Returns the races that have decided something, in order of time.
 pub(super) fn deciding(context: &Context) -> Vec<DecidingRace> {
     let all = context.chance.deciding();
     let mut all: Vec<_> = all
@@ -78,9 +78,9 @@ pub(super) fn deciding(context: &Context) -> Vec<DecidingRace> {
     all
 }
 
-/// The entries of the scenario's `choices` that the run has not followed, each with the reason.
+/// Returns the entries of the scenario's `choices` that the run has not followed, each with the reason.
 pub(super) fn unfollowed(context: &Context) -> Vec<String> {
-    // Those of a recording or a search are in no file.
+    // Choices that come from a recording or a search have no line in a file, and are not reported.
     let written = context.chance.fates().filter(|(it, _)| it.span.line > 0);
     let texts = written.filter_map(|(choice, fate)| {
         let why = match fate {

@@ -11,7 +11,8 @@ use crate::state::message::Message;
 pub(super) const WORST_COUNT: usize = 3;
 
 impl RatedFinding {
-    /// Whether a short report may begin with it. A small thing that was there before is no news.
+    /// Whether this finding is important enough to lead a short report. A low-severity finding that existed before the
+    /// deployment is not, unless it fails the verdict.
     pub(super) fn is_notable(&self) -> bool {
         let is_general = self.kind.is_remark() && self.place.is_none()
             || matches!(
@@ -24,7 +25,7 @@ impl RatedFinding {
                 && (!self.is_old() || self.severity > FindingSeverity::Low)
     }
 
-    /// Whether another finding about the same service says it already.
+    /// Whether `other` is about the same subject and makes this finding redundant.
     fn is_implied_by(&self, other: &Self) -> bool {
         use FindingKind as Kind;
         self.subject == other.subject
@@ -42,7 +43,7 @@ impl RatedFinding {
 }
 
 impl Verdict {
-    /// Returns the findings that are neither accepted nor follow from a single replica, by kind, the worst first.
+    /// Returns the findings that are neither accepted nor follow from a single replica, grouped by kind, the worst first.
     pub(super) fn ranked(&self) -> Vec<Vec<&RatedFinding>> {
         let mut all: Vec<&RatedFinding> = self.findings.iter().collect();
         all.order_by(|a, b| a.subject.cmp(&b.subject));
@@ -71,7 +72,7 @@ impl Verdict {
         all.retain(|&it| seen.insert(it.weakness()));
         let mut groups: Vec<Vec<&RatedFinding>> = Vec::new();
         for one in all {
-            // Services lack tasks for different reasons, and no two expectations are alike.
+            // Under-replicated services are only grouped if they share a remedy. Expectations are never grouped.
             let remedy =
                 |it: &RatedFinding| it.remedy.as_ref().map(Message::code).map(str::to_owned);
             let is_alike = |it: &RatedFinding| {
@@ -87,12 +88,12 @@ impl Verdict {
         groups
     }
 
-    /// Whether its findings have been related to the input of a command.
+    /// Whether any finding has a [`FindingReview`], which relates it to the input of the command.
     pub(crate) fn is_reviewed(&self) -> bool {
         self.findings.iter().any(|it| it.review.is_some())
     }
 
-    /// Returns the findings with which a report begins.
+    /// Returns the worst finding of each of the top [`WORST_COUNT`] groups, if it is notable. A report begins with these.
     pub(crate) fn worst_news(&self) -> Vec<&RatedFinding> {
         self.ranked()
             .iter()
@@ -102,7 +103,7 @@ impl Verdict {
             .collect()
     }
 
-    /// Returns the findings against which changes are tested.
+    /// Returns the findings for which remedies are tested: the worst ones, except those that are probably intended.
     pub(crate) fn curable(&self) -> Vec<RatedFinding> {
         self.worst_news()
             .into_iter()
@@ -111,8 +112,8 @@ impl Verdict {
             .collect()
     }
 
-    /// Whether it fails only for what its owner may well choose to live with: single points of failure, and outages of less
-    /// than a minute that no tested change removes.
+    /// Whether the verdict fails only for what the user may well choose to live with: single points of failure, and
+    /// outages of less than a minute that no tested change removes.
     pub fn fails_only_for_trade_offs(&self) -> bool {
         let is_trade_off = |it: &RatedFinding| {
             it.is_obvious()
@@ -130,7 +131,7 @@ impl Verdict {
             && self.findings.iter().filter(|it| it.fails).all(is_trade_off)
     }
 
-    /// Notes which change removes some findings, and which do not.
+    /// Records the tested fix and the rejected changes on the findings that `is_meant` selects, unless they have a fix.
     pub(crate) fn note_trial(
         &mut self,
         is_meant: &dyn Fn(&RatedFinding) -> bool,

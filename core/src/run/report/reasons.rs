@@ -24,11 +24,11 @@ pub struct PlacementReasons {
     pub node: Option<String>,
     /// Why this node was chosen, or SwarmKit's error about a task that fits on no node.
     pub verdict: String,
-    /// `verdict` as data.
+    /// `verdict` in structured form.
     pub message: Message,
     /// The names of the filters that apply to the task, in the order in which they run.
     pub filters: Vec<String>,
-    /// `filters` as data.
+    /// `filters` in structured form.
     pub filter_messages: Vec<Message>,
     /// The results of the filters for each node.
     pub matrix: Vec<WhyNode>,
@@ -46,7 +46,7 @@ pub struct PlacementReasons {
 pub struct WhyRemedy {
     /// The change as text.
     pub text: String,
-    /// `text` as data.
+    /// `text` in structured form.
     pub message: Message,
     /// The docker command that makes the change, if a single one can.
     pub line: Option<String>,
@@ -56,11 +56,11 @@ pub struct WhyRemedy {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct WhyNode {
-    /// Its hostname.
+    /// The node's hostname.
     pub name: String,
     /// The failed checks of each filter as text; empty for filters that the node passes.
     pub failed: Vec<Vec<String>>,
-    /// `failed` as data.
+    /// `failed` in structured form.
     pub findings: Vec<Vec<Message>>,
     /// The index of the filter under which SwarmKit's error text counts the node.
     pub counted_under: Option<u32>,
@@ -70,17 +70,17 @@ pub struct WhyNode {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct WhyRank {
-    /// Its hostname.
+    /// The node's hostname.
     pub name: String,
-    /// Recent failures of the service on it, if there are enough to affect the ranking.
+    /// Recent failures of the service on the node, if there are enough to affect the ranking.
     pub failures: u32,
-    /// Active tasks of the service on it.
+    /// Active tasks of the service on the node.
     pub service_tasks: u32,
-    /// Active tasks on it.
+    /// Active tasks on the node.
     pub active_tasks: u32,
-    /// Whether it was a candidate.
+    /// Whether the node was a candidate.
     pub is_candidate: bool,
-    /// Whether the task was placed on it.
+    /// Whether the task was placed on the node.
     pub is_chosen: bool,
 }
 
@@ -92,15 +92,15 @@ pub struct WhyBranch {
     pub level: u32,
     /// The label value of the branch.
     pub value: String,
-    /// The number of tasks of the service in it before the decision.
+    /// The number of tasks of the service in the branch before the decision.
     pub tasks: i64,
     /// The number of tasks that each branch should have.
     pub target: i64,
-    /// The number of tasks it was asked to take.
+    /// The number of tasks the branch was asked to take.
     pub asked: i64,
-    /// The number of tasks it took.
+    /// The number of tasks the branch took.
     pub took: i64,
-    /// Whether the task in question is among them.
+    /// Whether the branch took the task that is being explained.
     pub has_task: bool,
 }
 

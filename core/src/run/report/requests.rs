@@ -28,13 +28,13 @@ const PULSE_COUNT_MAX: u64 = 1_000;
 pub struct Requests {
     /// The name of the client.
     pub client: String,
-    /// Its target: a published port or the name of a service.
+    /// The client's target: a published port or the name of a service.
     pub to: String,
-    /// The node on which it runs as a container. Absent for clients outside of the swarm.
+    /// The node on which the client runs as a container. Absent for clients outside of the swarm.
     pub on: Option<String>,
-    /// The time at which it starts sending, in nanoseconds.
+    /// The time at which the client starts sending, in nanoseconds.
     pub begins_ns: u64,
-    /// The time at which it stops sending, in nanoseconds.
+    /// The time at which the client stops sending, in nanoseconds.
     pub ends_ns: u64,
     /// The start of the second, in nanoseconds.
     pub from_ns: u64,
@@ -42,11 +42,11 @@ pub struct Requests {
     pub counts: Counts,
     /// The latency of the answered requests.
     pub latency: Latency,
-    /// The numbers of all its requests up to now, by result.
+    /// The numbers of all the client's requests up to now, by result.
     pub total: Counts,
     /// The reasons for failures in the second, with numbers, as text.
     pub failures: Vec<String>,
-    /// `failures` as data.
+    /// `failures` in structured form.
     pub notices: Vec<Notice>,
     /// The paths of the requests in the second. Empty if there are too many.
     pub ways: Vec<WayView>,
@@ -56,11 +56,11 @@ pub struct Requests {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct WayView {
-    /// The number of the node they entered at.
+    /// The number of the node at which the requests entered the swarm.
     pub door: u32,
     /// The number of the task that answered, if any.
     pub task: Option<u32>,
-    /// Their result.
+    /// The result of the requests.
     pub fate: Fate,
     /// The number of requests.
     pub count: u64,
@@ -71,7 +71,7 @@ pub struct WayView {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
 pub enum Fate {
-    /// They were answered.
+    /// The requests were answered.
     Ok,
     /// The connection was refused, or the service name could not be resolved.
     Refused,
@@ -262,8 +262,9 @@ fn deal(door: NodeId, count: u64, answers: &mut [(TaskId, u64)], ways: &mut Vec<
     }
 }
 
-/// The share of `own`, which follows `seen` of `all`, when `count` is distributed evenly. The shares add
-/// up to `count`, and none is larger than `own` as long as `count` is not larger than `all`.
+/// Returns one item's proportional share of `count`. The item has the weight `own`, the items before it weigh `seen`,
+/// and all items together weigh `all`. The shares add up to `count`, and none is larger than `own` as long as `count`
+/// is not larger than `all`.
 fn part(seen: u64, own: u64, all: u64, count: u64) -> u64 {
     let up_to = |place: u64| {
         let share = u128::from(place) * u128::from(count) / u128::from(all.max(1));

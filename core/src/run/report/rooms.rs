@@ -14,20 +14,20 @@ use crate::state::store::Store;
 pub struct NodeCapacity {
     /// The node.
     pub node: String,
-    /// The number of its tasks.
+    /// The number of the node's tasks.
     pub tasks: usize,
-    /// Its CPU, in billionths of a core.
+    /// The node's CPU, in billionths of a core.
     pub cpu_nano: i64,
-    /// The reserved part of it.
+    /// The CPU that the node's tasks reserve, in billionths of a core.
     pub cpu_reserved_nano: i64,
-    /// Its memory, in bytes.
+    /// The node's memory, in bytes.
     pub memory_bytes: i64,
-    /// The reserved part of it.
+    /// The memory that the node's tasks reserve, in bytes.
     pub memory_reserved_bytes: i64,
 }
 
 impl NodeCapacity {
-    /// The room on a node.
+    /// Returns the capacity of a node and the reservations of its tasks.
     pub(crate) fn of(store: &Store, node: &Node) -> Self {
         let description = node.description.as_deref();
         let has = description.and_then(|description| description.resources.as_ref());

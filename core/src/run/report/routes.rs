@@ -17,7 +17,8 @@ use crate::state::message::{Message, traffic as message};
 use crate::state::request_stats::{Cause, UpstreamFault};
 use crate::swarm::Swarm;
 
-/// What proxies have not understood so far, and what they will not at their next reading, which a run may not wait for.
+/// Returns the proxy settings that the simulator does not understand. This includes settings that a proxy would only
+/// see at its next refresh, because the run may end before that.
 pub(crate) fn route_doubts(swarm: &Swarm) -> FlatSet<String> {
     let context = &swarm.kernel;
     let mut gaps = context.gaps.clone();
@@ -51,13 +52,13 @@ pub struct UpstreamFailure {
     pub status: Option<u16>,
     /// The service at the end of the chain; empty if the proxy had no route.
     pub service: String,
-    /// What went wrong there.
+    /// What went wrong at `service`.
     pub cause: Cause,
     /// The number of requests.
     pub count: u64,
-    /// The time in which the client sends that many, in nanoseconds.
+    /// The time that the client takes to send `count` requests, in nanoseconds.
     pub lasting_ns: u64,
-    /// All of this in words.
+    /// A description of the failure, with its route, status, duration and cause.
     pub message: Message,
 }
 
@@ -82,7 +83,7 @@ impl UpstreamFailure {
                 .text(&format!("{host}{}", client.path.trim_end_matches('/')))
                 .into_owned(),
         };
-        // It is the name that the proxy was given, which no service need have.
+        // The name comes from the proxy's configuration and need not be that of a service, so it is masked.
         let service = &*mask.text(&fault.service);
         let why = match fault.cause {
             Cause::NoTask => message::none_serves(service),
@@ -114,13 +115,13 @@ impl UpstreamFailure {
 }
 
 impl fmt::Display for UpstreamFailure {
-    /// `shop.example.com: 502 for 34s, because db had no serving task`.
+    /// Writes a line such as `shop.example.com: 502 for 34s, because db had no serving task`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         self.message.fmt(f)
     }
 }
 
-/// The requests to a published port, or to a route of a proxy, during a rehearsal.
+/// The requests to a published port, or to a route of a proxy, during a simulated operation such as a deployment.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
@@ -129,9 +130,9 @@ pub struct RouteResult {
     pub route: String,
     /// The number of requests.
     pub requests: u64,
-    /// The number of those that failed.
+    /// The number of requests that failed.
     pub failed_requests: u64,
-    /// Why they failed, one line for each cause.
+    /// Why the requests failed, one line for each cause.
     pub causes: Vec<String>,
     /// Whether requests still fail when the cluster has settled.
     pub stays_broken: bool,

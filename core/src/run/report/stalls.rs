@@ -33,11 +33,11 @@ use crate::swarm::Swarm;
 /// all networks.
 const LARGE_SUBNET: &str = "10.255.0.0/16";
 
-/// Something that waits forever.
+/// An update, a task or a command that is stuck until an operator acts.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Stall {
-    /// Its kind.
+    /// The stall's kind.
     pub kind: StallKind,
     /// The service, or the node on which the command was typed.
     pub subject: String,
@@ -45,9 +45,9 @@ pub struct Stall {
     pub what: String,
     /// The remedy.
     pub way_out: String,
-    /// `what` as data.
+    /// `what` in structured form.
     pub message: Message,
-    /// `way_out` as data.
+    /// `way_out` in structured form.
     pub remedy: Message,
 }
 
@@ -163,11 +163,11 @@ const FORGOTTEN: &str = "the service was changed while no node fitted, and the s
 /// Why a task has no node.
 #[derive(Clone, Copy)]
 enum Reason<'s> {
-    /// It fits on no node. Has the scheduler's error.
+    /// The task fits on no node. The value is the scheduler's error.
     NoNode(&'s str),
     /// The scheduler does not try again, even if a suitable node appears.
     Forgotten,
-    /// A network of its service has no address left.
+    /// A network of the task's service has no address left.
     NoAddress,
 }
 
@@ -199,7 +199,7 @@ impl<'s> StallFinder<'s> {
         }
     }
 
-    /// Why a task waits for a node, if it does.
+    /// Returns why a task waits for a node, if it does.
     fn reason(&self, task: &'s Task) -> Option<Reason<'s>> {
         let scheduler = self.swarm.leader.scheduler.as_ref();
         match task.status.state {
@@ -222,7 +222,7 @@ impl<'s> StallFinder<'s> {
         self.found.push(stall);
     }
 
-    /// A command about the service: `docker service update web`.
+    /// Returns a command about the service: `docker service update web`.
     fn line(&self, command: &str) -> CommandLine {
         CommandLine::with(command, self.service.name())
     }
@@ -309,9 +309,9 @@ impl<'s> StallFinder<'s> {
         })
     }
 
-    /// Checks whether the last update is complete when none is in progress.
+    /// Reports an update that is no longer in progress but has not completed, and any tasks that it left behind.
     fn find_stopped_update(&mut self) {
-        // A search asks this of every service after each run, and nearly all have nothing to report.
+        // This is a fast path: a search checks every service after each run, and nearly all are up to date.
         if self.is_up_to_date() {
             return;
         }
@@ -504,7 +504,7 @@ impl<'s> StallFinder<'s> {
         };
         let last = self.last_tasks().into_iter();
         let last = last.filter(|task| task.desired_state == TaskState::Shutdown);
-        // Slots of a service that was scaled down can look the same.
+        // Slots that were scaled away can look like abandoned ones, so only the missing replicas are reported.
         let missing = match self.service.spec.mode {
             ServiceMode::Replicated { replicas } => {
                 let wanted = self

@@ -25,14 +25,14 @@ use crate::swarm::Swarm;
 pub struct TrafficView {
     /// The name of the client.
     pub client: String,
-    /// The numbers of its requests by result.
+    /// The numbers of the client's requests by result.
     pub counts: Counts,
     /// The latency of the answered requests.
     pub latency: Latency,
     /// The reasons for failed requests, the most frequent first.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub failures: Vec<RequestFailure>,
-    /// Those of them that lie in a proxy or further on in a chain of services, the most frequent first.
+    /// The failures that occurred in a proxy or further along a chain of services, the most frequent first.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub upstream: Vec<UpstreamFailure>,
     /// The number of requests that each task answered, in order of creation.
@@ -111,8 +111,8 @@ impl RequestFailure {
 }
 
 impl fmt::Display for RequestFailure {
-    /// `378 went to a task that ran but did not listen yet (a health check keeps a task out until it
-    /// is ready)`.
+    /// Writes a line such as
+    /// `378 went to a task that ran but did not listen yet (a health check keeps a task out until it is ready)`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         self.message().fmt(f)?;
         match self.remedy() {
@@ -127,15 +127,15 @@ impl fmt::Display for RequestFailure {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schema", schemars(rename = "Request"))]
 pub struct RequestView {
-    /// The time at which it was sent, in nanoseconds.
+    /// The time at which the request was sent, in nanoseconds.
     pub sent_ns: u64,
-    /// The time at which its client had the result, in nanoseconds.
+    /// The time at which the request's client had the result, in nanoseconds.
     pub ended_ns: u64,
     /// The result.
     pub outcome: RequestResult,
-    /// The node it was sent to, if any.
+    /// The node the request was sent to, if any.
     pub node: Option<String>,
-    /// The task that answered it or should have (`web.1`).
+    /// The task that answered the request or should have (`web.1`).
     pub task: Option<String>,
     /// The number of retries.
     pub retries: u32,
@@ -168,7 +168,7 @@ pub struct Share {
 }
 
 impl fmt::Display for RequestView {
-    /// `12.34s ok in 11ms, through worker1, by web.2`.
+    /// Writes a line such as `12.34s ok in 11ms, through worker1, by web.2`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let outcome = match self.outcome {
             RequestResult::Ok => "ok",
@@ -369,7 +369,7 @@ pub fn failures(counts: &Counts) -> String {
     ways.join(", ")
 }
 
-/// The same as data.
+/// Returns a message such as `3 refused` for each kind of failure that occurred.
 fn ways(counts: &Counts) -> Vec<Message> {
     let some = |count: u64, way: fn(u64) -> Message| (count > 0).then(|| way(count));
     let ways = [
@@ -394,7 +394,7 @@ fn rounded(ns: u64) -> String {
 }
 
 impl fmt::Display for TrafficView {
-    /// `users: 4000 requests, 3622 ok, 378 refused; half within 11ms, 99% within 40ms`.
+    /// Writes a line such as `users: 4000 requests, 3622 ok, 378 refused; half within 11ms, 99% within 40ms`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let counts = &self.counts;
         write!(
@@ -462,7 +462,7 @@ impl FailureSpell {
         true
     }
 
-    /// `users: 37 of 520 requests failed from 20s to 27s: 30 refused, 7 timed out`.
+    /// Returns a line such as `users: 37 of 520 requests failed from 20s to 27s: 30 refused, 7 timed out`.
     pub(super) fn message(&self, client: &str) -> Message {
         let failed = self.counts.failed();
         message::failed(

@@ -23,19 +23,20 @@ pub struct ServiceUptime {
     pub(crate) id: ServiceId,
     /// The name of the service.
     pub service: String,
-    /// When it first wanted a task; absent if it never has.
+    /// When the service first wanted a task; absent if it never has.
     pub desired_at_ns: Option<SimTime>,
-    /// The time from then until a task was available, which is no outage. Absent if none has been.
+    /// The time from `desired_at_ns` until a task was first available, which does not count as an outage. Absent if no
+    /// task has been available.
     pub startup_ns: Option<u64>,
-    /// Whether that first replica had failed, been shut down or waited for a node before.
+    /// Whether the first available replica was delayed, because it had failed, been shut down or waited for a node.
     pub has_delayed_start: bool,
-    /// Every later time without an available task, in order.
+    /// The periods without an available task after the service was first available, in order.
     pub outages: Vec<ServiceOutage>,
     /// The total time of the outages.
     pub down_ns: u64,
-    /// The total time with fewer available tasks than it has had and still wants, outages included.
+    /// The total time for which the service had fewer available tasks than it has had and still wants, outages included.
     pub short_ns: u64,
-    /// The first moment of that time with the fewest available tasks.
+    /// The first point with the fewest available tasks while the service was under-replicated.
     pub lowest: Option<UptimePoint>,
     /// The numbers of tasks, with a point for each change.
     pub series: Vec<UptimePoint>,
@@ -46,13 +47,13 @@ pub struct ServiceUptime {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct ServiceOutage {
-    /// When it began.
+    /// When the outage began.
     pub from_ns: SimTime,
-    /// When it ended; absent while it lasts.
+    /// When the outage ended; absent while it lasts.
     pub until_ns: Option<SimTime>,
-    /// How long it has lasted.
+    /// How long the outage has lasted.
     pub lasting_ns: u64,
-    /// The nodes that were isolated while a task could still answer there. The outage is that of all other clients.
+    /// The isolated nodes on which a task could still answer. The service was down for clients everywhere else.
     pub isolated_nodes: Vec<String>,
 }
 
@@ -77,7 +78,8 @@ impl UptimePoint {
         self.available < self.expected
     }
 
-    /// The number of tasks to compare with. A global service that has lost its only node wants none, but lacks one.
+    /// Returns how many tasks should be available. This can exceed `desired`: a global service that has lost its only
+    /// node desires no task, but lacks one.
     pub(crate) fn target(&self) -> u64 {
         self.desired.max(self.expected)
     }
@@ -89,7 +91,7 @@ pub fn of(simulation: &Simulation) -> Vec<ServiceUptime> {
     since(simulation.swarm(), SimTime::ZERO)
 }
 
-/// Returns the availability of those services without what came before a moment.
+/// Like [`of`], but ignores the time before `since`.
 pub(crate) fn since(swarm: &Swarm, since: SimTime) -> Vec<ServiceUptime> {
     let (spells, store) = (swarm.spells(), &swarm.kernel.store);
     let services = spells.availability.services();
@@ -154,7 +156,7 @@ impl ServiceOutage {
         all
     }
 
-    /// Adds to a statement about this outage from where it is true, unless it is from everywhere.
+    /// Qualifies a statement about this outage if the service could still be reached on isolated nodes.
     pub(crate) fn with_place(&self, statement: Message) -> Message {
         match &self.isolated_nodes[..] {
             [] => statement,
@@ -203,7 +205,7 @@ impl ServiceUptime {
         }
     }
 
-    /// Whether the number of available tasks has changed. A service may lack tasks from before the time looked at.
+    /// Whether the task counts changed during the observed time. A service can also have lacked tasks all along.
     pub(crate) const fn has_changed(&self) -> bool {
         self.series.len() > 1
     }
@@ -220,7 +222,7 @@ impl ServiceUptime {
 }
 
 impl fmt::Display for ServiceUptime {
-    /// `web was down 3 times, for 16.8s in total`.
+    /// Writes a line such as `web was down 3 times, for 16.8s in total`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let [down, short] = [self.down_ns, self.short_ns].map(|it| format_duration(briefly(it)));
         write!(f, "{} ", self.service)?;

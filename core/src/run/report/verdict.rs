@@ -26,10 +26,10 @@ use crate::state::observed::INFO;
 use crate::state::registry::{assumed_version, doubts, image_of, uses_well_known};
 use std::sync::Arc;
 
-/// The text of an assumption names this many subjects.
+/// The text of an assumption names at most this many subjects.
 const SUBJECTS_SHOWN: usize = 4;
 
-/// Whether a result is good, and what that rests on.
+/// Whether a command passes, with the findings, limits and assumptions of its result.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
@@ -38,7 +38,7 @@ pub struct Verdict {
     pub passes: bool,
     /// What has failed.
     pub failed: Vec<String>,
-    /// What was asked for and is not simulated. Any of it fails the verdict.
+    /// The requested features that the simulator does not support. Any entry fails the verdict.
     pub not_simulated: Vec<String>,
     /// What a limit has kept the simulation from finding out.
     pub cut_short: Vec<String>,
@@ -47,16 +47,16 @@ pub struct Verdict {
     /// What is wrong with the swarm, the worst first.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub findings: Vec<RatedFinding>,
-    /// When each service was available to its clients. Only the verdict on one run has it, and not that of a search.
+    /// When each service was available to its clients. Empty for a search, which has many runs.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub uptime: Vec<ServiceUptime>,
-    /// What has set off the outages and the other effects of that run, in order of time.
+    /// The causes of the outages and other effects of a single run, in order of time.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub causes: Vec<Arc<CauseChain>>,
-    /// How much of all that is left to chance a search has tried. Only `check` has it.
+    /// How completely a search has covered the possible placements and timings. Only `check` sets this.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub certainty: Option<Certainty>,
-    /// The races that the result hangs on.
+    /// The race conditions whose outcome decided the result.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub races: Vec<DecidingRace>,
     /// The entries of `choices` that the run could not follow. They fail a strict run.
@@ -68,22 +68,22 @@ pub struct Verdict {
     /// The IDs of accepted findings that were not found.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub stale: Vec<String>,
-    /// The date of the cluster, if it is imported.
+    /// When the snapshot was taken, if the cluster is imported.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub snapshot: Option<SnapshotDate>,
-    /// The failed commands that were to build the cluster.
+    /// The commands that failed while the cluster was being set up.
     #[serde(skip)]
     setup: Vec<String>,
     /// Failures that are not findings, and so cannot be accepted.
     #[serde(skip)]
     pub(super) errors: Vec<String>,
-    /// Whether a limit has kept the question from being answered.
+    /// Whether a limit has kept the command from reaching a result.
     #[serde(skip)]
     pub(super) is_aborted: bool,
-    /// How the IDs of its findings begin.
+    /// The prefix of all finding IDs, such as `check/` or `plan/shop/`.
     #[serde(skip)]
     pub(super) question: String,
-    /// Whether the caller has said which findings fail.
+    /// Whether [`Self::gate`] has applied the accepted findings and `--fail-on`.
     #[serde(skip)]
     pub(super) is_gated: bool,
 }
@@ -95,7 +95,8 @@ pub struct Verdict {
 pub struct SnapshotDate {
     /// Seconds since 1970.
     pub unix_s: u64,
-    /// If not, the import had no `docker info`, and this is the last change that it shows.
+    /// Whether `unix_s` is exact. If not, the import had no `docker info`, and `unix_s` is the time of the last change
+    /// in the snapshot.
     pub is_exact: bool,
 }
 
@@ -115,15 +116,15 @@ pub struct Assumption {
     pub kind: String,
     /// What is assumed.
     pub what: String,
-    /// The services, images or other things of which it is assumed.
+    /// The services, images or other things to which the assumption applies.
     pub subjects: Vec<String>,
-    /// The option or key that replaces it by a fact.
+    /// How the user can avoid the assumption, usually with an option or a scenario key.
     pub remedy: String,
 }
 
 impl std::fmt::Display for Assumption {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        // The user has to set each variable, and to hear of each file that is left out.
+        // These lists are never cut off: the user has to set each variable, and to know of each skipped file.
         let is_of_files = self.is(AssumptionKind::OtherFiles)
             || self.is(AssumptionKind::ComposeFiles)
             || self.is(AssumptionKind::Unsearched);
@@ -149,7 +150,7 @@ impl std::fmt::Display for Assumption {
 }
 
 impl Verdict {
-    /// One that passes, and rests on nothing.
+    /// Returns a verdict that passes, and has no findings or assumptions.
     pub(crate) fn empty() -> Self {
         Self {
             passes: true,
@@ -174,7 +175,7 @@ impl Verdict {
         }
     }
 
-    /// The verdict on a simulation with these failures.
+    /// Returns the verdict on a simulation, with its limits and assumptions. Each problem in `failures` fails it.
     pub(crate) fn of<'p>(
         simulation: &Simulation,
         failures: impl IntoIterator<Item = &'p Problem>,
@@ -265,7 +266,7 @@ impl Verdict {
         self.engine_bugs = engine_bugs::exposures(scenario);
     }
 
-    /// Adds the date of an imported cluster, and what its snapshot cannot tell.
+    /// Adds the date of an imported snapshot, and assumptions for what the snapshot does not show.
     fn note_snapshot(&mut self, context: &Context) {
         let observed = &context.observed;
         self.snapshot = observed.taken.map(|it| SnapshotDate {
@@ -300,8 +301,9 @@ impl Verdict {
         );
     }
 
-    /// The verdict on a rehearsal that has led from `cluster` to `end`. Any command that has failed while the
-    /// cluster was built fails it: the answer would be about another cluster. `expectations` are those of its scenario.
+    /// Returns the verdict on a simulated operation, such as a deployment, that led from `cluster` to `end`. The
+    /// verdict fails if any command failed during the set-up, because the result would be about a different cluster.
+    /// `expectations` come from the scenario, and are listed as not checked.
     pub(crate) fn of_rehearsal(
         cluster: &Simulation,
         end: &Simulation,
@@ -317,7 +319,7 @@ impl Verdict {
         verdict
     }
 
-    /// The same limits and assumptions, for a question that judges failures in its own way.
+    /// Returns a copy with the limits and assumptions but no failures, for a command that evaluates failures itself.
     pub(crate) fn without_failures(&self) -> Self {
         Self {
             passes: !self.is_aborted,
@@ -327,13 +329,13 @@ impl Verdict {
             findings: Vec::new(),
             uptime: Vec::new(),
             causes: Vec::new(),
-            // They may be meant for the failures.
+            // Choices that this run did not follow may be meant for the runs with injected failures.
             unfollowed: Vec::new(),
             ..self.clone()
         }
     }
 
-    /// Fails it for these problems.
+    /// Adds `problems` to the verdict. Any problem fails it.
     pub(crate) fn add_problems<'p>(&mut self, problems: impl IntoIterator<Item = &'p Problem>) {
         let mut known: FlatSet<String> = self
             .failed
@@ -353,7 +355,7 @@ impl Verdict {
         }
     }
 
-    /// Fails it for these reasons.
+    /// Adds errors that fail the verdict and cannot be accepted.
     pub(crate) fn fail(&mut self, reasons: impl IntoIterator<Item = String>) {
         for reason in reasons {
             self.errors.push(reason.clone());
@@ -362,18 +364,18 @@ impl Verdict {
         }
     }
 
-    /// Fails it because a limit has kept the question itself from being answered.
+    /// Fails the verdict because a limit has kept the command from reaching a result.
     pub(crate) fn abort(&mut self, why: String) {
         self.cut_short.push(why);
         (self.is_aborted, self.passes) = (true, false);
     }
 
-    /// Whether a limit has kept the question from being answered.
+    /// Whether a limit has kept the command from reaching a result.
     pub(crate) const fn is_aborted(&self) -> bool {
         self.is_aborted
     }
 
-    /// How many reasons to fail it has that are no findings.
+    /// Returns the number of reasons, other than findings, for which the verdict fails.
     pub(crate) fn error_count(&self) -> usize {
         self.errors.len() + self.not_simulated.len() + usize::from(self.is_aborted)
     }
@@ -450,7 +452,7 @@ impl Verdict {
         }
     }
 
-    /// Says for which choices a search knows what holds. Call it last, when it is known whether the search was aborted.
+    /// Records how thorough a search was. Call this last, once it is known whether the search was aborted.
     pub(crate) fn set_certainty(&mut self, certainty: Certainty, does_any_hold: bool) {
         let certainty = certainty.unless(self.is_aborted);
         self.cut_short.extend(
@@ -462,7 +464,8 @@ impl Verdict {
         self.certainty = Some(certainty);
     }
 
-    /// The same as [`Self::sign`] for a search. With `holds`, its headline ends with what does.
+    /// Like [`Self::append_to`], but also adds how thorough the search was. `holds` says that the headline ends with
+    /// the requirements that are met, so that the certainty can follow them.
     pub(crate) fn sign_search(&self, mut document: Document, holds: bool) -> Document {
         if let Some(certainty) = self.certainty {
             certainty.sign(&mut document, holds);
@@ -480,7 +483,8 @@ impl Verdict {
         });
     }
 
-    /// Puts the verdict into a document that lists the problems of its run.
+    /// Adds the verdict's limits, races, engine bugs and assumptions to a document, and updates its rating. The
+    /// document is expected to list the problems of the run already.
     pub(crate) fn sign(&self, mut document: Document) -> Document {
         if self.is_gated {
             self.show_gate(&mut document);
@@ -526,7 +530,7 @@ impl Verdict {
         if !self.passes || !self.cut_short.is_empty() {
             document.verdict = document.verdict.max(limit);
         }
-        // A test report has only the cases.
+        // A test report shows only the test cases, so a failing verdict needs at least one failing case.
         if !self.passes && document.cases.iter().all(|it| it.verdict != Rating::Bad) {
             document.cases.push(case(
                 "Verdict",
@@ -537,7 +541,8 @@ impl Verdict {
         document
     }
 
-    /// The same for a rehearsal, whose document has only the answer to its question.
+    /// Like [`Self::append_to`], for `plan`, `maintain` and `size`. Their documents list no problems, so this also adds
+    /// the commands that failed during the set-up or are not simulated.
     pub(crate) fn sign_rehearsal(&self, mut document: Document) -> Document {
         let others: Vec<String> = self
             .not_simulated
@@ -603,7 +608,7 @@ fn case(name: &str, verdict: Rating, lines: &[String]) -> TestCase {
 }
 
 impl Assumption {
-    /// Whether it names variables that are not set.
+    /// Whether the assumption names variables that are not set.
     pub fn is_of_variables(&self) -> bool {
         self.is(AssumptionKind::Variable) || self.is(AssumptionKind::MadeUpVariable)
     }
@@ -612,7 +617,7 @@ impl Assumption {
         self.kind == kind.as_str()
     }
 
-    /// Adds it to the assumptions of other runs, which keep one entry for each kind.
+    /// Merges this assumption into `all`, which has one entry for each kind.
     pub fn merge_into(self, all: &mut Vec<Self>) {
         let Some(known) = all.iter_mut().find(|it| it.kind == self.kind) else {
             return all.push(self);

@@ -40,7 +40,7 @@ pub struct View {
     pub cuts: Vec<CutView>,
     /// Notices about the state of the swarm.
     pub notices: Vec<Notice>,
-    /// Those of `machines` whose engine does not run: they were removed while they were down.
+    /// The entries of `machines` whose engine is not running, because they were removed from the swarm while down.
     pub stopped_machines: Vec<String>,
 }
 
@@ -61,33 +61,33 @@ pub struct CutView {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[expect(clippy::struct_excessive_bools, reason = "independent faults")]
 pub struct NodeView {
-    /// Its number, by which tasks refer to it.
+    /// The node's number, by which tasks refer to it.
     pub id: u32,
-    /// Its hostname.
+    /// The node's hostname.
     pub name: String,
     /// `manager` or `worker`.
     pub role: String,
-    /// Its manager status: `leader`, `reachable` or `unreachable`. Absent for workers.
+    /// The node's manager status: `leader`, `reachable` or `unreachable`. Absent for workers.
     pub manager: Option<String>,
-    /// Its Raft state. Absent for nodes that are not Raft members.
+    /// The node's Raft state. Absent for nodes that are not Raft members.
     pub raft: Option<RaftView>,
     /// `active`, `pause` or `drain`.
     pub availability: String,
-    /// Its state as seen by the managers: `ready`, `down`, `unknown` or `disconnected`.
+    /// The node's state as seen by the managers: `ready`, `down`, `unknown` or `disconnected`.
     pub state: String,
-    /// Why it is in this state; often empty.
+    /// The reason for the node's `state`. It is often empty.
     pub message: String,
-    /// Its address.
+    /// The node's address.
     pub address: String,
-    /// Whether its engine really runs, whatever state the managers see.
+    /// Whether the node's engine really runs, whatever state the managers see.
     pub is_up: bool,
     /// Whether the machine is on. Without an engine its containers may still run.
     pub has_power: bool,
-    /// Whether its processes are suspended.
+    /// Whether the node's processes are suspended.
     pub is_frozen: bool,
-    /// Whether its overlay traffic is dropped.
+    /// Whether the node's overlay traffic is dropped.
     pub is_data_blocked: bool,
-    /// Its labels.
+    /// The node's labels.
     pub labels: BTreeMap<String, String>,
     /// CPU in billionths of a core.
     pub cpu_nano: i64,
@@ -97,13 +97,13 @@ pub struct NodeView {
     pub memory_bytes: i64,
     /// Memory that is not reserved, in bytes.
     pub memory_free_bytes: i64,
-    /// Whether its machine has left the swarm. The managers list it until it is removed.
+    /// Whether the node's machine has left the swarm. The managers list it until it is removed.
     pub has_left: bool,
-    /// Its ID, where commands may need it: a machine that joins again has two nodes with one name.
+    /// The node's ID, where commands may need it: a machine that joins again has two nodes with one name.
     pub id_text: Option<String>,
     /// The tasks that the managers see running although their containers have ended.
     pub dead_tasks: Vec<u32>,
-    /// Whether its machine or its engine is starting.
+    /// Whether the node's machine or its engine is starting.
     pub is_booting: bool,
 }
 
@@ -113,17 +113,17 @@ pub struct NodeView {
 pub struct RaftView {
     /// `leader`, `follower`, `candidate (1/3)`, `down`, `locked`; with `(frozen)` if its process does not run.
     pub role: String,
-    /// The latest term that it knows.
+    /// The latest term that the manager knows.
     pub term: u64,
-    /// The index of the last entry in its log.
+    /// The index of the last entry in the manager's log.
     pub last_index: u64,
-    /// The highest index that it knows to be committed.
+    /// The highest index that the manager knows to be committed.
     pub commit: u64,
-    /// The candidate it voted for in this term.
+    /// The candidate the manager voted for in this term.
     pub vote: Option<String>,
-    /// The leader, as far as it knows.
+    /// The leader, as far as the manager knows.
     pub leader: Option<String>,
-    /// The other members that it considers reachable.
+    /// The other members that the manager considers reachable.
     pub reaches: Vec<String>,
 }
 
@@ -161,29 +161,29 @@ pub fn raft_table(context: &Context) -> String {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct ServiceView {
-    /// Its number, by which tasks refer to it.
+    /// The service's number, by which tasks refer to it.
     pub id: u32,
-    /// Its name.
+    /// The service's name.
     pub name: String,
     /// `replicated`, `global`, `replicated job` or `global job`.
     pub mode: String,
-    /// Its image, as given in its spec.
+    /// The service's image, as given in its spec.
     pub image: String,
     /// The number of replicas. Absent for global services and jobs.
     pub replicas: Option<u64>,
-    /// The number of its tasks that should run.
+    /// The number of the service's tasks that should run.
     pub wanted: u64,
-    /// The number of those that run, as seen by the managers.
+    /// The number of wanted tasks that the managers see as running.
     pub running: u64,
-    /// The number of those that really run. The managers learn of the end of a container with a delay.
+    /// How many of the `running` tasks really run. The managers learn of the end of a container with a delay.
     pub alive: u64,
-    /// Its published ports: `8081→80/tcp`.
+    /// The service's published ports: `8081→80/tcp`.
     pub ports: Vec<String>,
-    /// Its placement constraints.
+    /// The service's placement constraints.
     pub constraints: Vec<String>,
-    /// The state of its last update: `updating`, `paused`, ... Absent if there was none.
+    /// The state of the service's last update: `updating`, `paused`, ... Absent if there was none.
     pub update: Option<String>,
-    /// The status message of its last update.
+    /// The status message of the service's last update.
     pub update_message: String,
 }
 
@@ -290,8 +290,9 @@ pub(super) fn sights(simulation: &Simulation) -> Vec<Sight> {
     nodes.collect()
 }
 
-/// A node that is in touch soon reports the end of a container. So it is no news there if the task was told to stop,
-/// and in a large swarm it is not worth a look at every task in every frame.
+/// Returns the tasks of a node that the managers see as running although their containers have ended. A connected node
+/// soon reports such an end. So on a connected node, tasks that are being shut down are skipped, and in a large swarm
+/// all tasks are, because checking them in every frame is not worth the time.
 fn dead_tasks(swarm: &Swarm, node: NodeId) -> Vec<u32> {
     const TASK_COUNT_MAX: usize = 1_000;
     let store = &swarm.kernel.store;
@@ -435,33 +436,33 @@ pub fn task_rows(store: &Store) -> Vec<u32> {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct TaskView {
-    /// Its number.
+    /// The task's number.
     pub id: u32,
-    /// Its id, as docker prints it.
+    /// The task's id, as docker prints it.
     pub id_text: String,
-    /// Its name: `web.3`.
+    /// The task's name: `web.3`.
     pub name: String,
-    /// Its service.
+    /// The task's service.
     pub service: String,
-    /// Its image.
+    /// The task's image.
     pub image: String,
-    /// Its node, if it has one.
+    /// The task's node, if it has one.
     pub node: Option<String>,
-    /// Its state.
+    /// The task's state.
     pub state: String,
-    /// Its desired state.
+    /// The task's desired state.
     pub desired: String,
-    /// Its status message.
+    /// The task's status message.
     pub message: String,
-    /// Its error; empty if there is none.
+    /// The task's error; empty if there is none.
     pub err: String,
-    /// The exit code of its process, if that has ended.
+    /// The exit code of the task's process, if that has ended.
     pub exit_code: Option<i32>,
-    /// The time of its creation, in nanoseconds.
+    /// The time of the task's creation, in nanoseconds.
     pub created_at_ns: u64,
-    /// The time at which its state was observed, in nanoseconds.
+    /// The time at which the task's state was observed, in nanoseconds.
     pub since_ns: u64,
-    /// Earlier tasks of its slot (of its node for a global service), the newest first.
+    /// Earlier tasks of the task's slot (of its node for a global service), the newest first.
     pub before: Vec<PredecessorView>,
 }
 
@@ -470,13 +471,13 @@ pub struct TaskView {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schema", schemars(rename = "Predecessor"))]
 pub struct PredecessorView {
-    /// Its number.
+    /// The task's number.
     pub id: u32,
-    /// Its node, if it had one.
+    /// The task's node, if it had one.
     pub node: Option<String>,
-    /// Its last state.
+    /// The task's last state.
     pub state: String,
-    /// Its error; empty if there was none.
+    /// The task's error; empty if there was none.
     pub err: String,
 }
 

@@ -17,15 +17,15 @@ use crate::run::simulation::Simulation;
 /// The maximum number of task names in the error about an unknown one.
 const NAME_COUNT_MAX: usize = 8;
 
-/// The answer about a task at a moment.
+/// An explanation of a task's placement and history at a moment.
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Why {
     /// The name of the task: `web.3`.
     pub name: String,
-    /// The time of the question.
+    /// The simulated time at which the explanation was requested.
     pub asked_at_ns: SimTime,
-    /// The time of the decision; that of the question if the task still waits for one.
+    /// When the scheduler made its decision, or `asked_at_ns` if the task is still pending.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub decided_at_ns: Option<SimTime>,
     /// The decision. Absent if the scheduler had nothing to decide.
@@ -33,10 +33,10 @@ pub struct Why {
     pub explanation: Option<Explanation>,
     /// The history of the task.
     pub life: Option<Life>,
-    /// The stalls of its service, without those about tasks that fit on no node.
+    /// The stalls of the task's service, without those about tasks that fit on no node.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub stalls: Vec<Stall>,
-    /// The races that have decided something for its service.
+    /// The races that have decided something for the task's service.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub races: Vec<DecidingRace>,
 }
@@ -72,16 +72,16 @@ pub fn ask(simulation: &Simulation, task: &str) -> Result<Why, String> {
     })
 }
 
-/// The answer about a task, with the causes of what has gone wrong with its service.
+/// The explanation of a task, with the causes of what has gone wrong with its service.
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schema", schemars(rename = "Why"))]
 #[non_exhaustive]
 pub struct WhyWithCauses {
-    /// The answer about the task.
+    /// The explanation of the task.
     #[serde(flatten)]
     pub why: Why,
-    /// The chains of causes of its service, in order of time.
+    /// The chains of causes of the task's service, in order of time.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub causes: Vec<CauseChain>,
 }
@@ -115,7 +115,7 @@ impl fmt::Display for WhyWithCauses {
     }
 }
 
-/// The answer as text.
+/// Formats the explanation of a task as text.
 pub fn render(why: &Why) -> String {
     let mut out = String::new();
     if let (Some(at), Some(explanation)) = (why.decided_at_ns, &why.explanation) {

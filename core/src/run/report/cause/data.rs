@@ -31,7 +31,8 @@ pub(super) struct DataLoss<'s> {
 }
 
 impl<'s> SwarmPast<'s> {
-    /// Returns the worst fate among the replicas of a service. None if no task has run with local data.
+    /// Returns the worst thing that has happened to the local data of any replica of a service. Returns `None` if no
+    /// task has run with local data.
     pub(super) fn data_fate(&self, service: ServiceId) -> Option<DataFate> {
         if let Some(worst) = self.data_losses(service, SimTime::ZERO).first() {
             return Some(worst.fate);
@@ -56,7 +57,7 @@ impl<'s> SwarmPast<'s> {
         fates.max()
     }
 
-    /// Returns the losses since a moment, the worst first and then in order of time.
+    /// Returns the data losses of a service from `since` on, the worst first and then in order of time.
     pub(super) fn data_losses(&self, service: ServiceId, since: SimTime) -> Vec<DataLoss<'s>> {
         let mut losses = Vec::new();
         for ran in self.runs_by_slot(service).values() {

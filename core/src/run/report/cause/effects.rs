@@ -39,7 +39,7 @@ impl<'s> CauseFinder<'s> {
         }
     }
 
-    /// Returns the past, if the log has all of it up to a moment.
+    /// Returns the indexed cause log, or `None` if the log is not complete up to `until`.
     fn past(&self, until: SimTime) -> Option<&SwarmPast<'s>> {
         self.swarm
             .causes
@@ -88,7 +88,7 @@ impl<'s> CauseFinder<'s> {
         self.past_of_data(service)?.data_fate(service.id)
     }
 
-    /// Explains a second container of a replica, if the managers gave up a task on a node that was only out of reach.
+    /// Explains why a replica ran twice, if the managers replaced a task whose node was unreachable but still running.
     pub(crate) fn of_copies(&self, service: &Service) -> Option<Message> {
         use NodeSetback::{CutOff, EngineKilled, Frozen, Stalled};
         let past = self.past(self.swarm.kernel.now)?;
@@ -333,7 +333,7 @@ impl<'s> CauseFinder<'s> {
             .concat(),
             None => past.why_given_up(culprit),
         };
-        // The sentence is about the update, so only the data has it as a trigger.
+        // The sentence is already about the update, so the update is only listed in the `triggers` field.
         triggers.retain(|it| !matches!(it.kind, TriggerKind::Spec(_)));
         (!triggers.is_empty()).then(|| CauseChain {
             is_over: finding.kind == FindingKind::RolledBack,

@@ -30,10 +30,10 @@ use crate::base::units::Duration;
 use crate::run::simulation::Simulation;
 use crate::state::message::{Message, cause as message, joined};
 
-/// A sentence names at most this many triggers. The data has all.
+/// A sentence names at most this many triggers. [`CauseChain::triggers`] lists all of them.
 const TRIGGER_COUNT_MAX: usize = 4;
 
-/// What a chain explains.
+/// The kind of problem that a chain of causes explains.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
@@ -78,7 +78,7 @@ impl EffectKind {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct CauseChain {
-    /// What it explains.
+    /// The kind of problem that the chain explains.
     pub effect: EffectKind,
     /// The service or the command; `swarm` for the quorum.
     pub subject: String,
@@ -90,7 +90,7 @@ pub struct CauseChain {
     pub is_over: bool,
     /// The effect and its triggers in one sentence.
     pub message: Message,
-    /// The clause of that sentence that follows "because".
+    /// The clause of `message` that follows "because".
     #[serde(skip)]
     pub(crate) reason: Option<Message>,
     /// Whether something that was done to a node is among the triggers.
@@ -101,7 +101,7 @@ pub struct CauseChain {
     pub(crate) blames_update: bool,
     /// The events that have led to the effect, in order of time. Empty if none is known.
     pub triggers: Vec<CauseTrigger>,
-    /// The waits, in order. If there are any, they add up to `lasting_ns`.
+    /// What the swarm waited for during the effect, in order. Unless the list is empty, it adds up to `lasting_ns`.
     pub parts: Vec<CausePart>,
 }
 
@@ -110,11 +110,11 @@ pub struct CauseChain {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct CauseTrigger {
-    /// When it happened.
+    /// When the event happened.
     pub at_ns: SimTime,
-    /// What happened, with that time.
+    /// A description of the event, including its time.
     pub message: Message,
-    /// The steps that did it. Empty for what happened by itself, such as the exit of a process.
+    /// The steps that caused the event. Empty if it happened by itself, as the exit of a process does.
     pub steps: Vec<BlamedStep>,
 }
 
@@ -123,18 +123,18 @@ pub struct CauseTrigger {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct BlamedStep {
-    /// When it began.
+    /// When the step began.
     pub at_ns: SimTime,
-    /// Its line, if it is in the scenario file.
+    /// The step's line, if it is in the scenario file.
     pub line: Option<u32>,
 }
 
-/// A part of the time of an effect.
+/// One phase of an outage or another effect, in which the swarm waited for one thing.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct CausePart {
-    /// How long it lasted.
+    /// How long the wait lasted.
     pub lasting_ns: u64,
     /// What the swarm waited for.
     pub message: Message,

@@ -11,9 +11,9 @@ use crate::swarm::cause_log::{
 };
 use crate::swarm::{Swarm, TaskObstacle};
 
-/// A setback of a node, from its step to its repair.
+/// A period in which a failure or a command, such as a power loss or a drain, impaired a node.
 pub(super) struct SetbackPeriod<'s> {
-    /// The node as it was before.
+    /// The node as it was before the setback.
     pub(super) node: &'s Node,
     pub(super) kind: NodeSetback,
     pub(super) step: Option<StepOrigin>,
@@ -58,9 +58,9 @@ impl SetbackPeriod<'_> {
 #[derive(Default)]
 pub(super) struct NodePast<'s> {
     pub(super) setbacks: Vec<SetbackPeriod<'s>>,
-    /// When the managers marked it as down (true) or as ready (false).
+    /// When the managers marked the node as down (true) or as ready (false).
     marks: Vec<(SimTime, bool)>,
-    /// When its sessions broke, each with the manager that it went through.
+    /// When the node lost a dispatcher session, each time with the manager that it was connected to.
     pub(super) lost_sessions: Vec<(SimTime, NodeId)>,
 }
 
@@ -75,7 +75,7 @@ pub(super) struct PastSpecChange<'s> {
 pub(super) struct LeaderGap<'s> {
     pub(super) time: Range<SimTime>,
     pub(super) last_leader: Option<NodeId>,
-    /// When the quorum was lost in this time, and the nodes of all managers then.
+    /// Each time that the quorum was lost during the gap, with the nodes that were managers at that time.
     pub(super) quorum_losses: Vec<(SimTime, &'s [NodeId])>,
 }
 
@@ -88,7 +88,7 @@ pub(super) struct TaskPast<'s> {
 }
 
 impl<'s> TaskPast<'s> {
-    /// Returns the first event that `pick` takes, with its time.
+    /// Returns the time of the first event for which `pick` returns a value, and that value.
     pub(super) fn find<T>(
         &self,
         pick: impl Fn(&'s TaskEvent) -> Option<T>,
@@ -109,7 +109,7 @@ impl<'s> TaskPast<'s> {
         assigned_at.or((self.task.status.state >= TaskState::Assigned).then_some(self.created_at))
     }
 
-    /// Returns when it was first known to run.
+    /// Returns when the task was first known to run.
     pub(super) fn ran_at(&self) -> Option<SimTime> {
         self.time_of(|it| matches!(it, TaskEvent::Running | TaskEvent::Available { .. }))
     }
@@ -138,12 +138,12 @@ impl<'s> TaskPast<'s> {
         })
     }
 
-    /// Returns when the managers gave it up.
+    /// Returns when the managers first saw the task end or decided to shut it down.
     pub(super) fn given_up_at(&self) -> Option<SimTime> {
         self.time_of(|it| matches!(it, TaskEvent::Unwanted(_) | TaskEvent::Ended(..)))
     }
 
-    /// Returns when the scheduler first found no node for it, with docker's error.
+    /// Returns when the scheduler first found no node for the task, with docker's error.
     pub(super) fn unplaced(&self) -> Option<(SimTime, &'s str)> {
         self.find(|it| match it {
             TaskEvent::Unplaced(error) => Some(error.as_str()),
@@ -169,7 +169,7 @@ impl<'s> TaskPast<'s> {
             .map(|(_, error)| error)
     }
 
-    /// Returns the last change of its availability up to a moment, with the obstacle if it was a loss.
+    /// Returns when the task last became available or unavailable, up to `by`. In the latter case, also returns why.
     pub(super) fn last_change(&self, by: SimTime) -> Option<(SimTime, Option<TaskObstacle>)> {
         let mut earlier = self.events.iter().rev().filter(|(at, _)| *at <= by);
         earlier.find_map(|&(at, event)| match event {
@@ -187,7 +187,7 @@ pub(super) struct ServicePast<'s> {
     pub(super) slots: BTreeMap<SlotKey, Vec<TaskPast<'s>>>,
 }
 
-/// All that the log of a swarm knows.
+/// The cause log of a swarm, indexed by node and by service.
 pub(super) struct SwarmPast<'s> {
     pub(super) swarm: &'s Swarm,
     pub(super) nodes: FlatMap<NodeId, NodePast<'s>>,

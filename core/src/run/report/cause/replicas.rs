@@ -11,7 +11,7 @@ use crate::state::model::SlotKey;
 use crate::swarm::TaskObstacle;
 use crate::swarm::cause_log::{NodeSetback, ShutdownReason, TaskEvent};
 
-/// A time in which a service had one number of available tasks, and too few.
+/// A period in which a service had a constant number of available tasks, and fewer than it should.
 #[derive(Clone, Copy)]
 pub(super) struct LackingPeriod {
     pub(super) service: ServiceId,
@@ -28,7 +28,7 @@ struct EmptySlot<'p, 's> {
     /// When and how the first of `tasks` ceased to be available, if it ever was.
     loss: Option<(SimTime, TaskObstacle)>,
     predecessor: Option<&'p TaskPast<'s>>,
-    /// Later events of this slot are not blamed.
+    /// Events in this slot after this time do not count as causes.
     matters_until: SimTime,
 }
 
@@ -96,21 +96,21 @@ impl<'s> SwarmPast<'s> {
                     .saturating_sub(2)..],
             );
             waits.end_with(life, started_at, after);
-            // What struck the other replacements meanwhile has not delayed this one.
+            // Later failures in other slots have not delayed the task that ended the period.
             for other in slots
                 .iter_mut()
                 .filter(|it| it.tasks[0].task.slot_key() != life.task.slot_key())
             {
                 other.matters_until = period.from;
             }
-            // Nor would a task that was created after this one have started sooner.
+            // Tasks that were created after that task would not have started sooner, so they are ignored.
             if life.last_change(period.from).is_none() {
                 for slot in &mut slots {
                     let count = slot.tasks.partition_point(|it| it.task.id <= life.task.id);
                     slot.tasks = &slot.tasks[..count.max(1)];
                 }
             }
-            // Nothing shows that another replica which has never been available would have been sooner.
+            // Other replicas that were never available are ignored: nothing shows that they would have started sooner.
             slots.retain(|it| {
                 it.loss.is_some() || it.tasks[0].task.slot_key() == life.task.slot_key()
             });
@@ -165,11 +165,11 @@ impl<'s> SwarmPast<'s> {
                         .is_none_or(|end| end > period.from)
                     && asked.insert((at, life.task.node_id))
                 {
-                    // A node that was still open when the scheduler first failed had no place for it anyway.
+                    // A node that was still schedulable when scheduling first failed could not take the task anyway.
                     let closures = self.why_no_node(life, at.max(period.from)).into_iter();
                     own.extend(closures.filter(|it| it.at <= at));
                 }
-                // The node that took it in the end may have been drained while it was down.
+                // The node that took the task in the end may have been drained while it was down.
                 if let Some(((since, _), at)) = life.unplaced().zip(life.assigned_at()) {
                     let setbacks = self
                         .setbacks(life.node)
@@ -199,7 +199,7 @@ impl<'s> SwarmPast<'s> {
                     let is_new = |it: &Trigger<'s>| match it.kind {
                         // A container that has started becomes available without its agent.
                         TriggerKind::Node(NodeSetback::Stalled) if has_run_on => false,
-                        // An update during the period is an attempt to end it.
+                        // An update during the period is an attempt at a repair, not a cause.
                         TriggerKind::Spec(_) => at <= period.from,
                         _ => !(has_failed && it.is_failure()),
                     };
@@ -216,7 +216,7 @@ impl<'s> SwarmPast<'s> {
         all
     }
 
-    /// Returns what has moved a replica away from a node on which it would have survived the outage at a moment.
+    /// Returns the event that moved a replica off a node on which it would have survived the outage at `at`.
     fn why_moved(&self, slot: &EmptySlot<'_, 's>, at: SimTime) -> Option<Trigger<'s>> {
         let old = slot
             .predecessor

@@ -1,4 +1,4 @@
-//! Follows the loss of a task, of a leader or of a place to run back to the events that have set it off.
+//! Traces a lost task, a lost leader or an unschedulable task back to the events that caused it.
 
 use std::ops::Range;
 
@@ -25,7 +25,7 @@ pub(super) enum TriggerKind<'s> {
     Unhealthy,
     Failed(&'s str),
     Unplaced(&'s str),
-    /// The managers have missed the heartbeats of a node that had no setback.
+    /// The managers have missed the heartbeats of a node that had not failed.
     MarkedDown,
 }
 
@@ -36,7 +36,7 @@ pub(super) struct Trigger<'s> {
     pub(super) kind: TriggerKind<'s>,
     subject: String,
     step: Option<StepOrigin>,
-    /// The task that it has moved, if that is its only part in the effect.
+    /// The task that the event moved to another node, if the event contributed to the effect only in that way.
     moved: Option<String>,
 }
 
@@ -105,7 +105,7 @@ impl<'s> SwarmPast<'s> {
             .unwrap_or_default()
     }
 
-    /// Returns why the managers gave a task up, whether or not it had been available.
+    /// Returns why a task ended or was shut down, whether or not it had been available.
     pub(super) fn why_given_up(&self, life: &TaskPast<'s>) -> Vec<Trigger<'s>> {
         let Some(at) = life.given_up_at() else {
             return Vec::from_iter(
@@ -127,7 +127,8 @@ impl<'s> SwarmPast<'s> {
             })
     }
 
-    /// Returns what had been done to end a task by a moment. None if nothing had, so that it has ended by itself.
+    /// Returns the failures or commands that had stopped a task by the time `by`. Returns `None` if there were none,
+    /// which means that the task ended by itself.
     fn why_stopped(&self, life: &TaskPast<'s>, by: SimTime) -> Option<Vec<Trigger<'s>>> {
         use NodeSetback as Kind;
         let since = life.assigned_at().unwrap_or(SimTime::MAX);
@@ -182,7 +183,7 @@ impl<'s> SwarmPast<'s> {
         })
     }
 
-    /// Returns why the managers have marked the node of a task as down although it was in order at that moment.
+    /// Returns why the managers have marked the node of a task as down although the node was working at that moment.
     fn why_no_session(&self, life: &TaskPast<'s>, at: SimTime) -> Vec<Trigger<'s>> {
         let at = self.down_since(life.node, at).unwrap_or(at);
         let mut triggers = vec![Trigger {
@@ -243,7 +244,8 @@ impl<'s> SwarmPast<'s> {
         update.map(|it| self.of_spec(life, it))
     }
 
-    /// Returns the setbacks of the nodes that could otherwise have taken a pending task at a moment.
+    /// Returns the events, such as crashes and drains, that ruled out nodes that could otherwise have taken a pending
+    /// task at a moment.
     pub(super) fn why_no_node(&self, life: &TaskPast<'s>, at: SimTime) -> Vec<Trigger<'s>> {
         let spec = &life.task.spec;
         let nodes = self
@@ -288,7 +290,8 @@ impl<'s> SwarmPast<'s> {
             .collect()
     }
 
-    /// Returns why the managers that a lost quorum has waited for did not come back with their engines, up to a moment.
+    /// Returns why managers could not restore a lost quorum although their engines had restarted before `by`: they were
+    /// locked, or their certificates had expired.
     pub(super) fn failed_boots(&self, gap: &LeaderGap<'s>, by: SimTime) -> Vec<Trigger<'s>> {
         let losses = gap.quorum_losses.iter().filter(|(at, _)| *at <= by);
         let managers = losses.flat_map(|(_, managers)| *managers);
@@ -300,12 +303,12 @@ impl<'s> SwarmPast<'s> {
             .collect()
     }
 
-    /// Returns the setback for which the managers have a node marked as down at a moment.
+    /// Returns the failure that made the managers mark a node as down, if the node is down at `at`.
     fn why_down(&self, node: Option<NodeId>, at: SimTime) -> Option<&SetbackPeriod<'s>> {
         self.silence(node, self.down_since(node, at)?)
     }
 
-    /// Returns the change of labels or role since which a node has not suited a spec at a moment.
+    /// Returns the change of labels or role that made a node unsuitable for `spec`, if it is still unsuitable at `at`.
     fn disqualification(
         &self,
         node: Option<NodeId>,
@@ -350,7 +353,8 @@ impl<'s> SwarmPast<'s> {
             .map(Into::into)
     }
 
-    /// Returns the last pause of a container up to a moment, or else the last attempt to end it.
+    /// Returns the last time up to `by` that the task's container was paused if `is_pause`, and otherwise the last
+    /// attempt to end the container.
     fn last_strike(&self, life: &TaskPast<'s>, by: SimTime, is_pause: bool) -> Option<Trigger<'s>> {
         life.events
             .iter()
@@ -442,7 +446,8 @@ impl<'s> SwarmPast<'s> {
     }
 }
 
-/// Sorts triggers by time, and merges those of one kind and moment. Failures and timeouts are merged at any time.
+/// Sorts triggers by time, and merges those of one kind and moment. Task failures and heartbeat timeouts are merged
+/// even if their times differ.
 pub(super) fn merged(mut triggers: Vec<Trigger<'_>>) -> Vec<CauseTrigger> {
     triggers.order();
     let mut failures = FlatMap::new();

@@ -11,7 +11,7 @@ use crate::run::report::verdict::Verdict;
 use crate::run::simulation::Simulation;
 use crate::swarm::Swarm;
 
-/// The chains of a verdict by their subjects.
+/// The chains of causes of a verdict, indexed by subject.
 pub(crate) struct ChainIndex<'v>(FlatMap<&'v str, Vec<&'v Arc<CauseChain>>>);
 
 impl<'v> ChainIndex<'v> {
@@ -25,7 +25,7 @@ impl<'v> ChainIndex<'v> {
 
     /// Returns the chain that explains a finding of the same run.
     pub(crate) fn of_finding(&self, finding: &RatedFinding) -> Option<Arc<CauseChain>> {
-        // A move is found just before its task runs, and a wiped disk some time after the wipe.
+        // The finding for a moved task is dated just before its chain, and that for a wiped disk after its chain.
         let is_later =
             |it: &CauseChain| it.effect == EffectKind::Data && it.from_ns >= finding.from;
         let has_moved = self.longest(&finding.subject.name, &is_later).is_some();
@@ -53,7 +53,7 @@ impl<'v> ChainIndex<'v> {
     }
 }
 
-/// Gives each finding of a traced run its chain.
+/// Attaches a chain of causes to each finding. The run must have kept its trace.
 pub(crate) fn explain_findings(run: &Simulation, findings: &mut [RatedFinding]) {
     let mut services = uptime::of(run);
     services.retain(|own| findings.iter().any(|it| it.subject.name == own.service));

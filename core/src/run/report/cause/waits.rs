@@ -14,12 +14,12 @@ use crate::state::model::{SlotKey, TaskState};
 use crate::swarm::TaskObstacle;
 use crate::swarm::cause_log::{NodeSetback, ShutdownReason, TaskEvent};
 
-/// A shorter wait, such as that for a status report, is counted with the next one.
+/// A wait below this length, such as that for a status report, is merged into the next wait.
 const WAIT_MIN_NS: u64 = 300 * MILLISECOND;
-/// A shorter preparation has pulled no image, and is counted with the start.
+/// A task that was prepared faster than this pulled no image, so the time counts as part of its start.
 const PREPARATION_MIN_NS: u64 = SECOND;
 
-/// The waits of one period, as far as they have been followed.
+/// Builds the list of consecutive waits that make up an outage or a similar period.
 pub(super) struct WaitList<'p, 's> {
     past: &'p SwarmPast<'s>,
     /// The end of the last wait.
@@ -41,7 +41,7 @@ impl<'p, 's> WaitList<'p, 's> {
         }
     }
 
-    /// Adds the wait that an event has ended.
+    /// Adds a wait that ends at `at`. A very brief wait is merged into the next one, unless it ends the period.
     pub(super) fn reach(&mut self, at: SimTime, message: Message) {
         let is_last = at == self.until && at > self.reached;
         if is_last || (self.reached + WAIT_MIN_NS..self.until).contains(&at) {
@@ -82,7 +82,7 @@ impl<'p, 's> WaitList<'p, 's> {
         }
     }
 
-    /// Follows the tasks of a slot, oldest first, until the last one is ready to start.
+    /// Adds the waits of the tasks of a slot, oldest first, up to the time when the last task is ready to start.
     pub(super) fn follow(&mut self, tasks: &[TaskPast<'s>]) {
         let from = self.reached;
         let has_failed = |it: &TaskPast<'s>| {
@@ -197,7 +197,8 @@ impl<'p, 's> WaitList<'p, 's> {
         }
     }
 
-    /// Names the wait that the creation of a task has ended. If an update has ended it, that is not what it was for.
+    /// Describes the wait that ended with the creation of a task. If an update created the task, the message also says
+    /// what was wrong with the old task, because the update only ended the wait and did not cause it.
     fn wait_for_creation(&self, old: Option<&TaskPast<'s>>, life: &TaskPast<'s>) -> Message {
         let (name, at) = (&self.past.task_name(life), life.created_at);
         if let Some(scaling) = self
@@ -263,7 +264,8 @@ impl<'p, 's> WaitList<'p, 's> {
         self.reach(started_at, message::until_started(name, node));
     }
 
-    /// Ends the list of a period that no task has ended: fewer are desired now. It stays empty unless it explains that.
+    /// Finishes the list for a period that ended because fewer tasks were desired, not because a task came back. Clears
+    /// the list if its waits do not cover the whole period.
     pub(super) fn end_without_task(&mut self, life: &TaskPast<'s>) {
         self.await_notice(life);
         if self.reached < self.until {
@@ -271,7 +273,7 @@ impl<'p, 's> WaitList<'p, 's> {
         }
     }
 
-    /// Ends the list of a period that goes on, with what the newest task of the slot waits for now.
+    /// Finishes the list for an ongoing period with what the newest task of the slot is waiting for now.
     pub(super) fn leave_open(&mut self, life: &TaskPast<'s>) {
         if let Some(at) = self
             .past

@@ -12,9 +12,9 @@ use crate::run::report::uptime::ServiceUptime;
 pub struct Chart {
     /// When the chart begins.
     pub from: SimTime,
-    /// When it ends.
+    /// When the chart ends.
     pub until: SimTime,
-    /// Its rows.
+    /// The chart's rows.
     pub lines: Vec<ChartRow>,
 }
 
@@ -23,11 +23,11 @@ pub struct Chart {
 pub struct ChartRow {
     /// The service.
     pub name: String,
-    /// The numbers, in order of time; each holds until the next.
+    /// The task counts in order of time. Each point is valid until the next.
     pub points: Vec<Point>,
 }
 
-/// The part of the wanted tasks that runs, from none to all.
+/// The characters that show which share of the desired tasks is running, from none to all.
 const LEVELS: [char; 5] = ['·', '▁', '▃', '▅', '█'];
 /// The size of a row in the drawing.
 const ROW_HEIGHT: u32 = 34;
@@ -63,7 +63,7 @@ impl Chart {
         }
     }
 
-    /// A row of characters for each service, as wide as the terminal allows.
+    /// Returns a row of characters for each service, as wide as the terminal allows.
     pub(super) fn text(&self, width: usize) -> String {
         let names = self.lines.iter().map(|line| line.name.chars().count());
         let name_width = names.max().unwrap_or(0);
@@ -86,19 +86,19 @@ impl Chart {
         text
     }
 
-    /// How long it shows.
+    /// Returns the length of time that the chart covers, as text.
     fn span(&self) -> String {
         format_duration(self.until.since(self.from).next_multiple_of(SECOND))
     }
 
-    /// The start of a column.
+    /// Returns the time at which a column starts.
     fn moment(&self, column: u64, columns: u64) -> SimTime {
         let span_ns = u128::from(self.until.since(self.from));
         let offset_ns = span_ns * u128::from(column) / u128::from(columns);
         SimTime(self.from.as_nanos() + u64::try_from(offset_ns).unwrap_or(u64::MAX))
     }
 
-    /// An SVG element: the running tasks as an area under the line of the wanted ones.
+    /// Returns an SVG element: the running tasks as an area under the line of the wanted ones.
     pub(super) fn svg(&self) -> String {
         let height = ROW_HEIGHT * u32::try_from(self.lines.len()).unwrap_or(0) + 22;
         let width = NAME_WIDTH + PLOT_WIDTH;
@@ -166,7 +166,7 @@ impl Chart {
 }
 
 impl ChartRow {
-    /// The lowest level from one moment until another.
+    /// Returns the index in [`LEVELS`] for the smallest share of running tasks between `from` and `until`.
     fn lowest(&self, from: SimTime, until: SimTime) -> usize {
         let next = self.points.partition_point(|point| point.at_ns <= from);
         let before = next.saturating_sub(1);

@@ -6,9 +6,9 @@ use super::{Document, DocumentPart, ListItem, Rating, Table, code_of};
 
 /// GitHub refuses a comment with more than 65,536 characters. This leaves room for a line of the caller.
 const BYTES_MAX: usize = 65_000;
-/// How many items, details, rows and lines to show, until the text fits.
+/// The limits on the number of items, details and rows. They are tried in order until the text fits.
 const COUNTS_TRIED: [usize; 6] = [200, 80, 30, 10, 3, 1];
-/// The length of a text in a shortened document.
+/// The maximum length of each text in a shortened document.
 const LINE_BYTES_MAX: usize = 400;
 const SHORTENED: &str = "Shortened to fit a comment. `--report FILE.html` has everything.";
 
@@ -23,7 +23,7 @@ pub fn markdown(document: &Document) -> String {
     text
 }
 
-/// The document with the first items of each list.
+/// Returns a copy of the document with at most `count_max` entries of each list, and with long texts cut off.
 fn shortened(document: &Document, count_max: usize) -> Document {
     let clip = |text: &mut String| {
         if text.len() > LINE_BYTES_MAX {
@@ -182,9 +182,9 @@ fn escaped(text: &str) -> String {
                 escaped.push('\\');
                 escaped.push(letter);
             }
-            // Inside of a word it is no markup, and names have many of them.
+            // An underscore inside a word is not markup, and service names have many underscores.
             '_' if !last.is_alphanumeric() => escaped.push_str("\\_"),
-            // At the start of a line it would begin a list.
+            // At the start of a line, these characters could begin a list or underline a heading.
             '-' | '+' | '=' if escaped.is_empty() => {
                 escaped.push('\\');
                 escaped.push(letter);

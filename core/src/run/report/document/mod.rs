@@ -1,8 +1,8 @@
-//! Reports to pass on: a result as headings, tables, charts and commands, independent of the format.
+//! A report as headings, tables, charts and commands, independent of the format.
 //!
-//! `plan`, `run`, `check`, `maintain` and `size` each make a [`Document`] of their result; the modules
-//! here write it as text, Markdown, HTML or GitHub annotations. The cases of a document are what was
-//! judged: test reports and annotations list them.
+//! `plan`, `run`, `check`, `maintain` and `size` each make a [`Document`] of their result; the modules here write it as
+//! text, Markdown, HTML or GitHub annotations. The cases of a document are the things that were checked: test reports
+//! and annotations list them.
 
 mod annotations;
 mod chart;
@@ -42,7 +42,7 @@ impl Rating {
     }
 }
 
-/// A result to pass on.
+/// A report that can be written as text, Markdown, HTML or GitHub annotations.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Document {
     /// What was asked, such as `Plan of the stack shop`.
@@ -53,7 +53,7 @@ pub struct Document {
     pub verdict: Rating,
     /// The details, in reading order.
     pub parts: Vec<DocumentPart>,
-    /// Everything that was judged.
+    /// Everything that was checked, for test reports and annotations.
     pub cases: Vec<TestCase>,
 }
 
@@ -76,7 +76,7 @@ pub enum DocumentPart {
     Picture {
         /// The drawing as an SVG element.
         svg: String,
-        /// What it shows, for readers who do not see it.
+        /// What the drawing shows, for readers who do not see it.
         caption: String,
     },
 }
@@ -84,16 +84,16 @@ pub enum DocumentPart {
 /// An item of a list.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ListItem {
-    /// Whether it is good news.
+    /// Whether the item is marked as good, as a warning or as bad. `None` for a neutral item.
     pub verdict: Option<Rating>,
     /// The item.
     pub text: String,
-    /// More about it, a line each. A detail that begins with a tab is code, whose lines are shown as they are.
+    /// The lines below the item. A detail that begins with a tab is code, whose lines are shown as they are.
     pub details: Vec<String>,
 }
 
 impl ListItem {
-    /// An item that is neither good nor bad news.
+    /// Creates a neutral item, which has no rating.
     pub fn new(text: impl Into<String>) -> Self {
         Self {
             verdict: None,
@@ -102,7 +102,7 @@ impl ListItem {
         }
     }
 
-    /// An item with a verdict.
+    /// Creates an item that is marked as good, as a warning or as bad.
     pub fn judged(verdict: Rating, text: impl Into<String>) -> Self {
         Self {
             verdict: Some(verdict),
@@ -118,7 +118,7 @@ impl ListItem {
     }
 }
 
-/// Returns a detail of an item that is code to copy.
+/// Marks a detail of a list item as code, so that it is shown without wrapping.
 pub(crate) fn verbatim(code: &str) -> String {
     format!("\t{code}")
 }
@@ -156,16 +156,16 @@ impl Table {
     }
 }
 
-/// Something that was judged.
+/// One thing that was checked, as test reports and annotations list it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TestCase {
-    /// What was judged, such as the name of a service.
+    /// What was checked, such as the name of a service.
     pub name: String,
     /// The result.
     pub verdict: Rating,
     /// What is wrong, and what would help; empty if nothing is.
     pub text: String,
-    /// The file and line that it is about, if there is one.
+    /// The file and line that the test case is about, if there is one.
     pub place: Option<FileLocation>,
 }
 
@@ -179,7 +179,7 @@ pub struct FileLocation {
 }
 
 impl Document {
-    /// The parts without drawings, and without headings that have nothing else below them.
+    /// Returns the parts without drawings, and without headings that have nothing else below them.
     fn written_parts(&self) -> impl Iterator<Item = &DocumentPart> {
         let parts = self.parts.iter().enumerate();
         parts.filter_map(|(index, part)| match (part, self.parts.get(index + 1)) {

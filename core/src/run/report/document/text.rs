@@ -72,7 +72,7 @@ pub fn wrapped(text: &str, indent: &str, width: usize) -> String {
     lines
 }
 
-/// Writes a paragraph, wrapped at words. Lines of their own stay apart.
+/// Writes a paragraph, wrapped at words. Existing line breaks are kept.
 fn wrap(text: &mut String, paragraph: &str, first: &str, next: &str, width: usize) {
     let mut indent = first;
     for line in paragraph.lines() {

@@ -30,22 +30,22 @@ pub struct DocumentView {
 pub enum PartView {
     /// A heading for the parts up to the next one.
     Heading {
-        /// Its text.
+        /// The heading's text.
         text: String,
     },
     /// A paragraph.
     Paragraph {
-        /// Its text.
+        /// The paragraph's text.
         text: String,
     },
     /// Commands or a chart.
     Lines {
-        /// Text in letters of equal width.
+        /// The text, to be shown in a monospace font.
         text: String,
     },
     /// A list.
     List {
-        /// Its items.
+        /// The list's items.
         items: Vec<ItemView>,
     },
     /// A table.
@@ -59,7 +59,7 @@ pub enum PartView {
     Picture {
         /// An SVG file.
         svg: String,
-        /// What it shows.
+        /// What the drawing shows.
         caption: String,
     },
 }
@@ -73,7 +73,7 @@ pub struct ItemView {
     pub mark: String,
     /// The item.
     pub text: String,
-    /// More about it, a line each.
+    /// The lines below the item.
     pub details: Vec<String>,
 }
 

@@ -15,13 +15,13 @@ use crate::shell::quoted;
 pub struct Advice {
     /// The change in words.
     pub what: String,
-    /// The command that makes it, with its preparation; none for new nodes.
+    /// The command that makes the change, including any preparation. Absent if the change adds nodes.
     pub command: Option<String>,
-    /// The same in the service's entry of a stack file.
+    /// The change as it is written under the service in a stack file.
     pub stack_line: Option<String>,
-    /// What it takes, and what is worse with it.
+    /// What the change requires, and what it makes worse.
     pub costs: Vec<String>,
-    /// What has to be true of the program for it to be safe.
+    /// What has to be true of the application for the change to be safe.
     pub assumes: Option<String>,
     /// The command that labels a node, to be run before the changed stack file is deployed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -29,16 +29,16 @@ pub struct Advice {
     /// What to type into the stack files, if the command was given any.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub edits: Vec<StackEdit>,
-    /// The values of `--set` with which it was tested, if the command was given a scenario or an import.
+    /// The values of `--set` with which the change was tested, if the command was given a scenario or an import.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub settings: Vec<String>,
-    /// The IDs of the findings that are new or more severe with it. `costs` has them in words.
+    /// The IDs of the findings that the change introduces or makes more severe. `costs` describes them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub adds: Vec<String>,
     /// Whether the change was tested as a part of the step that creates the service. A failure can strike before a later step.
     #[serde(skip)]
     pub(crate) is_part_of_creation: bool,
-    /// For which choices a search has tested it.
+    /// Whether a search has tested the change exhaustively or with a sample.
     #[serde(skip)]
     pub(crate) certainty: Option<Certainty>,
 }
@@ -52,17 +52,17 @@ pub struct StackEdit {
     pub file: String,
     /// The keys under which the lines belong. The file has all of them.
     pub path: Vec<String>,
-    /// The line of the last of these keys.
+    /// The line number of the last key of `path`.
     pub line: u32,
     /// The lines as block YAML. A key replaces the key of that name, and an item is added to the list.
     pub yaml: String,
-    /// Whether the file has a list at that place.
+    /// Whether the value at `path` is a list.
     pub is_list: bool,
-    /// Whether the file has brackets at that place. `yaml` is then in flow style, and belongs between them.
+    /// Whether the value at `path` is in brackets. `yaml` is then in flow style, and belongs between the brackets.
     pub is_flow: bool,
     /// The position of an item that has to be removed from the list, from 1.
     pub removed_item: Option<usize>,
-    /// Whether the place comes from a YAML anchor, so that other services may have it too.
+    /// Whether the value at `path` comes from a YAML anchor, so that other services may share it.
     pub is_shared: bool,
 }
 
@@ -133,12 +133,12 @@ impl Advice {
     }
 }
 
-/// Returns the line for advice in prose, which no run has tried.
+/// Formats a suggestion that no run has tested.
 pub fn untested(advice: impl Display) -> String {
     format!("→ Not tested: {advice}.")
 }
 
-/// Returns the lines on the change that helps, or else on those that were tried in vain or not at all.
+/// Returns the report lines for the fix that was found. Without a fix, they list the rejected and untried changes.
 pub(crate) fn trial_lines(
     found: Option<&Advice>,
     rejected: &[String],

@@ -21,14 +21,14 @@ pub enum SubjectKind {
     Network,
     /// A client of the scenario, a published port, or a route of a proxy.
     Client,
-    /// An expectation of the scenario, named by its claim.
+    /// An expectation of the scenario. Its name is the text of the expected state.
     Expectation,
 }
 
-/// A row of the table.
+/// The properties of one [`FindingKind`].
 struct KindRow {
     id: &'static str,
-    /// Further words in the IDs of accepted findings that mean the same weakness.
+    /// Aliases of `id`. An accepted entry whose ID has one of these words also matches this kind.
     also: &'static [&'static str],
     subject: SubjectKind,
     severities: [FindingSeverity; 2],
@@ -37,7 +37,7 @@ struct KindRow {
 }
 
 /// Declares [`FindingKind`]. A row has the ID with its other names, the subject, the lowest and the highest severity,
-/// and what helps whatever the cause is.
+/// and an optional generic remedy. The doc comment of a row is also the text that [`FindingKind::about`] returns.
 macro_rules! findings {
     ($(
         #[doc = $about:literal]
@@ -68,9 +68,9 @@ macro_rules! findings {
     (@or ; $default:expr) => { $default };
 }
 
-/// What the commands call a time without any task, or the risk of one.
+/// The words that finding IDs use for an outage, or for the risk of one.
 const DOWN: &[&str] = &["outage", "served", "one-node", "loss"];
-/// What they call tasks that are missing for good.
+/// The words that finding IDs use for a service that stays under-replicated.
 const MISSING: &[&str] = &["short", "recovers", "unplaced"];
 
 findings! {
@@ -183,44 +183,44 @@ impl FindingKind {
         &Self::ROWS[self as usize]
     }
 
-    /// Its stable name, such as `data-left-behind`.
+    /// Returns the stable name of this kind, such as `data-left-behind`.
     pub const fn as_str(self) -> &'static str {
         self.row().id
     }
 
-    /// What it means, in a sentence or two.
+    /// Returns a description of this kind in a sentence or two.
     pub fn about(self) -> &'static str {
         self.row().about.trim_start()
     }
 
-    /// What its findings are about.
+    /// Returns what findings of this kind are about, such as a service or a node.
     pub const fn subject(self) -> SubjectKind {
         self.row().subject
     }
 
-    /// The lowest and the highest severity of its findings.
+    /// Returns the lowest and the highest severity that a finding of this kind can have.
     pub const fn severities(self) -> [FindingSeverity; 2] {
         self.row().severities
     }
 
-    /// The words by which an accepted entry names it: its own, and those of commands.
+    /// Returns the words that match this kind in the ID of an accepted entry: its stable name, then its aliases.
     pub fn names(self) -> impl Iterator<Item = &'static str> {
         let KindRow { id, also, .. } = self.row();
         let others = also.iter().filter(move |it| *it != id);
         [id].into_iter().chain(others).copied()
     }
 
-    /// What helps whatever the cause is, if anything does.
+    /// Returns the generic remedy for this kind, which does not depend on the cause, if there is one.
     pub fn remedy(self) -> Option<Message> {
         self.row().remedy.map(|remedy| remedy())
     }
 
-    /// Whether it is about tasks that are missing for good.
+    /// Whether this kind means that a service stays under-replicated.
     pub(crate) const fn is_shortage(self) -> bool {
         matches!(self, Self::Short | Self::RestartsUsedUp | Self::Loop)
     }
 
-    /// Whether it is a remark, which every report makes and no gate fails for.
+    /// Whether findings of this kind are only remarks: every report has them, but they pass even with `--fail-on`.
     pub(crate) const fn is_remark(self) -> bool {
         matches!(
             self,
@@ -231,7 +231,7 @@ impl FindingKind {
         )
     }
 
-    /// Whether the specs show it without any run, and no risk of a plan stands for it.
+    /// Whether this kind is found in the service specs without a run, and has no equivalent among the risks of a plan.
     pub(crate) const fn is_of_specs(self) -> bool {
         matches!(
             self,
@@ -250,7 +250,7 @@ impl FindingKind {
         )
     }
 
-    /// Whether it is about a time or an event in the past of a run. The others show in its present state.
+    /// Whether this kind is found in the history of a run. The other kinds are found in its current state.
     pub(crate) const fn is_event(self) -> bool {
         matches!(
             self,

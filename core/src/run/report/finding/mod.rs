@@ -1,8 +1,8 @@
 //! Findings: what is wrong with a swarm, in the same terms for every command.
 //!
-//! [`FindingKind`] is the table of all that can be wrong. [`of`] is the one observer, which finds it in any run;
-//! `trouble` is its part for the present state of a service. A [`RatedFinding`] is a finding in a verdict, with the ID
-//! that its command gives it.
+//! [`FindingKind`] is the table of all that can be wrong. [`of`] returns the findings of any run, and uses `trouble`
+//! for the current state of each service. A [`RatedFinding`] is a finding in a verdict, with the ID that its command
+//! gives it.
 
 mod advice;
 mod kind;
@@ -39,9 +39,9 @@ pub(crate) const SWARM: &str = "swarm";
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct FindingSubject {
-    /// What it is.
+    /// Whether the subject is a service, a node or something else.
     pub kind: SubjectKind,
-    /// Its name.
+    /// The subject's name.
     pub name: String,
 }
 
@@ -50,31 +50,31 @@ pub struct FindingSubject {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct SwarmFinding {
-    /// Its kind.
+    /// The finding's kind.
     pub kind: FindingKind,
-    /// What it is about.
+    /// What the finding is about.
     pub subject: FindingSubject,
-    /// How bad it is.
+    /// How bad the finding is.
     pub severity: FindingSeverity,
     /// The finding in words.
     pub message: Message,
     /// What helps, if that is known.
     pub remedy: Option<Message>,
-    /// How long it lasts at a stretch, if it is a time such as an outage; otherwise 0.
+    /// The uninterrupted duration, if the finding is a period such as an outage. Otherwise 0.
     pub lasting_ns: u64,
-    /// When that time begins.
+    /// When the outage or other event began.
     #[serde(skip)]
     pub(crate) from: SimTime,
-    /// Whether it has ended by the present moment of its run.
+    /// Whether the problem has ended by the current time of the run.
     #[serde(skip)]
     pub(crate) is_over: bool,
-    /// The chain of causes of the finding, if a traced run has had it too.
+    /// The chain of causes, if the finding also occurred in a run that kept its trace.
     #[serde(skip)]
     pub(crate) cause: Option<Arc<CauseChain>>,
 }
 
 impl SwarmFinding {
-    /// A finding with the highest severity and the remedy of its kind.
+    /// Creates a finding with the highest severity and the generic remedy of `kind`.
     pub(crate) fn new(kind: FindingKind, subject: &str, message: Message) -> Self {
         let name = match kind.subject() {
             SubjectKind::Swarm => SWARM,
@@ -96,17 +96,17 @@ impl SwarmFinding {
         }
     }
 
-    /// The same with another severity.
+    /// Returns this finding with another severity.
     pub(crate) fn rated(self, severity: FindingSeverity) -> Self {
         Self { severity, ..self }
     }
 
-    /// Whether both have the same kind and subject.
+    /// Whether both findings have the same kind and subject.
     pub(crate) fn is_like(&self, other: &Self) -> bool {
         self.kind == other.kind && self.subject == other.subject
     }
 
-    /// Of two that are alike, the greater is the worse.
+    /// Returns a key for comparing findings of the same kind and subject. A greater key is worse.
     pub(crate) const fn harm(&self) -> (FindingSeverity, u64) {
         (self.severity, self.lasting_ns)
     }
@@ -118,18 +118,18 @@ impl fmt::Display for SwarmFinding {
     }
 }
 
-/// Who answers for an accepted finding, and for how long.
+/// Who is responsible for an accepted finding, and until when it is accepted.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct Acceptance {
     /// A person or a team.
     pub owner: Option<String>,
-    /// Where the work on it is tracked.
+    /// Where the work on the finding is tracked.
     pub ticket: Option<String>,
-    /// The last day on which it is accepted, in UTC: `2027-03-01`.
+    /// The last day on which the finding is accepted, in UTC: `2027-03-01`.
     pub expires: Option<String>,
-    /// Whether that day is over, so that the entry accepts nothing.
+    /// Whether the day in `expires` has passed, so that the finding is no longer accepted.
     pub is_expired: bool,
 }
 
@@ -138,55 +138,58 @@ pub struct Acceptance {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct RatedFinding {
-    /// The question, its word for the kind, and the subject: `check/served/shop_db`. It has no time, number or line.
+    /// The command, its word for the kind, and the subject, as in `check/served/shop_db`. An ID contains no time, count
+    /// or line number.
     pub id: String,
-    /// Its kind, which is the same for every command.
+    /// The finding's kind, which is the same for every command.
     pub kind: FindingKind,
-    /// What it is about.
+    /// What the finding is about.
     pub subject: FindingSubject,
-    /// How bad it is.
+    /// How bad the finding is.
     pub severity: FindingSeverity,
     /// The finding in words.
     pub text: String,
-    /// `text` as data.
+    /// `text` in structured form.
     pub message: Message,
     /// What helps, if that is known.
     pub remedy: Option<Message>,
-    /// Whether it fails the verdict.
+    /// Whether the finding fails the verdict.
     pub fails: bool,
-    /// Why the team accepts it, if it does.
+    /// The reason from the file of accepted findings, if the finding is accepted.
     pub accepted: Option<String>,
-    /// The owner, ticket and expiry date of the entry that accepts it, or that did until it expired.
+    /// The owner, ticket and expiry date of the entry that accepts the finding, or that did until it expired.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub acceptance: Option<Arc<Acceptance>>,
-    /// What has set it off, if it is the finding of one run and that is known.
+    /// The chain of causes, if the finding comes from a single run and its cause is known.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cause: Option<Arc<CauseChain>>,
-    /// What it means for the input of the command, and which change removes it.
+    /// How the finding relates to the user's stack files, and which change removes it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) review: Option<Box<FindingReview>>,
-    /// Whether it has ended by the end of its run.
+    /// Whether the problem ended before the run did.
     #[serde(skip)]
     pub(crate) is_over: bool,
     /// See [`SwarmFinding::lasting_ns`].
     #[serde(skip)]
     pub(crate) lasting_ns: u64,
-    /// When that time begins.
+    /// When the outage or other event began.
     #[serde(skip)]
     pub(crate) from: SimTime,
-    /// For an expectation that says the same as a built-in requirement, the finding of that. They are shown as one.
+    /// The kind and subject of the finding that this one duplicates, if it is for an expectation that repeats a
+    /// built-in requirement. Reports show the two as one finding.
     #[serde(skip)]
     pub(crate) repeats: Option<(FindingKind, FindingSubject)>,
-    /// Where its subject is defined.
+    /// Where the finding's subject is defined.
     #[serde(skip)]
     pub(crate) place: Option<FileLocation>,
-    /// The word in its ID and the severity that it had in version 0.2. An entry that accepted it then still does.
+    /// The word for the kind in the ID, and the severity, that the finding had in version 0.2. They keep accepted
+    /// entries from that version working.
     #[serde(skip)]
     pub(super) former: Option<(&'static str, FindingSeverity)>,
 }
 
 impl From<SwarmFinding> for RatedFinding {
-    /// A finding that fails only with `--fail-on`. The verdict adds its question to the ID.
+    /// Creates a finding that fails only with `--fail-on`. The verdict later prefixes the ID with the command.
     fn from(finding: SwarmFinding) -> Self {
         Self {
             id: format!("{}/{}", finding.kind.as_str(), finding.subject.name),
@@ -213,25 +216,25 @@ impl From<SwarmFinding> for RatedFinding {
 }
 
 impl RatedFinding {
-    /// The same with the command's own word for its kind.
+    /// Returns this finding with `word` in place of the kind in its ID.
     pub(crate) fn called(self, word: &str) -> Self {
         let subject = self.subject.name.clone();
         self.with_id(word, &subject)
     }
 
-    /// The same with the command's own words for its kind and its subject.
+    /// Returns this finding with the ID `word/subject`.
     pub(crate) fn with_id(self, word: &str, subject: &str) -> Self {
         let id = format!("{word}/{subject}");
         Self { id, ..self }
     }
 
-    /// Says what its command called it in version 0.2, and how it rated it.
+    /// Records the word in the ID and the severity that this finding had in version 0.2.
     pub(crate) fn formerly(self, word: &'static str, severity: FindingSeverity) -> Self {
         let former = Some((word, severity));
         Self { former, ..self }
     }
 
-    /// Says whether it fails the verdict without `--fail-on`.
+    /// Sets whether this finding fails the verdict when `--fail-on` is not given.
     pub(crate) fn failing(self, fails: bool) -> Self {
         Self { fails, ..self }
     }
@@ -257,7 +260,7 @@ impl RatedFinding {
         reason.into_iter().chain(chain.part_lines()).collect()
     }
 
-    /// Returns the service that it is about, or that its route leads to.
+    /// Returns the service that the finding is about, or that its route leads to.
     pub(crate) fn service(&self) -> Option<&str> {
         match self.subject.kind {
             SubjectKind::Service => Some(&self.subject.name),
@@ -275,7 +278,7 @@ impl RatedFinding {
         self.review.as_ref().is_some_and(|it| it.is_obvious)
     }
 
-    /// Whether it is intended, or so rare that no random run has had it.
+    /// Whether the finding is probably intended, or so rare that it occurred in none of the random runs.
     pub(crate) fn is_minor(&self) -> bool {
         self.review
             .as_ref()
@@ -287,7 +290,7 @@ impl RatedFinding {
         self.review.as_ref().is_some_and(|it| it.is_old)
     }
 
-    /// The kind and the subject under which it is shown.
+    /// Returns the kind and subject under which reports show this finding. Duplicate findings return the same pair.
     pub(crate) fn weakness(&self) -> (FindingKind, &FindingSubject) {
         match &self.repeats {
             Some((kind, subject)) => (*kind, subject),

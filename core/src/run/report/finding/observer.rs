@@ -1,4 +1,4 @@
-//! The one observer: finds what is wrong in any run, from its state alone.
+//! Derives the findings of a run from its state alone, without the trace. All commands share this observer.
 
 use super::{FindingKind, FindingSeverity, ServiceTrouble, SwarmFinding};
 use crate::base::collections::StableSort as _;
@@ -12,23 +12,23 @@ use crate::state::model::{Service, UpdateOrder};
 use crate::swarm::local_data::has_local_data;
 use crate::swarm::{ServiceHistory, Spell, SpellKind, Swarm};
 
-/// All that has gone wrong in a run so far, and all that is wrong now and will not end by itself. There is one finding
-/// for each kind and subject, the worst first.
+/// Returns all that has gone wrong in a run so far, and all that is wrong now and will not end by itself. There is one
+/// finding for each kind and subject, the worst first.
 pub fn of(simulation: &Simulation) -> Vec<SwarmFinding> {
     SwarmObserver::of(simulation).findings()
 }
 
-/// The same for what has gone wrong, or become worse, since an earlier moment of the run.
+/// Like [`of`], but returns only what has gone wrong or become worse since `before`, an earlier state of the run.
 pub fn since(before: &Simulation, simulation: &Simulation) -> Vec<SwarmFinding> {
     SwarmObserver::of(simulation).news(before)
 }
 
-/// Looks at a run, or at its recent part.
+/// Collects the findings of a run, optionally only from a given time on.
 #[derive(Clone, Copy)]
 pub(crate) struct SwarmObserver<'s> {
     pub(super) simulation: &'s Simulation,
     pub(super) since: SimTime,
-    /// Whether tasks that are still missing have had their time.
+    /// Whether the swarm has had enough time to converge, so that missing tasks no longer count as starting.
     pub(super) has_waited: bool,
 }
 
@@ -41,7 +41,7 @@ impl<'s> SwarmObserver<'s> {
         }
     }
 
-    /// Leaves out what was over before a moment.
+    /// Ignores the problems that ended before `since`.
     pub(crate) const fn since(self, since: SimTime) -> Self {
         Self { since, ..self }
     }
@@ -54,7 +54,7 @@ impl<'s> SwarmObserver<'s> {
         }
     }
 
-    /// One finding for each kind and subject, the worst first.
+    /// Returns one finding for each kind and subject, the worst first.
     pub(crate) fn findings(&self) -> Vec<SwarmFinding> {
         let swarm = self.simulation.swarm();
         let services = swarm.kernel.store.services();
@@ -73,7 +73,7 @@ impl<'s> SwarmObserver<'s> {
         worst_first(all)
     }
 
-    /// The findings since an earlier moment of the run, without those that it had then.
+    /// Returns the findings that are new or more severe since `before`, an earlier state of the run.
     pub(crate) fn news(self, before: &Simulation) -> Vec<SwarmFinding> {
         let since = before.moment().time;
         let known = SwarmObserver::of(before)
@@ -88,7 +88,8 @@ impl<'s> SwarmObserver<'s> {
         found
     }
 
-    /// The findings of outages, of spells and of data that was left behind. `troubles` are those of the services.
+    /// Returns the findings in the history of the run: outages, quorum losses, duplicate tasks and data left behind.
+    /// `troubles` are the current problems of the services.
     pub(crate) fn events(&self, troubles: &[ServiceTrouble]) -> Vec<SwarmFinding> {
         let swarm = self.simulation.swarm();
         let spells = swarm.spells();
@@ -106,7 +107,7 @@ impl<'s> SwarmObserver<'s> {
         all.extend(services.flat_map(|(id, history)| self.outages(id, history, troubles)));
         let incidents = &swarm.kernel.incidents;
         let mut left: Vec<_> = incidents.left_data(self.since).collect();
-        // The first move stands for its service: later ones find what it has left.
+        // Only the first move of a service is reported, because later tasks find the volumes that it left behind.
         left.order_by_key(|it| incidents.time_of(it));
         all.extend(left.into_iter().map(|it| {
             let mut finding =
@@ -133,7 +134,7 @@ impl<'s> SwarmObserver<'s> {
             .iter()
             .filter(|it| service.is_some() && it.service == name);
         let shortage = own.find(|it| it.kind.is_shortage()).map(|it| it.kind);
-        // Gaps are what a restart loop consists of, and what a periodic task is meant to have.
+        // Downtime is not reported separately for a restart loop, and is intended for a periodic task.
         if shortage == Some(FindingKind::Loop)
             || service.is_some_and(|it| swarm.runs_now_and_then(it))
         {
@@ -163,7 +164,7 @@ impl<'s> SwarmObserver<'s> {
         let outages = ServiceOutage::all(history, self.since, swarm.kernel.now);
         let findings = outages.iter().map(|outage| {
             let (lasting_ns, is_over) = (outage.lasting_ns, outage.until_ns.is_some());
-            // How long an outage without an end has lasted only says when the run has ended.
+            // The duration of a permanent outage only depends on when the run ended, so the message omits it.
             let one = if !is_over && (shortage.is_some() || is_deaf) {
                 finding(outage.with_place(message::still_down(name)))
             } else {
@@ -233,7 +234,7 @@ impl<'s> SwarmObserver<'s> {
 }
 
 impl SwarmFinding {
-    /// The finding about the requests of a client, if any have failed.
+    /// Returns the finding about the requests of a client, if any have failed.
     pub(crate) fn requests(client: &str, failed: u64, sent: u64) -> Option<Self> {
         let message = || message::requests_fail(client, failed, sent);
         (failed > 0).then(|| Self::new(FindingKind::Requests, client, message()))
@@ -244,13 +245,13 @@ impl SwarmFinding {
     }
 }
 
-/// Keeps the worst of those that are alike, and puts the worst first.
+/// Keeps the worst finding of each kind and subject, and sorts the result by descending severity.
 pub(crate) fn worst_first(mut all: Vec<SwarmFinding>) -> Vec<SwarmFinding> {
     all.order_by(|a, b| {
         ((a.kind, &a.subject).cmp(&(b.kind, &b.subject))).then(b.harm().cmp(&a.harm()))
     });
     all.dedup_by(|a, b| {
-        // What goes on is not over, even if it was worse earlier.
+        // The merged finding is ongoing if either one is, even if the worse one has ended.
         b.is_over &= !a.is_like(b) || a.is_over;
         a.is_like(b)
     });
@@ -263,7 +264,7 @@ fn hostname(swarm: &Swarm, node: NodeId) -> String {
     node.map_or("?", |node| node.hostname()).to_owned()
 }
 
-/// What would have kept a service serving, and is not so already.
+/// Returns advice against an outage of a service, or `None` if its placement leaves nothing to suggest.
 pub(crate) fn outage_remedy(swarm: &Swarm, service: &Service) -> Option<Message> {
     let tasks = swarm.kernel.store.tasks_of_service(service.id);
     let nodes: Vec<_> = tasks

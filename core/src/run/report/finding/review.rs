@@ -1,4 +1,4 @@
-//! What a finding means to the owner of a stack file: where it is, whether it is news, and what removes it.
+//! Relates a finding to the stack files: where it is, whether it is unexpected, and which change removes it.
 
 use serde::Serialize;
 
@@ -10,28 +10,28 @@ use crate::run::report::certainty::Odds;
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub(crate) struct FindingReview {
-    /// The service that it is about, or that its route leads to.
+    /// The service that the finding is about, or that its route leads to.
     pub(crate) service: Option<String>,
-    /// The stack file of that service.
+    /// The stack file that defines `service`.
     pub(crate) file: Option<String>,
-    /// The line of the key that it is about, or else of the service.
+    /// The line of the key that the finding is about, or else of the service.
     pub(crate) line: Option<u32>,
-    /// Whether it follows from having one replica or one node.
+    /// Whether the finding follows from having one replica or one node.
     pub(crate) is_obvious: bool,
-    /// Whether the file most likely asks for it, as a migration does for no restart.
+    /// Whether the stack file most likely intends this behaviour, as when a migration task is never restarted.
     pub(crate) is_intended: bool,
-    /// Whether the cluster has it without these files.
+    /// Whether the finding existed before the deployment.
     pub(crate) is_old: bool,
-    /// Whether its service has one replica, and nothing in the spec speaks against a second on another node.
+    /// Whether the service has one replica, and nothing in its spec rules out a second one on another node.
     #[serde(skip)]
     pub(crate) may_scale: bool,
-    /// How often it happens, if that depends on chance.
+    /// How often the finding happens, if that depends on chance.
     pub(crate) odds: Option<Odds>,
-    /// A change that was tested and removes it. Only the three worst findings get one.
+    /// A change that was tested and removes the finding. Only the three worst findings get one.
     pub(crate) change: Option<Advice>,
-    /// The changes that were tested and do not.
+    /// The changes that were tested and do not remove the finding.
     pub(crate) rejected: Vec<String>,
-    /// The lines that tell its counterexample, with the odds, where its own text does not.
+    /// The lines that describe the counterexample and its odds, if the text of the finding does not.
     #[serde(skip)]
     pub(crate) steps: Vec<String>,
 }

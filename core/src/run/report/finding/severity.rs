@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::base::time::{MINUTE, SECOND};
 
-/// A service that is without a task for less than this has a gap, not an outage.
+/// Downtime below this length is only a brief gap, and has low severity.
 pub(crate) const OUTAGE_MIN_NS: u64 = 5 * SECOND;
 
 /// How bad a finding is.
@@ -15,11 +15,11 @@ pub(crate) const OUTAGE_MIN_NS: u64 = 5 * SECOND;
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
 pub enum FindingSeverity {
-    /// A gap of less than 5 s, or a habit that may cause one.
+    /// Downtime of less than 5 s, or a configuration that may cause it.
     Low,
     /// An outage of less than a minute, failed requests, or a risk of an outage.
     Medium,
-    /// A longer outage, a lost quorum, or a service that lacks tasks for good.
+    /// An outage of a minute or more, a lost quorum, or a service that stays under-replicated.
     High,
     /// Data is left behind, or a service stays down.
     Critical,
@@ -29,7 +29,7 @@ impl FindingSeverity {
     /// All severities, the lowest first.
     pub const ALL: &[Self] = &[Self::Low, Self::Medium, Self::High, Self::Critical];
 
-    /// Its name in files and options.
+    /// Returns the name of this severity in files and options.
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Low => "low",
@@ -39,7 +39,7 @@ impl FindingSeverity {
         }
     }
 
-    /// That of a time without any task.
+    /// Returns the severity of an outage that lasts `down_ns`.
     pub(crate) const fn of_outage(down_ns: u64) -> Self {
         match down_ns {
             ..OUTAGE_MIN_NS => Self::Low,
@@ -48,7 +48,7 @@ impl FindingSeverity {
         }
     }
 
-    /// That of a service that lacks tasks for good.
+    /// Returns the severity for a service that stays under-replicated with `running` tasks.
     pub(crate) const fn of_shortfall(running: u64) -> Self {
         if running == 0 {
             Self::Critical

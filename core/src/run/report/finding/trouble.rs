@@ -20,7 +20,7 @@ pub(crate) struct ServiceTrouble {
     pub(crate) wanted: u64,
     pub(crate) why: Option<Message>,
     pub(crate) remedy: Option<Message>,
-    /// Whether all that is wrong is that tasks fit on no node.
+    /// Whether the only problem is that tasks fit on no node.
     pub(crate) is_unplaced: bool,
     /// Whether the missing tasks have started, and only wait for their first health check.
     pub(crate) awaits_health: bool,
@@ -48,8 +48,8 @@ impl ServiceTrouble {
 }
 
 impl SwarmObserver<'_> {
-    /// What is wrong with a service: its missing tasks, its update, and pitfalls that are not the reason for missing
-    /// tasks.
+    /// Returns what is wrong with a service: its missing tasks, its update, and pitfalls that are not the reason for
+    /// missing tasks.
     pub(crate) fn troubles(&self, service: &Service) -> Vec<ServiceTrouble> {
         let swarm = self.simulation.swarm();
         if is_untouched(swarm, service)
@@ -148,7 +148,7 @@ impl SwarmObserver<'_> {
         found
     }
 
-    /// The time until the first health check, if a task of a service still waits for it.
+    /// Returns the delay before the first health check, if a task of the service is still waiting for that check.
     fn health_wait_ns(&self, service: &Service) -> Option<u64> {
         let context = &self.simulation.swarm().kernel;
         context.store.tasks_of_service(service.id).find_map(|task| {
@@ -190,7 +190,8 @@ const SHORTAGE: &[StallKind] = &[
 /// The stalls of an update.
 const UPDATE: &[StallKind] = &[StallKind::Update, StallKind::Stopped];
 
-/// Whether a service has only its first spec and the tasks that it wants, and all serve. Most do after a failure in a large swarm.
+/// Whether a replicated service was never updated and has exactly its desired tasks, all of them healthy. This is a
+/// fast path: in a large swarm, a failure leaves most services untouched.
 fn is_untouched(swarm: &Swarm, service: &Service) -> bool {
     let mut tasks = swarm.kernel.store.tasks_of_service(service.id);
     let count = tasks.try_fold(0, |count, task| {

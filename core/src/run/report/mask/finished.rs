@@ -1,7 +1,8 @@
-//! Searches results that were made without a mask, such as stored records and the data of a library's caller.
+//! Hides values in results that were made without a mask, such as stored records and the data of a library's caller.
 //!
-//! Such a result no longer tells a quotation from the words around it. So the program and the Python package only search it to
-//! learn whether it has to be made again with a mask. The exception is a record of another version, which cannot be.
+//! In such a result, quoted user input cannot be distinguished from the report's own words. So the program and the
+//! Python package only search it to learn whether it has to be made again with a mask. The exception is a record of
+//! another version, which cannot be made again.
 
 use std::borrow::Cow;
 
@@ -10,7 +11,7 @@ use crate::run::report::document::{Document, DocumentPart};
 use crate::run::report::verdict::Verdict;
 use crate::run::scenario::ParsedScenario;
 
-/// Keys of JSON whose values are the program's own, whatever they look like.
+/// The JSON keys whose values swarmlab generates itself. They are never masked, even if they match a hidden value.
 const OWN_KEYS: [&str; 5] = ["batch", "code", "fingerprint", "job", "kind"];
 
 type HideValues = for<'t> fn(&ValueMask, &'t str) -> Cow<'t, str>;
@@ -64,7 +65,7 @@ impl ValueMask {
         verdict.edit_texts(&|text| self.edit(text));
     }
 
-    /// A drawing in SVG with the values hidden in what it says. Its attributes and styles stay.
+    /// Returns an SVG drawing with the values hidden in its text. Attributes and styles are unchanged.
     pub fn drawing(&self, svg: &str) -> String {
         let parts = svg.split_inclusive('<').map(|part| match part.find('>') {
             Some(end) if !part.starts_with("style") => {
@@ -76,8 +77,8 @@ impl ValueMask {
         parts.collect()
     }
 
-    /// JSON, or lines of it, with the values hidden in its strings. All else keeps its bytes, so that stored
-    /// records can pass through.
+    /// Hides the values in the strings of JSON or JSON Lines. All other bytes are unchanged, so that stored records
+    /// stay valid.
     pub fn json<'t>(&self, json: &'t str) -> Cow<'t, str> {
         self.json_with(json, Self::text)
     }
@@ -104,14 +105,14 @@ impl ValueMask {
         (shown + rest).into()
     }
 
-    /// Whether stored data is the same as this, with or without its values.
+    /// Whether `stored` equals `own`, either as it is or after masking `own`.
     pub(crate) fn matches(&self, own: &serde_json::Value, stored: &serde_json::Value) -> bool {
         let is_stored =
             |hide: HideValues| self.json_with(&own.to_string(), hide) == stored.to_string();
         own == stored || is_stored(Self::text) || is_stored(Self::text_and_names)
     }
 
-    /// A string of JSON with its quotes. None if it has nothing to hide.
+    /// Masks a JSON string literal, including its quotes. Returns `None` if the string has nothing to hide.
     fn json_string(&self, string: &str, hide: HideValues) -> Option<String> {
         let text: Cow<'_, str> = if string.contains('\\') {
             serde_json::from_str::<String>(string).ok()?.into()
@@ -126,7 +127,7 @@ impl ValueMask {
     }
 }
 
-/// Where the first string of some JSON begins and ends, with its quotes.
+/// Returns where the first string of some JSON begins and ends, with its quotes.
 fn first_string(json: &str) -> Option<(usize, usize)> {
     let start = json.find('"')?;
     let mut is_escaped = false;

@@ -1,6 +1,7 @@
-//! Values that docker prints anyway. Searching for them would make its output unreadable, and give them away.
+//! Values that are not masked because docker prints them anyway. Masking them would make its output unreadable, and
+//! would reveal what they are.
 
-/// Common words, and those that JSON uses as values: a stored record has to stay readable when it has been searched.
+/// Words that are not masked: common words, and the enum values in JSON, so that a masked record can still be parsed.
 pub(super) const WORDS: &str = "accepted activate active add-cpu add-memory after again alone also always answered \
     assigned assumed available before best bind bind-mount both bridge bring-back busy-managers by-name cannot change \
     check client cluster command complete config configs confirmed constraint container containers continue copies \
@@ -27,11 +28,12 @@ pub(super) const WORDS: &str = "accepted activate active add-cpu add-memory afte
     exits late-health-check no-restart-window nothing-reserved overcommitted shared-data late-start shortfall \
     chance clear shortage small zones";
 
-/// A longer number may be a key or a PIN.
+/// The most digits of a number that stays visible. A longer number may be a key or a PIN.
 const DIGITS_MAX: usize = 7;
 /// The longest unit, as in `MiB`.
 const UNIT_BYTES_MAX: usize = 3;
-/// A name with more parts is public only as a whole and part by part.
+/// Up to this many parts, any consecutive parts of a name stay visible. With more, only the whole name and each single
+/// part do.
 const PARTS_MAX: usize = 8;
 
 /// Whether a value is a number, an amount, a duration, a version, an address or a port.
@@ -44,7 +46,7 @@ pub(super) fn is_number(value: &str) -> bool {
     !number.is_empty() && is_unit && number.split(['.', ':', '/', '-']).all(is_short)
 }
 
-/// A name and its parts in lower case: `shop_web`, `shop` and `web`.
+/// Adds a name and its parts to `parts`, in lower case. `shop_web` adds `shop_web`, `shop` and `web`.
 pub(super) fn add_parts(name: &str, parts: &mut Vec<String>) {
     let name = name.to_ascii_lowercase();
     let breaks = name.match_indices(|it: char| !it.is_alphanumeric());

@@ -1,4 +1,4 @@
-//! The values and the names of a scenario, and of a swarm.
+//! Collects the values to hide and the names to keep visible from a scenario or a swarm.
 
 use super::values::{KnownValues, ValueSource};
 use crate::base::collections::StableSort as _;
@@ -13,7 +13,7 @@ use crate::state::api::ServiceSpec;
 use crate::state::context::Context;
 use crate::state::model::Labels;
 
-/// Variables that say where and who one is. Reports name these places anyway.
+/// Shell variables for the user, the host and directories. They are not masked, because reports name these anyway.
 const OF_THE_SHELL: [&str; 8] = [
     "DOCKER_CONTEXT",
     "DOCKER_HOST",
@@ -65,7 +65,8 @@ impl KnownValues {
         }
     }
 
-    /// The same without the variables that nothing uses, for a scenario that has the caller's whole environment.
+    /// Like [`Self::add_scenario`], but skips unused variables. Use it if the scenario has the caller's whole
+    /// environment.
     pub fn add_used_by(&mut self, scenario: &Scenario) {
         self.add_lines(scenario, &[]);
     }
@@ -95,7 +96,7 @@ impl KnownValues {
             for (name, value) in shell.variables_beyond(&before) {
                 let is_new = scenario.environment.get(name).is_none_or(|it| it != value);
                 let is_used = is_new || mentioned.binary_search(&name).is_ok();
-                // The variables of loops and the like are no settings.
+                // Unexported variables, such as those of loops, are only hidden if they look like passwords.
                 let is_setting =
                     shell.exported(name).is_some() || credentials::is_password(name, value);
                 if is_used && is_setting && !OF_THE_SHELL.contains(&name) {
@@ -212,7 +213,8 @@ impl KnownValues {
         }
     }
 
-    /// The path of a bind mount is no name: a variable in it stays hidden.
+    /// Adds the target of a mount and the name of its volume. The source path of a bind mount does not count as a name,
+    /// so a variable in it stays hidden.
     fn add_mount(&mut self, source: &str, target: &str) {
         self.targets.push(target.to_owned());
         if !source.contains(['/', '\\']) {
@@ -225,7 +227,7 @@ impl KnownValues {
             .then(|| cli::invocation(call.words.get(1..)?).ok())
             .flatten();
         let Some(Invocation { path, matches }) = invocation else {
-            // A line that docker refuses, or another program.
+            // The line is not a valid docker command, so it is searched as plain text.
             return self.add_unparsed(&call.words.join(" "));
         };
         let mut names = matches.args.as_slice();
@@ -301,7 +303,7 @@ impl KnownValues {
     }
 }
 
-/// The names in `$NAME` and `${NAME}`.
+/// Returns the names in `$NAME` and `${NAME}`.
 fn expanded_names(text: &str) -> impl Iterator<Item = &str> {
     let is_of_name = |it: char| it.is_ascii_alphanumeric() || it == '_';
     let rests = text.split('$').skip(1).map(|it| it.trim_start_matches('{'));

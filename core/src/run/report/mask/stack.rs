@@ -1,4 +1,4 @@
-//! The values and the names of stack files.
+//! Collects the values to hide and the names to keep visible from stack files.
 
 use super::ordinary;
 use super::values::{KnownValues, ValueSource, route_parts};
@@ -10,10 +10,10 @@ use crate::shell::HostShells;
 /// The keys of a service that name an image, a number, a port or an object.
 const OPEN_KEYS: [&str; 5] = ["configs", "deploy", "image", "ports", "secrets"];
 
-/// What stack files say.
+/// The literal words and the hidden variables of stack files.
 #[derive(Debug, Default)]
 pub(crate) struct StackWords {
-    /// The words that they have literally, apart from the values of `environment`. Sorted.
+    /// The words that occur literally in the files, apart from the values of `environment`. Sorted.
     literal: Vec<String>,
     /// The variables that are hidden, set or not.
     pub(crate) hidden: Vec<HiddenUse>,
@@ -22,7 +22,8 @@ pub(crate) struct StackWords {
 /// A variable in a stack file whose value is hidden.
 #[derive(Debug)]
 pub(crate) struct HiddenUse {
-    /// The service in the swarm and the key of its definition. None outside of services, as in a volume.
+    /// The service that uses the variable, by its name in the swarm, and the key under which it does. `None` outside of
+    /// services, as in a volume.
     pub(crate) place: Option<(String, String)>,
     pub(crate) name: String,
     pub(crate) value: String,
@@ -49,7 +50,7 @@ impl KnownValues {
         self.read_stack(client, files, stack);
     }
 
-    /// The same, and returns what the files say.
+    /// Like [`Self::add_stack`], but also returns the literal words and the hidden variables of the files.
     pub(crate) fn read_stack(
         &mut self,
         client: &HostShells,
@@ -96,7 +97,8 @@ impl KnownValues {
                 self.present.push((service, texts));
                 continue;
             }
-            // Reports name a route that disappears. A variable may have filled it, if one fills the new labels.
+            // Reports name the routes that a deployment removes. If the new labels use a variable, an old route may
+            // have come from a variable too, so it is hidden.
             let mut places = words.hidden.iter().filter_map(|it| it.place.as_ref());
             if places.any(|(own, key)| *own == service && key == "deploy") {
                 for part in texts
@@ -115,7 +117,7 @@ impl KnownValues {
         words
     }
 
-    /// `open` gets the variables whose values stay visible.
+    /// Adds the values and names in one string of a stack file. Variables whose values stay visible are added to `open`.
     fn add_text(
         &mut self,
         text: &StackText,
@@ -135,7 +137,7 @@ impl KnownValues {
         let mut is_name = is_open(path);
         for (name, place) in variables {
             let value = &expanded[place.clone()];
-            // Docker would refuse it here, and quote it.
+            // Docker would refuse a password under these keys, and quote it in the error.
             let is_misplaced = matches!(key, Some("ports" | "deploy"))
                 && credentials::is_named_password(name, value)
                 && !ordinary::is_number(value);
@@ -183,7 +185,7 @@ impl KnownValues {
     }
 }
 
-/// The key of the service below which a text is.
+/// Returns `KEY` for a YAML path that begins with `services.NAME.KEY`.
 fn key_of(path: &[String]) -> Option<&str> {
     match path {
         [services, _, key, ..] if services == "services" => Some(key),
@@ -191,7 +193,7 @@ fn key_of(path: &[String]) -> Option<&str> {
     }
 }
 
-/// Whether a text is an image, a number, a port or a name.
+/// Whether the value at a YAML path stays visible, because it is an image, a number, a port or a name.
 fn is_open(path: &[String]) -> bool {
     let has = |key: &str| path.iter().skip(2).any(|own| own == key);
     let is_free = has("labels") || has("driver_opts");

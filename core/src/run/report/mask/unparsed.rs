@@ -1,8 +1,8 @@
-//! The values in a text that cannot be parsed, of which an error shows some lines.
+//! Collects the values to hide from a text that cannot be parsed, because the parse error quotes some of its lines.
 
 use super::values::{KnownValues, ValueSource};
 
-/// The keys that variables are below, in scenarios, stack files and the output of `inspect`.
+/// The keys under which environment variables are listed in scenarios, stack files and the output of `inspect`.
 const KEYS: [&str; 3] = ["environment:", "Env:", "\"Env\":"];
 const QUOTES: [char; 2] = ['"', '\''];
 
@@ -10,7 +10,7 @@ impl KnownValues {
     /// Adds what looks like the values of variables in a scenario, a stack file or the output of `inspect`. The
     /// text need not be valid.
     pub fn add_unparsed(&mut self, text: &str) {
-        // The indentation of the key that the lines are below.
+        // The indentation of the enclosing `environment` or `Env` key, if the current line is below one.
         let mut block: Option<usize> = None;
         for line in text.lines().filter(|it| !it.trim().is_empty()) {
             let content = line.trim_start();
@@ -95,7 +95,7 @@ impl KnownValues {
     }
 }
 
-/// The entries of the list or mapping in brackets that a text begins with.
+/// Returns the entries of the list or mapping in brackets that a text begins with.
 fn flow_entries(text: &str) -> impl Iterator<Item = &str> {
     let inner = text
         .trim_start()
@@ -113,7 +113,7 @@ fn flow_entries(text: &str) -> impl Iterator<Item = &str> {
         }
         depth == 0 || depth == 1 && quote.is_none() && letter == ','
     });
-    // After the closing bracket comes something else.
+    // The text after the closing bracket is not an entry.
     let mut is_closed = false;
     entries.map_while(move |entry| {
         let was_closed = std::mem::replace(&mut is_closed, !entry.ends_with(','));

@@ -6,11 +6,11 @@ use crate::base::credentials::{self, MASK};
 use crate::base::escape;
 use crate::base::mask::{Fit, Needles};
 
-/// A shorter value is hidden only where it is set or used.
+/// A value below this length is hidden only where it is set or used, not wherever it occurs.
 const SEARCHED_BYTES_MIN: usize = 4;
-/// A value of this length is not a part of a word by chance.
+/// A value of at least this length is hidden even inside a word, because such a match is no coincidence.
 const DISTINCT_BYTES_MIN: usize = 8;
-/// The same for a password.
+/// A password of at least this length is hidden even inside a word.
 const PASSWORD_BYTES_MIN: usize = 6;
 
 /// Where a value comes from.
@@ -20,7 +20,7 @@ pub(super) enum ValueSource {
     Variable,
     /// A variable of a container.
     Environment,
-    /// A pattern has found it in a command or a label.
+    /// A value that looks like a credential in a command or a label.
     Pattern,
     /// A word of a command or a label that a deployment replaces. A variable may have put it there.
     Replaced,
@@ -31,19 +31,20 @@ struct KnownValue {
     source: ValueSource,
     name: String,
     value: String,
-    /// What stands before and after it where it is used.
+    /// The text before and after the value where it is used.
     around: [String; 2],
 }
 
-/// The values that reports must not show, and the names that they have to.
+/// The values that reports must hide, and the names that must stay visible.
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
 pub struct KnownValues {
     values: Vec<KnownValue>,
     names: Vec<String>,
-    /// Texts that stay whole. Unlike the parts of `names`, their parts are still hidden elsewhere.
+    /// Texts that are never masked where they occur in full. Unlike the parts of `names`, their parts are still hidden
+    /// elsewhere.
     kept: Vec<String>,
-    /// The targets of mounts. They count as names, except where a variable has filled them.
+    /// The targets of mounts. They stay visible, except for the parts that come from a variable.
     pub(super) targets: Vec<String>,
     /// Variables whose values stay visible.
     open: Vec<String>,
@@ -52,13 +53,13 @@ pub struct KnownValues {
 }
 
 impl KnownValues {
-    /// Keeps the values of a variable visible, as those that a sweep varies.
+    /// Keeps the values of a variable visible, for example because a sweep varies them.
     pub fn show(&mut self, variable: &str, values: &[String]) {
         self.open.push(variable.to_owned());
         self.names.extend_from_slice(values);
     }
 
-    /// Keeps the path of a file whole, also where a report makes it relative.
+    /// Keeps a file path from being masked, even where a report shows it as a relative path.
     pub fn show_path(&mut self, path: &str) {
         let starts = path.match_indices(['/', '\\']).map(|(at, _)| at + 1);
         for start in starts.chain([0]) {
@@ -66,16 +67,16 @@ impl KnownValues {
         }
     }
 
-    /// Keeps the name of a client, a variant or a variable whole.
+    /// Keeps the name of a client, a variant or a variable from being masked where it occurs in full.
     pub(crate) fn keep(&mut self, name: &str) {
-        /// This bounds the work at each byte of a text.
+        /// Longer names are ignored, to bound the work of masking at each byte of a text.
         const BYTES_MAX: usize = 1024;
         if name.len() <= BYTES_MAX {
             self.kept.push(name.to_owned());
         }
     }
 
-    /// The mask that hides them.
+    /// Builds the mask that hides the collected values.
     pub fn mask(&self) -> ValueMask {
         let mut values: Vec<&KnownValue> = self.values.iter().collect();
         if values.is_empty() {
@@ -96,7 +97,7 @@ impl KnownValues {
             ordinary::add_parts(target, &mut public);
         }
         public.retain(|it| !filled.contains(it));
-        // `${NAME}` has to survive a second mask.
+        // Variable names stay visible, so that the placeholder `${NAME}` survives if a text is masked twice.
         public.extend(variables.map(|it| it.name.to_ascii_lowercase()));
         let names = self.names.iter().map(String::as_str);
         for name in names.chain(ordinary::WORDS.split(' ')) {
@@ -118,7 +119,7 @@ impl KnownValues {
         ValueMask::new(needles)
     }
 
-    /// Adds a name, an image or the like, which reports are about.
+    /// Adds a text that must stay visible because reports are about it, such as a service name or an image.
     pub(super) fn add_name(&mut self, name: impl Into<String>) {
         self.names.push(name.into());
     }
@@ -131,9 +132,9 @@ impl KnownValues {
         }
     }
 
-    /// Adds a value with what stands before and after it.
+    /// Adds a value with its context. `texts` holds the text before the value, the value, and the text after it.
     pub(super) fn add_used(&mut self, source: ValueSource, name: &str, texts: [&str; 3]) {
-        /// More than a search compares.
+        /// How much context is kept on each side of the value. The mask compares less than this.
         const AROUND_BYTES_MAX: usize = 32;
         let [before, value, after] = texts;
         let from = before.ceil_char_boundary(before.len().saturating_sub(AROUND_BYTES_MAX));
@@ -155,7 +156,7 @@ impl KnownValues {
         }
     }
 
-    /// Adds the content of a secret. The short words of a sentence are no passwords of their own.
+    /// Adds the content of a secret. If it has several words, its short words are not hidden where they occur alone.
     pub(super) fn add_secret(&mut self, content: &str) {
         let content = content.trim();
         if content.contains(char::is_whitespace) {
@@ -252,7 +253,7 @@ impl KnownValue {
         }
     }
 
-    /// The parts of the value that a message may quote alone.
+    /// Returns the parts of the value that a message may quote alone.
     fn parts(&self, is_password: bool) -> Vec<&str> {
         let value = self.value.trim();
         if self.source == ValueSource::Replaced {
@@ -268,7 +269,7 @@ impl KnownValue {
         let mut parts: Vec<&str> = words.chain(value.lines().map(str::trim)).collect();
         parts.retain(|it| it.len() >= least);
         if is_password {
-            // Docker takes ports and mounts apart.
+            // Docker splits ports and mounts at punctuation, so an error may quote a single piece.
             let runs = value.split(|it: char| !it.is_alphanumeric());
             parts.extend(runs.filter(|it| it.len() >= PASSWORD_BYTES_MIN));
         }
@@ -277,7 +278,8 @@ impl KnownValue {
     }
 }
 
-/// Whether reports say a value anyway: a name, with or without a port, a number, or a word of their own.
+/// Whether reports would contain a value anyway, because it is a name (with or without a port), a number or a common
+/// word.
 fn is_ordinary(needles: &Needles, value: &str, is_password: bool) -> bool {
     let host = value.rsplit_once(':');
     let host = host.filter(|(_, port)| !is_password && ordinary::is_number(port));
@@ -288,7 +290,7 @@ fn is_ordinary(needles: &Needles, value: &str, is_password: bool) -> bool {
         || ordinary::is_number(value) && (!is_password || value.len() < SEARCHED_BYTES_MIN)
 }
 
-/// A value as it is, and as Go, JSON, a shell and a drawing quote it.
+/// Returns a value as it is, and as it is escaped by Go, in JSON, in a shell and in SVG.
 fn forms(value: &str) -> Vec<String> {
     if !value.contains(|it: char| it.is_control() || "\"'\\<>&".contains(it)) {
         return vec![value.to_owned()];
@@ -311,8 +313,8 @@ fn forms(value: &str) -> Vec<String> {
 }
 
 impl ValueMask {
-    /// Shows `${NAME}` for the values of these variables and for each of their words, however short. It is for
-    /// the one field that they are put into.
+    /// Creates a mask that shows `${NAME}` for the values of `variables` and for each of their words, however short.
+    /// Apply it only to the field into which the variables are substituted.
     pub(crate) fn of_field<'v>(variables: impl Iterator<Item = (&'v str, &'v str)>) -> Self {
         let mut needles = Needles::default();
         for (name, value) in variables {

@@ -12,11 +12,11 @@ use crate::swarm::Swarm;
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct NetworkSight {
-    /// Its name.
+    /// The network's name.
     pub name: String,
-    /// Its first subnet, if it has one.
+    /// The network's first subnet, if it has one.
     pub subnet: Option<String>,
-    /// The tasks in it that have not ended.
+    /// The tasks in the network that have not ended.
     pub members: Vec<NetworkMember>,
 }
 
@@ -25,9 +25,9 @@ pub struct NetworkSight {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct NetworkMember {
-    /// Its number.
+    /// The task's number.
     pub task: u32,
-    /// Its address there.
+    /// The task's IP address in the network.
     pub address: String,
 }
 
@@ -36,13 +36,13 @@ pub struct NetworkMember {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct VolumeSight {
-    /// The number of its node.
+    /// The number of the volume's node.
     pub node: u32,
-    /// Its name.
+    /// The volume's name.
     pub name: String,
-    /// Whether a running container has mounted it.
+    /// Whether a running container has mounted the volume.
     pub is_used: bool,
-    /// Whether its data stays here unused, while a container on another node uses a volume of this name.
+    /// Whether the volume's data stays here unused, while a container on another node uses a volume of this name.
     pub is_left_behind: bool,
 }
 
@@ -51,13 +51,13 @@ pub struct VolumeSight {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct StandaloneSight {
-    /// The number of its node.
+    /// The number of the container's node.
     pub node: u32,
-    /// Its name.
+    /// The container's name.
     pub name: String,
-    /// Its image.
+    /// The container's image.
     pub image: String,
-    /// Whether it runs.
+    /// Whether the container runs.
     pub is_running: bool,
 }
 

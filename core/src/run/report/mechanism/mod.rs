@@ -1,7 +1,7 @@
 //! What the parts of a swarm are doing at a moment, for the playground to draw over its picture.
 //!
-//! `update` has rolling updates, `quorum` the managers, `request` the way of the last request, and
-//! `hosts` what else is on the nodes.
+//! `update` has rolling updates, `quorum` the managers, `request` the path of the last request, and `hosts` what else
+//! is on the nodes.
 
 mod hosts;
 mod quorum;
@@ -21,10 +21,10 @@ use crate::state::model::{PortProtocol, Task, TaskState};
 use crate::state::registry::image_of;
 use crate::swarm::Swarm;
 
-/// With more tasks or nodes a picture has no room for details about each, and they are left out.
+/// Above these numbers of tasks or nodes, details are left out, because the picture has no room for them.
 const TASK_COUNT_MAX: usize = 1_000;
 const NODE_COUNT_MAX: usize = 20;
-/// With more tasks, counting the slots of an update would take most of the time of a frame.
+/// Above this number of tasks, updates are left out, because counting their slots would take most of a frame.
 const UPDATE_TASK_COUNT_MAX: usize = 3_000;
 
 /// What goes on in a swarm at a moment.
@@ -38,7 +38,7 @@ pub struct Mechanism {
     pub quorum: Option<QuorumSight>,
     /// The last request of a program such as `curl`.
     pub request: Option<RequestSight>,
-    /// The numbers of the tasks that run but accept no connections. Empty in a large swarm, as are the next three.
+    /// The numbers of the tasks that run but accept no connections. Empty in a large swarm (see `lacks_details`).
     pub refusing: Vec<u32>,
     /// The networks of the swarm, without the ingress network.
     pub networks: Vec<NetworkSight>,
@@ -46,15 +46,15 @@ pub struct Mechanism {
     pub volumes: Vec<VolumeSight>,
     /// The containers that no task manages.
     pub standalones: Vec<StandaloneSight>,
-    /// Whether the swarm is too large for `refusing` and the next three.
+    /// Whether `refusing`, `networks`, `volumes` and `standalones` are left empty because the swarm is too large.
     pub lacks_details: bool,
-    /// Whether it is too large for `updates`.
+    /// Whether `updates` is left empty because the swarm is too large.
     pub lacks_updates: bool,
-    /// When this changes even without an event, in nanoseconds.
+    /// The next time at which a task starts or stops listening, in nanoseconds. This view then changes without an event.
     pub changes_at_ns: Option<u64>,
 }
 
-/// What goes on in a simulation at its current moment.
+/// Returns what goes on in a simulation at its current moment.
 pub fn of(simulation: &Simulation) -> Mechanism {
     let swarm = simulation.swarm();
     let store = &swarm.kernel.store;

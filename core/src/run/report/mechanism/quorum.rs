@@ -1,4 +1,4 @@
-//! The managers: who leads, who campaigns, and whether enough of them are in touch.
+//! The managers: who leads, who campaigns, and whether enough of them can reach each other.
 
 use serde::Serialize;
 
@@ -14,11 +14,12 @@ pub struct QuorumSight {
     pub state: QuorumState,
     /// The number of managers that make a majority.
     pub needed: usize,
-    /// The number of running managers in touch with the leader, itself included. Without a leader, the most that any has.
+    /// The number of running managers that the leader can reach, including itself. Without a leader, the most that any
+    /// manager can reach.
     pub in_touch: usize,
     /// The number of the node that leads a majority, if one does.
     pub leader: Option<u32>,
-    /// The term of that leader, or else the highest.
+    /// The Raft term of the leader, or the highest term of any manager if there is no leader.
     pub term: u64,
     /// All members.
     pub voters: Vec<VoterSight>,
@@ -32,9 +33,9 @@ pub struct QuorumSight {
 pub enum QuorumState {
     /// A leader has a majority.
     Held,
-    /// A majority is in touch, but has no leader yet.
+    /// A majority of the managers can reach each other, but has no leader yet.
     Electing,
-    /// No majority is in touch.
+    /// No majority of the managers can reach each other.
     Lost,
 }
 
@@ -43,17 +44,17 @@ pub enum QuorumState {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct VoterSight {
-    /// The number of its node.
+    /// The number of the manager's node.
     pub node: u32,
-    /// What it takes itself for.
+    /// The role that the manager believes it has.
     pub role: VoterRole,
-    /// The latest term that it knows.
+    /// The latest term that the manager knows.
     pub term: u64,
-    /// The number of the node that it has voted for in this term.
+    /// The number of the node that the manager has voted for in this term.
     pub vote: Option<u32>,
-    /// For a candidate: the votes that it has, its own included.
+    /// The number of votes that the manager has received as a candidate, including its own.
     pub votes: usize,
-    /// Its election timeout, which runs while it hears no leader.
+    /// The manager's election timeout, which runs while it hears no leader.
     pub timeout: Option<ElectionTimeout>,
 }
 
@@ -63,13 +64,13 @@ pub struct VoterSight {
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum VoterRole {
-    /// It leads, or believes so.
+    /// The manager leads, or believes so.
     Leader,
-    /// It follows a leader, or waits for one.
+    /// The manager follows a leader, or waits for one.
     Follower,
-    /// It asks for votes.
+    /// The manager asks for votes.
     Candidate,
-    /// Its process is gone, locked or suspended.
+    /// The manager's process is gone, locked or suspended.
     Absent,
 }
 
@@ -78,9 +79,9 @@ pub enum VoterRole {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct ElectionTimeout {
-    /// Its start, in nanoseconds.
+    /// The timeout's start, in nanoseconds.
     pub from_ns: u64,
-    /// Its end, in nanoseconds.
+    /// The timeout's end, in nanoseconds.
     pub until_ns: u64,
 }
 

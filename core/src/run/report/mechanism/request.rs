@@ -1,4 +1,4 @@
-//! One request, hop by hop: where it entered, the table there, and the task that got it.
+//! One request, hop by hop: where it entered, the load balancer's backends there, and the task that got it.
 
 use serde::Serialize;
 
@@ -7,33 +7,34 @@ use crate::node::mesh::{Owner, RequestTrail, Side, TrailEnd};
 use crate::state::model::NetworkAttachment;
 use crate::swarm::Swarm;
 
-/// More backends are only counted.
+/// At most this many backends are listed, besides the chosen one. The others are only counted.
 const BACKEND_COUNT_MAX: usize = 12;
 
-/// The way of a request.
+/// The path of a request through the swarm.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct RequestSight {
-    /// The name of the node or container that has sent it.
+    /// The name of the node or container that has sent the request.
     pub from: String,
     /// Host and port, as they were typed.
     pub to: String,
-    /// The number of the node that it was sent to, or that has balanced it for a virtual IP.
+    /// The number of the node that the request was sent to, or that has balanced it for a virtual IP.
     pub entry: Option<u32>,
-    /// The table of that node, newest first: its beginning and the chosen backend. Empty if nothing was balanced.
+    /// The first backends of the load balancer on the entry node, newest first, and the chosen backend. Empty if the
+    /// request was not balanced.
     pub backends: Vec<BackendSight>,
-    /// The length of the whole table.
+    /// The total number of backends of the load balancer.
     pub backend_count: usize,
-    /// The container that it was passed to.
+    /// The container that the request was passed to.
     pub receiver: Option<BackendSight>,
-    /// How it has ended.
+    /// How the request has ended.
     pub end: RequestEnd,
     /// The HTTP status of the response.
     pub status: Option<u16>,
-    /// When it was sent, in nanoseconds.
+    /// When the request was sent, in nanoseconds.
     pub began_ns: u64,
-    /// When it ended, in nanoseconds. Absent while the client waits.
+    /// When the request ended, in nanoseconds. Absent while the client waits.
     pub ended_ns: Option<u64>,
 }
 
@@ -42,15 +43,15 @@ pub struct RequestSight {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct BackendSight {
-    /// The number of its task.
+    /// The number of the container's task.
     pub task: u32,
-    /// Its name; empty if it has been removed since.
+    /// The container's name; empty if it has been removed since.
     pub name: String,
-    /// The number of its node.
+    /// The number of the container's node.
     pub node: Option<u32>,
-    /// Its address in the network over which it is balanced.
+    /// The container's address in the network over which it is balanced.
     pub address: Option<String>,
-    /// Whether it gets new connections.
+    /// Whether the container gets new connections.
     pub is_open: bool,
 }
 
@@ -70,7 +71,7 @@ pub enum RequestEnd {
     NoHost,
     /// Nothing listens on that port of the node.
     PortClosed,
-    /// The table has no backend that takes connections.
+    /// The load balancer has no backend that takes connections.
     NoBackend,
     /// The receiver refused the connection.
     Refused,

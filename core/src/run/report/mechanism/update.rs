@@ -14,11 +14,11 @@ use crate::swarm::Swarm;
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct UpdateSight {
-    /// The number of its service.
+    /// The number of the update's service.
     pub service: u32,
-    /// Whether it is a rollback. Then the new tasks are those with the earlier spec.
+    /// Whether the update is a rollback. Then the new tasks are those with the earlier spec.
     pub is_rollback: bool,
-    /// Whether it has been paused.
+    /// Whether the update has been paused.
     pub is_paused: bool,
     /// Whether a new task starts before the old one stops.
     pub starts_first: bool,
@@ -30,7 +30,7 @@ pub struct UpdateSight {
     pub slots: u64,
     /// The version of each task. Empty in a large swarm.
     pub tasks: Vec<TaskVersion>,
-    /// What it waits for. Empty if it is paused, or if there is no leader.
+    /// What the update waits for. Empty if it is paused, or if there is no leader.
     pub waits: Vec<UpdateWait>,
 }
 
@@ -39,13 +39,13 @@ pub struct UpdateSight {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct TaskVersion {
-    /// Its number.
+    /// The task's number.
     pub task: u32,
-    /// Whether it differs from the spec of its service, and so is to be replaced.
+    /// Whether the task differs from the spec of its service, and so is to be replaced.
     pub is_old: bool,
-    /// Whether its slot is being updated now.
+    /// Whether the task's slot is being updated now.
     pub is_in_batch: bool,
-    /// Its image.
+    /// The task's image.
     pub image: String,
 }
 
@@ -54,9 +54,9 @@ pub struct TaskVersion {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct UpdateWait {
-    /// What it is.
+    /// What the update waits for.
     pub kind: UpdateWaitKind,
-    /// The name of the task, if it waits for one.
+    /// The name of the task, if the update waits for one.
     pub task: Option<String>,
     /// The end of a delay or of the monitoring period, in nanoseconds.
     pub until_ns: Option<u64>,
@@ -142,7 +142,7 @@ pub(super) fn of(swarm: &Swarm, service: &Service, is_detailed: bool) -> Option<
     })
 }
 
-/// Why a new task does not run yet.
+/// Returns why a new task does not run yet.
 fn wait_for(swarm: &Swarm, service: &Service, task: &Task) -> UpdateWaitKind {
     let context = &swarm.kernel;
     let mut slot = context.store.tasks_of_slot(service.id, task.slot_key());

@@ -14,19 +14,19 @@ use crate::state::message::{Message, event};
 use crate::state::model::{SlotKey, Task, TaskState};
 use crate::state::store::Delta;
 
-/// A slot is in a loop after this many equal ends.
+/// A slot is in a restart loop once its tasks have ended with the same error more often than this.
 const ROUNDS_SHOWN: u64 = 3;
 /// Up to this many lines in a row are not folded.
 const UNFOLDED_MAX: usize = 100;
 /// The number of lines that follow a summary.
 const TAIL_LENGTH: usize = 8;
 
-/// The part that a line has in a loop.
+/// The role of a timeline line in a restart loop.
 #[derive(Clone, Debug)]
 pub(super) enum Repeat {
-    /// A step between two ends.
+    /// An intermediate event, such as the start of a task. The summary does not list it.
     Step,
-    /// Something that the summary counts.
+    /// An event that the summary counts, such as the failure of a task.
     Counted(Message),
 }
 
@@ -36,7 +36,7 @@ type Held = (TimelineEntry, Repeat, Vec<String>);
 /// The loops of a run, and the lines that are held back.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Fold {
-    /// For each slot, how often its tasks have ended with each error; and whether the last end was a repeat.
+    /// For each slot, how often its tasks have ended with each error, and whether the slot is in a restart loop.
     slots: FlatMap<(ServiceId, SlotKey), (FlatMap<String, u64>, bool)>,
     held: VecDeque<Held>,
     /// The number of dropped lines, with the times of the first and the last.
@@ -54,7 +54,7 @@ struct FoldedCount {
 }
 
 impl Fold {
-    /// Notes a change of a task. None unless its slot is in a loop.
+    /// Records a change of a task. Returns its role in a restart loop, or `None` if the slot is not in a loop.
     pub(super) fn see(&mut self, delta: &Delta<Task>) -> Option<Repeat> {
         let task = delta.object();
         let (slot, state) = ((task.service_id?, task.slot_key()), task.status.state);
@@ -78,7 +78,7 @@ impl Fold {
         })
     }
 
-    /// Shows the next rounds of a service again, because it has changed.
+    /// Forgets the restart loops of a service that has changed, so that its next restarts are shown again.
     pub(super) fn reset(&mut self, service: ServiceId) {
         self.slots.retain(|(own, _), _| *own != service);
     }

@@ -20,7 +20,7 @@ pub struct TimelineEntry {
     pub text: String,
     /// The terminal of a command, its output and its exit code.
     pub terminal: Option<u32>,
-    /// `text` as data, for translations. Absent if the text comes from a user, from docker or from the
+    /// `text` in structured form, for translations. Absent if the text comes from a user, from docker or from the
     /// scenario.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub message: Option<Message>,

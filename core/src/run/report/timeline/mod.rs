@@ -126,7 +126,7 @@ pub(crate) fn together(pieces: impl IntoIterator<Item = Piece>) -> Vec<TimelineE
 #[derive(Clone, Debug, Default)]
 struct PendingEvents {
     all: Vec<Pending>,
-    /// The place of each in `all`. A moment can have an event for each of 10,000 nodes.
+    /// The index of each event in `all`. A linear search would be too slow when 10,000 nodes have an event at once.
     places: BTreeMap<String, usize>,
 }
 
@@ -156,7 +156,7 @@ pub(crate) struct Pending {
     /// The event without the names.
     what: Shared,
     names: Vec<String>,
-    /// Its part in a restart loop, if all its tasks are in one.
+    /// The role of the event in a restart loop, if all its tasks are in one.
     repeat: Option<Repeat>,
 }
 
@@ -205,7 +205,7 @@ pub struct TimelineBuilder<'s> {
     now: SimTime,
     /// Present if restart loops are folded.
     fold: Option<Fold>,
-    /// The swarm of the last record, unless reports follow it.
+    /// The swarm that the last record belongs to, or `None` for the main swarm, which reports are about.
     swarm: Option<u32>,
 }
 
@@ -250,7 +250,7 @@ impl<'s> TimelineBuilder<'s> {
         self
     }
 
-    /// Hides values in the commands, outputs and errors that its lines quote.
+    /// Hides values in the commands, outputs and errors that the timeline's lines quote.
     #[must_use]
     pub fn masked_by(mut self, mask: ValueMask) -> Self {
         self.mask = mask;
@@ -335,7 +335,7 @@ impl<'s> TimelineBuilder<'s> {
         }
     }
 
-    /// Returns the lines of the records that follow those with which it has [resumed](Self::resuming).
+    /// Returns the lines of `records`, which continue from where the timeline was [resumed](Self::resuming).
     pub(crate) fn lines_of<'r>(
         mut self,
         records: impl Iterator<Item = &'r Record>,
@@ -660,7 +660,7 @@ impl<'s> TimelineBuilder<'s> {
     }
 }
 
-/// Names the swarm of an event, unless reports follow it.
+/// Adds the number of the swarm to a message. `swarm` is `None` for the main swarm, which is not named.
 fn in_swarm(swarm: Option<u32>, message: Message) -> Message {
     match swarm {
         Some(swarm) => event::in_swarm(swarm.into(), message),

@@ -1,17 +1,17 @@
-//! The answer of a variant: what matters most in its column, in a few words.
+//! Sums up the most important outcome of each variant in a few words.
 
 use super::{CellOutcome, FactTopic, OutcomeGap, OutcomeRow};
 use crate::state::message::{Message, experiment as message};
 
-/// What matters most in the column of a variant.
+/// A summary of the most important outcomes in a variant's column of the table.
 pub(super) struct VariantAnswer<'r> {
     pub(super) message: Message,
     pub(super) is_bad: bool,
-    /// The rows that it quotes.
+    /// The rows that the summary quotes.
     rows: Vec<&'r OutcomeRow>,
 }
 
-/// Returns the gravest news that all variants share, unless the answer of one has it.
+/// Returns the most serious bad outcome that all variants share, unless one of `answers` already mentions it.
 pub(super) fn shared_news(rows: &[OutcomeRow], answers: &[VariantAnswer<'_>]) -> Option<Message> {
     let row = rows.iter().find(|it| it.is_grave_in_all())?;
     let mut told = answers.iter().flat_map(|it| &it.rows);
@@ -21,7 +21,7 @@ pub(super) fn shared_news(rows: &[OutcomeRow], answers: &[VariantAnswer<'_>]) ->
         .then(|| message::answer(row.title.clone(), value.clone()))
 }
 
-/// Returns the answer of a variant. All variants begin with the same row.
+/// Returns the summary of the variant in `column`. The summaries of all variants begin with the same row.
 pub(super) fn of(rows: &[OutcomeRow], column: usize) -> Option<VariantAnswer<'_>> {
     let own = || rows.iter().map(|row| (row, &row.cells[column]));
     let is_news = |row: &OutcomeRow| row.has_bad_news() || row.gap >= OutcomeGap::Small;
@@ -29,8 +29,8 @@ pub(super) fn of(rows: &[OutcomeRow], column: usize) -> Option<VariantAnswer<'_>
     let has_grave_news = rows
         .iter()
         .any(|it| it.differs && it.topic <= FactTopic::Outage && it.has_bad_news());
-    // An update that only some variants have is their change. Response times and elections matter least, and a placement less
-    // than an outage.
+    // Some rows are only a last resort: a harmless row that only some variants have, because it restates their change;
+    // response times and elections; and placements, if the variants differ in an outage or worse.
     let (row, cell) = candidates.min_by_key(|(row, _)| {
         matches!(row.topic, FactTopic::Latency | FactTopic::Leader)
             || (has_grave_news && matches!(row.topic, FactTopic::Nodes | FactTopic::Zones))
@@ -50,7 +50,7 @@ pub(super) fn of(rows: &[OutcomeRow], column: usize) -> Option<VariantAnswer<'_>
     if let Some(bad) = bad.filter(|_| !cell.usual().is_bad) {
         answer = message::or(answer, with_odds(bad.value.clone(), bad));
     }
-    // Good news must not hide bad news, and bad news that passes must not hide what lasts.
+    // A good outcome must not hide a bad one, and a temporary problem must not hide a lasting one.
     let topics = [
         FactTopic::Data,
         FactTopic::Update,

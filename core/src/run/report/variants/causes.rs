@@ -1,4 +1,4 @@
-//! Chooses the causes that a row gives: those of its frequent bad outcomes, or else of its usual ones.
+//! Chooses the causes to show for a row: those of its frequent bad outcomes, or else those of its usual outcomes.
 
 use std::cmp::Reverse;
 
@@ -10,13 +10,13 @@ use crate::state::message::{Argument, Message, experiment as message};
 /// A row gives at most this many causes.
 const CAUSE_COUNT_MAX: usize = 4;
 
-/// A cause that some variants have in a row.
+/// The cause of an outcome in one row of the table, with the variants that share it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct VariantCause {
-    /// Empty if all variants have it.
+    /// The names of the variants that have this cause. Empty if all variants have it.
     pub(super) variants: Vec<String>,
     cause: Message,
-    /// The outcome that it explains, in the first of these variants.
+    /// The outcome that the cause explains, taken from the first variant that has it.
     pub(super) outcome: CellOutcome,
 }
 
@@ -81,7 +81,7 @@ pub(super) fn of(row: &OutcomeRow, variants: &[VariantRuns<'_>]) -> Vec<VariantC
     }
     // Settings that all variants have explain no difference.
     all.retain(|it| has_bad_news || is_placement || !it.variants.is_empty());
-    // These causes would differ only in numbers that the cells have.
+    // Causes that differ only in their numbers are shown once, because the cells already have the numbers.
     if row.gap < OutcomeGap::Clear || row.topic == FactTopic::Requests {
         let reason = |it: &VariantCause| {
             (

@@ -17,43 +17,44 @@ use crate::state::message::{Argument, Message, compare, experiment as message};
 /// An outcome is frequent if one in this many runs has it.
 const FREQUENT_PART: usize = 10;
 
-/// What has become of a variant in a row.
+/// The outcomes of one variant in one row of the table.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct OutcomeCell {
-    /// The value in its own run; `-` if that has no such fact.
+    /// The value in the run with the scenario's own seed, or `-` if that run has no such fact.
     pub value: Message,
-    /// Whether that is bad news.
+    /// Whether `value` is a bad outcome.
     pub is_bad: bool,
-    /// In how many of the runs with other seeds the same happens, though perhaps for another time.
+    /// How many runs with other seeds have the same kind of outcome as `value`, though perhaps of another duration.
     pub same_runs: usize,
-    /// What those runs give, unless they all agree with it.
+    /// A summary of the runs with other seeds. Absent if they all agree with `value`.
     pub chance: Option<Message>,
-    /// The outcomes of those runs, the commonest first. Without other seeds, that of its own run.
+    /// The outcomes of the runs with other seeds, the most common first. Without other seeds, the outcome of the only
+    /// run.
     pub outcomes: Vec<CellOutcome>,
 }
 
-/// What some runs of a variant have in common.
+/// An outcome that a group of runs of one variant share.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct CellOutcome {
     /// What has happened, with the range of its times or numbers.
     pub value: Message,
-    /// Whether that is bad news.
+    /// Whether the outcome is bad.
     pub is_bad: bool,
-    /// The number of these runs.
+    /// The number of runs with this outcome.
     pub runs: usize,
-    /// The least `amount` of their facts.
+    /// The smallest `amount` of the fact among the runs with this outcome.
     pub least: u64,
-    /// The greatest `amount` of their facts.
+    /// The largest `amount` of the fact among the runs with this outcome.
     pub most: u64,
-    /// The seed of a typical one. Absent if the variant's own run is like them.
+    /// The seed of a typical run with this outcome. Absent if the run with the scenario's own seed is typical.
     pub seed: Option<u64>,
-    /// The seed of the worst one, if its amount is more than half as large again.
+    /// The seed of the worst run with this outcome, if its amount is more than 1.5 times that of the typical run.
     pub worst_seed: Option<u64>,
-    /// Why it is so in that run, if that is known.
+    /// The cause of the outcome in the typical run, if it is known.
     pub cause: Option<Message>,
     #[serde(skip)]
     pub(super) chain: Option<Arc<CauseChain>>,
@@ -62,7 +63,7 @@ pub struct CellOutcome {
 }
 
 impl OutcomeCell {
-    /// `seed_of` gives the seed of a run of the sample.
+    /// Builds the cell for a sample of runs. `seed_of` returns the seed of the run with a given index.
     pub(super) fn of(sample: &FactSample<'_>, seed_of: &dyn Fn(usize) -> Option<u64>) -> Self {
         let own = sample.own;
         let outcomes = sample.groups.iter().map(|group| {
@@ -107,7 +108,7 @@ impl OutcomeCell {
         }
     }
 
-    /// Adds the commonest nodes to a usual placement that names none.
+    /// Appends the most common placement by name to the usual outcome, if its runs placed the tasks differently.
     pub(super) fn name_usual_nodes(&mut self, sample: &FactSample<'_>) {
         let (group, usual) = (&sample.groups[0], &mut self.outcomes[0].value);
         let mut counts = FlatMap::new();
@@ -131,7 +132,7 @@ impl OutcomeCell {
         self.outcomes.iter().map(|it| it.runs).sum()
     }
 
-    /// The bad outcomes that at least one in ten runs has.
+    /// Returns the bad outcomes that at least one in ten runs has.
     pub(super) fn frequent_bad(&self) -> impl Iterator<Item = &CellOutcome> {
         let runs = self.run_count();
         self.outcomes
@@ -144,7 +145,7 @@ fn value(fact: MaybeFact<'_>) -> Message {
     fact.map_or_else(|| compare::value("-"), |it| it.value.clone())
 }
 
-/// Compares the runs with other seeds with the own one.
+/// Describes how the runs with other seeds differ from the run with the scenario's own seed, if they clearly do.
 fn chance(sample: &FactSample<'_>, same_runs: usize) -> Option<Message> {
     let (own, runs) = (sample.own, sample.run_count() as u64);
     if let Some(other) = sample
@@ -197,7 +198,7 @@ fn range(group: &RunGroup<'_>) -> Message {
     }
 }
 
-/// Says the same as a value, with a range in place of its amount.
+/// Returns the message `value` with the range `span` in place of its single number or duration.
 fn with_span(value: &Message, span: Message) -> Message {
     let any = Duration(0);
     let forms = [

@@ -9,7 +9,7 @@ use crate::state::model::{Service, UpdateOrder};
 use crate::state::registry::image_of;
 use crate::swarm::{ServiceStatus, Swarm};
 
-/// The commonest ways in which requests have failed.
+/// Returns the commonest ways in which requests have failed.
 pub(super) fn of_requests(clients: &[TrafficView]) -> Option<Message> {
     let mut sums: FlatMap<u8, RequestFailure> = FlatMap::new();
     for &one in clients.iter().flat_map(|it| &it.failures) {
@@ -23,7 +23,7 @@ pub(super) fn of_requests(clients: &[TrafficView]) -> Option<Message> {
     joined(sums.iter().take(3).map(|it| it.message()), message::causes)
 }
 
-/// The reason in a finding about a service, without its name and its counts, which the row has.
+/// Returns only the reason from a finding about a service. The row already shows the name and the task counts.
 pub(super) fn of_finding(finding: &RatedFinding) -> Message {
     match finding.message.args().last() {
         Some((_, Argument::Message(reason))) => Message::clone(reason),
@@ -31,7 +31,7 @@ pub(super) fn of_finding(finding: &RatedFinding) -> Message {
     }
 }
 
-/// What sets the pace of the updates of a service.
+/// Describes the settings that determine how long an update of a service takes.
 pub(super) fn of_update(swarm: &Swarm, service: &Service) -> Message {
     let (config, task) = (service.spec.update.unwrap_or_default(), &service.spec.task);
     let count = ServiceStatus::of(swarm, service).wanted;

@@ -1,4 +1,4 @@
-//! Variants side by side as a document: the table first, then the strips and the causes.
+//! Variants side by side as a document: the table first, then the time charts and the causes.
 
 use std::fmt;
 use std::iter::once;
@@ -10,20 +10,20 @@ use crate::run::report::document::{self, Document, DocumentPart, ListItem, Ratin
 use crate::shell::quoted;
 use crate::state::message::listed;
 
-/// A document has at most so many rows. The data has all.
+/// A document shows at most this many rows. The JSON output has all of them.
 pub(super) const ROW_COUNT_MAX: usize = 16;
 /// The width of a table, and of the text that `Display` writes.
 const WIDTH: usize = 100;
-/// The headline has at most so many answers, and the document so many commands.
+/// The maximum number of variant summaries in the headline, and of replay commands in the document.
 const ANSWER_COUNT_MAX: usize = 4;
 
 impl ExperimentResult {
-    /// The result for people, in any [format](document).
+    /// Returns the result for people, in any [format](document).
     pub fn document(&self) -> Document {
         self.verdict.sign(self.with_parts(self.parts()))
     }
 
-    /// The result with only the rows that differ or are bad news, and what has failed or is not known.
+    /// Returns a document with only the rows that differ or have a bad outcome, and with what failed or is not known.
     pub fn brief_document(&self) -> Document {
         let rows = self
             .shown_rows()
@@ -100,15 +100,16 @@ impl ExperimentResult {
         })
     }
 
-    /// An expectation that fails in every variant alike is among the problems if it counts.
+    /// Returns the rows without the expectations that fail alike in every variant. If such an expectation is required
+    /// to hold, it is listed under "Problems" instead.
     fn worthy_rows(&self) -> impl Iterator<Item = &OutcomeRow> {
         self.rows.iter().filter(|it| {
             it.topic != FactTopic::Expectation || it.differs || it.cells[0].outcomes.len() > 1
         })
     }
 
-    /// Returns the rows of the table. If there are too many, the rows of single clients are left out first. Grave news
-    /// that all variants share comes last in the table, and must not be cut off.
+    /// Returns the rows of the table. If there are too many, the rows of single clients are left out first. Serious
+    /// outcomes that all variants share come last in the table, and must not be cut off.
     fn shown_rows(&self) -> impl Iterator<Item = &OutcomeRow> {
         let mut rows: Vec<_> = self.worthy_rows().enumerate().collect();
         let grave = rows.iter().filter(|(_, it)| it.is_grave_in_all());
@@ -122,7 +123,7 @@ impl ExperimentResult {
         rows.into_iter().map(|(_, row)| row)
     }
 
-    /// A column for each variant; or a line for each, if that takes fewer tables.
+    /// Lays out `rows` with a column for each variant, or with a line for each variant if that takes fewer tables.
     fn tables(&self, rows: &[OutcomeRow]) -> Vec<DocumentPart> {
         if rows.is_empty() {
             return Vec::new();
@@ -151,7 +152,7 @@ impl ExperimentResult {
         parts
     }
 
-    /// The table, the strips and the causes, to be a part of another document.
+    /// Returns the table, the time charts and the causes, for use in another document.
     pub fn parts(&self) -> Vec<DocumentPart> {
         let rows = &self.shown_rows().cloned().collect::<Vec<_>>();
         let mut parts = self.tables(rows);
@@ -180,7 +181,7 @@ impl ExperimentResult {
         parts
     }
 
-    /// The rows that differ and their causes, to be a part of another report.
+    /// Returns the rows that differ and their causes, to be a part of another report.
     pub(crate) fn differing_parts(&self) -> Vec<DocumentPart> {
         let rows: Vec<OutcomeRow> = self
             .shown_rows()
@@ -190,7 +191,7 @@ impl ExperimentResult {
         [self.tables(&rows), titled("Why", causes(&rows))].concat()
     }
 
-    /// Returns a command for each frequent bad outcome that depends on chance.
+    /// Returns a `--replay` command for each frequent bad outcome that depends on chance.
     fn replays(&self) -> Vec<String> {
         let Some(command) = &self.command else {
             return Vec::new();

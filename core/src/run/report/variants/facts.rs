@@ -1,4 +1,4 @@
-//! What can be compared of a run: its availability, its data, its requests and its findings.
+//! Extracts the facts by which runs are compared: availability, data, requests and findings.
 
 use std::sync::Arc;
 
@@ -37,13 +37,13 @@ pub enum FactTopic {
     Tasks,
     /// How many tasks of a service were available at the worst moment.
     Fewest,
-    /// How many nanoseconds its last update took.
+    /// How many nanoseconds the last update of a service took.
     Update,
-    /// For how many its one replica had two containers.
+    /// For how many nanoseconds a service with one replica had two containers.
     Copies,
     /// A finding that no other topic has, such as a locked manager.
     Notice,
-    /// Within how many 99 of 100 requests were answered.
+    /// The 99th percentile of a client's response times, in nanoseconds.
     Latency,
     /// On how many nodes a service runs at the end.
     Nodes,
@@ -61,29 +61,29 @@ pub enum FactTopic {
     Leader,
 }
 
-/// One thing that has become of a variant.
+/// One comparable result of a run of a variant, such as the downtime of a service.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct OutcomeFact {
-    /// What it is about.
+    /// What the fact is about.
     pub topic: FactTopic,
     /// The service, client, command or expectation; empty for the whole swarm.
     pub subject: String,
-    /// Both in words.
+    /// The topic and the subject in words.
     pub title: Message,
     /// What has happened, in a few words.
     pub value: Message,
-    /// The number that its topic names; 0 if there is none.
+    /// The duration or count that `topic` defines, or 0 if it defines none.
     pub amount: u64,
-    /// Whether it is bad news.
+    /// Whether the outcome is bad.
     pub is_bad: bool,
-    /// Why it is so, if that is known.
+    /// The cause of the outcome, if it is known.
     pub cause: Option<Message>,
-    /// The same cause as data, if it is a chain of events.
+    /// `cause` in structured form, if it is a chain of events.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub chain: Option<Arc<CauseChain>>,
-    /// Tells apart the steps with one command, and the expectations with one claim.
+    /// Distinguishes facts with the same topic and subject, such as two steps that run the same command.
     #[serde(skip)]
     pub(crate) place: u64,
     /// A placement without the names of its nodes or zones.
@@ -130,7 +130,7 @@ impl OutcomeFact {
         }
     }
 
-    /// Returns its amount, with a time rounded as its value has it.
+    /// Returns `amount`, with a duration rounded as it is in `value`.
     pub(crate) fn stated_amount(&self) -> u64 {
         let is_time = self
             .value
@@ -148,11 +148,11 @@ impl OutcomeFact {
     }
 }
 
-/// A run that has ended.
+/// Collects the facts of a finished run.
 pub(super) struct FactSource<'r> {
     scenario: &'r Scenario,
     pub(super) simulation: &'r Simulation,
-    /// The findings that no fact has told yet.
+    /// The findings that have not been turned into a fact yet.
     pub(super) untold: FlatMap<(FindingKind, &'r str), &'r RatedFinding>,
     pub(super) chains: ChainIndex<'r>,
     pub(super) facts: Vec<OutcomeFact>,
@@ -164,7 +164,7 @@ pub(super) fn of(
     outcome: &Outcome,
 ) -> Vec<OutcomeFact> {
     let findings = outcome.verdict.findings.iter();
-    // Their facts come from the clients and the judgements, which also know what went well.
+    // Facts about requests and expectations are built from their own results, which also include the successes.
     let findings =
         findings.filter(|it| !matches!(it.kind, FindingKind::Requests | FindingKind::Expected));
     let mut source = FactSource {
@@ -215,7 +215,7 @@ pub(super) fn of(
 }
 
 impl<'r> FactSource<'r> {
-    /// Takes the findings of some kinds about a subject, and returns the first.
+    /// Marks the findings of `kinds` about `subject` as reported, and returns the first of them.
     pub(super) fn take(
         &mut self,
         kinds: &[FindingKind],
@@ -242,7 +242,7 @@ impl<'r> FactSource<'r> {
         self.facts.push(fact);
     }
 
-    /// An election is how a swarm recovers, so it is no bad news by itself.
+    /// Adds the time without a leader. The fact is not marked as bad, because an election is how a swarm recovers.
     fn leader(&mut self, finder: &CauseFinder<'_>) {
         let (value, amount) = match self.simulation.swarm().causes.leaderless_ns() {
             None => return,
@@ -278,7 +278,7 @@ impl<'r> FactSource<'r> {
             let title = compare::value(&shortened(shown));
             let mut fact = OutcomeFact::new(FactTopic::Command, shown, title, message::works());
             fact.place = step.at.0;
-            // The list has what went otherwise than its step says.
+            // `failed` only has the commands that failed or succeeded against what their step expects.
             let surprise = failed.get(&(step.at, line));
             self.facts
                 .push(if surprise.map_or(step.fails, |it| it.failure.is_some()) {

@@ -1,8 +1,9 @@
 //! The outcomes of variants, side by side: of an experiment, a sweep, a comparison or `--what-if`.
 //!
-//! A [`VariantOutcome`] is one run as a list of `facts` and `service_facts`, each with its chain of causes or other `details`.
-//! `sample` groups the runs of a variant and has the rule of equality. `cell` and `rows` put variants beside each other,
-//! `causes` and `answer` choose what to say, and `document` writes the [`ExperimentResult`] with a `table` and a `strip`.
+//! A [`VariantOutcome`] is one run as a list of `facts` and `service_facts`, each with its chain of causes or other
+//! `details`. `sample` groups the runs of a variant and decides whether variants differ. `cell` and `rows` put variants
+//! beside each other, `causes` and `answer` choose what to say, and `document` writes the [`ExperimentResult`] with a
+//! `table` and a `strip`, which is a time chart.
 
 mod answer;
 mod causes;
@@ -40,31 +41,31 @@ use crate::state::message::{Message, experiment as message};
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct VariantOutcome {
-    /// Its name.
+    /// The variant's name.
     pub name: String,
-    /// What it changes in the scenario.
+    /// What the variant changes in the scenario.
     pub changes: Vec<String>,
-    /// The machines that it has, or lacks, unlike the first variant: `+manager4 (zone=a)`, `-worker3`.
+    /// The machines that this variant adds or removes compared with the first one: `+manager4 (zone=a)`, `-worker3`.
     pub machines: Vec<String>,
-    /// What matters most, in a few words. Beside other variants, that is the first thing in which they differ.
+    /// The most important outcome, in a few words. When variants are compared, it is the first in which they differ.
     pub answer: Message,
-    /// Whether that answer is bad news.
+    /// Whether `answer` describes a bad outcome.
     pub is_bad: bool,
-    /// All that can be compared, the most important first.
+    /// The results of the run that can be compared between variants, the most important first.
     pub facts: Vec<OutcomeFact>,
-    /// Why it fails: mistakes in commands, and expectations that have to hold.
+    /// Why the variant fails: mistakes in commands, and expectations that have to hold.
     pub failed: Vec<String>,
-    /// What the run has not reached.
+    /// What the run could not find out because of a limit, and the entries of `choices` that it did not follow.
     pub cut_short: Vec<String>,
-    /// What it takes for granted.
+    /// The assumptions of the run.
     pub assumed: Vec<Assumption>,
-    /// Identifies everything that happened.
+    /// A hash of everything that happened in the run.
     pub fingerprint: Fingerprint,
     /// The seed of the run.
     pub seed: u64,
-    /// When services were down or short of replicas, the quorum was lost, and updates went on.
+    /// When services were down or under-replicated, the quorum was lost, and updates went on.
     pub periods: Vec<RunPeriod>,
-    /// Up to when these are known: for ever, if nothing was left to happen.
+    /// The time up to which `periods` is known. It is [`SimTime::MAX`] if the swarm had settled when the run ended.
     #[serde(skip)]
     pub(crate) known_until: SimTime,
 }
@@ -114,7 +115,7 @@ impl VariantOutcome {
     }
 }
 
-/// A question, and its variants side by side.
+/// The result of an experiment: the outcomes of its variants side by side.
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
@@ -123,29 +124,31 @@ pub struct ExperimentResult {
     pub question: Option<String>,
     /// The run of each variant with the scenario's own seed.
     pub variants: Vec<VariantOutcome>,
-    /// The rows that differ come first. Of the others, it has those that are bad news, and a few more.
+    /// The rows of the table. The rows that differ come first, followed by those with bad outcomes and a few more.
     pub rows: Vec<OutcomeRow>,
-    /// How many further seeds were played of each variant, to see what depends on chance.
+    /// With how many further seeds each variant was run, to see what depends on chance.
     pub runs: usize,
-    /// It passes if no variant has failed. Each of its lines begins with the name of a variant.
+    /// The verdict, which passes if no variant has failed. Each of its lines begins with the name of a variant.
     pub verdict: Verdict,
     /// The changes that all variants have.
     pub shared_changes: Vec<String>,
     /// The changes that have had no effect, and the variants that were left out.
     pub notes: Vec<String>,
-    /// The command line that has asked the question. With it, a document says how to replay frequent bad outcomes.
+    /// The command line that started the experiment. If it is set, the document shows how to replay frequent bad
+    /// outcomes.
     #[serde(skip)]
     pub command: Option<String>,
     /// For each variant, the periods of a run with its usual outcomes.
     #[serde(skip)]
     usual_periods: Vec<(Vec<RunPeriod>, SimTime)>,
-    /// A grave outcome of all variants that their answers leave out, because those begin with what differs.
+    /// A serious outcome that all variants share, and that their summaries omit because they focus on the differences.
     #[serde(skip)]
     shared_news: Option<Message>,
 }
 
 impl ExperimentResult {
-    /// `played` has a run of each of `count` variants, and then any number of such rounds with other seeds.
+    /// Compares `count` variants. `outcomes` has one run of each variant with the scenario's own seed, followed by any
+    /// number of such rounds with other seeds.
     pub(crate) fn of(question: Option<String>, played: &[VariantOutcome], count: usize) -> Self {
         let (own, drawn) = played.split_at(count.min(played.len()));
         let runs = drawn.len().checked_div(count).unwrap_or(0);
@@ -199,8 +202,8 @@ pub(crate) fn all_rows(own: &[VariantOutcome], drawn: &[VariantOutcome]) -> Vec<
     OutcomeRow::all(&variants.collect::<Vec<_>>())
 }
 
-/// Returns the first run of a variant that has its usual outcome in the most rows that a strip shows. There may be
-/// none with all of them, as when a node always has one of several services.
+/// Returns the first run of a variant that has the usual outcome in the most rows that the time chart shows. No run may
+/// be usual in every row, for example if a failing node always hosts one of several services.
 fn most_usual<'r>(
     rows: &[OutcomeRow],
     column: usize,
@@ -237,7 +240,8 @@ fn most_usual<'r>(
     runs.min_by_key(departures).unwrap_or(own)
 }
 
-/// `drawn` has rounds of runs with other seeds. They do not decide it, but it says where they would have.
+/// Returns the verdict of an experiment. The runs with other seeds in `drawn` do not decide whether it passes, but
+/// their additional failures are noted in `cut_short`.
 fn verdict(variants: &[VariantOutcome], drawn: &[VariantOutcome], rows: &[OutcomeRow]) -> Verdict {
     let mut verdict = Verdict::empty();
     for (index, variant) in variants.iter().enumerate() {
@@ -249,7 +253,7 @@ fn verdict(variants: &[VariantOutcome], drawn: &[VariantOutcome], rows: &[Outcom
             .filter(|it| !variant.failed.contains(it));
         verdict.cut_short.extend(unknown.map(named));
         let others = || drawn.iter().skip(index).step_by(variants.len());
-        // An expectation that goes with the odds of a cell is no further news.
+        // An expectation that fails with some seeds needs no note if the table already shows that the runs vary.
         let has_odds = rows
             .iter()
             .any(|it| it.cells[index].same_runs < others().count());

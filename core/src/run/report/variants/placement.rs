@@ -13,7 +13,7 @@ use crate::swarm::{ServiceStatus, Swarm};
 
 /// More nodes or zones than this are counted and not named.
 const NAME_COUNT_MAX: usize = 4;
-/// More equal numbers than this are written as a product.
+/// If more nodes or zones than this have the same task count, it is written as `7×2` instead of `2+2+…`.
 const REPEAT_COUNT_MAX: usize = 6;
 
 pub(super) fn facts(

@@ -11,34 +11,34 @@ use crate::base::collections::{FlatMap, StableSort as _};
 use crate::base::time::SECOND;
 use crate::state::message::{Message, experiment as message, joined};
 
-/// Up to this many rows of one topic are shown although they are good news and do not differ.
+/// Rows that neither differ nor have a bad outcome are only shown if their topic has at most this many rows.
 const EQUAL_COUNT_MAX: usize = 3;
-/// First starts get a row if they are further apart. Any health check makes a smaller difference.
+/// Start-up times only get a row if they differ by more than this. A mere health check causes smaller differences.
 const START_GAP_MIN_NS: u64 = 10 * SECOND;
 
-/// One fact of each variant.
+/// A row of the table, which compares one fact across all variants.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct OutcomeRow {
-    /// What it is about.
+    /// What the row is about.
     pub topic: FactTopic,
-    /// The subject of its facts.
+    /// The service, client, command or expectation that the row is about. Empty for the whole swarm.
     pub subject: String,
-    /// Both in words.
+    /// The topic and the subject in words.
     pub title: Message,
-    /// Whether the variants differ in it: in their own runs, or in their odds.
+    /// Whether the variants clearly differ in this row, either with the scenario's own seed or across the other seeds.
     pub differs: bool,
-    /// How much the `outcomes` of its cells differ.
+    /// How much the `outcomes` of the row's cells differ.
     pub gap: OutcomeGap,
-    /// One for each variant.
+    /// One cell for each variant.
     pub cells: Vec<OutcomeCell>,
-    /// Why they differ, or why all have the same bad news, in a sentence.
+    /// A sentence on why the variants differ, or why they all have the same bad outcome.
     pub cause: Option<Message>,
     /// The causes that `cause` consists of.
     #[serde(skip)]
     pub(super) causes: Vec<VariantCause>,
-    /// Whether it only repeats the numbers of replicas with which the variants create a service.
+    /// Whether the row only repeats the numbers of replicas with which the variants create a service.
     #[serde(skip)]
     is_as_created: bool,
 }
@@ -47,7 +47,7 @@ pub struct OutcomeRow {
 pub(crate) struct VariantRuns<'r> {
     pub(crate) name: &'r str,
     pub(crate) own: Vec<&'r OutcomeFact>,
-    /// The runs that are counted, each with its seed. If there are none, the own one is.
+    /// The seed and the facts of each sampled run. If the list is empty, `own` is the only sample.
     pub(crate) drawn: Vec<(u64, Vec<&'r OutcomeFact>)>,
 }
 
@@ -85,7 +85,8 @@ impl OutcomeRow {
         });
         let mut rows: Vec<Self> = rows.filter(Self::is_outcome).collect();
         rows.order_by_key(|it| {
-            // Unused data follows from an outage.
+            // Harmless differences in tasks or data rank low, because they are side effects, as unused data is of an
+            // outage.
             let is_side_effect =
                 matches!(it.topic, FactTopic::Tasks | FactTopic::Data) && !it.has_bad_news();
             (
@@ -156,7 +157,7 @@ impl OutcomeRow {
         self.cells.iter().any(|it| it.is_bad) || self.outcomes().any(|it| it.is_bad)
     }
 
-    /// Whether all variants alike usually lose data, the quorum or a service.
+    /// Whether the variants do not differ in this row, and all usually lose data, the quorum or a service.
     pub(super) fn is_grave_in_all(&self) -> bool {
         self.topic <= FactTopic::Outage
             && !self.differs
@@ -171,18 +172,20 @@ impl OutcomeRow {
         self.outcomes().all(|it| !it.is_absent)
     }
 
-    /// A step or an expectation that only some variants have is a change, and no outcome unless it fails.
+    /// Whether the row shows a result. A step or an expectation that only some variants have is part of their
+    /// definition, and only counts as a result if it fails.
     fn is_outcome(&self) -> bool {
         match self.topic {
             FactTopic::Expectation if !self.is_in_all() => self.cells.iter().any(|it| it.is_bad),
             FactTopic::Command | FactTopic::Expectation => self.has_bad_news(),
-            // Without a recovery, it would only repeat the row of the quorum.
+            // If no new leader was ever elected, this row would only repeat the row of the quorum.
             FactTopic::Leader => self.outcomes().any(|it| it.most > 0),
             _ => true,
         }
     }
 
-    /// Leaves out the rows that repeat the change or another row. If any row differs, one that is left differs as much.
+    /// Returns the rows to show, without those that only restate a variant's change or another row. If any row differs,
+    /// at least one row with the largest difference is kept.
     pub(crate) fn shown(all: &[Self]) -> Vec<Self> {
         let by_subject: FlatMap<_, _> = all
             .iter()
@@ -215,7 +218,7 @@ impl OutcomeRow {
                 .iter()
                 .flat_map(OutcomeCell::frequent_bad)
                 .any(|it| it.most > 0),
-            // A service that runs in one zone or nowhere says no more here than by node.
+            // If a service runs in one zone or nowhere, the row by zone adds nothing to the row by node.
             FactTopic::Zones
                 if self.outcomes().all(|it| it.most <= 1)
                     && self.outcomes().any(|it| it.most == 0) =>
@@ -252,7 +255,7 @@ impl OutcomeRow {
                         .is_some_and(|it| !is_clear(it) && it.is_news(all, false))
                     && !other(FactTopic::Tasks).is_some_and(Self::has_bad_news)
             }
-            // The row of its tasks shows that a variant lacks a service.
+            // The row of the task counts already shows that a variant does not have the service.
             FactTopic::Data | FactTopic::Outage if !self.is_in_all() => self.has_bad_news(),
             _ => {
                 self.has_bad_news()

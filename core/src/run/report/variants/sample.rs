@@ -1,4 +1,4 @@
-//! One fact of one variant in all its runs, and the one rule by which two variants differ.
+//! Groups the runs of a variant by the outcome of one fact, and decides whether two variants differ in that fact.
 
 use std::cmp::Reverse;
 
@@ -9,16 +9,17 @@ use crate::base::collections::StableSort as _;
 use crate::base::time::SECOND;
 use crate::state::message::Argument;
 
-/// A difference is small up to the smaller amount divided by this. Response times are only known to a sixteenth, and
-/// chance decides which task gets a request.
+/// A difference is small if it is at most the smaller amount divided by this. The tolerance is needed because response
+/// times are only accurate to a sixteenth, and chance decides which task gets a request.
 const TOLERANCE_PART: u64 = 8;
 const TOLERANCE_MIN: u64 = 2;
-/// A greater difference between durations is never small.
+/// A difference between durations above this limit never counts as small.
 const TOLERANCE_MAX_NS: u64 = 10 * SECOND;
 
-/// Fewer runs with a rare outcome say too little about its usual time.
+/// A less common outcome needs this many runs before its median is reliable enough to compare.
 const MEDIAN_RUN_COUNT_MIN: usize = 10;
-/// By chance, this many runs with an outcome all belong to one of two variants less than once in 30 times.
+/// An outcome that only one of two variants has is significant from this many runs on. By chance, that happens less
+/// than once in 30 times.
 const ONE_SIDED_COUNT_MIN: u128 = 6;
 
 /// How much the variants differ in a row.
@@ -27,26 +28,26 @@ const ONE_SIDED_COUNT_MIN: u128 = 6;
 #[serde(rename_all = "lowercase")]
 #[non_exhaustive]
 pub enum OutcomeGap {
-    /// They have the same outcomes.
+    /// The variants have the same outcomes.
     None,
-    /// Their runs differ no more than those of one variant do.
+    /// The variants differ no more than the runs of a single variant do.
     Chance,
     /// Times or numbers of requests differ by at most an eighth, and by at most 10 s.
     Small,
-    /// They differ by more, in what happens, or in how often it does.
+    /// The variants differ in what happens, in how often it happens, or by more than a small amount.
     Clear,
 }
 
 /// A fact that a run may lack.
 pub(super) type MaybeFact<'f> = Option<&'f OutcomeFact>;
 
-/// The runs in which the same has happened, each with its index. They are sorted by their amounts.
+/// The runs with the same kind of outcome, as pairs of run index and fact, sorted by amount.
 pub(super) struct RunGroup<'f>(pub(super) Vec<(usize, MaybeFact<'f>)>);
 
 pub(super) struct FactSample<'f> {
     /// The fact in the run with the scenario's own seed.
     pub(super) own: MaybeFact<'f>,
-    /// The commonest first. Without other seeds, the own run is the only one.
+    /// The runs grouped by outcome, the most common first. Without other seeds, `own` forms the only group.
     pub(super) groups: Vec<RunGroup<'f>>,
     pub(super) has_seeds: bool,
 }
@@ -64,7 +65,7 @@ impl<'f> RunGroup<'f> {
         self.0.iter().filter_map(|(_, fact)| *fact)
     }
 
-    /// Whether a fact lies between its runs, after leaving out so many at each end.
+    /// Whether `fact` is of this group's kind and within its range of amounts, ignoring `margin` runs at each end.
     fn spans(&self, fact: MaybeFact<'_>, margin: usize) -> bool {
         let [least, most] = [margin, self.0.len() - 1 - margin].map(|it| self.0[it].1);
         let has_value = |run: MaybeFact<'_>| run.map(|it| &it.value) == fact.map(|it| &it.value);
@@ -74,7 +75,7 @@ impl<'f> RunGroup<'f> {
                 || (amount(least)..=amount(most)).contains(&amount(fact)))
     }
 
-    /// Whether a fact could be that of one of its runs.
+    /// Whether `fact` is of this group's kind and within its full range of amounts.
     pub(super) fn covers(&self, fact: MaybeFact<'_>) -> bool {
         self.spans(fact, 0)
     }
@@ -105,7 +106,7 @@ impl<'f> FactSample<'f> {
         self.groups.iter().map(|it| it.0.len()).sum()
     }
 
-    /// The middle one of the runs with the commonest outcome.
+    /// Returns the fact of the median run among those with the most common outcome.
     pub(super) fn usual(&self) -> MaybeFact<'f> {
         self.groups[0].fact()
     }
@@ -122,8 +123,8 @@ impl<'f> FactSample<'f> {
             .count()
     }
 
-    /// Whether the shares of some runs are further apart than chance explains: only one variant has them, or
-    /// they differ by three standard errors.
+    /// Whether the runs that `is_meant` selects are significantly more frequent in one of the two samples: only one
+    /// sample has them, or their shares differ by more than three standard errors.
     fn has_other_odds(&self, other: &Self, is_meant: &dyn Fn(MaybeFact<'_>) -> bool) -> bool {
         let [own, own_all, others, others_all] = [
             self.count(is_meant),
@@ -160,7 +161,7 @@ impl<'f> FactSample<'f> {
         {
             return OutcomeGap::Clear;
         }
-        // An outcome that is frequent in both counts, even if it is not the usual one.
+        // An outcome that is frequent in both variants is compared too, even if it is not the usual one.
         let frequent = self
             .groups
             .iter()
@@ -222,7 +223,8 @@ pub(super) fn is_bad(fact: MaybeFact<'_>) -> bool {
     fact.is_some_and(|it| it.is_bad)
 }
 
-/// The amount that the value of a fact states. What lasts to the end has no time of its own.
+/// Returns the number or duration that the value of a fact states. Returns 0 if it states none, as for a service that
+/// stays down.
 pub(super) fn amount(fact: MaybeFact<'_>) -> u64 {
     let states_it = |fact: &&OutcomeFact| {
         fact.value
@@ -232,7 +234,7 @@ pub(super) fn amount(fact: MaybeFact<'_>) -> u64 {
     fact.filter(states_it).map_or(0, OutcomeFact::stated_amount)
 }
 
-/// The greater, the worse.
+/// Returns a key that orders facts from the best to the worst.
 pub(super) fn harm(fact: MaybeFact<'_>) -> (bool, u64) {
     fact.map_or((false, 0), |it| {
         (
@@ -246,12 +248,12 @@ pub(super) fn harm(fact: MaybeFact<'_>) -> (bool, u64) {
     })
 }
 
-/// Whether a fact counts tasks, of which each one matters.
+/// Whether a fact counts tasks, and so is compared without any tolerance.
 const fn is_exact(fact: &OutcomeFact) -> bool {
     matches!(fact.topic, FactTopic::Tasks | FactTopic::Fewest)
 }
 
-/// Whether the same has happened, though perhaps for another time, to more requests, or on other nodes.
+/// Whether two facts describe the same kind of outcome. Durations, request counts and node names may differ.
 pub(super) fn are_of_a_kind(a: MaybeFact<'_>, b: MaybeFact<'_>) -> bool {
     match (a, b) {
         (Some(a), Some(b)) => {

@@ -75,7 +75,7 @@ impl<'r> FactSource<'r> {
         let is_final = self.simulation.is_settled()
             || has(FindingKind::Short)
             || has(FindingKind::RestartsUsedUp)
-            // No round of this loop has made a task available.
+            // A restart loop with a single outage has never made a task available again.
             || has(FindingKind::Loop) && uptime.outages.len() == 1;
         let start = || {
             self.chains
@@ -260,7 +260,7 @@ impl<'r> FactSource<'r> {
             if found.kind == FindingKind::UpdateStuck
                 && fact.chain.as_ref().is_some_and(|it| it.blames_node)
             {
-                // The finding says why the update does not get over it.
+                // The chain only blames the node. The finding adds why the update does not recover.
                 fact.cause = fact.cause.map(|it| message::causes(it, detail));
             }
             return self.facts.push(fact);

@@ -1,4 +1,4 @@
-//! What has happened over time in a run: outages, missing replicas, a lost quorum and updates.
+//! Collects the outages, missing replicas, quorum losses and updates of a run, and draws them as a time chart in text.
 
 use serde::Serialize;
 
@@ -9,10 +9,10 @@ use crate::base::time::{SECOND, SimTime, format_duration};
 use crate::run::report::outcome::Outcome;
 use crate::swarm::Swarm;
 
-/// The characters of a strip, and those between two times of its axis.
+/// The width of the time chart, and the distance between two labels of its axis, in characters.
 const LENGTH: u64 = 60;
 const TICK_LENGTH: u64 = 10;
-/// With more services than this, they share their lines.
+/// With more services than this, the services share lines of the chart instead of getting one each.
 const SERVICE_COUNT_MAX: usize = 3;
 /// A longer name of a variant gets a line of its own.
 const NAME_WIDTH_MAX: usize = 20;
@@ -23,18 +23,18 @@ const SIGNS: [(FactTopic, char, &str); 4] = [
     (FactTopic::Update, '=', "update not finished"),
 ];
 
-/// A stretch of time in a run.
+/// A period of a run in which a service was down, under-replicated or updating, or the quorum was lost.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct RunPeriod {
-    /// `outage`, `shortage`, `quorum` for its loss, or `update` for the last one of a service.
+    /// What happened: `outage`, `shortage`, `quorum` for a lost quorum, or `update` for the last update of a service.
     pub topic: FactTopic,
     /// The service; empty for the quorum.
     pub subject: String,
-    /// When it began.
+    /// When the period began.
     pub from_ns: SimTime,
-    /// When it ended; absent if it had not by the end of the run.
+    /// When the period ended; absent if it had not by the end of the run.
     pub until_ns: Option<SimTime>,
 }
 
@@ -105,7 +105,7 @@ pub(super) fn lines(variants: &[(&str, &[RunPeriod], SimTime)]) -> Vec<String> {
     let Some(last) = all().map(|it| it.until_ns.unwrap_or(it.from_ns)).max() else {
         return Vec::new();
     };
-    // There is room after the last change, so that what lasts looks different from what ends.
+    // The axis extends past the last change, so that ongoing periods look different from those that ended.
     let mut steps = [1, 2, 3, 6, 12]
         .into_iter()
         .chain((0..28).map(|it| 30 << it))
@@ -131,7 +131,7 @@ pub(super) fn lines(variants: &[(&str, &[RunPeriod], SimTime)]) -> Vec<String> {
     };
     let mut rows = Vec::new();
     for (name, periods, end) in variants {
-        // A lane is its rank and its name.
+        // A lane is one line of the chart. Its key is its sort rank and its label.
         let mut lanes: FlatMap<(u8, &str), Vec<char>> = FlatMap::new();
         for (topic, sign, _) in SIGNS {
             for period in periods.iter().filter(|it| it.topic == topic) {
