@@ -218,13 +218,13 @@ impl AcceptedFindings {
             item
         };
         let failing = verdict.findings.iter().filter(|it| it.fails);
-        let open = failing.filter(|it| self.judge(&verdict.question, it).0.is_none());
+        let open = failing.filter(|it| self.find_acceptance(&verdict.question, it).0.is_none());
         open.map(item).collect()
     }
 
     /// Looks up the entry that covers `finding`. Returns its reason, unless it has expired, and its owner, ticket and
     /// expiry date, if it has any. `question` is the ID prefix of the command, such as `plan/shop/`.
-    pub(super) fn judge(
+    pub(super) fn find_acceptance(
         &self,
         question: &str,
         finding: &RatedFinding,

@@ -208,10 +208,10 @@ struct ServiceCounts {
     lowest: Option<Lowest>,
     /// Since when the service has been at its lowest task count, if `lowest.for_ns` does not include that time yet.
     lowest_since: Option<SimTime>,
-    short_since: Option<SimTime>,
+    under_replicated_since: Option<SimTime>,
     short_ns: u64,
     /// The part of the current shortage that `short_ns` already includes.
-    spell_ns: u64,
+    period_ns: u64,
     longest_ns: u64,
     short_count: u64,
     has_served: bool,
@@ -269,9 +269,9 @@ impl AvailabilityWatch {
         self.enter(at);
         self.close_moment();
         for counts in self.services.values_mut() {
-            counts.short_since = counts.short_since.map(|_| self.now);
+            counts.under_replicated_since = counts.under_replicated_since.map(|_| self.now);
             (counts.short_ns, counts.short_count) = (0, 0);
-            (counts.spell_ns, counts.longest_ns) = (0, 0);
+            (counts.period_ns, counts.longest_ns) = (0, 0);
             counts.lowest = None;
             let last = counts.series.pop();
             counts.series.clear();
@@ -382,9 +382,9 @@ impl ServiceCounts {
             due: 0,
             lowest: None,
             lowest_since: None,
-            short_since: None,
+            under_replicated_since: None,
             short_ns: 0,
-            spell_ns: 0,
+            period_ns: 0,
             longest_ns: 0,
             short_count: 0,
             has_served: false,
@@ -414,12 +414,12 @@ impl ServiceCounts {
         self.due = desired.min(self.due.max(running));
         self.count_time(now);
         if running >= self.due {
-            self.short_since = None;
+            self.under_replicated_since = None;
             return;
         }
-        if self.short_since.is_none() {
-            self.short_since = Some(now);
-            self.spell_ns = 0;
+        if self.under_replicated_since.is_none() {
+            self.under_replicated_since = Some(now);
+            self.period_ns = 0;
             self.short_count += 1;
         }
         if self.lowest.is_none_or(|lowest| running < lowest.running) {
@@ -439,10 +439,10 @@ impl ServiceCounts {
         if let (Some(since), Some(lowest)) = (self.lowest_since.take(), &mut self.lowest) {
             lowest.for_ns += now.since(since);
         }
-        if let Some(since) = self.short_since {
-            let counted_ns = std::mem::replace(&mut self.spell_ns, now.since(since));
-            self.short_ns += self.spell_ns - counted_ns;
-            self.longest_ns = self.longest_ns.max(self.spell_ns);
+        if let Some(since) = self.under_replicated_since {
+            let counted_ns = std::mem::replace(&mut self.period_ns, now.since(since));
+            self.short_ns += self.period_ns - counted_ns;
+            self.longest_ns = self.longest_ns.max(self.period_ns);
         }
     }
 
@@ -455,7 +455,7 @@ impl ServiceCounts {
             short_ns: self.short_ns,
             longest_ns: self.longest_ns,
             short_count: self.short_count,
-            is_short: self.short_since.is_some(),
+            is_short: self.under_replicated_since.is_some(),
             has_served: self.has_served,
             series: self.series,
         }

@@ -315,11 +315,11 @@ impl Verdict {
             .cut_short
             .iter()
             .filter(|it| Some(it.as_str()) != sample);
-        let told_count = if self.is_aborted { usize::MAX } else { 2 };
+        let shown_count = if self.is_aborted { usize::MAX } else { 2 };
         lines.extend(
             unknown
                 .by_ref()
-                .take(told_count)
+                .take(shown_count)
                 .map(|it| format!("Not known: {it}")),
         );
         lines.extend(
@@ -331,10 +331,11 @@ impl Verdict {
             .assumed
             .iter()
             .filter(|it| !it.is(AssumptionKind::Cluster));
-        let (told, routine): (Vec<_>, Vec<_>) =
+        let (unusual, routine): (Vec<_>, Vec<_>) =
             assumed.partition(|one| NEVER_FOLDED.iter().any(|&it| one.is(it)));
         lines.extend(
-            told.iter()
+            unusual
+                .iter()
                 .map(|it| format!("Assumed: {}", with_all_names(it))),
         );
         let accepted: FlatSet<_> = self
@@ -418,7 +419,7 @@ fn with_all_names(one: &Assumption) -> String {
 }
 
 /// Returns the list item for a group of similar findings. It describes the first, and names or counts the others.
-fn item_of(group: &[&RatedFinding], is_explained: bool, is_fix_told: bool) -> ListItem {
+fn item_of(group: &[&RatedFinding], is_explained: bool, is_fix_shown: bool) -> ListItem {
     let (one, review) = (
         group[0],
         group[0].review.as_deref().cloned().unwrap_or_default(),
@@ -473,7 +474,7 @@ fn item_of(group: &[&RatedFinding], is_explained: bool, is_fix_told: bool) -> Li
     if lines.is_empty() && one.cause.as_deref().is_some_and(says_more) {
         lines = one.cause_lines();
     }
-    if let Some(fix) = review.change.as_ref().filter(|_| is_fix_told) {
+    if let Some(fix) = review.change.as_ref().filter(|_| is_fix_shown) {
         return item
             .with(lines)
             .with([format!("→ The fix above ({}) removes this too.", fix.what)]);

@@ -94,7 +94,7 @@ impl Certainty {
 
     /// Adds the certainty to a document as a test case. Also appends it to the headline if the search is undecided, or
     /// if `holds` says that the headline reports a met requirement.
-    pub(super) fn sign(self, document: &mut Document, holds: bool) {
+    pub(super) fn append_to(self, document: &mut Document, holds: bool) {
         if self.kind == CertaintyKind::NotDecided {
             document.headline = format!("{}: not decided", document.headline);
         } else if holds {

@@ -62,7 +62,7 @@ impl Verdict {
     /// Without it, they are unchanged. Errors that kept the command from reaching a result always fail the verdict.
     pub fn gate(&mut self, accepted: &AcceptedFindings, fail_on: Option<FindingSeverity>) {
         for finding in &mut self.findings {
-            let (reason, acceptance) = accepted.judge(&self.question, finding);
+            let (reason, acceptance) = accepted.find_acceptance(&self.question, finding);
             finding.accepted = reason.map(str::to_owned);
             finding.acceptance = acceptance.map(Arc::new);
             finding.fails = finding.accepted.is_none()
@@ -115,11 +115,11 @@ impl Verdict {
     /// Returns the "Also found" section, with the findings that the rest of the document does not report.
     pub(crate) fn other_findings(
         &self,
-        is_told: impl Fn(&RatedFinding) -> bool,
+        is_reported: impl Fn(&RatedFinding) -> bool,
         has_remedies: bool,
     ) -> Vec<DocumentPart> {
-        let told = self.findings.iter().filter(|it| is_told(it));
-        let mut seen: FlatSet<_> = told.map(RatedFinding::weakness).collect();
+        let reported = self.findings.iter().filter(|it| is_reported(it));
+        let mut seen: FlatSet<_> = reported.map(RatedFinding::weakness).collect();
         let others = self.findings.iter().filter(|it| seen.insert(it.weakness()));
         let item = |it: &RatedFinding| {
             if has_remedies {

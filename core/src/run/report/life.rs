@@ -222,7 +222,7 @@ impl LifeReader {
                 others.retain(|_, other| is_same_place(other, task));
                 self.place = others;
             }
-            self.tell(at, delta);
+            self.add_chapters(at, delta);
             self.place.insert(id, Arc::clone(object));
         } else if let Some(task) = self.place.get(&id) {
             if is_same_place(object, task) {
@@ -233,7 +233,7 @@ impl LifeReader {
         }
     }
 
-    fn tell(&mut self, at: SimTime, delta: &Delta<Task>) {
+    fn add_chapters(&mut self, at: SimTime, delta: &Delta<Task>) {
         match delta {
             Delta::Created(task) => {
                 let what = if self.place.is_empty() {
@@ -257,11 +257,11 @@ impl LifeReader {
                 };
                 self.push(at, message::deleted(), Some(why));
             }
-            Delta::Updated { old, new } => self.tell_change(at, old, new),
+            Delta::Updated { old, new } => self.add_changes(at, old, new),
         }
     }
 
-    fn tell_change(&mut self, at: SimTime, old: &Task, new: &Task) {
+    fn add_changes(&mut self, at: SimTime, old: &Task, new: &Task) {
         let (state, err) = (new.status.state, new.status.err.as_str());
         let with_error = |what: Message| match err {
             "" => what,

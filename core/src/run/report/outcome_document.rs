@@ -12,7 +12,7 @@ use crate::run::scenario::Scenario;
 use crate::run::simulation::ExpectationOutcome;
 
 /// The maximum number of rows of the timeline.
-const EVENTS_TOLD: usize = 200;
+const EVENT_COUNT_MAX: usize = 200;
 
 /// The inputs for the report of a run, besides its outcome.
 #[derive(Clone, Debug)]
@@ -91,7 +91,7 @@ pub fn document(outcome: &Outcome, story: Story<'_>, is_strict: bool) -> Documen
         "Fingerprint {}",
         outcome.fingerprint
     )));
-    outcome.verdict_for(is_strict).sign(Document {
+    outcome.verdict_for(is_strict).append_to(Document {
         title: scenario.title.clone().unwrap_or_else(|| file.to_owned()),
         headline: headline(outcome),
         verdict: Rating::Good,
@@ -164,7 +164,7 @@ fn requests(outcome: &Outcome) -> Table {
 fn timeline(lines: &[TimelineEntry]) -> Table {
     let mut table = Table::new(&["#at", "event"]);
     let mut last = None;
-    for line in lines.iter().take(EVENTS_TOLD) {
+    for line in lines.iter().take(EVENT_COUNT_MAX) {
         let is_same = last.replace(line.at) == Some(line.at);
         for (index, text) in line.text.lines().enumerate() {
             let at = if is_same || index > 0 {
@@ -175,8 +175,8 @@ fn timeline(lines: &[TimelineEntry]) -> Table {
             table.row([at, text.to_owned()]);
         }
     }
-    if lines.len() > EVENTS_TOLD {
-        let more = lines.len() - EVENTS_TOLD;
+    if lines.len() > EVENT_COUNT_MAX {
+        let more = lines.len() - EVENT_COUNT_MAX;
         table.row([String::new(), format!("and {more} more events")]);
     }
     table

@@ -521,7 +521,7 @@ steps:
     }
 
     #[test]
-    fn tells_what_was_lost() {
+    fn shows_what_was_lost() {
         expect![[r#"
             Tasks &amp; &lt;places&gt;
             at 41s
@@ -549,7 +549,7 @@ steps:
     }
 
     #[test]
-    fn tells_a_node_that_left_from_one_whose_containers_outlive_its_engine() {
+    fn distinguishes_a_node_that_left_from_one_whose_containers_outlive_its_engine() {
         let text = SCENARIO.replace(
             "crash: worker2}",
             "kill_engine: worker2}\n  - {at: 40s, on: worker1, run: docker swarm leave}",

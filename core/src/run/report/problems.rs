@@ -173,7 +173,7 @@ impl Problem {
                 None => message::injected_fault(why),
             },
             Self::Expectation(expected) => expected.message(),
-            Self::Short(short) => short.message(),
+            Self::Short(under_replicated) => under_replicated.message(),
             Self::Loop(endless) => endless.message(),
         }
     }
@@ -183,7 +183,7 @@ impl Problem {
 #[derive(Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schema", schemars(rename = "Problem"))]
-struct Told<'p> {
+struct ProblemJson<'p> {
     #[serde(flatten)]
     data: ProblemData<'p>,
     /// How bad the problem is.
@@ -210,26 +210,26 @@ impl Serialize for Problem {
             Self::Line(line) => ProblemData::Line(line),
             Self::Fault(idle) => ProblemData::Fault(idle),
             Self::Expectation(expected) => ProblemData::Expectation(expected),
-            Self::Short(short) => ProblemData::Short(short),
+            Self::Short(under_replicated) => ProblemData::Short(under_replicated),
             Self::Loop(endless) => ProblemData::Loop(endless),
         };
-        let told = Told {
+        let json = ProblemJson {
             data,
             severity: self.severity(),
             text: self.to_string(),
         };
-        told.serialize(serializer)
+        json.serialize(serializer)
     }
 }
 
 #[cfg(feature = "schema")]
 impl schemars::JsonSchema for Problem {
     fn schema_name() -> std::borrow::Cow<'static, str> {
-        Told::schema_name()
+        ProblemJson::schema_name()
     }
 
     fn json_schema(generator: &mut schemars::SchemaGenerator) -> schemars::Schema {
-        Told::json_schema(generator)
+        ProblemJson::json_schema(generator)
     }
 }
 
@@ -308,9 +308,9 @@ pub fn of(simulation: &Simulation, expectations: &[Expectation]) -> Vec<Problem>
         .chain(of_containers(simulation));
     let faults = simulation.idle_faults().iter().cloned();
     let faults = faults.map(Problem::Fault);
-    let judged: Vec<(&Expectation, &Judgement)> =
+    let evaluated: Vec<(&Expectation, &Judgement)> =
         expectations.iter().zip(simulation.judgements()).collect();
-    let fails = judged
+    let fails = evaluated
         .iter()
         .filter(|(_, judgement)| judgement.outcome == ExpectationOutcome::Fails);
     let fails = fails.map(|&(expectation, judgement)| {
@@ -319,15 +319,15 @@ pub fn of(simulation: &Simulation, expectations: &[Expectation]) -> Vec<Problem>
     let swarm = simulation.swarm();
     let services = swarm.kernel.store.services();
     let of_services = services.flat_map(|service| {
-        let is_expected = is_expected(&judged, service.name());
+        let is_expected = is_expected(&evaluated, service.name());
         let look = ProblemFinder::at(swarm, service, is_expected);
         let endless = if simulation.is_quiet() {
             Vec::new()
         } else {
             look.restart_loops()
         };
-        let short = look.short(&endless).map(Problem::Short);
-        short
+        let under_replicated = look.under_replicated(&endless).map(Problem::Short);
+        under_replicated
             .into_iter()
             .chain(endless.into_iter().map(Problem::Loop))
     });
@@ -421,8 +421,8 @@ pub(crate) fn of_unconverged(simulation: &Simulation) -> Vec<Problem> {
 }
 
 /// Whether an expectation about a service or its tasks at the end of the run holds.
-fn is_expected(judged: &[(&Expectation, &Judgement)], service: &str) -> bool {
-    judged.iter().any(|(expectation, judgement)| {
+fn is_expected(evaluated: &[(&Expectation, &Judgement)], service: &str) -> bool {
+    evaluated.iter().any(|(expectation, judgement)| {
         let is_about = match &expectation.claim {
             Claim::Service(claim) => claim.service == service && claim.counts_tasks(),
             Claim::Task(claim) => TaskName::parse(&claim.task).service == service,
@@ -470,7 +470,7 @@ impl<'s> ProblemFinder<'s> {
 
     /// Reports missing tasks with their reasons. Reasons of tasks in `loops` are left out, because the
     /// loops have them.
-    fn short(&self, loops: &[RestartLoop]) -> Option<ShortService> {
+    fn under_replicated(&self, loops: &[RestartLoop]) -> Option<ShortService> {
         let status = ServiceStatus::of(self.swarm, self.service);
         let (running, wanted) = (status.present(), status.wanted);
         if running >= wanted {

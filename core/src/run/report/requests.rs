@@ -18,7 +18,7 @@ use crate::state::context::{Record, RecordKind};
 use crate::state::request_stats::{Counts, INTERVAL_NS, Interval};
 
 /// No paths are given if there would be more than this: a picture could not show them.
-const WAY_COUNT_MAX: usize = 2_000;
+const PATH_COUNT_MAX: usize = 2_000;
 /// The maximum number of points in a chart.
 const PULSE_COUNT_MAX: u64 = 1_000;
 
@@ -211,7 +211,7 @@ fn ways(interval: &Interval, is_open: impl Fn(NodeId) -> bool) -> Vec<WayView> {
         tasks,
         ..
     } = interval;
-    if nodes.len().saturating_mul(tasks.len()) > WAY_COUNT_MAX {
+    if nodes.len().saturating_mul(tasks.len()) > PATH_COUNT_MAX {
         return Vec::new();
     }
     let (open, shut): (Vec<_>, Vec<_>) = nodes.iter().partition(|(node, _)| is_open(*node));
@@ -295,7 +295,14 @@ mod tests {
 
     /// Takes the requests that entered at each node, the answers of each task, the numbers of refused and
     /// reset requests, and the nodes that are down or disconnected.
-    fn check(doors: &[u64], tasks: &[u64], refused: u64, reset: u64, shut: &[u32], told: &Expect) {
+    fn check(
+        doors: &[u64],
+        tasks: &[u64],
+        refused: u64,
+        reset: u64,
+        shut: &[u32],
+        expected: &Expect,
+    ) {
         let number = |index: usize| u32::try_from(index).unwrap_or_default();
         let nodes = doors.iter().enumerate();
         let answers = tasks.iter().enumerate();
@@ -340,7 +347,7 @@ mod tests {
             let own = ways.iter().filter(|way| way.door == number(index));
             assert_eq!(own.map(|way| way.count).sum::<u64>(), count, "what came in");
         }
-        told.assert_eq(&text);
+        expected.assert_eq(&text);
     }
 
     #[test]

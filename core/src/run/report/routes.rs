@@ -27,20 +27,20 @@ pub(crate) fn route_doubts(swarm: &Swarm) -> FlatSet<String> {
             .store
             .service(proxy.service)
             .map_or("", |it| it.name());
-        for doubt in proxy.table.all_doubts() {
-            gaps.note(context.now, GapKind::Route, service, doubt);
+        for assumption in proxy.table.all_doubts() {
+            gaps.note(context.now, GapKind::Route, service, assumption);
         }
     }
-    let mut doubts = FlatSet::new();
+    let mut assumptions = FlatSet::new();
     for (_, subject, _, details) in gaps.iter().filter(|it| it.0 == GapKind::Route) {
-        doubts.extend(details.iter().map(|it| {
+        assumptions.extend(details.iter().map(|it| {
             format!(
                 "{subject} ({})",
                 masked(&context.mask.text(it), TextKind::Setting)
             )
         }));
     }
-    doubts
+    assumptions
 }
 
 /// Requests that failed in a proxy, or in a service that another one called.

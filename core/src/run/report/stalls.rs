@@ -430,7 +430,7 @@ impl<'s> StallFinder<'s> {
                 _ => {}
             }
         }
-        self.tell_forgotten(&forgotten, awaited);
+        self.report_forgotten(&forgotten, awaited);
         for ((is_alone, reason), tasks) in by_reason {
             let names = self.names(&tasks);
             if is_alone {
@@ -451,7 +451,7 @@ impl<'s> StallFinder<'s> {
     }
 
     /// Reports tasks that the scheduler does not try to place again.
-    fn tell_forgotten(&mut self, tasks: &[&Task], awaited: &[TaskId]) {
+    fn report_forgotten(&mut self, tasks: &[&Task], awaited: &[TaskId]) {
         if tasks.is_empty() {
             return;
         }

@@ -365,21 +365,24 @@ impl TrafficWatch {
 
 /// The numbers of failed requests by result: `3 refused, 1 timed out`. Empty if none failed.
 pub fn failures(counts: &Counts) -> String {
-    let ways: Vec<String> = ways(counts).iter().map(Message::to_string).collect();
-    ways.join(", ")
+    let parts: Vec<String> = failure_messages(counts)
+        .iter()
+        .map(Message::to_string)
+        .collect();
+    parts.join(", ")
 }
 
 /// Returns a message such as `3 refused` for each kind of failure that occurred.
-fn ways(counts: &Counts) -> Vec<Message> {
-    let some = |count: u64, way: fn(u64) -> Message| (count > 0).then(|| way(count));
-    let ways = [
+fn failure_messages(counts: &Counts) -> Vec<Message> {
+    let some = |count: u64, message: fn(u64) -> Message| (count > 0).then(|| message(count));
+    let parts = [
         some(counts.refused, message::refused),
         some(counts.reset, message::reset),
         some(counts.timed_out, message::timed_out),
         some(counts.unresolved, message::unresolved),
         some(counts.errors, message::errors),
     ];
-    ways.into_iter().flatten().collect()
+    parts.into_iter().flatten().collect()
 }
 
 /// A duration, without digits beyond the accuracy of the histogram.
@@ -423,7 +426,7 @@ impl fmt::Display for TrafficView {
 
 /// A period in which requests of a client failed.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct FailureSpell {
+pub(super) struct FailurePeriod {
     from_ns: u64,
     /// The end of the last second with failures.
     to_ns: u64,
@@ -433,9 +436,9 @@ pub(super) struct FailureSpell {
     since: Counts,
 }
 
-impl FailureSpell {
+impl FailurePeriod {
     /// A period is over after this time without failures.
-    const CALM_NS: u64 = 2 * INTERVAL_NS;
+    const RECOVERY_NS: u64 = 2 * INTERVAL_NS;
 
     /// A period that starts with the second at `from_ns`.
     pub(super) fn new(from_ns: u64) -> Self {
@@ -451,9 +454,9 @@ impl FailureSpell {
     pub(super) fn see(&mut self, from_ns: u64, counts: &Counts) -> bool {
         if counts.failed() == 0 {
             self.since.add(counts);
-            return from_ns + INTERVAL_NS < self.to_ns + Self::CALM_NS;
+            return from_ns + INTERVAL_NS < self.to_ns + Self::RECOVERY_NS;
         }
-        if from_ns >= self.to_ns + Self::CALM_NS {
+        if from_ns >= self.to_ns + Self::RECOVERY_NS {
             return false;
         }
         self.counts.add(&std::mem::take(&mut self.since));
@@ -471,7 +474,7 @@ impl FailureSpell {
             self.counts.ok + failed,
             Duration(self.from_ns),
             Duration(self.to_ns),
-            ways(&self.counts),
+            failure_messages(&self.counts),
         )
     }
 }

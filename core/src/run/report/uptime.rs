@@ -74,7 +74,7 @@ pub struct UptimePoint {
 }
 
 impl UptimePoint {
-    pub(crate) const fn is_short(&self) -> bool {
+    pub(crate) const fn is_under_replicated(&self) -> bool {
         self.available < self.expected
     }
 
@@ -187,7 +187,10 @@ impl ServiceUptime {
         let mut series: Vec<UptimePoint> = points.collect();
         series.dedup_by_key(|it| (it.available, it.desired, it.expected));
         let ends = series.iter().skip(1).map(|it| it.at_ns).chain([now]);
-        let short = series.iter().zip(ends).filter(|(it, _)| it.is_short());
+        let short = series
+            .iter()
+            .zip(ends)
+            .filter(|(it, _)| it.is_under_replicated());
         let outages = ServiceOutage::all(history, since, now);
         Self {
             id,

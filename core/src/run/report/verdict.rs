@@ -468,9 +468,9 @@ impl Verdict {
     /// the requirements that are met, so that the certainty can follow them.
     pub(crate) fn sign_search(&self, mut document: Document, holds: bool) -> Document {
         if let Some(certainty) = self.certainty {
-            certainty.sign(&mut document, holds);
+            certainty.append_to(&mut document, holds);
         }
-        self.sign(document)
+        self.append_to(document)
     }
 
     /// Adds an assumption that is about no subject in particular.
@@ -485,7 +485,7 @@ impl Verdict {
 
     /// Adds the verdict's limits, races, engine bugs and assumptions to a document, and updates its rating. The
     /// document is expected to list the problems of the run already.
-    pub(crate) fn sign(&self, mut document: Document) -> Document {
+    pub(crate) fn append_to(&self, mut document: Document) -> Document {
         if self.is_gated {
             self.show_gate(&mut document);
         }
@@ -567,7 +567,7 @@ impl Verdict {
                 document.headline = format!("No verdict: {why}.");
             }
         }
-        self.sign(document)
+        self.append_to(document)
     }
 }
 
@@ -587,10 +587,12 @@ fn add_notes(document: &mut Document, heading: &str, notes: Vec<(String, &String
     if notes.is_empty() {
         return;
     }
-    let lines = notes.iter().map(|(text, way)| format!("{text} → {way}"));
+    let lines = notes
+        .iter()
+        .map(|(text, remedy)| format!("{text} → {remedy}"));
     let lines: Vec<String> = lines.collect();
     let items = notes.into_iter();
-    let items = items.map(|(text, way)| ListItem::new(text).with([format!("→ {way}")]));
+    let items = items.map(|(text, remedy)| ListItem::new(text).with([format!("→ {remedy}")]));
     document.parts.extend([
         DocumentPart::Heading(heading.to_owned()),
         DocumentPart::List(items.collect()),

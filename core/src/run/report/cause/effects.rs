@@ -244,8 +244,8 @@ impl<'s> CauseFinder<'s> {
                 series[index].available,
             )
         };
-        let short =
-            (0..series.len()).filter(|&it| series[it].is_short() && series[it].at_ns >= self.since);
+        let short = (0..series.len())
+            .filter(|&it| series[it].is_under_replicated() && series[it].at_ns >= self.since);
         let worst = short.min_by_key(|&it| {
             (
                 series[it].available,
@@ -254,7 +254,7 @@ impl<'s> CauseFinder<'s> {
         });
         let last = series.len().checked_sub(1).filter(|&it| {
             Some(it) != worst
-                && (series[it].is_short()
+                && (series[it].is_under_replicated()
                     || is_lacking && series[it].available < series[it].desired)
         });
         let chains = worst

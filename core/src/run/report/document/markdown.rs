@@ -81,7 +81,7 @@ fn whole(document: &Document) -> String {
     let _ = writeln!(
         text,
         "{} **{}**",
-        sign(document.verdict),
+        emoji(document.verdict),
         escaped(&document.headline)
     );
     // GitHub removes drawings from comments.
@@ -108,7 +108,7 @@ fn whole(document: &Document) -> String {
     text
 }
 
-const fn sign(verdict: Rating) -> &'static str {
+const fn emoji(verdict: Rating) -> &'static str {
     match verdict {
         Rating::Good => "✅",
         Rating::Warning => "⚠️",
@@ -119,7 +119,7 @@ const fn sign(verdict: Rating) -> &'static str {
 fn list(text: &mut String, item: &ListItem) {
     text.push_str("- ");
     if let Some(verdict) = item.verdict {
-        let _ = write!(text, "{} ", sign(verdict));
+        let _ = write!(text, "{} ", emoji(verdict));
     }
     let _ = writeln!(text, "{}", escaped(&item.text));
     for detail in &item.details {

@@ -218,9 +218,9 @@ impl<'s> SwarmObserver<'s> {
                 }
                 one
             }
-            SpellKind::NoQuorum(quorum, away) => {
+            SpellKind::NoQuorum(quorum, down) => {
                 let (left, total) = (quorum.left() as u64, quorum.total as u64);
-                let message = message::quorum_lost(lasting, away, left, total);
+                let message = message::quorum_lost(lasting, down, left, total);
                 finding(FindingKind::Quorum, message)
             }
         };

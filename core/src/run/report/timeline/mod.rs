@@ -12,7 +12,7 @@ pub use line::{EntryKind, TimelineEntry};
 use std::borrow::Cow;
 use std::fmt::Write as _;
 
-use super::traffic::FailureSpell;
+use super::traffic::FailurePeriod;
 use crate::base::collections::{BTreeMap, FlatMap, FlatSet, StableSort as _};
 use crate::base::ids::NodeId;
 use crate::base::mask::ValueMask;
@@ -37,17 +37,17 @@ pub fn lines(records: &[Record], store: &Store, scenario: &Scenario) -> Vec<Time
     lines_since(records, 0, |_| true, store, scenario)
 }
 
-/// The lines of a run from record number `first` on, for the records that `is_told` selects.
+/// The lines of a run from record number `first` on, for the records that `is_reported` selects.
 pub fn lines_since(
     records: &[Record],
     first: usize,
-    is_told: impl Fn(&Record) -> bool,
+    is_reported: impl Fn(&Record) -> bool,
     store: &Store,
     scenario: &Scenario,
 ) -> Vec<TimelineEntry> {
     let first = first.min(records.len());
     TimelineBuilder::resuming(records, first, store, scenario)
-        .lines_of(records[first..].iter().filter(|record| is_told(record)))
+        .lines_of(records[first..].iter().filter(|record| is_reported(record)))
 }
 
 /// The lines as plain text. Lines of the same time show it once.
@@ -200,7 +200,7 @@ pub struct TimelineBuilder<'s> {
     /// Events that can still be merged with later ones.
     pending: PendingEvents,
     /// Periods of failing requests that are not over, by client number.
-    failing: FlatMap<u32, FailureSpell>,
+    failing: FlatMap<u32, FailurePeriod>,
     /// The time of the last record.
     now: SimTime,
     /// Present if restart loops are folded.
@@ -236,9 +236,10 @@ impl<'s> TimelineBuilder<'s> {
     ) -> Self {
         let mut timeline_builder = Self::new(scenario).folding();
         timeline_builder.names = ObjectNames::of(records, store);
-        if let Some(told_up_to) = records[..first].last().map(|record| record.at) {
+        if let Some(reported_up_to) = records[..first].last().map(|record| record.at) {
             let steps = scenario.steps.iter();
-            timeline_builder.steps_noted = steps.take_while(|step| step.at <= told_up_to).count();
+            timeline_builder.steps_noted =
+                steps.take_while(|step| step.at <= reported_up_to).count();
         }
         timeline_builder
     }
@@ -260,14 +261,14 @@ impl<'s> TimelineBuilder<'s> {
     /// Adds the next record and returns the lines that are complete.
     pub fn see(&mut self, record: &Record) -> impl Iterator<Item = TimelineEntry> {
         self.names.see(record);
-        self.tell(record);
+        self.add_record(record);
         self.lines.drain(..)
     }
 
     /// Adds the next record and returns its events without merging them with those of other records.
     pub(crate) fn see_alone(&mut self, record: &Record) -> Vec<Piece> {
         self.names.see(record);
-        self.tell(record);
+        self.add_record(record);
         let lines = self.lines.drain(..).map(Piece::Line);
         lines
             .chain(self.pending.take().map(Piece::Shared))
@@ -276,8 +277,8 @@ impl<'s> TimelineBuilder<'s> {
 
     /// Returns the remaining lines after the last record.
     pub fn finish(mut self) -> Vec<TimelineEntry> {
-        for (client, spell) in std::mem::take(&mut self.failing) {
-            self.tell_spell(client, &spell, self.now);
+        for (client, period) in std::mem::take(&mut self.failing) {
+            self.add_failure_period(client, &period, self.now);
         }
         self.flush();
         self.lines
@@ -341,12 +342,12 @@ impl<'s> TimelineBuilder<'s> {
         records: impl Iterator<Item = &'r Record>,
     ) -> Vec<TimelineEntry> {
         for record in records {
-            self.tell(record);
+            self.add_record(record);
         }
         self.finish()
     }
 
-    fn tell(&mut self, record: &Record) {
+    fn add_record(&mut self, record: &Record) {
         let record = &*self.mask.record(record);
         let at = record.at;
         self.now = at;
@@ -371,14 +372,14 @@ impl<'s> TimelineBuilder<'s> {
         }
         match &record.what {
             RecordKind::Change(change) | RecordKind::OtherSwarm { change, .. } => match change {
-                Change::Task(delta) => self.tell_task(at, delta),
-                Change::Node(delta) => self.tell_node(at, delta),
-                Change::Service(delta) => self.tell_service(at, delta),
-                Change::Volume(delta) => self.tell_volume(at, delta),
+                Change::Task(delta) => self.add_task(at, delta),
+                Change::Node(delta) => self.add_node(at, delta),
+                Change::Service(delta) => self.add_service(at, delta),
+                Change::Volume(delta) => self.add_volume(at, delta),
                 _ => {}
             },
             RecordKind::Exit { code: 0, .. } => {}
-            RecordKind::Traffic(interval) => self.tell_traffic(at, interval),
+            RecordKind::Traffic(interval) => self.add_traffic(at, interval),
             RecordKind::Command {
                 process,
                 node,
@@ -406,7 +407,7 @@ impl<'s> TimelineBuilder<'s> {
                 self.print(*process, EntryKind::Error, format!("exit code {code}"));
             }
             RecordKind::Fault { what, .. } => self.push_message(at, EntryKind::Fault, what.clone()),
-            RecordKind::Raft { node, term, step } => self.tell_raft(at, *node, *term, *step),
+            RecordKind::Raft { node, term, step } => self.add_raft(at, *node, *term, *step),
             RecordKind::Expectation { index, holds, seen } => {
                 let Some(expectation) = scenario.expectations.get(*index as usize) else {
                     return;
@@ -426,7 +427,7 @@ impl<'s> TimelineBuilder<'s> {
     }
 
     /// A manager without a leader campaigns again and again. Only the first campaign is reported.
-    fn tell_raft(&mut self, at: SimTime, node: NodeId, term: u64, step: RaftStep) {
+    fn add_raft(&mut self, at: SimTime, node: NodeId, term: u64, step: RaftStep) {
         let name = self.names.node(node).to_owned();
         let (kind, message) = match step {
             RaftStep::Campaigns if !self.campaigning.insert(node) => return,
@@ -441,31 +442,31 @@ impl<'s> TimelineBuilder<'s> {
     }
 
     /// A period of failing requests is reported when it is over, not every second.
-    fn tell_traffic(&mut self, at: SimTime, interval: &Interval) {
+    fn add_traffic(&mut self, at: SimTime, interval: &Interval) {
         let (client, from_ns) = (interval.client, interval.from_ns.as_nanos());
         let has_failed = interval.counts.failed() > 0;
         let known = self.failing.remove(&client);
-        let mut spell = match known {
+        let mut period = match known {
             None if !has_failed => return,
-            None => FailureSpell::new(from_ns),
-            Some(spell) => spell,
+            None => FailurePeriod::new(from_ns),
+            Some(period) => period,
         };
-        if !spell.see(from_ns, &interval.counts) {
-            self.tell_spell(client, &spell, at);
+        if !period.see(from_ns, &interval.counts) {
+            self.add_failure_period(client, &period, at);
             if !has_failed {
                 return;
             }
-            spell = FailureSpell::new(from_ns);
-            spell.see(from_ns, &interval.counts);
+            period = FailurePeriod::new(from_ns);
+            period.see(from_ns, &interval.counts);
         }
-        self.failing.insert(client, spell);
+        self.failing.insert(client, period);
     }
 
-    fn tell_spell(&mut self, client: u32, spell: &FailureSpell, at: SimTime) {
+    fn add_failure_period(&mut self, client: u32, period: &FailurePeriod, at: SimTime) {
         let client = self.scenario.traffic.get(client as usize);
         let name = client.map_or("?", |client| client.name.as_str());
         self.flush_pending();
-        let line = TimelineEntry::of_message(at, EntryKind::Trouble, spell.message(name));
+        let line = TimelineEntry::of_message(at, EntryKind::Trouble, period.message(name));
         match self.fold.as_mut().filter(|fold| fold.is_holding()) {
             Some(fold) => fold.hold((
                 line,
@@ -476,7 +477,7 @@ impl<'s> TimelineBuilder<'s> {
         }
     }
 
-    fn tell_service(&mut self, at: SimTime, delta: &Delta<Service>) {
+    fn add_service(&mut self, at: SimTime, delta: &Delta<Service>) {
         let service = delta.object();
         let name = service.name();
         let message = match delta {
@@ -507,12 +508,12 @@ impl<'s> TimelineBuilder<'s> {
             && let Some(status) = &new.update_status
             && old.update_status.as_ref().map(|status| status.state) != Some(status.state)
         {
-            self.tell_update(at, name, status);
+            self.add_update(at, name, status);
         }
     }
 
     /// Reports a new state of an update.
-    fn tell_update(&mut self, at: SimTime, name: &str, status: &UpdateStatus) {
+    fn add_update(&mut self, at: SimTime, name: &str, status: &UpdateStatus) {
         let (kind, message) = match status.state {
             UpdateState::Updating => (EntryKind::Change, event::update_begins(name)),
             UpdateState::Completed => (EntryKind::Change, event::update_completed(name)),
@@ -525,7 +526,7 @@ impl<'s> TimelineBuilder<'s> {
         self.push_message(at, kind, message);
     }
 
-    fn tell_node(&mut self, at: SimTime, delta: &Delta<Node>) {
+    fn add_node(&mut self, at: SimTime, delta: &Delta<Node>) {
         let node = delta.object();
         let name = node.hostname();
         match delta {
@@ -566,7 +567,7 @@ impl<'s> TimelineBuilder<'s> {
     }
 
     /// Reports changes of cluster volumes.
-    fn tell_volume(&mut self, at: SimTime, delta: &Delta<Volume>) {
+    fn add_volume(&mut self, at: SimTime, delta: &Delta<Volume>) {
         let volume = delta.object();
         let (name, driver) = (&volume.annotations.name, &volume.driver);
         let message = match delta {
@@ -583,9 +584,9 @@ impl<'s> TimelineBuilder<'s> {
         self.push_message(at, EntryKind::Change, message);
     }
 
-    fn tell_task(&mut self, at: SimTime, delta: &Delta<Task>) {
+    fn add_task(&mut self, at: SimTime, delta: &Delta<Task>) {
         let task = delta.object();
-        let told = match delta {
+        let entry = match delta {
             Delta::Created(task) if task.desired_state == TaskState::Ready => {
                 Some((EntryKind::Change, event::created_to_wait()))
             }
@@ -593,7 +594,7 @@ impl<'s> TimelineBuilder<'s> {
             Delta::Deleted(_) => Some((EntryKind::Change, event::deleted())),
             Delta::Updated { old, new } => self.describe(old, new),
         };
-        let Some((kind, what)) = told else { return };
+        let Some((kind, what)) = entry else { return };
         let name = self.names.task(task);
         let repeat = self.fold.as_mut().and_then(|fold| fold.see(delta));
         self.gather(at, kind, Shared::Tasks(what), name, repeat);

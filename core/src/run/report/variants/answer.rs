@@ -12,29 +12,32 @@ pub(super) struct VariantAnswer<'r> {
 }
 
 /// Returns the most serious bad outcome that all variants share, unless one of `answers` already mentions it.
-pub(super) fn shared_news(rows: &[OutcomeRow], answers: &[VariantAnswer<'_>]) -> Option<Message> {
+pub(super) fn shared_bad_outcome(
+    rows: &[OutcomeRow],
+    answers: &[VariantAnswer<'_>],
+) -> Option<Message> {
     let row = rows.iter().find(|it| it.is_grave_in_all())?;
-    let mut told = answers.iter().flat_map(|it| &it.rows);
+    let mut reported = answers.iter().flat_map(|it| &it.rows);
     let value = &row.cells[0].usual().value;
     let is_alike = row.cells.iter().all(|it| it.usual().value == *value);
-    (is_alike && !told.any(|it| std::ptr::eq(*it, row)))
+    (is_alike && !reported.any(|it| std::ptr::eq(*it, row)))
         .then(|| message::answer(row.title.clone(), value.clone()))
 }
 
 /// Returns the summary of the variant in `column`. The summaries of all variants begin with the same row.
 pub(super) fn of(rows: &[OutcomeRow], column: usize) -> Option<VariantAnswer<'_>> {
     let own = || rows.iter().map(|row| (row, &row.cells[column]));
-    let is_news = |row: &OutcomeRow| row.has_bad_news() || row.gap >= OutcomeGap::Small;
-    let candidates = own().filter(|(row, cell)| is_news(row) && !cell.usual().is_absent);
-    let has_grave_news = rows
+    let is_informative = |row: &OutcomeRow| row.has_bad_outcome() || row.gap >= OutcomeGap::Small;
+    let candidates = own().filter(|(row, cell)| is_informative(row) && !cell.usual().is_absent);
+    let has_grave_difference = rows
         .iter()
-        .any(|it| it.differs && it.topic <= FactTopic::Outage && it.has_bad_news());
+        .any(|it| it.differs && it.topic <= FactTopic::Outage && it.has_bad_outcome());
     // Some rows are only a last resort: a harmless row that only some variants have, because it restates their change;
     // response times and elections; and placements, if the variants differ in an outage or worse.
     let (row, cell) = candidates.min_by_key(|(row, _)| {
         matches!(row.topic, FactTopic::Latency | FactTopic::Leader)
-            || (has_grave_news && matches!(row.topic, FactTopic::Nodes | FactTopic::Zones))
-            || !(row.is_in_all() || row.has_bad_news())
+            || (has_grave_difference && matches!(row.topic, FactTopic::Nodes | FactTopic::Zones))
+            || !(row.is_in_all() || row.has_bad_outcome())
     })?;
     let with_odds = |text: Message, outcome: &CellOutcome| match cell.run_count() {
         runs if outcome.runs < runs => message::by_chance(text, outcome.runs as u64, runs as u64),

@@ -47,15 +47,15 @@ impl VariantCause {
 }
 
 pub(super) fn of(row: &OutcomeRow, variants: &[VariantRuns<'_>]) -> Vec<VariantCause> {
-    let has_bad_news = row
+    let has_bad_outcome = row
         .cells
         .iter()
         .any(|it| it.frequent_bad().next().is_some());
     let is_placement = row.topic == FactTopic::Nodes;
     let mut all: Vec<VariantCause> = Vec::new();
     for (cell, variant) in row.cells.iter().zip(variants) {
-        let usual =
-            (!has_bad_news && (row.gap == OutcomeGap::Clear || is_placement)).then(|| cell.usual());
+        let usual = (!has_bad_outcome && (row.gap == OutcomeGap::Clear || is_placement))
+            .then(|| cell.usual());
         for outcome in cell.frequent_bad().chain(usual) {
             let Some(cause) = &outcome.cause else {
                 continue;
@@ -80,7 +80,7 @@ pub(super) fn of(row: &OutcomeRow, variants: &[VariantRuns<'_>]) -> Vec<VariantC
         common.variants.clear();
     }
     // Settings that all variants have explain no difference.
-    all.retain(|it| has_bad_news || is_placement || !it.variants.is_empty());
+    all.retain(|it| has_bad_outcome || is_placement || !it.variants.is_empty());
     // Causes that differ only in their numbers are shown once, because the cells already have the numbers.
     if row.gap < OutcomeGap::Clear || row.topic == FactTopic::Requests {
         let reason = |it: &VariantCause| {
@@ -93,10 +93,10 @@ pub(super) fn of(row: &OutcomeRow, variants: &[VariantRuns<'_>]) -> Vec<VariantC
                 },
             )
         };
-        let mut told = Vec::new();
+        let mut reported = Vec::new();
         all.retain(|it| {
-            let is_new = !told.contains(&reason(it));
-            told.push(reason(it));
+            let is_new = !reported.contains(&reason(it));
+            reported.push(reason(it));
             is_new
         });
     }

@@ -20,14 +20,14 @@ const ANSWER_COUNT_MAX: usize = 4;
 impl ExperimentResult {
     /// Returns the result for people, in any [format](document).
     pub fn document(&self) -> Document {
-        self.verdict.sign(self.with_parts(self.parts()))
+        self.verdict.append_to(self.with_parts(self.parts()))
     }
 
     /// Returns a document with only the rows that differ or have a bad outcome, and with what failed or is not known.
     pub fn brief_document(&self) -> Document {
         let rows = self
             .shown_rows()
-            .filter(|it| it.gap >= OutcomeGap::Small || it.has_bad_news());
+            .filter(|it| it.gap >= OutcomeGap::Small || it.has_bad_outcome());
         let mut document = self.with_parts(self.tables(&rows.cloned().collect::<Vec<_>>()));
         let mut verdict = self.verdict.clone();
         let assumed = match verdict.assumed.drain(..).count() {
@@ -36,7 +36,7 @@ impl ExperimentResult {
             count => format!("\nThe full report lists {count} assumptions."),
         };
         document.headline.push_str(&assumed);
-        verdict.sign(document)
+        verdict.append_to(document)
     }
 
     fn with_parts(&self, mut parts: Vec<DocumentPart>) -> Document {
@@ -271,7 +271,7 @@ impl ExperimentResult {
                 .then(|| "The table has more bad outcomes.".to_owned()),
         );
         lines.extend(
-            self.shared_news
+            self.shared_bad_outcome
                 .iter()
                 .map(|it| format!("every variant — {it}.")),
         );
@@ -306,7 +306,7 @@ impl fmt::Display for ExperimentResult {
 }
 
 fn causes(rows: &[OutcomeRow]) -> Vec<ListItem> {
-    let (mut items, mut told) = (Vec::new(), Vec::new());
+    let (mut items, mut reported) = (Vec::new(), Vec::new());
     // The cause of a placement or an election does not say why replicas were missing.
     let has_worse = rows.iter().any(|it| {
         !matches!(
@@ -324,7 +324,7 @@ fn causes(rows: &[OutcomeRow]) -> Vec<ListItem> {
         for cause in &row.causes {
             // One chain can explain several rows.
             let (headline, chain) = (cause.headline(), &cause.outcome.chain);
-            if chain.is_none() || !told.contains(&headline) {
+            if chain.is_none() || !reported.contains(&headline) {
                 let seen = if row.topic == FactTopic::Expectation {
                     ", but seen"
                 } else if cause.variants.is_empty() && row.cells.len() > 1 {
@@ -336,7 +336,7 @@ fn causes(rows: &[OutcomeRow]) -> Vec<ListItem> {
                     ListItem::new(format!("{}{seen} — {headline}", row.title))
                         .with(chain.iter().flat_map(|it| it.part_lines())),
                 );
-                told.push(headline);
+                reported.push(headline);
             }
         }
     }

@@ -153,7 +153,7 @@ pub(super) struct FactSource<'r> {
     scenario: &'r Scenario,
     pub(super) simulation: &'r Simulation,
     /// The findings that have not been turned into a fact yet.
-    pub(super) untold: FlatMap<(FindingKind, &'r str), &'r RatedFinding>,
+    pub(super) unreported: FlatMap<(FindingKind, &'r str), &'r RatedFinding>,
     pub(super) chains: ChainIndex<'r>,
     pub(super) facts: Vec<OutcomeFact>,
 }
@@ -170,7 +170,7 @@ pub(super) fn of(
     let mut source = FactSource {
         scenario,
         simulation,
-        untold: findings
+        unreported: findings
             .map(|it| ((it.kind, it.subject.name.as_str()), it))
             .collect_tree(),
         chains: ChainIndex::new(&outcome.verdict.causes),
@@ -184,9 +184,11 @@ pub(super) fn of(
     source.services(outcome, &finder);
     source.expectations(outcome);
     let FactSource {
-        untold, mut facts, ..
+        unreported,
+        mut facts,
+        ..
     } = source;
-    facts.extend(untold.into_iter().map(|((kind, name), finding)| {
+    facts.extend(unreported.into_iter().map(|((kind, name), finding)| {
         let fact = OutcomeFact::new(
             if kind == FindingKind::Pitfall {
                 FactTopic::Pitfall
@@ -223,7 +225,7 @@ impl<'r> FactSource<'r> {
     ) -> Option<&'r RatedFinding> {
         let all = kinds
             .iter()
-            .map(|&kind| self.untold.remove(&(kind, subject)));
+            .map(|&kind| self.unreported.remove(&(kind, subject)));
         all.fold(None, Option::or)
     }
 

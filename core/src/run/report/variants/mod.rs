@@ -143,14 +143,14 @@ pub struct ExperimentResult {
     usual_periods: Vec<(Vec<RunPeriod>, SimTime)>,
     /// A serious outcome that all variants share, and that their summaries omit because they focus on the differences.
     #[serde(skip)]
-    shared_news: Option<Message>,
+    shared_bad_outcome: Option<Message>,
 }
 
 impl ExperimentResult {
     /// Compares `count` variants. `outcomes` has one run of each variant with the scenario's own seed, followed by any
     /// number of such rounds with other seeds.
-    pub(crate) fn of(question: Option<String>, played: &[VariantOutcome], count: usize) -> Self {
-        let (own, drawn) = played.split_at(count.min(played.len()));
+    pub(crate) fn of(question: Option<String>, outcomes: &[VariantOutcome], count: usize) -> Self {
+        let (own, drawn) = outcomes.split_at(count.min(outcomes.len()));
         let runs = drawn.len().checked_div(count).unwrap_or(0);
         let drawn = &drawn[..runs * count];
         let rows = OutcomeRow::shown(&all_rows(own, drawn));
@@ -171,7 +171,7 @@ impl ExperimentResult {
             question,
             verdict: verdict(&variants, drawn, &rows),
             usual_periods: usual.collect(),
-            shared_news: answer::shared_news(&rows, &answers),
+            shared_bad_outcome: answer::shared_bad_outcome(&rows, &answers),
             shared_changes: Vec::new(),
             notes: Vec::new(),
             command: None,
@@ -257,7 +257,7 @@ fn verdict(variants: &[VariantOutcome], drawn: &[VariantOutcome], rows: &[Outcom
         let has_odds = rows
             .iter()
             .any(|it| it.cells[index].same_runs < others().count());
-        let is_told = |run: &VariantOutcome| {
+        let is_reported = |run: &VariantOutcome| {
             has_odds
                 && run.cut_short.len() <= variant.cut_short.len()
                 && run
@@ -266,7 +266,8 @@ fn verdict(variants: &[VariantOutcome], drawn: &[VariantOutcome], rows: &[Outcom
                     .any(|it| it.topic == FactTopic::Expectation && it.is_bad)
         };
         let mut note = |what: &str, lines: fn(&VariantOutcome) -> &[String]| {
-            let more = others().filter(|it| lines(it).len() > lines(variant).len() && !is_told(it));
+            let more =
+                others().filter(|it| lines(it).len() > lines(variant).len() && !is_reported(it));
             let first = more
                 .clone()
                 .flat_map(lines)

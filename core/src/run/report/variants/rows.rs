@@ -88,7 +88,7 @@ impl OutcomeRow {
             // Harmless differences in tasks or data rank low, because they are side effects, as unused data is of an
             // outage.
             let is_side_effect =
-                matches!(it.topic, FactTopic::Tasks | FactTopic::Data) && !it.has_bad_news();
+                matches!(it.topic, FactTopic::Tasks | FactTopic::Data) && !it.has_bad_outcome();
             (
                 !it.differs,
                 Reverse(it.gap),
@@ -153,7 +153,7 @@ impl OutcomeRow {
         self.cells.iter().flat_map(|it| &it.outcomes)
     }
 
-    pub(crate) fn has_bad_news(&self) -> bool {
+    pub(crate) fn has_bad_outcome(&self) -> bool {
         self.cells.iter().any(|it| it.is_bad) || self.outcomes().any(|it| it.is_bad)
     }
 
@@ -177,7 +177,7 @@ impl OutcomeRow {
     fn is_outcome(&self) -> bool {
         match self.topic {
             FactTopic::Expectation if !self.is_in_all() => self.cells.iter().any(|it| it.is_bad),
-            FactTopic::Command | FactTopic::Expectation => self.has_bad_news(),
+            FactTopic::Command | FactTopic::Expectation => self.has_bad_outcome(),
             // If no new leader was ever elected, this row would only repeat the row of the quorum.
             FactTopic::Leader => self.outcomes().any(|it| it.most > 0),
             _ => true,
@@ -195,19 +195,20 @@ impl OutcomeRow {
         for row in all {
             *counts.entry(row.topic).or_default() += 1;
         }
-        let is_news = |row: &Self| row.is_news(&by_subject, counts[&row.topic] <= EQUAL_COUNT_MAX);
+        let is_informative =
+            |row: &Self| row.is_informative(&by_subject, counts[&row.topic] <= EQUAL_COUNT_MAX);
         let greatest = all
             .iter()
-            .filter(|it| is_news(it))
+            .filter(|it| is_informative(it))
             .map(|it| it.gap)
             .fold(OutcomeGap::Chance, Ord::max);
         all.iter()
-            .filter(|it| is_news(it) || it.gap > greatest)
+            .filter(|it| is_informative(it) || it.gap > greatest)
             .cloned()
             .collect()
     }
 
-    fn is_news(&self, all: &FlatMap<(FactTopic, &str), &Self>, is_one_of_few: bool) -> bool {
+    fn is_informative(&self, all: &FlatMap<(FactTopic, &str), &Self>, is_one_of_few: bool) -> bool {
         let other = |topic| all.get(&(topic, self.subject.as_str())).copied();
         let is_clear = |row: &Self| row.gap == OutcomeGap::Clear;
         let repeats_outage = self.cause.is_some()
@@ -252,13 +253,13 @@ impl OutcomeRow {
             FactTopic::Shortage => {
                 is_clear(self)
                     && other(FactTopic::Fewest)
-                        .is_some_and(|it| !is_clear(it) && it.is_news(all, false))
-                    && !other(FactTopic::Tasks).is_some_and(Self::has_bad_news)
+                        .is_some_and(|it| !is_clear(it) && it.is_informative(all, false))
+                    && !other(FactTopic::Tasks).is_some_and(Self::has_bad_outcome)
             }
             // The row of the task counts already shows that a variant does not have the service.
-            FactTopic::Data | FactTopic::Outage if !self.is_in_all() => self.has_bad_news(),
+            FactTopic::Data | FactTopic::Outage if !self.is_in_all() => self.has_bad_outcome(),
             _ => {
-                self.has_bad_news()
+                self.has_bad_outcome()
                     || self.gap >= OutcomeGap::Small
                     || self.subject.is_empty()
                     || is_one_of_few

@@ -71,7 +71,7 @@ impl<'r> FactSource<'r> {
             message::stays_up(),
         );
         self.take(&[FindingKind::Outage], name);
-        let has = |kind| self.untold.contains_key(&(kind, name));
+        let has = |kind| self.unreported.contains_key(&(kind, name));
         let is_final = self.simulation.is_settled()
             || has(FindingKind::Short)
             || has(FindingKind::RestartsUsedUp)

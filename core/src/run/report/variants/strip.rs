@@ -16,7 +16,7 @@ const TICK_LENGTH: u64 = 10;
 const SERVICE_COUNT_MAX: usize = 3;
 /// A longer name of a variant gets a line of its own.
 const NAME_WIDTH_MAX: usize = 20;
-const SIGNS: [(FactTopic, char, &str); 4] = [
+const SYMBOLS: [(FactTopic, char, &str); 4] = [
     (FactTopic::Shortage, '▄', "replicas are missing"),
     (FactTopic::Outage, '█', "down"),
     (FactTopic::Quorum, 'x', "no quorum"),
@@ -54,11 +54,11 @@ pub(super) fn periods(swarm: &Swarm, outcome: &Outcome) -> Vec<RunPeriod> {
     for service in &outcome.verdict.uptime {
         let mut stretches = service
             .series
-            .chunk_by(|a, b| a.is_short() == b.is_short())
+            .chunk_by(|a, b| a.is_under_replicated() == b.is_under_replicated())
             .map(|it| it[0])
             .peekable();
         while let Some(first) = stretches.next() {
-            if first.is_short() {
+            if first.is_under_replicated() {
                 add(
                     FactTopic::Shortage,
                     &service.service,
@@ -133,7 +133,7 @@ pub(super) fn lines(variants: &[(&str, &[RunPeriod], SimTime)]) -> Vec<String> {
     for (name, periods, end) in variants {
         // A lane is one line of the chart. Its key is its sort rank and its label.
         let mut lanes: FlatMap<(u8, &str), Vec<char>> = FlatMap::new();
-        for (topic, sign, _) in SIGNS {
+        for (topic, symbol, _) in SYMBOLS {
             for period in periods.iter().filter(|it| it.topic == topic) {
                 let lane = match topic {
                     FactTopic::Quorum => (2, "quorum"),
@@ -144,11 +144,11 @@ pub(super) fn lines(variants: &[(&str, &[RunPeriod], SimTime)]) -> Vec<String> {
                 };
                 let covered = period.from_ns.0 / step_ns
                     ..period.until_ns.map_or(LENGTH, |it| it.0.div_ceil(step_ns));
-                let signs = lanes.entry(lane).or_insert_with(empty_lane).iter_mut();
-                signs
+                let symbols = lanes.entry(lane).or_insert_with(empty_lane).iter_mut();
+                symbols
                     .zip(0..)
                     .filter(|(_, at)| covered.contains(at))
-                    .for_each(|(it, _)| *it = sign);
+                    .for_each(|(it, _)| *it = symbol);
             }
         }
         if lanes.is_empty() {
@@ -157,14 +157,14 @@ pub(super) fn lines(variants: &[(&str, &[RunPeriod], SimTime)]) -> Vec<String> {
         let is_long = name.chars().count() > NAME_WIDTH_MAX;
         rows.extend(is_long.then(|| (*name, "", String::new())));
         let lanes = lanes.into_iter().enumerate();
-        rows.extend(lanes.map(|(index, ((_, lane), signs))| {
+        rows.extend(lanes.map(|(index, ((_, lane), symbols))| {
             (
                 if index == 0 && !is_long { *name } else { "" },
                 lane,
-                signs
+                symbols
                     .into_iter()
                     .zip(0..end.0.div_ceil(step_ns))
-                    .map(|(sign, _)| sign)
+                    .map(|(symbol, _)| symbol)
                     .collect(),
             )
         }));
@@ -172,11 +172,11 @@ pub(super) fn lines(variants: &[(&str, &[RunPeriod], SimTime)]) -> Vec<String> {
     let ticks = (0..LENGTH / TICK_LENGTH)
         .map(|it| format!("{:10}", format_duration(it * TICK_LENGTH * step_ns)));
     rows.insert(0, ("", "", ticks.collect::<Vec<_>>().concat()));
-    let drawn = SIGNS
+    let drawn = SYMBOLS
         .iter()
-        .filter(|(_, sign, _)| rows.iter().any(|(.., signs)| signs.contains(*sign)));
+        .filter(|(_, symbol, _)| rows.iter().any(|(.., symbols)| symbols.contains(*symbol)));
     let legend: Vec<String> = drawn
-        .map(|(_, sign, meaning)| format!("{sign} {meaning}"))
+        .map(|(_, symbol, meaning)| format!("{symbol} {meaning}"))
         .collect();
     rows.push(("", "", legend.join("  ")));
     let name_width = rows
@@ -191,8 +191,8 @@ pub(super) fn lines(variants: &[(&str, &[RunPeriod], SimTime)]) -> Vec<String> {
         .max()
         .unwrap_or(0);
     rows.iter()
-        .map(|(name, lane, signs)| {
-            format!("{name:name_width$}  {lane:lane_width$}  {signs}")
+        .map(|(name, lane, symbols)| {
+            format!("{name:name_width$}  {lane:lane_width$}  {symbols}")
                 .trim_end()
                 .to_owned()
         })
