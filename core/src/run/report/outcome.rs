@@ -105,11 +105,11 @@ pub struct UnplacedTasks {
 impl Outcome {
     /// Runs a scenario to its end. `forget_past` and `hand_over_records` in `options` are ignored.
     pub fn of_run(scenario: &ParsedScenario, options: &RunOptions) -> Result<Self, Diagnostics> {
-        Self::play_prepared(scenario, &Prepared::new(scenario), options)
+        Self::run_prepared(scenario, &Prepared::new(scenario), options)
     }
 
     /// Like [`Self::of_run`], for one of many runs of a scenario.
-    pub(crate) fn play_prepared(
+    pub(crate) fn run_prepared(
         scenario: &ParsedScenario,
         prepared: &Prepared,
         options: &RunOptions,

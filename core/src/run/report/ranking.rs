@@ -94,7 +94,7 @@ impl Verdict {
     }
 
     /// Returns the worst finding of each of the top [`WORST_COUNT`] groups, if it is notable. A report begins with these.
-    pub(crate) fn worst_news(&self) -> Vec<&RatedFinding> {
+    pub(crate) fn worst_findings(&self) -> Vec<&RatedFinding> {
         self.ranked()
             .iter()
             .map(|it| it[0])
@@ -105,7 +105,7 @@ impl Verdict {
 
     /// Returns the findings for which remedies are tested: the worst ones, except those that are probably intended.
     pub(crate) fn curable(&self) -> Vec<RatedFinding> {
-        self.worst_news()
+        self.worst_findings()
             .into_iter()
             .filter(|it| !it.is_intended())
             .cloned()

@@ -19,7 +19,7 @@ use crate::swarm::Swarm;
 
 /// Returns the proxy settings that the simulator does not understand. This includes settings that a proxy would only
 /// see at its next refresh, because the run may end before that.
-pub(crate) fn route_doubts(swarm: &Swarm) -> FlatSet<String> {
+pub(crate) fn route_assumptions(swarm: &Swarm) -> FlatSet<String> {
     let context = &swarm.kernel;
     let mut gaps = context.gaps.clone();
     for proxy in swarm.proxies.views(swarm.cluster(), 1) {

@@ -252,7 +252,7 @@ impl Verdict {
         }
         verdict.assume(
             AssumptionKind::Route,
-            routes::route_doubts(simulation.swarm()),
+            routes::route_assumptions(simulation.swarm()),
         );
         verdict.assume(
             AssumptionKind::EngineBug,
@@ -466,7 +466,7 @@ impl Verdict {
 
     /// Like [`Self::append_to`], but also adds how thorough the search was. `holds` says that the headline ends with
     /// the requirements that are met, so that the certainty can follow them.
-    pub(crate) fn sign_search(&self, mut document: Document, holds: bool) -> Document {
+    pub(crate) fn append_to_search(&self, mut document: Document, holds: bool) -> Document {
         if let Some(certainty) = self.certainty {
             certainty.append_to(&mut document, holds);
         }
@@ -543,7 +543,7 @@ impl Verdict {
 
     /// Like [`Self::append_to`], for `plan`, `maintain` and `size`. Their documents list no problems, so this also adds
     /// the commands that failed during the set-up or are not simulated.
-    pub(crate) fn sign_rehearsal(&self, mut document: Document) -> Document {
+    pub(crate) fn append_to_rehearsal(&self, mut document: Document) -> Document {
         let others: Vec<String> = self
             .not_simulated
             .iter()

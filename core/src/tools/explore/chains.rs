@@ -62,7 +62,11 @@ pub(super) fn explain(
     replay: &mut dyn FnMut(usize, DrawVisitor<'_>),
 ) {
     let mut wanted = FlatMap::<usize, Vec<&FindingOrigin>>::new();
-    for finding in verdict.worst_news().into_iter().chain(&verdict.findings) {
+    for finding in verdict
+        .worst_findings()
+        .into_iter()
+        .chain(&verdict.findings)
+    {
         if !EffectKind::of(finding.kind).is_empty()
             && let Some(origin) = origins
                 .iter()

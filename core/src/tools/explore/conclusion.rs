@@ -132,7 +132,7 @@ impl ReportRequest for FullRequest<'_> {
 /// Returns the findings that a report about stack files shows in full, whatever its extent.
 pub(super) fn leading_findings(verdict: &Verdict) -> Vec<&RatedFinding> {
     if verdict.is_reviewed() {
-        verdict.worst_news()
+        verdict.worst_findings()
     } else {
         Vec::new()
     }

@@ -299,7 +299,7 @@ pub fn document(findings: &Findings, file: &str, extent: Extent) -> Document {
             .chain((findings.missing > 0).then(|| interrupted(findings.missing)))
             .collect(),
     };
-    findings.verdict.sign_search(document, holds)
+    findings.verdict.append_to_search(document, holds)
 }
 
 /// Lists the chains of causes of the findings that violate a requirement.

@@ -73,7 +73,7 @@ pub fn document_without_script(maintenance: &Maintenance, others: &[Maintenance]
         parts.push(DocumentPart::Heading("Orders compared".to_owned()));
         parts.push(DocumentPart::Table(orders(maintenance, others)));
     }
-    maintenance.verdict.sign_rehearsal(Document {
+    maintenance.verdict.append_to_rehearsal(Document {
         title: format!("Maintenance of {count} node{plural}, one after the other"),
         headline: headline(maintenance),
         verdict: Rating::Good,

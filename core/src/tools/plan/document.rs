@@ -91,7 +91,7 @@ pub fn document(plan: &DeploymentPlan) -> Document {
         parts.extend(worst_loss(plan).map(DocumentPart::Paragraph));
     }
 
-    plan.verdict.sign_rehearsal(Document {
+    plan.verdict.append_to_rehearsal(Document {
         title: title(plan),
         headline: headline(plan),
         verdict: rating(plan),

@@ -262,7 +262,7 @@ impl DeploymentRun {
     fn findings(&self, before: &Simulation) -> Vec<SwarmFinding> {
         let mut found = SwarmObserver::of(&self.fork)
             .after_waiting(true)
-            .news(before);
+            .new_findings(before);
         found.retain(|it| !self.ignores(&it.subject.name));
         found
     }

@@ -4,7 +4,7 @@ use super::requests::CutRoute;
 use super::{DeploymentPlan, belongs};
 use crate::base::collections::StableSort as _;
 use crate::node::proxy::{Handling, ProxyView, named_routers};
-use crate::run::report::routes::{RouteResult, route_doubts};
+use crate::run::report::routes::{RouteResult, route_assumptions};
 use crate::run::report::verdict::AssumptionKind;
 use crate::state::message::{Message, finding, proxy as message};
 use crate::state::model::{Network, Service};
@@ -198,7 +198,7 @@ pub(super) fn compare(plan: &mut DeploymentPlan, [before, after]: [&Swarm; 2]) {
         .iter_mut()
         .find(|it| it.is(AssumptionKind::Route))
     {
-        let old = route_doubts(before);
+        let old = route_assumptions(before);
         assumption.subjects.order_by_key(|it| old.contains(it));
     }
 }

@@ -174,7 +174,7 @@ impl StackReview<'_> {
     /// The worst of what is wrong with the stacks while nothing fails, a line each.
     pub fn warnings(&self, scenario: &ParsedScenario) -> Vec<String> {
         self.at_rest(scenario)
-            .worst_news()
+            .worst_findings()
             .into_iter()
             .filter(|it| it.severity > FindingSeverity::Low || it.kind.is_remark())
             .map(RatedFinding::placed_text)

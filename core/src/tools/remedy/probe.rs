@@ -27,7 +27,7 @@ impl ServiceProbe {
             start,
             format!("docker service update --detach --force {}", quoted(service)),
         );
-        let of_update = SwarmObserver::of(&updated).news(start);
+        let of_update = SwarmObserver::of(&updated).new_findings(start);
         let is_unfinished = |it: &SwarmFinding| {
             matches!(
                 it.kind,

@@ -56,7 +56,7 @@ pub fn document(sizing: &Sizing) -> Document {
             .other_findings(|it| !it.kind.is_of_specs(), true),
     );
 
-    sizing.verdict.sign_rehearsal(Document {
+    sizing.verdict.append_to_rehearsal(Document {
         title: match &sizing.lose {
             Some(lost) => format!(
                 "The smallest cluster that survives the loss of a {}",

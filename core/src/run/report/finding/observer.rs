@@ -20,7 +20,7 @@ pub fn of(simulation: &Simulation) -> Vec<SwarmFinding> {
 
 /// Like [`of`], but returns only what has gone wrong or become worse since `before`, an earlier state of the run.
 pub fn since(before: &Simulation, simulation: &Simulation) -> Vec<SwarmFinding> {
-    SwarmObserver::of(simulation).news(before)
+    SwarmObserver::of(simulation).new_findings(before)
 }
 
 /// Collects the findings of a run, optionally only from a given time on.
@@ -74,7 +74,7 @@ impl<'s> SwarmObserver<'s> {
     }
 
     /// Returns the findings that are new or more severe since `before`, an earlier state of the run.
-    pub(crate) fn news(self, before: &Simulation) -> Vec<SwarmFinding> {
+    pub(crate) fn new_findings(self, before: &Simulation) -> Vec<SwarmFinding> {
         let since = before.moment().time;
         let known = SwarmObserver::of(before)
             .since(since)

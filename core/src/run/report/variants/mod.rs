@@ -150,14 +150,14 @@ impl ExperimentResult {
     /// Compares `count` variants. `outcomes` has one run of each variant with the scenario's own seed, followed by any
     /// number of such rounds with other seeds.
     pub(crate) fn of(question: Option<String>, outcomes: &[VariantOutcome], count: usize) -> Self {
-        let (own, drawn) = outcomes.split_at(count.min(outcomes.len()));
-        let runs = drawn.len().checked_div(count).unwrap_or(0);
-        let drawn = &drawn[..runs * count];
-        let rows = OutcomeRow::shown(&all_rows(own, drawn));
+        let (own, sampled) = outcomes.split_at(count.min(outcomes.len()));
+        let runs = sampled.len().checked_div(count).unwrap_or(0);
+        let sampled = &sampled[..runs * count];
+        let rows = OutcomeRow::shown(&all_rows(own, sampled));
         let usual = own
             .iter()
             .enumerate()
-            .map(|(column, own)| most_usual(&rows, column, own, drawn))
+            .map(|(column, own)| most_usual(&rows, column, own, sampled))
             .map(|it| (it.periods.clone(), it.known_until));
         let mut variants = own.to_vec();
         let mut answers = Vec::new();
@@ -169,7 +169,7 @@ impl ExperimentResult {
         }
         Self {
             question,
-            verdict: verdict(&variants, drawn, &rows),
+            verdict: verdict(&variants, sampled, &rows),
             usual_periods: usual.collect(),
             shared_bad_outcome: answer::shared_bad_outcome(&rows, &answers),
             shared_changes: Vec::new(),
@@ -187,12 +187,12 @@ impl ExperimentResult {
     }
 }
 
-/// Returns a row for each fact. `drawn` has rounds of runs, each with one run of every variant.
-pub(crate) fn all_rows(own: &[VariantOutcome], drawn: &[VariantOutcome]) -> Vec<OutcomeRow> {
+/// Returns a row for each fact. `sampled` has rounds of runs, each with one run of every variant.
+pub(crate) fn all_rows(own: &[VariantOutcome], sampled: &[VariantOutcome]) -> Vec<OutcomeRow> {
     let variants = own.iter().enumerate().map(|(column, variant)| VariantRuns {
         name: &variant.name,
         own: variant.facts.iter().collect(),
-        drawn: drawn
+        sampled: sampled
             .iter()
             .skip(column)
             .step_by(own.len())
@@ -208,10 +208,10 @@ fn most_usual<'r>(
     rows: &[OutcomeRow],
     column: usize,
     own: &'r VariantOutcome,
-    drawn: &'r [VariantOutcome],
+    sampled: &'r [VariantOutcome],
 ) -> &'r VariantOutcome {
     let runs = [own].into_iter().chain(
-        drawn
+        sampled
             .iter()
             .skip(column)
             .step_by(rows.first().map_or(1, |it| it.cells.len())),
@@ -240,9 +240,13 @@ fn most_usual<'r>(
     runs.min_by_key(departures).unwrap_or(own)
 }
 
-/// Returns the verdict of an experiment. The runs with other seeds in `drawn` do not decide whether it passes, but
+/// Returns the verdict of an experiment. The runs with other seeds in `sampled` do not decide whether it passes, but
 /// their additional failures are noted in `cut_short`.
-fn verdict(variants: &[VariantOutcome], drawn: &[VariantOutcome], rows: &[OutcomeRow]) -> Verdict {
+fn verdict(
+    variants: &[VariantOutcome],
+    sampled: &[VariantOutcome],
+    rows: &[OutcomeRow],
+) -> Verdict {
     let mut verdict = Verdict::empty();
     for (index, variant) in variants.iter().enumerate() {
         let named = |line: &String| format!("{}: {line}", variant.name);
@@ -252,7 +256,7 @@ fn verdict(variants: &[VariantOutcome], drawn: &[VariantOutcome], rows: &[Outcom
             .iter()
             .filter(|it| !variant.failed.contains(it));
         verdict.cut_short.extend(unknown.map(named));
-        let others = || drawn.iter().skip(index).step_by(variants.len());
+        let others = || sampled.iter().skip(index).step_by(variants.len());
         // An expectation that fails with some seeds needs no note if the table already shows that the runs vary.
         let has_odds = rows
             .iter()

@@ -48,7 +48,7 @@ pub(crate) struct VariantRuns<'r> {
     pub(crate) name: &'r str,
     pub(crate) own: Vec<&'r OutcomeFact>,
     /// The seed and the facts of each sampled run. If the list is empty, `own` is the only sample.
-    pub(crate) drawn: Vec<(u64, Vec<&'r OutcomeFact>)>,
+    pub(crate) sampled: Vec<(u64, Vec<&'r OutcomeFact>)>,
 }
 
 impl OutcomeRow {
@@ -58,7 +58,7 @@ impl OutcomeRow {
         for (column, variant) in variants.iter().enumerate() {
             let runs = [&variant.own]
                 .into_iter()
-                .chain(variant.drawn.iter().map(|(_, facts)| facts));
+                .chain(variant.sampled.iter().map(|(_, facts)| facts));
             for (number, fact) in runs
                 .enumerate()
                 .flat_map(|(number, facts)| facts.iter().map(move |it| (number, *it)))
@@ -68,7 +68,7 @@ impl OutcomeRow {
                     .or_insert_with(|| {
                         let empty: Vec<_> = variants
                             .iter()
-                            .map(|it| vec![None; it.drawn.len() + 1])
+                            .map(|it| vec![None; it.sampled.len() + 1])
                             .collect();
                         all.push((fact, empty));
                         all.len() - 1
@@ -109,7 +109,7 @@ impl OutcomeRow {
         let differs =
             gap == OutcomeGap::Clear || own().any(|it| sample::gap(it, best) == OutcomeGap::Clear);
         let cells = samples.iter().zip(variants).map(|(sample, variant)| {
-            OutcomeCell::of(sample, &|index| Some(variant.drawn.get(index)?.0))
+            OutcomeCell::of(sample, &|index| Some(variant.sampled.get(index)?.0))
         });
         let mut row = Self {
             topic: model.topic,

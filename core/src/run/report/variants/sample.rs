@@ -82,9 +82,12 @@ impl<'f> RunGroup<'f> {
 }
 
 impl<'f> FactSample<'f> {
-    pub(super) fn new(own: MaybeFact<'f>, drawn: &[MaybeFact<'f>]) -> Self {
+    pub(super) fn new(own: MaybeFact<'f>, sampled: &[MaybeFact<'f>]) -> Self {
         let mut groups: Vec<RunGroup<'f>> = Vec::new();
-        let runs = drawn.iter().copied().chain(drawn.is_empty().then_some(own));
+        let runs = sampled
+            .iter()
+            .copied()
+            .chain(sampled.is_empty().then_some(own));
         for (index, fact) in runs.enumerate() {
             match groups.iter_mut().find(|it| are_of_a_kind(it.fact(), fact)) {
                 Some(group) => group.0.push((index, fact)),
@@ -98,7 +101,7 @@ impl<'f> FactSample<'f> {
         Self {
             own,
             groups,
-            has_seeds: !drawn.is_empty(),
+            has_seeds: !sampled.is_empty(),
         }
     }
 

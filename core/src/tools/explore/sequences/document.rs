@@ -77,7 +77,7 @@ impl SequenceFindings {
                 .collect(),
             cases: self.requirements.iter().map(|it| case(it, file)).collect(),
         };
-        self.verdict.sign_search(document, holds)
+        self.verdict.append_to_search(document, holds)
     }
 
     /// Lists the broken requirements. A short report has one line for the built-in ones that no random run has broken.

@@ -107,7 +107,7 @@ impl SearchSpace {
         );
         let has_clients = !scenario.traffic.is_empty();
         scenario.expectations = expectations(&all);
-        let written = Outcome::play_prepared(&scenario, &Prepared::new(&scenario), options)?;
+        let written = Outcome::run_prepared(&scenario, &Prepared::new(&scenario), options)?;
         scenario.steps.retain(|step| step.at <= written.ended_at_ns);
         let begins_at = all
             .iter()

@@ -82,7 +82,7 @@ impl Sweep {
         let variants = (0..played.len()).step_by(count).map(|first| VariantRuns {
             name: "",
             own: facts(first),
-            drawn: (first..played.len().min(first + count))
+            sampled: (first..played.len().min(first + count))
                 .map(|it| (played[it].seed, facts(it)))
                 .collect(),
         });
