@@ -73,7 +73,7 @@ impl HasFuture for Swarm {
             signed_at: _,
             planes,
             // They are the past, and a finding has the worst of all runs.
-            spells: _,
+            degraded_periods: _,
             causes: _,
         } = self;
         facts.require(acting.is_some() && certificate_check.is_none() && planes.others.is_empty());

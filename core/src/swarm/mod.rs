@@ -11,8 +11,8 @@
 //! `planes` holds the control
 //! planes of further swarms, of which one is entered at a time, and `split` moves nodes between the halves
 //! of a split swarm. `availability` says whether a task can answer, and `availability_history` how many could.
-//! `spells` notes a lost `quorum` and duplicate tasks, `cause_log` what has set each change off, and `future` tells a
-//! search what the state is.
+//! `degraded_periods` notes a lost `quorum` and duplicate tasks, `cause_log` what has set each change off, and `future`
+//! tells a search what the state is.
 //!
 //! May use: `base`, `shell`, `state`, `manager`, `node`.
 
@@ -23,6 +23,7 @@ mod backup;
 pub(crate) mod cause_log;
 mod certificates;
 mod containers;
+mod degraded_periods;
 mod entrances;
 mod expiry;
 mod future;
@@ -37,7 +38,6 @@ mod remotes;
 mod roles;
 mod service_status;
 mod sessions;
-mod spells;
 mod split;
 mod write_lock;
 
@@ -46,13 +46,13 @@ pub(crate) use availability::TaskObstacle;
 pub(crate) use availability_history::{ServiceHistory, TaskCounts};
 pub(crate) use backup::NodeBackup;
 use cause_log::{CauseLog, ContainerSetback, NodeRepair, NodeSetback};
+pub(crate) use degraded_periods::{Degradation, DegradedPeriod};
 pub(crate) use entrances::Entrance;
 pub use invariants::Violation;
 pub use leader::Leader;
 pub(crate) use quorum::Quorum;
 pub(crate) use service_status::ServiceStatus;
 use sessions::{Direction, Sessions};
-pub(crate) use spells::{Spell, SpellKind};
 use write_lock::WriteLock;
 
 use std::convert::Infallible;
@@ -109,7 +109,7 @@ pub struct Swarm {
     signed_at: FlatMap<NodeId, SimTime>,
     /// The other swarms on the same machines.
     planes: planes::Planes,
-    spells: spells::Spells,
+    degraded_periods: degraded_periods::DegradedPeriods,
     pub(crate) causes: CauseLog,
 }
 
@@ -135,7 +135,7 @@ impl Swarm {
             signer: Signer::default(),
             signed_at: FlatMap::new(),
             planes: planes::Planes::default(),
-            spells: spells::Spells::default(),
+            degraded_periods: degraded_periods::DegradedPeriods::default(),
         }
     }
 
@@ -564,7 +564,7 @@ impl World for Swarm {
     }
 
     fn step(&mut self) -> bool {
-        self.advance_spells(self.next_at().unwrap_or_default());
+        self.advance_degraded_periods(self.next_at().unwrap_or_default());
         self.enter_for_next_event();
         let Some((at, event)) = self.kernel.queue.pop() else {
             return false;

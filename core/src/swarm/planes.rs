@@ -253,7 +253,7 @@ impl Swarm {
             for change in &commit.changes {
                 self.causes.note_change(&self.kernel, change);
             }
-            self.note_in_spells(commit);
+            self.note_in_degraded_periods(commit);
         } else {
             self.kernel.note_other_commit(self.plane().number(), commit);
         }
@@ -272,7 +272,7 @@ impl Swarm {
         });
         while let Some(commit) = seen.next_commit() {
             self.kernel.trace.record_each(commit.at, &commit.changes);
-            self.note_in_spells(&commit);
+            self.note_in_degraded_periods(&commit);
         }
         for node in self.kernel.store.nodes() {
             self.agents.touched.add_node(node.id);

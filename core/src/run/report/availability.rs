@@ -162,11 +162,14 @@ struct Numbered<'a> {
 /// same numbers as in a [`View`](super::view::View).
 pub fn json(simulation: &Simulation) -> String {
     let services = of(simulation.records(), simulation.moment().time);
-    let (spells, now) = (simulation.swarm().spells(), simulation.moment().time);
+    let (periods, now) = (
+        simulation.swarm().degraded_periods(),
+        simulation.moment().time,
+    );
     let uptime = |id| {
         Some(ServiceUptime::of(
             id,
-            spells.availability.of(id)?,
+            periods.availability.of(id)?,
             SimTime::ZERO,
             now,
         ))

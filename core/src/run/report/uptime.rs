@@ -93,8 +93,8 @@ pub fn of(simulation: &Simulation) -> Vec<ServiceUptime> {
 
 /// Like [`of`], but ignores the time before `since`.
 pub(crate) fn since(swarm: &Swarm, since: SimTime) -> Vec<ServiceUptime> {
-    let (spells, store) = (swarm.spells(), &swarm.kernel.store);
-    let services = spells.availability.services();
+    let (periods, store) = (swarm.degraded_periods(), &swarm.kernel.store);
+    let services = periods.availability.services();
     let lasting = services.filter(|(id, _)| {
         store
             .service(*id)

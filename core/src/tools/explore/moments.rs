@@ -42,8 +42,8 @@ impl MomentLimits {
             return FlatSet::new();
         }
         // A task becomes available before the managers hear of it, or without their knowledge.
-        let spells = ended.swarm().spells();
-        let changes = spells
+        let periods = ended.swarm().degraded_periods();
+        let changes = periods
             .availability
             .services()
             .flat_map(|it| it.1.changes())

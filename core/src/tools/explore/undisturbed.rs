@@ -159,8 +159,8 @@ fn warmed_up(ended: &Simulation) -> Simulation {
 }
 
 fn available_since(warm: &Simulation) -> FlatMap<ServiceId, SimTime> {
-    let spells = warm.swarm().spells();
-    let services = spells.availability.services();
+    let periods = warm.swarm().degraded_periods();
+    let services = periods.availability.services();
     services
         .filter_map(|(id, history)| Some((id, history.available_since()?)))
         .collect()

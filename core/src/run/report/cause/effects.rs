@@ -18,7 +18,7 @@ use crate::state::message::{CommandLine, Message, cause as message, experiment};
 use crate::state::model::Service;
 use crate::swarm::cause_log::{CauseEntry, NodeSetback, ShutdownReason, SpecEvent};
 use crate::swarm::local_data::has_local_data;
-use crate::swarm::{Spell, SpellKind, Swarm};
+use crate::swarm::{Degradation, DegradedPeriod, Swarm};
 
 /// Of the past outages of a service, and of its losses of data, only this many of the worst get a chain.
 const CHAIN_COUNT_MAX: usize = 3;
@@ -53,8 +53,8 @@ impl<'s> CauseFinder<'s> {
         services: &[ServiceUptime],
         findings: &[RatedFinding],
     ) -> Vec<CauseChain> {
-        let spells = self.swarm.spells();
-        let mut all: Vec<_> = spells
+        let periods = self.swarm.degraded_periods();
+        let mut all: Vec<_> = periods
             .of_quorum()
             .iter()
             .filter_map(|it| self.of_quorum(it))
@@ -342,15 +342,15 @@ impl<'s> CauseFinder<'s> {
         })
     }
 
-    fn of_quorum(&self, spell: &Spell) -> Option<CauseChain> {
-        let SpellKind::NoQuorum(quorum, _) = &spell.kind else {
+    fn of_quorum(&self, period: &DegradedPeriod) -> Option<CauseChain> {
+        let Degradation::NoQuorum(quorum, _) = &period.kind else {
             return None;
         };
-        let (from, until) = (spell.from, spell.until.unwrap_or(self.swarm.kernel.now));
+        let (from, until) = (period.from, period.until.unwrap_or(self.swarm.kernel.now));
         let past = self.past(until)?;
         let gap = past.leader_gaps.iter().find(|it| it.time.contains(&from))?;
         let mut waits = WaitList::new(past, from, until);
-        let say = if spell.until.is_some() {
+        let say = if period.until.is_some() {
             let managers = gap
                 .quorum_losses
                 .iter()
@@ -381,7 +381,7 @@ impl<'s> CauseFinder<'s> {
             sentence,
             [past.why_no_leader(gap, from), past.failed_boots(gap, until)].concat(),
         );
-        Some(chain.lasting(until, spell.until.is_some(), waits.parts))
+        Some(chain.lasting(until, period.until.is_some(), waits.parts))
     }
 
     /// Explains the first refusal of each command line.

@@ -204,7 +204,7 @@ impl<'s> SwarmPast<'s> {
             services: FlatMap::new(),
             leader_gaps: Vec::new(),
             names: swarm
-                .spells()
+                .degraded_periods()
                 .availability
                 .services()
                 .map(|(id, it)| (id, it.name.clone()))

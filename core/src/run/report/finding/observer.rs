@@ -10,7 +10,7 @@ use crate::run::simulation::Simulation;
 use crate::state::message::{Message, cause, check, finding as message};
 use crate::state::model::{Service, UpdateOrder};
 use crate::swarm::local_data::has_local_data;
-use crate::swarm::{ServiceHistory, Spell, SpellKind, Swarm};
+use crate::swarm::{Degradation, DegradedPeriod, ServiceHistory, Swarm};
 
 /// Returns all that has gone wrong in a run so far, and all that is wrong now and will not end by itself. There is one
 /// finding for each kind and subject, the worst first.
@@ -92,15 +92,17 @@ impl<'s> SwarmObserver<'s> {
     /// `troubles` are the current problems of the services.
     pub(crate) fn events(&self, troubles: &[ServiceTrouble]) -> Vec<SwarmFinding> {
         let swarm = self.simulation.swarm();
-        let spells = swarm.spells();
-        let of_quorum = spells.of_quorum().iter();
-        let mut all: Vec<_> = of_quorum.filter_map(|it| self.of_spell("", it)).collect();
+        let periods = swarm.degraded_periods();
+        let of_quorum = periods.of_quorum().iter();
+        let mut all: Vec<_> = of_quorum
+            .filter_map(|it| self.of_degraded_period("", it))
+            .collect();
         all.extend(
-            spells
+            periods
                 .of_services()
-                .filter_map(|(name, spell)| self.of_spell(name, spell)),
+                .filter_map(|(name, period)| self.of_degraded_period(name, period)),
         );
-        let services = spells
+        let services = periods
             .availability
             .services()
             .filter(|(_, it)| it.may_have_been_down());
@@ -187,25 +189,25 @@ impl<'s> SwarmObserver<'s> {
         findings.collect()
     }
 
-    fn of_spell(&self, service: &str, spell: &Spell) -> Option<SwarmFinding> {
+    fn of_degraded_period(&self, service: &str, period: &DegradedPeriod) -> Option<SwarmFinding> {
         let swarm = self.simulation.swarm();
-        let lasting_ns = spell.lasting_ns(self.since, swarm.kernel.now);
-        if lasting_ns == 0 && spell.until.is_some() {
+        let lasting_ns = period.lasting_ns(self.since, swarm.kernel.now);
+        if lasting_ns == 0 && period.until.is_some() {
             return None;
         }
         let lasting = Duration(briefly(lasting_ns));
         let finding = |kind, message| SwarmFinding::new(kind, service, message);
-        let finding = match &spell.kind {
-            SpellKind::Twice => finding(
+        let finding = match &period.kind {
+            Degradation::Twice => finding(
                 FindingKind::RunsTwice,
                 message::runs_twice(service, lasting),
             ),
-            SpellKind::Overlap => SwarmFinding {
+            Degradation::Overlap => SwarmFinding {
                 remedy: None,
                 ..finding(FindingKind::RunsTwice, message::overlap(service, lasting))
                     .rated(FindingSeverity::Low)
             },
-            SpellKind::TwoWriters(storage) => {
+            Degradation::TwoWriters(storage) => {
                 let text = message::two_writers(service, storage, lasting);
                 let mut one = finding(FindingKind::TwoWriters, text.masked(self.simulation.mask()));
                 let update = swarm
@@ -218,7 +220,7 @@ impl<'s> SwarmObserver<'s> {
                 }
                 one
             }
-            SpellKind::NoQuorum(quorum, down) => {
+            Degradation::NoQuorum(quorum, down) => {
                 let (left, total) = (quorum.left() as u64, quorum.total as u64);
                 let message = message::quorum_lost(lasting, down, left, total);
                 finding(FindingKind::Quorum, message)
@@ -226,8 +228,8 @@ impl<'s> SwarmObserver<'s> {
         };
         Some(SwarmFinding {
             lasting_ns,
-            from: spell.from.max(self.since),
-            is_over: spell.until.is_some(),
+            from: period.from.max(self.since),
+            is_over: period.until.is_some(),
             ..finding
         })
     }

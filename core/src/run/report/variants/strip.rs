@@ -48,7 +48,7 @@ pub(super) fn periods(swarm: &Swarm, outcome: &Outcome) -> Vec<RunPeriod> {
             until_ns,
         }));
     };
-    for lost in swarm.spells().of_quorum() {
+    for lost in swarm.degraded_periods().of_quorum() {
         add(FactTopic::Quorum, "", lost.from, lost.until);
     }
     for service in &outcome.verdict.uptime {

@@ -623,7 +623,8 @@ impl World for Stage {
             ];
             next_at == Some(at) && !others.contains(&next_at)
         });
-        self.swarm.advance_spells(next_at.unwrap_or_default());
+        self.swarm
+            .advance_degraded_periods(next_at.unwrap_or_default());
         let has_stepped = match change_at {
             Some(at) => self.reach_availability_change(at),
             None => !self.is_over_budget() && self.process_next(),
@@ -635,7 +636,7 @@ impl World for Stage {
     }
 
     fn wait_until(&mut self, moment: SimTime) {
-        self.swarm.advance_spells(moment);
+        self.swarm.advance_degraded_periods(moment);
         self.play_traffic(moment);
         self.swarm.wait_until(moment);
     }

@@ -1,4 +1,4 @@
-//! Spells: the times in which a service had one task too many, or the managers had no quorum.
+//! Degraded periods: the times in which a service had one task too many, or the managers had no quorum.
 //!
 //! They are part of the state, so a run has the same ones whether it keeps its records or not. They go by the
 //! containers, not by what the managers know, and a state that lasts no time is none.
@@ -20,9 +20,9 @@ use crate::node::agent::{Container, TouchedContainers};
 use crate::state::model::{Service, ServiceMode, SlotKey, Task, UpdateOrder};
 use crate::state::store::{Change, Commit};
 
-/// What is wrong during a spell.
+/// What is wrong during a degraded period.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum SpellKind {
+pub(crate) enum Degradation {
     /// The one replica of a service has two containers.
     Twice,
     /// The same, because an update starts the new one first.
@@ -35,14 +35,14 @@ pub(crate) enum SpellKind {
 
 /// A time in which something was wrong.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Spell {
-    pub(crate) kind: SpellKind,
+pub(crate) struct DegradedPeriod {
+    pub(crate) kind: Degradation,
     pub(crate) from: SimTime,
     /// None while it lasts.
     pub(crate) until: Option<SimTime>,
 }
 
-impl Spell {
+impl DegradedPeriod {
     /// How much of it lies between two moments.
     pub(crate) fn lasting_ns(&self, since: SimTime, now: SimTime) -> u64 {
         let from = self.from.max(since);
@@ -54,33 +54,33 @@ impl Spell {
     }
 }
 
-/// The spells of a subject that exclude each other. One is dropped when a later one of its kind is as long, so a
+/// The periods of a subject that exclude each other. One is dropped when a later one of its kind is as long, so a
 /// restart loop does not fill the memory, and the longest since any moment is still known.
 #[derive(Clone, Debug, Default)]
-struct SpellList(Vec<Spell>);
+struct DegradedPeriodList(Vec<DegradedPeriod>);
 
-impl SpellList {
-    fn open(&self) -> Option<&Spell> {
+impl DegradedPeriodList {
+    fn open(&self) -> Option<&DegradedPeriod> {
         self.0.last().filter(|it| it.until.is_none())
     }
 
     /// Says what is wrong from a moment on.
-    fn set(&mut self, at: SimTime, kind: Option<SpellKind>) {
-        let next = kind.map(|kind| Spell {
+    fn set(&mut self, at: SimTime, kind: Option<Degradation>) {
+        let next = kind.map(|kind| DegradedPeriod {
             kind,
             from: at,
             until: None,
         });
         if let Some(mut ended) = self.0.pop_if(|it| it.until.is_none()) {
             if next.as_ref().is_some_and(|it| it.is_like(&ended)) {
-                // A spell is described as it was at the end of its first moment.
+                // A period is described as it was at the end of its first moment.
                 if ended.from == at {
                     return self.0.extend(next);
                 }
                 return self.0.push(ended);
             }
             ended.until = Some(at);
-            let length_ns = |it: &Spell| it.lasting_ns(SimTime::ZERO, at);
+            let length_ns = |it: &DegradedPeriod| it.lasting_ns(SimTime::ZERO, at);
             if length_ns(&ended) > 0 {
                 self.0
                     .retain(|it| !it.is_like(&ended) || length_ns(it) > length_ns(&ended));
@@ -92,17 +92,17 @@ impl SpellList {
 }
 
 #[derive(Clone, Debug, Default)]
-struct ServiceSpells {
+struct ServiceDegradations {
     /// It outlives the service.
     name: Arc<str>,
     /// The slot that has two containers.
     doubled: Option<SlotKey>,
-    doubles: SpellList,
+    doubles: DegradedPeriodList,
 }
 
-/// The spells of the followed swarm.
+/// The degraded periods of the followed swarm.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Spells {
+pub(crate) struct DegradedPeriods {
     /// The moment whose changes have yet to be looked at.
     moment: SimTime,
     /// Services that were written or have lost a task then, perhaps repeated.
@@ -110,12 +110,12 @@ pub(crate) struct Spells {
     /// When the container of a task changes by itself.
     due: BTreeSet<(SimTime, TaskId)>,
     /// Shared, so that a fork only copies those that it changes.
-    services: FlatMap<ServiceId, Arc<ServiceSpells>>,
-    quorum: SpellList,
+    services: FlatMap<ServiceId, Arc<ServiceDegradations>>,
+    quorum: DegradedPeriodList,
     pub(crate) availability: AvailabilityHistory,
 }
 
-impl Spells {
+impl DegradedPeriods {
     fn note_commit(&mut self, commit: &Commit) {
         for change in &commit.changes {
             let service = match change {
@@ -129,16 +129,16 @@ impl Spells {
         }
     }
 
-    /// The spells of the managers.
-    pub(crate) fn of_quorum(&self) -> &[Spell] {
+    /// The periods without a quorum.
+    pub(crate) fn of_quorum(&self) -> &[DegradedPeriod] {
         &self.quorum.0
     }
 
-    /// The spells of all services, removed ones too, each with the name of its service.
-    pub(crate) fn of_services(&self) -> impl Iterator<Item = (&str, &Spell)> {
+    /// The degraded periods of all services, removed ones too, each with the name of its service.
+    pub(crate) fn of_services(&self) -> impl Iterator<Item = (&str, &DegradedPeriod)> {
         self.services.values().flat_map(|it| {
-            let spells = it.doubles.0.iter();
-            spells.map(move |spell| (&*it.name, spell))
+            let periods = it.doubles.0.iter();
+            periods.map(move |period| (&*it.name, period))
         })
     }
 
@@ -160,7 +160,7 @@ impl Spells {
                 let names = nodes
                     .map(|node| node.map_or("?", |it| it.hostname()).to_owned())
                     .collect();
-                SpellKind::NoQuorum(quorum, names)
+                Degradation::NoQuorum(quorum, names)
             }),
         );
         self.availability.advance(swarm, &touched, [at, to], log);
@@ -198,14 +198,15 @@ impl Spells {
         let service = swarm.kernel.store.service(id);
         let doubled = self.services.get(&id).and_then(|it| it.doubled);
         let mut slots = doubled.into_iter().chain(changed.map(Task::slot_key));
-        let double = slots.find_map(|slot| Some((slot, double(swarm, service?, slot, at)?)));
+        let double =
+            slots.find_map(|slot| Some((slot, duplicate_task(swarm, service?, slot, at)?)));
         if doubled.is_none() && double.is_none() {
             return;
         }
         let known = self.services.entry(id).or_insert_with(|| {
-            Arc::new(ServiceSpells {
+            Arc::new(ServiceDegradations {
                 name: service.map_or("", |it| it.name()).into(),
-                ..ServiceSpells::default()
+                ..ServiceDegradations::default()
             })
         });
         let known = Arc::make_mut(known);
@@ -222,7 +223,12 @@ fn running<'s>(swarm: &'s Swarm, task: &Task, at: SimTime) -> Option<&'s Contain
 }
 
 /// What is wrong if the slot of a service with one replica has two containers.
-fn double(swarm: &Swarm, service: &Service, slot: SlotKey, at: SimTime) -> Option<SpellKind> {
+fn duplicate_task(
+    swarm: &Swarm,
+    service: &Service,
+    slot: SlotKey,
+    at: SimTime,
+) -> Option<Degradation> {
     if service.spec.mode != (ServiceMode::Replicated { replicas: 1 }) {
         return None;
     }
@@ -232,25 +238,25 @@ fn double(swarm: &Swarm, service: &Service, slot: SlotKey, at: SimTime) -> Optio
     let configs = [service.spec.update, service.spec.rollback];
     let starts_first = (configs.iter().flatten()).any(|it| it.order == UpdateOrder::StartFirst);
     Some(match shared_storage(old, new) {
-        Some(storage) => SpellKind::TwoWriters(storage.to_owned()),
-        None if starts_first && old.spec_version != new.spec_version => SpellKind::Overlap,
-        None => SpellKind::Twice,
+        Some(storage) => Degradation::TwoWriters(storage.to_owned()),
+        None if starts_first && old.spec_version != new.spec_version => Degradation::Overlap,
+        None => Degradation::Twice,
     })
 }
 
 impl Swarm {
-    pub(super) fn note_in_spells(&mut self, commit: &Commit) {
-        self.spells.note_commit(commit);
+    pub(super) fn note_in_degraded_periods(&mut self, commit: &Commit) {
+        self.degraded_periods.note_commit(commit);
         for change in &commit.changes {
-            self.spells
+            self.degraded_periods
                 .availability
                 .note_change(&self.kernel.store, change);
         }
     }
 
-    /// Brings the spells up to date. Call it before anything changes at a moment.
-    pub(crate) fn advance_spells(&mut self, to: SimTime) {
-        if to > self.spells.moment {
+    /// Brings the degraded periods up to date. Call it before anything changes at a moment.
+    pub(crate) fn advance_degraded_periods(&mut self, to: SimTime) {
+        if to > self.degraded_periods.moment {
             self.follow_containers(to);
         }
     }
@@ -259,7 +265,7 @@ impl Swarm {
     pub(crate) fn close_moment(&mut self) {
         let (queue, now) = (&self.kernel.queue, self.kernel.now);
         if queue.next_at() != Some(now) || queue.is_quiet() {
-            self.follow_containers(now.max(self.spells.moment));
+            self.follow_containers(now.max(self.degraded_periods.moment));
         }
     }
 
@@ -267,39 +273,39 @@ impl Swarm {
         if !self.is_followed() {
             return;
         }
-        if self.are_spells_current(to) {
-            self.spells.moment = to;
+        if self.are_degraded_periods_current(to) {
+            self.degraded_periods.moment = to;
             return;
         }
-        let (mut spells, mut log) = (
-            std::mem::take(&mut self.spells),
+        let (mut periods, mut log) = (
+            std::mem::take(&mut self.degraded_periods),
             std::mem::take(&mut self.causes),
         );
         let touched = std::mem::take(&mut self.agents.touched);
-        spells.advance(self, touched, to, &mut log);
-        (self.spells, self.causes) = (spells, log);
+        periods.advance(self, touched, to, &mut log);
+        (self.degraded_periods, self.causes) = (periods, log);
     }
 
-    /// Whether advancing the spells to a moment would change nothing.
-    fn are_spells_current(&self, to: SimTime) -> bool {
-        let spells = &self.spells;
+    /// Whether advancing the periods to a moment would change nothing.
+    fn are_degraded_periods_current(&self, to: SimTime) -> bool {
+        let periods = &self.degraded_periods;
         self.agents.touched.is_empty()
-            && spells.written.is_empty()
-            && spells.due.first().is_none_or(|(at, _)| *at > to)
-            && spells
+            && periods.written.is_empty()
+            && periods.due.first().is_none_or(|(at, _)| *at > to)
+            && periods
                 .availability
                 .next_change_at()
                 .is_none_or(|at| at > to)
-            && spells.availability.is_current(self)
-            && spells.quorum.open().is_none()
+            && periods.availability.is_current(self)
+            && periods.quorum.open().is_none()
             && self.can_act()
             && self.causes.knows_leader(self)
     }
 
     /// Returns whether the history has a task as available, if it is up to date.
     pub(super) fn recorded_availability(&self, task: &Task) -> Option<bool> {
-        let (history, now) = (&self.spells.availability, self.kernel.now);
-        let is_current = self.spells.moment == now
+        let (history, now) = (&self.degraded_periods.availability, self.kernel.now);
+        let is_current = self.degraded_periods.moment == now
             && self.is_followed()
             && self.agents.touched.is_empty()
             && history.next_change_at().is_none_or(|at| at > now)
@@ -310,7 +316,7 @@ impl Swarm {
 
     /// Returns when a task next becomes available or unavailable without an event.
     pub(crate) fn next_availability_change(&self) -> Option<SimTime> {
-        self.spells
+        self.degraded_periods
             .availability
             .next_change_at()
             .filter(|_| self.is_followed())
@@ -318,24 +324,24 @@ impl Swarm {
 
     /// Returns the tasks that run, and become available as soon as their process listens.
     pub(crate) fn warming_tasks(&self) -> impl Iterator<Item = &Arc<Task>> {
-        let tasks = self.spells.availability.warming();
+        let tasks = self.degraded_periods.availability.warming();
         tasks.filter_map(|it| self.kernel.store.task(it))
     }
 
     /// Returns the services whose available tasks may have changed since the last call.
     pub(crate) fn take_recounted_services(&mut self) -> FlatSet<ServiceId> {
-        self.spells.availability.take_unjudged()
+        self.degraded_periods.availability.take_unjudged()
     }
 
-    /// The spells so far.
-    pub(crate) fn spells(&self) -> Cow<'_, Spells> {
-        let (mut spells, now) = (Cow::Borrowed(&self.spells), self.kernel.now);
-        if !self.are_spells_current(now) {
+    /// Returns the degraded periods so far.
+    pub(crate) fn degraded_periods(&self) -> Cow<'_, DegradedPeriods> {
+        let (mut periods, now) = (Cow::Borrowed(&self.degraded_periods), self.kernel.now);
+        if !self.are_degraded_periods_current(now) {
             let touched = self.agents.touched.clone();
-            spells
+            periods
                 .to_mut()
                 .advance(self, touched, now, &mut CauseLog::default());
         }
-        spells
+        periods
     }
 }
