@@ -1,4 +1,4 @@
-//! Tells what has happened in a learner's run, from its trace.
+//! Turns the trace of a learner's run into a short list of events, in the learner's language.
 
 use serde::Serialize;
 
@@ -15,7 +15,7 @@ use crate::state::message::Message;
 use crate::state::model::{Cluster, Node, NodeState, Service, Task, TaskState, UpdateState};
 use crate::state::store::{Change, Delta};
 
-/// Of a longer account, the end is told.
+/// The maximum number of entries in an account. A longer account keeps its latest entries.
 const ENTRY_COUNT_MAX: usize = 16;
 const DISK_LOST: &str = "fault.disk_lost";
 const RESTORED: &str = "fault.swarm_state_restored";
@@ -25,9 +25,9 @@ const RESTORED: &str = "fault.swarm_state_restored";
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct AccountEntry {
-    /// When it begins.
+    /// The time at which the event begins.
     pub at_ns: u64,
-    /// Whether the learner's clock has yet to get there.
+    /// Whether the event is later than the current time of the learner's session.
     pub is_ahead: bool,
     /// A sentence in the learner's language.
     pub text: String,
@@ -46,12 +46,12 @@ struct Chronicle<'r> {
     language: &'r str,
     told: Vec<(SimTime, String)>,
     waves: Vec<TaskWave>,
-    /// The names of what the store has lost by the end.
+    /// The names of the services that were removed during the run, which the store no longer has.
     removed_services: Vec<(ServiceId, &'r str)>,
     removed_nodes: Vec<(NodeId, &'r str)>,
 }
 
-/// The account of a finished run from `begins` on, for a learner who is at `now`.
+/// Lists the events of a finished run from `begins` on. `now` is the current time of the learner's session.
 pub(super) fn of(
     run: &Simulation,
     lesson: &Scenario,
@@ -180,7 +180,8 @@ impl Chronicle<'_> {
         Some(())
     }
 
-    /// One sentence for each service, since the steps of an update or of a restart loop alternate.
+    /// Writes the collected task changes as one sentence per service, because starts and stops alternate during an
+    /// update or a restart loop.
     fn tell_waves(&mut self) {
         let (language, mut waves) = (self.language, std::mem::take(&mut self.waves));
         while let Some(&TaskWave { at, service, .. }) = waves.first() {
@@ -398,7 +399,7 @@ impl Chronicle<'_> {
     }
 }
 
-/// Rare faults keep the words of the trace.
+/// Describes a failure in the learner's language. Rare kinds keep the English text of the trace.
 fn of_fault(what: &Message, language: &str) -> String {
     let name = what
         .args()

@@ -13,7 +13,7 @@ use crate::swarm::Swarm;
 
 const HTTP_PORT: u32 = 80;
 
-/// What is wrong with a service at the end of a run.
+/// Explains what is wrong with a service at the end of a run, if anything.
 pub(super) fn of(swarm: &Swarm, service: &Service, language: &str) -> Option<String> {
     let context = &swarm.kernel;
     let tasks = || {
@@ -27,7 +27,7 @@ pub(super) fn of(swarm: &Swarm, service: &Service, language: &str) -> Option<Str
         TaskState::Complete => !service.spec.mode.is_job(),
         _ => false,
     };
-    // A single failure, after which the slot runs again, was an accident.
+    // Ignore a single failure after which the slot runs again.
     let is_lasting = |task: &Task| {
         let slot = || tasks().filter(|it| it.slot_key() == task.slot_key());
         slot().filter(|it| has_ended(it)).count() > 1
@@ -56,7 +56,8 @@ pub(super) fn of(swarm: &Swarm, service: &Service, language: &str) -> Option<Str
         .or_else(|| of_ports(context, service, language))
 }
 
-/// A server that is stopped before it was ever healthy exits with 0, and its task has no error.
+/// Returns whether a task was stopped by its health check. The task's error is not enough to know that: a server that
+/// is stopped before it was ever healthy exits with 0.
 fn was_unhealthy(swarm: &Swarm, task: &Task) -> bool {
     let stop = swarm
         .container(task.id)
@@ -126,7 +127,7 @@ fn of_ended(swarm: &Swarm, name: &str, task: &Task, language: &str) -> String {
     }
 }
 
-/// Why a health check cannot pass.
+/// Explains why the health check of a service cannot pass, if the spec shows a reason.
 fn of_check(context: &Context, name: &str, spec: &TaskSpec, language: &str) -> Option<String> {
     health_command(spec)?;
     let line = spec
@@ -168,7 +169,7 @@ fn of_check(context: &Context, name: &str, spec: &TaskSpec, language: &str) -> O
     ))
 }
 
-/// The port of its own container that a command connects to.
+/// Returns the port on localhost that a health check command connects to.
 fn asked_port(words: &[String]) -> Option<u32> {
     let (index, rest) = words.iter().enumerate().find_map(|(index, word)| {
         let address = word.trim_start_matches("http://");
@@ -240,7 +241,7 @@ pub(super) fn of_update(swarm: &Swarm, service: &Service, language: &str) -> Opt
     })
 }
 
-/// What the simulator has had to guess about a service as it is now. A guess about an earlier spec does not count.
+/// Describes what the simulator had to guess about the current spec of a service. Guesses about earlier specs are ignored.
 pub(super) fn guess(swarm: &Swarm, service: &Service, language: &str) -> Option<String> {
     let (context, name, spec) = (&swarm.kernel, service.name(), &service.spec.task);
     let tasks = context
@@ -260,7 +261,7 @@ pub(super) fn guess(swarm: &Swarm, service: &Service, language: &str) -> Option<
                 command.as_deref()?
             }
             GapKind::Template => "",
-            // `docker exec` meets these too, and only looks.
+            // `docker exec` also causes these gaps, so count only the ones that the command or the health check mentions.
             GapKind::Program | GapKind::Absent | GapKind::Answer => {
                 let is_named =
                     |detail: &&String| command.iter().chain(&check).any(|it| it.contains(*detail));

@@ -58,7 +58,7 @@ impl SeenValues<'_> {
     }
 }
 
-/// Sentences about a goal that a finished run has missed. None if what was seen would tell a learner nothing.
+/// Describes how a finished run missed a goal. The list is empty if the observed values would not help a learner.
 pub(super) fn of(
     goal: &Expectation,
     judgement: &Judgement,

@@ -1,4 +1,4 @@
-//! A lesson to begin and to judge.
+//! Starts a lesson and evaluates a learner's session in it.
 
 use super::judge::{Judge, LearnerWork, Rules};
 use super::world::{Breach, LessonWorld};
@@ -7,7 +7,7 @@ use crate::run::console::Console;
 use crate::run::scenario::{Action, Claim, FIRST_REVISION, Lesson, ParsedScenario, SharedScenario};
 use crate::run::simulation::Budget;
 
-/// A scenario that is played as a lesson.
+/// A scenario that is used as a lesson.
 #[derive(Clone, Debug)]
 pub struct Exercise {
     pub(crate) scenario: SharedScenario,
@@ -29,22 +29,22 @@ impl Exercise {
         }
     }
 
-    /// Its cluster, steps, task and goals.
+    /// Returns the scenario, which has the cluster, steps, task and goals of the lesson.
     pub fn source(&self) -> &ParsedScenario {
         &self.scenario
     }
 
-    /// The same, to give it files or another seed.
+    /// Returns the scenario mutably, for example to add files or to change the seed.
     pub fn source_mut(&mut self) -> &mut ParsedScenario {
         self.scenario.make_mut()
     }
 
-    /// The name that it keeps through all changes, if it has one.
+    /// Returns the ID of the lesson, which stays the same in all revisions.
     pub fn id(&self) -> Option<&str> {
         self.scenario.teaching.id.as_deref()
     }
 
-    /// Gives it an ID, unless its file has one.
+    /// Sets the ID of the lesson, unless its file already has one.
     #[must_use]
     pub fn or_id(mut self, id: &str) -> Self {
         let teaching = &mut self.source_mut().teaching;
@@ -52,7 +52,7 @@ impl Exercise {
         self
     }
 
-    /// The number that grows when its goals, steps or cluster change.
+    /// Returns the revision of the lesson, which is raised when its goals, steps or cluster change.
     pub fn revision(&self) -> u32 {
         self.scenario.teaching.revision.unwrap_or(FIRST_REVISION)
     }
@@ -61,17 +61,17 @@ impl Exercise {
         self.scenario.lesson.as_ref().ok_or(Error::NoLesson)
     }
 
-    /// Plays the start and returns the console in which the learner types. Each line has this budget.
+    /// Runs the scenario up to the start of the lesson, and returns the learner's console. `budget` limits each typed line.
     pub fn begin(&self, budget: Budget) -> Result<Console, Error> {
         let begins = self.lesson()?.begins;
         let mut console = Console::start(self.source().clone(), budget).map_err(Error::Scenario)?;
         console.state_mut().go_to_moment(begins);
-        // The learner reads about events from here on.
+        // Consume the events of the set-up, so that the learner sees only later ones.
         let _ = console.type_line("events");
         Ok(console)
     }
 
-    /// Plays what was typed in a session to the end of this lesson, and judges each goal.
+    /// Runs the commands of a session to the end of this lesson, and evaluates each goal.
     pub fn goals(&self, console: &Console, language: &str) -> Vec<Goal> {
         let goals = self
             .judge(console)
@@ -87,7 +87,7 @@ impl Exercise {
         })
     }
 
-    /// What happens in a session from the beginning of the lesson to its end. Empty if it cannot be played.
+    /// Lists the events of a session from the start of the lesson to its end. The list is empty if the session cannot run.
     pub fn account(&self, console: &Console, language: &str) -> Vec<AccountEntry> {
         let work = LearnerWork::at(console, &self.scenario);
         match (self.lesson(), self.judge(console).as_typed(&work, true)) {
@@ -102,8 +102,8 @@ impl Exercise {
         }
     }
 
-    /// False in a dead end, from which only `undo` and `reset` lead out: something has happened that no command takes
-    /// back, and no solution works any more, whole or from one of its lines on.
+    /// Returns whether the lesson can still be solved without `undo` or `reset`. That is false if something
+    /// irreversible has happened and no known solution works any more, either whole or from one of its lines on.
     pub fn is_repairable(&self, console: &Console) -> bool {
         let Some(lesson) = self.lesson().ok().filter(|it| !it.solution.is_empty()) else {
             return true;
@@ -126,7 +126,7 @@ impl Exercise {
                 .steps
                 .iter()
                 .filter(|it| it.at >= lesson.begins);
-            // Where the lesson itself wipes a machine, the way back is the exercise.
+            // If the lesson itself wipes a machine, the loss is intended: recovering from it is the exercise.
             let is_planned = later.any(|it| matches!(it.action, Action::Wipe { .. }));
             played.states.contains(&GoalState::Lost)
                 || is_late && !console.simulation().holds(&Claim::Quorum(true))

@@ -1,7 +1,7 @@
-//! Judges a learner's work: plays it in the teacher's lesson, and looks at the goals.
+//! Evaluates a learner's work by running it in the teacher's lesson and checking the goals.
 //!
-//! Work can need several runs, and a goal has to be reached in all of them: with and without the faults that
-//! the learner has caused, and for each node that the lesson may strike. Stack files get a run of their own.
+//! The evaluation can need several runs, and a goal has to be reached in all of them: with and without the failures
+//! that the learner has injected, and once for each node that the lesson may fail. Stack files get a run of their own.
 
 use super::ruling::PlayedLesson;
 use super::words::say;
@@ -17,15 +17,15 @@ use crate::shell;
 use crate::state::chance::TieRule;
 use crate::state::model::{TaskState, UpdateState};
 
-/// A lesson is played at least this long after the last line, and after the end of what that line began.
+/// A lesson runs at least this long after the last command, and after the end of a change that the command started.
 const AFTER_LINE_NS: u64 = 30 * SECOND;
-/// How long a change is awaited: as long as the console waits for a command.
+/// The longest wait for an update or for starting tasks. The console waits equally long for a command.
 const CHANGE_NS_MAX: u64 = HOUR;
 
-/// The rules by which work is judged.
+/// The version of the rules by which a learner's work is evaluated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Rules {
-    /// For what was handed in before lessons had revisions: one run as it was typed, up to a fixed end.
+    /// The rules for sessions saved before lessons had revisions: a single run of the typed commands, with a fixed end.
     First,
     Current,
 }
@@ -35,14 +35,15 @@ pub(super) enum Rules {
 pub(super) struct LearnerWork {
     /// The commands and faults.
     pub(super) typed: Vec<Step>,
-    /// Where the learner is. What has failed up to here has failed for good.
+    /// The current time of the session. A goal that has failed by this time can no longer be reached.
     pub(super) now: SimTime,
     seed: u64,
     ties: TieRule,
 }
 
 impl LearnerWork {
-    /// The work in a session. Cluster, images, steps and goals are the teacher's.
+    /// Extracts the learner's steps from a session. The cluster, images, other steps and goals come from the teacher's
+    /// lesson.
     pub(super) fn of(session: &ParsedScenario, lesson: &Scenario, now: SimTime) -> Self {
         let steps = session.steps.iter();
         Self {
@@ -60,16 +61,16 @@ impl LearnerWork {
     }
 }
 
-/// Whether a step is one of the lesson itself.
+/// Returns whether a step belongs to the lesson and was not typed by the learner.
 pub(super) fn is_of(lesson: &Scenario, step: &Step) -> bool {
     let mut own = lesson.steps.iter();
     own.any(|known| (known.at, &known.action) == (step.at, &step.action))
 }
 
-/// One of the runs by which work is judged.
+/// One of the runs in which a learner's work has to reach the goals.
 struct Hearing {
     steps: Vec<Step>,
-    /// How it differs from what the learner has seen.
+    /// How this run differs from the run that the learner has seen.
     difference: Option<HearingDifference>,
 }
 
@@ -80,7 +81,7 @@ enum HearingDifference {
 }
 
 impl HearingDifference {
-    /// The sentence before the reason why a goal is missed.
+    /// Returns the sentence that introduces this run in the feedback on a missed goal.
     fn text(&self, language: &str) -> String {
         match self {
             Self::WithoutFault(verb) => {
@@ -103,15 +104,15 @@ impl HearingDifference {
     }
 }
 
-/// What decides the result of a run in a given lesson.
+/// The inputs that determine a run of a given lesson: steps, end, seed and tie rule.
 type RunKey = (Vec<Step>, SimTime, u64, TieRule);
 
-/// Judges work in one lesson.
+/// Evaluates the work of learners in one lesson.
 pub(super) struct Judge<'e> {
     exercise: &'e Exercise,
     rules: Rules,
     budget: Budget,
-    /// Whether earlier runs have reached all goals. Many answers are the same without their faults.
+    /// A cache of whether earlier runs reached all goals. Many answers are equal once their injected failures are removed.
     known: Vec<(RunKey, bool)>,
 }
 
@@ -125,12 +126,12 @@ impl<'e> Judge<'e> {
         }
     }
 
-    /// The state of each goal, or why the work cannot be played.
+    /// Returns the state of each goal, or the reason why the work cannot run.
     pub(super) fn goals(&self, work: &LearnerWork, language: &str) -> Result<Vec<Goal>, String> {
         self.goals_seeing(work, language, &mut |_| {})
     }
 
-    /// The same. `see` gets each run at its end.
+    /// Like [`Self::goals`], and calls `see` with each finished run.
     pub(super) fn goals_seeing(
         &self,
         work: &LearnerWork,
@@ -160,7 +161,7 @@ impl<'e> Judge<'e> {
         Ok(goals)
     }
 
-    /// The goals after a run with these steps.
+    /// Runs the lesson with `steps` and returns the state of each goal.
     fn hear(
         &self,
         steps: Vec<Step>,
@@ -178,7 +179,7 @@ impl<'e> Judge<'e> {
         Ok(goals)
     }
 
-    /// The run that the learner has seen, played to the end.
+    /// Repeats the run that the learner has seen, and continues it to the end of the lesson.
     pub(super) fn as_typed(
         &self,
         work: &LearnerWork,
@@ -192,7 +193,7 @@ impl<'e> Judge<'e> {
         )
     }
 
-    /// The work of someone who gets the learner's files, and only deploys the stacks.
+    /// Generates work that only writes the learner's files and deploys the lesson's stacks from them.
     fn deployment(&self, run: &Simulation, work: &LearnerWork) -> LearnerWork {
         let lesson = self.exercise.source();
         let on = lesson.first_manager();
@@ -234,9 +235,9 @@ impl<'e> Judge<'e> {
         }
     }
 
-    /// Whether every goal is reached. It plays no more than it needs to know that.
+    /// Returns whether every goal is reached. Reuses cached results, and stops at the first run that misses a goal.
     pub(super) fn is_solved(&mut self, work: &LearnerWork) -> bool {
-        // The run that the learner has seen is the least likely to be known.
+        // Go backwards, because the first run, which the learner has seen, is the least likely to be cached.
         self.hearings(work).into_iter().rev().all(|hearing| {
             let key = (hearing.steps, self.end(work), work.seed, work.ties);
             if let Some((_, is_solved)) = self.known.iter().find(|(known, _)| *known == key) {
@@ -255,7 +256,7 @@ impl<'e> Judge<'e> {
         lesson.map_or(SimTime::ZERO, |lesson| lesson.begins)
     }
 
-    /// When the goals are judged, unless a change is still under way.
+    /// Returns when the goals are evaluated, unless an update or the start of a task is still in progress then.
     fn end(&self, work: &LearnerWork) -> SimTime {
         let until = self.exercise.scenario.until.unwrap_or_default();
         until.max(work.now + AFTER_LINE_NS)
@@ -274,7 +275,7 @@ impl<'e> Judge<'e> {
         };
         let mut counted = work.typed.clone();
         if self.rules == Rules::First {
-            // `seed` used to start over at 0s, and not where the lesson begins.
+            // In earlier releases, the `seed` command restarted at 0s instead of at the start of the lesson.
             counted.retain(|step| step.at >= begins || work.seed != scenario.seed);
             return vec![hearing(scenario.steps.clone(), &counted, None)];
         }
@@ -305,7 +306,8 @@ impl<'e> Judge<'e> {
         hearings
     }
 
-    /// The word of an action that only the simulator has, unless the lesson is about it: then a solution uses it.
+    /// Returns the verb of a simulator-only action, such as a crash, that does not count in this lesson. Returns `None`
+    /// if one of the lesson's solutions uses the verb.
     pub(super) fn foreign_verb(&self, action: &Action) -> Option<&'static Verb> {
         let verb = action.verb()?;
         let lesson = self.exercise.scenario.lesson.as_ref()?;
@@ -319,11 +321,11 @@ impl<'e> Judge<'e> {
         let is_taught = ways
             .flat_map(|way| super::commands(way))
             .any(|line| shell::parse(&line).is_ok_and(|script| script.names_program(is_it)));
-        // Ctrl-C is on every keyboard.
+        // Ctrl-C always counts, because real terminals have it too.
         (!is_taught && !matches!(action, Action::Interrupt { .. })).then_some(verb)
     }
 
-    /// Plays the lesson with these steps.
+    /// Runs the lesson to its end with `steps`.
     fn play(
         &self,
         steps: Vec<Step>,
@@ -338,7 +340,7 @@ impl<'e> Judge<'e> {
             it.set_tie_rule(work.ties);
         });
         if self.rules == Rules::Current {
-            // Clients that stay to the end of the lesson cannot be waited out.
+            // Extend the clients that last to the end of the lesson, so that a learner cannot wait until they stop.
             let clients = scenario.traffic.iter_mut();
             for client in clients.filter(|it| lesson.until.is_some_and(|until| it.until >= until)) {
                 client.until = client.until.max(end + CHANGE_NS_MAX + AFTER_LINE_NS);
@@ -351,7 +353,7 @@ impl<'e> Judge<'e> {
             ..self.budget.into()
         };
         let mut run = Simulation::start(&scenario, &options).map_err(|it| it.to_string())?;
-        // The first line can be typed at the very moment at which the lesson begins.
+        // Stop just before the start of the lesson if the first line was typed at that very moment.
         let is_taken = work.typed.iter().any(|it| it.at == self.begins());
         if let Some(untouched_ns) = self.begins().0.checked_sub(is_taken.into()) {
             run.run_until(SimTime(untouched_ns));
@@ -392,8 +394,8 @@ impl<'e> Judge<'e> {
     }
 }
 
-/// Runs on to where the learner would be if the last line had waited for its change, and a while beyond. So
-/// `--detach` changes no verdict.
+/// Runs until updates and starting tasks have finished, and then for `AFTER_LINE_NS`. The verdict is therefore the same
+/// with and without `--detach`.
 fn await_change(run: &mut Simulation, now: SimTime, end: SimTime) {
     let settled_by = now + SECOND;
     run.run_until(settled_by);
@@ -420,7 +422,7 @@ fn await_change(run: &mut Simulation, now: SimTime, end: SimTime) {
     }
 }
 
-/// Whether a claim that does not hold will never hold: it limits the number of failed requests.
+/// Returns whether a claim only limits the number of failed requests. Once such a claim fails, it fails for good.
 fn only_grows(claim: &Claim) -> bool {
     match claim {
         Claim::Traffic(claim) => {

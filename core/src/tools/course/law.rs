@@ -1,7 +1,6 @@
-//! The law of lessons: wrong answers do not solve them, and right ones do.
+//! Tests that a lesson rejects wrong answers and accepts right ones.
 //!
-//! The answers are made up from the lesson itself: from its cluster, its task, its solution and its typical
-//! mistake.
+//! The answers are generated from the lesson's cluster, task, solution and typical mistake.
 
 use super::judge::{Judge, LearnerWork};
 use super::{Exercise, LessonReport, commands, spoilers};
@@ -15,16 +14,16 @@ use crate::state::registry::familiar;
 const LOOKING: [&str; 4] = ["docker service ls", "docker ps", "docker info", "status"];
 /// Commands that wait for their change unless they are detached.
 const WAITING: [&str; 4] = ["create", "update", "scale", "rollback"];
-/// In a larger cluster, faults strike only so many of the nodes and tasks.
+/// The maximum number of nodes or tasks for which each kind of failure is generated.
 const TARGET_COUNT_MAX: usize = 8;
 
-/// An answer that was made up.
+/// A generated answer to a lesson.
 struct MadeAnswer {
     kind: AnswerKind,
     lines: Vec<String>,
 }
 
-/// The wrong verdicts on the answers that are made up, and the exemptions that none of them needs.
+/// Reports the generated answers that get a wrong verdict, and the entries of `exempt` that no answer needs.
 pub(super) fn wrong_verdicts(
     exercise: &Exercise,
     lesson: &Lesson,
@@ -97,7 +96,7 @@ fn answers(
         }
         let earlier = || scenario.steps.iter().filter(|it| it.at < lesson.begins);
         for step in earlier().filter(|step| step.action.verb().is_some()) {
-            // A second before the fault, and as if it had not happened.
+            // Try the typical mistake a second before the lesson's failure, and again after reverting the failure.
             let moment = SimTime(step.at.0.saturating_sub(1_000_000_000));
             add(
                 AnswerKind::TimeTravel,
@@ -128,7 +127,7 @@ fn answers(
     for lines in with_other_images(lesson, &solution, &solved) {
         add(AnswerKind::OtherImage, lines);
     }
-    // A job that is spoilt afterwards runs twice, and fails for that reason.
+    // Change the command of a job at its creation. A later update would run the job twice, and fail for that reason.
     let create = "docker service create ";
     if let Some(index) = solution
         .iter()
@@ -138,7 +137,7 @@ fn answers(
         lines[index] = lines[index].replace(create, &format!("{create}--entrypoint true "));
         add(AnswerKind::OtherCommand, lines);
     }
-    // Without its only line, a solution is the start alone.
+    // Skip one-line solutions: without their line, they equal the empty answer.
     for &index in changing.iter().filter(|_| solution.len() > 1) {
         let mut lines = solution.clone();
         lines.remove(index);
@@ -163,7 +162,7 @@ fn answers(
             .flat_map(|line| ["tick 2m".to_owned(), line.clone()]);
         add(AnswerKind::Slow, lines.collect());
     }
-    // A later step of the lesson could undo the harm.
+    // Wait for the end before breaking the solution, because a later step of the lesson could undo the damage.
     let wait = at("run until", ends.max(solved.simulation().moment().time));
     solved.type_line(&wait);
     for (kind, line) in spoilers::of(scenario, &solved) {
@@ -172,7 +171,7 @@ fn answers(
     answers
 }
 
-/// Each fault command of the console for each node or task, except those that the lesson is about.
+/// Returns each failure command of the console for each node or task, except for commands that a solution uses.
 fn faults(start: &Console, judge: &Judge<'_>) -> Vec<String> {
     let mut lines = Vec::new();
     for verb in Verb::ALL {
@@ -191,7 +190,7 @@ fn faults(start: &Console, judge: &Judge<'_>) -> Vec<String> {
     lines
 }
 
-/// The session after a solution, and the positions of its lines that change more than the time.
+/// Types a solution. Returns the session, and the indices of the lines that do more than read state or let time pass.
 fn play_solution(start: &Console, solution: &[String]) -> (Console, Vec<usize>) {
     let (mut console, mut changing) = (start.clone(), Vec::new());
     let counts = |it: &Console| (it.undo_counts().0, it.simulation().input_count());
@@ -206,7 +205,7 @@ fn play_solution(start: &Console, solution: &[String]) -> (Console, Vec<usize>) 
     (console, changing)
 }
 
-/// The solution with another image, for each image of a service that both it and the task name.
+/// Returns copies of the solution with a wrong image, one for each service image that both the solution and the task name.
 fn with_other_images(lesson: &Lesson, solution: &[String], solved: &Console) -> Vec<Vec<String>> {
     let is_of_image = |letter: char| letter.is_ascii_alphanumeric() || "/:._-".contains(letter);
     let task = lesson.task.in_language("en");
@@ -241,7 +240,7 @@ fn with_other_images(lesson: &Lesson, solution: &[String], solved: &Console) -> 
     answers
 }
 
-/// A line with `--detach`, if its command waits without.
+/// Adds `--detach` to a line. Returns `None` unless the line has a `docker service` command that waits.
 fn detached(line: &str) -> Option<String> {
     WAITING.iter().find_map(|name| {
         let command = format!("docker service {name} ");

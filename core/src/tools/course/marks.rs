@@ -1,4 +1,4 @@
-//! Marks what learners hand in: saved sessions, judged by the teacher's lesson.
+//! Grades the saved sessions that learners hand in against the teacher's lesson.
 
 use serde::Serialize;
 
@@ -18,7 +18,7 @@ const NOT_SIMULATED_MAX: usize = 5;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Mark {
-    /// Who handed it in, such as a file name.
+    /// The name of the submission, such as its file name.
     pub name: String,
     /// The title of the lesson; absent if the session cannot be marked.
     pub lesson: Option<String>,
@@ -64,7 +64,7 @@ impl Mark {
     }
 }
 
-/// The result of a learner, and where the simulation has not done what was typed.
+/// A learner's mark, with details such as the commands that could not be simulated.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schema", schemars(rename = "Mark"))]
@@ -181,7 +181,7 @@ fn mark_seeing(
         Ok(lesson) => lesson,
         Err(why) => return Mark::unmarked(name, why).into(),
     };
-    // Every session has a revision, unless an earlier release has saved it.
+    // Only sessions that an earlier release has saved lack a revision.
     let rules = match session
         .scenario
         .teaching
@@ -191,7 +191,7 @@ fn mark_seeing(
         Some(_) => Rules::Current,
         None => Rules::First,
     };
-    // A session ends after the last line.
+    // A saved session ends right after its last line, so its end is the learner's current time.
     let now = session.scenario.until.unwrap_or_default();
     let work = LearnerWork::of(&session.scenario, &lesson.scenario, now);
     let is_line = |step: &&Step| matches!(step.action, Action::Run { .. });
@@ -216,7 +216,7 @@ fn mark_seeing(
     }
 }
 
-/// The lesson that a session was made for: one with its cluster, steps and goals, whatever it is called now.
+/// Finds the lesson that a session was made for by its cluster, steps and goals, so the title may have changed since.
 fn lesson_of<'l>(session: &Exercise, lessons: &'l [Exercise]) -> Result<&'l Exercise, String> {
     let has_id = |lesson: &Exercise| Some(session.id()? == lesson.id()?);
     let is_named = |lesson: &Exercise| {
@@ -249,7 +249,7 @@ fn lesson_of<'l>(session: &Exercise, lessons: &'l [Exercise]) -> Result<&'l Exer
     })
 }
 
-/// The maximum size of a session that is marked within a budget. Parsed, it takes many times as much.
+/// Returns the size of the largest session file that is marked within a budget. Parsing takes many times as much memory.
 pub const fn session_bytes_max(budget: Budget) -> u64 {
     budget.memory_bytes() / 32
 }
@@ -263,7 +263,7 @@ fn altered_part(session: &ParsedScenario, lesson: &ParsedScenario) -> Option<&'s
     fn goal(goal: &Expectation) -> impl PartialEq {
         (goal.when, &goal.claim)
     }
-    // As a file, because the positions of values differ.
+    // Compare the scenarios as YAML, because the parsed values have different source positions.
     let setup = |scenario: &ParsedScenario| {
         let bare = scenario.edited(|it| {
             (it.title, it.description, it.until, it.lesson) = (None, None, None, None);

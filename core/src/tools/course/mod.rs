@@ -1,13 +1,14 @@
 //! Lessons that the simulator checks itself.
 //!
-//! A lesson is a [`Scenario`] with a `lesson`; its goal is the scenario's `expect`. An [`Exercise`] plays
-//! and judges one. After each line of a learner, a copy of the session is played to the end of the
-//! lesson ([`verdict`]), so every way that reaches the goal counts. [`Exercise::test`] checks a lesson itself: its
-//! solutions, its typical mistake, its question, its translations, and its verdicts on answers that are made up.
-//! [`marks`] judges what learners hand in, and [`author`] makes a lesson from a session.
+//! A lesson is a [`Scenario`] with a `lesson`; its goal is the scenario's `expect`. An [`Exercise`] runs and evaluates
+//! a lesson. After each line of a learner, a copy of the session runs to the end of the lesson ([`verdict`]), so every
+//! solution that reaches the goal counts. [`Exercise::test`] checks a lesson itself: its solutions, its typical
+//! mistake, its question, its translations, and its verdicts on generated answers. [`marks`] grades what learners hand
+//! in, and [`author`] makes a lesson from a session.
 //!
-//! `judge` plays the runs, and `ruling` turns each into goals. `world` compares the `properties` of what has to stay.
-//! `difference`, `diagnosis` and `account` put a run into `words`. `law` and `spoilers` make up answers.
+//! `judge` performs the runs, and `ruling` derives the state of each goal from a run. `inventory` compares the
+//! `properties` of objects that must not change. `difference`, `diagnosis` and `account` write feedback with the
+//! helpers in `words`. `law` and `spoilers` generate answers.
 
 mod account;
 pub mod author;
@@ -57,7 +58,7 @@ impl fmt::Display for Error {
     }
 }
 
-/// How far a learner is.
+/// Whether a learner has solved a lesson.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum LessonVerdict {
     /// Every goal will be reached.
@@ -72,16 +73,16 @@ pub enum LessonVerdict {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Goal {
-    /// Its position among the expectations of the scenario. The goals of `closed` and `stacks` follow those.
+    /// The index of the goal among the scenario's expectations. The goals of `closed` and `stacks` come after the
+    /// expectations.
     pub index: usize,
-    /// Its name in the learner's language, or else the expectation.
+    /// The name of the goal in the learner's language, or else the text of the expectation.
     pub title: String,
-    /// Whether it is reached.
+    /// Whether the goal is reached.
     pub state: GoalState,
-    /// What a learner reads if it is not reached: the reason that the lesson gives in the learner's
-    /// language, or else the expectation.
+    /// The text to show if the goal is not reached: the lesson's reason in the learner's language, or else the expectation.
     pub why: String,
-    /// If it is not reached: how the learner's swarm differs from it, in the learner's language.
+    /// How the learner's swarm differs from the goal, in the learner's language. Empty if the goal is reached.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub differences: Vec<String>,
 }
@@ -91,16 +92,16 @@ pub struct Goal {
 #[serde(rename_all = "kebab-case")]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub enum GoalState {
-    /// It will be, as things are.
+    /// The goal will be reached without further commands.
     Reached,
-    /// Not yet.
+    /// The goal is not reached yet.
     Open,
-    /// It cannot be any more, because of something that has happened.
+    /// The goal can no longer be reached, because of something that has already happened.
     Lost,
 }
 
 impl GoalState {
-    /// Higher for a worse state.
+    /// Returns a number that is higher for a worse state.
     const fn rank(self) -> u8 {
         match self {
             Self::Reached => 0,
@@ -111,7 +112,7 @@ impl GoalState {
 }
 
 impl LessonVerdict {
-    /// The verdict on goals: it names the first that is lost, or else the first that is open.
+    /// Returns the verdict for `goals`, which names the first lost goal, or else the first open one.
     pub fn of(goals: &[Goal]) -> Self {
         let first = |state: GoalState| goals.iter().find(|goal| goal.state == state).cloned();
         match (first(GoalState::Lost), first(GoalState::Open)) {
@@ -134,7 +135,7 @@ pub fn type_lines(console: &mut Console, text: &str) {
     }
 }
 
-/// The commands of a text, such as a solution. One can have several lines.
+/// Splits a text, such as a solution, into commands. A command can span several lines.
 fn commands(text: &str) -> Vec<String> {
     let shell::Paste { mut commands, rest } = shell::paste(text);
     commands.push(rest);
@@ -142,12 +143,12 @@ fn commands(text: &str) -> Vec<String> {
     commands
 }
 
-/// Plays a copy of a session to the end of its lesson and judges it.
+/// Runs a copy of a session to the end of its lesson, and returns the verdict.
 pub fn verdict(console: &Console, language: &str) -> LessonVerdict {
     LessonVerdict::of(&goals(console, language))
 }
 
-/// Plays a copy of a session to the end of its lesson and judges each goal.
+/// Runs a copy of a session to the end of its lesson, and evaluates each goal.
 pub fn goals(console: &Console, language: &str) -> Vec<Goal> {
     Exercise::of(console).goals(console, language)
 }

@@ -1,4 +1,4 @@
-//! Proves that a lesson can be solved, and only by solving it.
+//! Tests a lesson itself: its solutions have to reach the goals, and wrong answers must not.
 
 use super::judge::{Judge, Rules};
 use super::{Error, Exercise, LessonVerdict, commands, law, type_lines};
@@ -17,17 +17,17 @@ pub const LANGUAGES: [&str; 2] = ["en", "ko"];
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct LessonReport {
-    /// Where the lesson does not do what it says: a solution fails, the typical mistake succeeds.
+    /// Defects of the lesson, such as a solution that fails or a typical mistake that succeeds.
     pub faults: Vec<String>,
-    /// Wrong answers that solve it and right ones that do not, among those that the test has made up.
+    /// The generated answers that are wrong but accepted, or right but rejected.
     pub wrong_verdicts: Vec<String>,
-    /// Texts that lack in a language.
+    /// The texts that are missing in a language.
     pub missing_texts: Vec<String>,
     /// Wrong verdicts that only a lesson with `closed: true` has to avoid.
     pub notes: Vec<String>,
 }
 
-/// What [`Exercise::test`] finds without answers of its own, for texts in each of [`LANGUAGES`].
+/// Returns the defects that [`Exercise::test`] finds without generated answers, and the texts missing in [`LANGUAGES`].
 pub(crate) fn prove(exercise: &Exercise, seed_count: u64) -> Result<Vec<String>, Error> {
     let mut faults = missing_texts(&texts(exercise, exercise.lesson()?), &LANGUAGES);
     faults.extend(exercise.faults(seed_count)?);
@@ -35,14 +35,14 @@ pub(crate) fn prove(exercise: &Exercise, seed_count: u64) -> Result<Vec<String>,
 }
 
 impl Exercise {
-    /// Tests the lesson with several seeds, and its verdicts on answers that are made up:
+    /// Tests the lesson with several seeds, and checks its verdicts on generated answers:
     ///
     /// - the start alone must not reach the goal;
-    /// - `solution` and each way in `also` must reach it, with every seed;
+    /// - `solution` and each alternative in `also` must reach it, with every seed;
     /// - `wrong` must not;
     /// - exactly one answer of `ask` must come true, with every seed;
-    /// - every text has to be there in each of `languages`. Without any, the texts that it has are needed in the
-    ///   languages of its task.
+    /// - every text must exist in each of `languages`. If `languages` is empty, the texts that the lesson has must
+    ///   exist in the languages of its task.
     pub fn test(&self, seed_count: u64, languages: &[&str]) -> Result<LessonReport, Error> {
         let (lesson, teaching) = (self.lesson()?, &self.scenario.teaching);
         let mut texts = texts(self, lesson);
@@ -119,7 +119,8 @@ impl Exercise {
         Ok(faults)
     }
 
-    /// A learner can be lucky with another placement, so only with the lesson's own seed does anything have to fail.
+    /// Returns the defects of the lesson with its current seed. The empty answer and the typical mistake have to fail
+    /// only with the lesson's own seed (`is_own`), because another placement can make them succeed by luck.
     fn faults_of_seed(&self, lesson: &Lesson, is_own: bool) -> Result<Vec<String>, Error> {
         let (start, mut faults) = (self.begin(Budget::RUN)?, Vec::new());
         let play = |lines: &str| {
@@ -170,7 +171,7 @@ impl Exercise {
     }
 }
 
-/// The positions of the answers that come true.
+/// Returns the indices of the correct answers to a lesson's question.
 pub(crate) fn right_answers(
     scenario: &ParsedScenario,
     ask: &Question,
@@ -181,7 +182,7 @@ pub(crate) fn right_answers(
     Ok(right.map(|(index, _)| index).collect())
 }
 
-/// The run that answers a question: its expectations are the answers.
+/// Returns the scenario that decides a lesson's question. It has one expectation for each possible answer.
 pub(crate) fn prediction(scenario: &ParsedScenario, ask: &Question) -> ParsedScenario {
     let mut run = scenario.clone();
     run.steps.extend(ask.steps.iter().cloned());
@@ -227,7 +228,7 @@ fn texts(Exercise { scenario }: &Exercise, lesson: &Lesson) -> Vec<(String, Tran
     texts
 }
 
-/// Texts that lack in a language.
+/// Returns a message for each text that is missing in one of `languages`.
 fn missing_texts(texts: &[(String, Translated)], languages: &[&str]) -> Vec<String> {
     let lacking = texts.iter().flat_map(|(name, text)| {
         let languages = languages.iter().filter(|language| !text.has(language));

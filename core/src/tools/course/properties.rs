@@ -18,10 +18,10 @@ use crate::state::model::{
 };
 use crate::state::registry::familiar;
 
-/// The values of each property, by its name in `free`.
+/// The values of each property, under the name that a lesson's `free` key uses for the property.
 pub(super) type Properties = Vec<(&'static str, Vec<String>)>;
 
-/// How updates go. It is a part of making a change, so it is always free.
+/// The property for a service's update config. Learners may always change it, since that is part of making an update.
 pub(super) const ROLLOUT: &str = "rollout";
 
 /// The values that a property has lost and gained.
@@ -236,7 +236,7 @@ pub(super) fn own_command(context: &Context, task: &TaskSpec) -> Option<String> 
         .then(|| own.map(|it| quoted(it)).collect::<Vec<_>>().join(" "))
 }
 
-/// Without the label that follows the image of a stack's service.
+/// Returns the labels as `KEY=VALUE`, except for the label in which `docker stack deploy` repeats the image.
 fn pairs(labels: &Labels) -> Vec<String> {
     let own = labels.iter().filter(|(key, _)| *key != LABEL_IMAGE);
     own.map(|(key, value)| format!("{key}={value}")).collect()

@@ -1,7 +1,7 @@
-//! The state of each goal after one run, with what the learner is told about it.
+//! Derives the state of each goal from one run, with feedback for the learner.
 //!
-//! A closed lesson has a goal after its expectations, that all else stays. One with `stacks` has another, that the
-//! files alone reach all goals.
+//! A lesson with `closed: true` has an extra goal after its expectations: everything else must stay unchanged. A lesson
+//! with `stacks` has another: deploying the stack files alone must reach all goals.
 
 use super::words::{quotes, say, term};
 use super::world::{Breach, LessonWorld};
@@ -13,17 +13,17 @@ use crate::run::simulation::Simulation;
 /// A goal has at most this many differences.
 const DIFFERENCE_COUNT_MAX: usize = 5;
 
-/// A lesson that was played to its end.
+/// A finished run of a lesson.
 pub(super) struct PlayedLesson {
     pub(super) run: Simulation,
     /// The state of each expectation.
     pub(super) states: Vec<GoalState>,
-    /// The world when the learner began, and at the end.
+    /// The objects of the cluster when the learner began. `after` has the objects at the end.
     pub(super) before: LessonWorld,
     pub(super) after: LessonWorld,
 }
 
-/// The names of the goals that follow the expectations.
+/// Returns the titles of the extra goals that `closed` and `stacks` add after the expectations.
 pub(super) fn further_titles(teaching: &Teaching, language: &str) -> Vec<String> {
     let world = teaching.is_closed.then(|| world_title(language));
     world
@@ -52,7 +52,7 @@ fn files_title(teaching: &Teaching, language: &str) -> String {
     )
 }
 
-/// A goal that is reached if nothing differs.
+/// Builds an extra goal, which is reached if `differences` is empty.
 fn further_goal(index: usize, title: String, why: String, mut differences: Vec<String>) -> Goal {
     differences.truncate(DIFFERENCE_COUNT_MAX);
     let state = if differences.is_empty() {
@@ -74,7 +74,7 @@ impl PlayedLesson {
         self.before.breaches(&self.after, &lesson.teaching.free)
     }
 
-    /// All goals but that of the stack files.
+    /// Returns all goals except for the one that `files_goal` evaluates.
     pub(super) fn goals(&self, lesson: &ParsedScenario, language: &str) -> Vec<Goal> {
         let judged = lesson
             .expectations
@@ -124,8 +124,8 @@ impl PlayedLesson {
         goals
     }
 
-    /// What is wrong with the services that the learner has made or changed. Finding that out about the others is a
-    /// part of the exercise.
+    /// Explains what is wrong with the services that the learner has created or changed. Other services are left out,
+    /// because diagnosing them is part of the exercise.
     fn causes(&self, claim: &Claim, language: &str) -> Vec<String> {
         let swarm = self.run.swarm();
         let services = swarm.kernel.store.services();
@@ -153,7 +153,8 @@ impl PlayedLesson {
         causes.chain(quorum).take(DIFFERENCE_COUNT_MAX).collect()
     }
 
-    /// No verdict rests on a guess: it keeps a goal open, and the learner is told.
+    /// Keeps a goal open and says why if the simulator had to guess about a service, so that no lesson is solved by a
+    /// guess.
     fn withhold_guessed(&self, goals: &mut [Goal], language: &str) {
         let swarm = self.run.swarm();
         let Some(guess) = swarm
@@ -171,7 +172,7 @@ impl PlayedLesson {
         }
     }
 
-    /// The goal of the stack files. `fresh` is the lesson in which they are deployed and nothing else is typed.
+    /// Evaluates the goal that the stack files alone solve the lesson. `fresh` is a run that only deploys these files.
     pub(super) fn files_goal(&self, fresh: &Self, lesson: &ParsedScenario, language: &str) -> Goal {
         let goals = fresh.goals(lesson, language);
         let refusal = fresh

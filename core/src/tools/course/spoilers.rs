@@ -1,4 +1,4 @@
-//! Wrong answers that a closed lesson has to refuse: the solution, and then a line that spoils it.
+//! Generates wrong answers that a lesson with `closed: true` has to reject: the solution, followed by a harmful command.
 
 use super::properties::own_command;
 use crate::node::agent::{Listening, health_command};
@@ -10,10 +10,10 @@ use crate::state::engine::split_name;
 use crate::state::model::{Availability, FailureAction, NodeRole, Service};
 use crate::state::registry::familiar;
 
-/// Only so many services are spoilt.
+/// The maximum number of services for which harmful commands are generated.
 const SERVICE_COUNT_MAX: usize = 3;
 
-/// Lines that do harm in a session that has solved a lesson and waited for its end.
+/// Returns harmful commands for a session that has solved a lesson and waited for its end.
 pub(super) fn of(lesson: &ParsedScenario, solved: &Console) -> Vec<(AnswerKind, String)> {
     let run = solved.simulation();
     let context = &run.swarm().kernel;

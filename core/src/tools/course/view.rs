@@ -13,23 +13,23 @@ use crate::state::message::Message;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct LessonView {
-    /// The number of its chapter in a course.
+    /// The number of the lesson's chapter in a course.
     pub chapter: Option<u32>,
     /// How many minutes a newcomer needs.
     pub minutes: Option<u32>,
     /// When the learner begins to type.
     pub begins_ns: u64,
-    /// When its goals are judged; later if the learner types later.
+    /// When the goals are evaluated. Late commands of the learner postpone this time.
     pub ends_ns: u64,
-    /// Its title.
+    /// The title of the lesson.
     pub title: String,
-    /// What the learner has understood afterwards.
+    /// The idea that the lesson teaches.
     pub idea: String,
     /// What has to be achieved.
     pub task: String,
     /// Hints, each closer to the solution.
     pub hints: Vec<String>,
-    /// Lines that solve it.
+    /// The commands that solve the lesson.
     pub solution: Vec<String>,
     /// Lines with a typical mistake.
     pub wrong: Vec<String>,
@@ -39,27 +39,27 @@ pub struct LessonView {
     pub question: String,
     /// The possible answers.
     pub answers: Vec<String>,
-    /// The goals, in the order in which they are judged.
+    /// The goals, in the order in which they are evaluated.
     pub goals: Vec<GoalView>,
-    /// When the time is up, if it can be played against the clock.
+    /// When the countdown ends, if the lesson has one.
     pub countdown_ns: Option<u64>,
-    /// What happens then.
+    /// The text that says what happens when the countdown ends.
     pub countdown: String,
-    /// Its revision.
+    /// The revision of the lesson.
     pub revision: u32,
-    /// What it is about, in Docker's terms; read before the task.
+    /// The topic of the lesson in Docker's terms, shown before the task.
     pub concept: String,
     /// Commands that show the concept on the cluster of the lesson.
     pub demo: Vec<String>,
-    /// More about the concept; read once it is solved.
+    /// More about the concept, shown once the lesson is solved.
     pub explanation: String,
     /// Why the right answer to the question is right.
     pub because: String,
-    /// The name of its chapter; may be empty.
+    /// The title of the lesson's chapter; may be empty.
     pub chapter_title: String,
     /// What to look at, for each command of `demo`; may be empty.
     pub captions: Vec<String>,
-    /// The tasks that the goals want at the end.
+    /// The numbers of tasks that the goals require at the end.
     pub wanted: Vec<WantedTasks>,
     /// The last moment at which a step happens or a goal is due. Until then, waiting can spoil the exercise.
     pub deadline_ns: Option<u64>,
@@ -72,9 +72,9 @@ pub struct LessonView {
 pub struct WantedTasks {
     /// The service's name.
     pub service: String,
-    /// The node on which they run. Without one, this is the total.
+    /// The node on which the tasks have to run. If absent, `count` applies to the whole cluster.
     pub node: Option<String>,
-    /// Their number.
+    /// The minimum number of tasks.
     pub count: u64,
 }
 
@@ -101,7 +101,7 @@ impl WantedTasks {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct GoalView {
-    /// The name that the lesson gives it, or else the claim in English.
+    /// The name that the lesson gives the goal, or else the claim in English.
     pub text: String,
     /// The claim as data, for translations; absent if the lesson names the goal.
     pub message: Option<Message>,
@@ -128,9 +128,9 @@ impl GoalView {
 pub struct Prediction {
     /// The run, as a scenario.
     pub yaml: String,
-    /// The positions of the answers that come true.
+    /// The indices of the correct answers.
     pub right: Vec<usize>,
-    /// When they are known.
+    /// The time at which all answers are decided.
     pub ends_ns: u64,
 }
 
@@ -171,7 +171,7 @@ impl Exercise {
         all
     }
 
-    /// The lesson in a language. Texts that lack there are English.
+    /// Returns the lesson in a language. Missing translations fall back to English.
     pub fn view(&self, language: &str) -> Result<LessonView, Error> {
         let (scenario, lesson, teaching) =
             (&self.scenario, self.lesson()?, &self.scenario.teaching);
@@ -217,7 +217,7 @@ impl Exercise {
             countdown: countdown.map(|one| text(&one.text)).unwrap_or_default(),
         })
     }
-    /// Plays the question of the lesson. `None` if it has none.
+    /// Simulates the answer to the lesson's question. Returns `None` if the lesson has no question.
     pub fn prediction(&self) -> Result<Option<Prediction>, Error> {
         let (scenario, lesson) = (self.source(), self.lesson()?);
         let Some(ask) = &lesson.ask else {
@@ -234,7 +234,7 @@ impl Exercise {
             Some(ends) => ends.into_iter().max().unwrap_or_default(),
             None => scenario.until.unwrap_or_default(),
         };
-        // The page tells the result itself, and shows nothing of the lesson that comes later.
+        // The playground reports the result itself, and must not reveal the later steps of the lesson.
         run.steps.retain(|step| step.at <= ends);
         run.expectations.clear();
         run.uses_well_known_images = run.has_real_images();

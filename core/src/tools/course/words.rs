@@ -1,4 +1,5 @@
-//! The words of feedback. The terminal and the page show the same sentences, so the core has both languages.
+//! Helpers for feedback in English and Korean. They are in the core because the terminal and the playground show the
+//! same sentences.
 
 use crate::base::time::{SECOND, SimTime};
 use crate::run::scenario::{Count, ThingKind};
@@ -18,7 +19,7 @@ macro_rules! say {
 }
 pub(super) use say;
 
-/// The properties of things and claims: the key, the English and the Korean.
+/// The terms for objects and their properties. Each row has the key, the English term and the Korean term.
 const TERMS: &[[&str; 3]] = &[
     ["swarm", "swarm", "스웜"],
     ["node", "node", "노드"],
@@ -66,7 +67,7 @@ pub(super) fn term<'k>(key: &'k str, language: &str) -> &'k str {
     row.map_or(key, |it| it[1 + usize::from(language == "ko")])
 }
 
-/// ``service `web` ``, without an article.
+/// Names an object without an article, as in ``service `web` ``.
 pub(super) fn thing(kind: ThingKind, name: &str, language: &str) -> String {
     let kind = term(kind.as_str(), language);
     if name.is_empty() {
@@ -89,7 +90,7 @@ pub(super) fn quote(text: &str) -> String {
     }
 }
 
-/// Values in backticks, or a word for none.
+/// Formats values in backticks, or returns "none" in the given language if the list is empty.
 pub(super) fn quotes(values: &[String], language: &str) -> String {
     match values {
         [] => say!(language, "none", "없음"),

@@ -1,7 +1,7 @@
-//! The closed world of a lesson: all that is not free has to be at the end as it was at the beginning.
+//! Checks a lesson with `closed: true`: whatever its `free` key does not list must be unchanged at the end.
 //!
-//! What disturbs nothing may be added: labels, networks, secrets, configs, files, and services and containers
-//! that stand apart.
+//! A learner may add harmless objects: labels, networks, secrets, configs, files, and services and containers that are
+//! not connected to the others.
 
 use super::properties::{self, Properties, PropertyChange, ROLLOUT, changes, fields};
 use super::words::{quotes, say, term, thing};
@@ -14,14 +14,14 @@ use crate::state::engine::WellKnownImage;
 use crate::state::registry::familiar;
 
 const CONTENT: &str = "content";
-/// What makes the containers of a new service do something else than their image does.
+/// The properties that make the containers of a new service behave differently from their image.
 const OVERRIDES: [&str; 5] = ["build", "command", "mounts", "secrets", "configs"];
-/// The settings with which many images do not start. That is not simulated.
+/// Settings that keep many real images from starting. The simulator does not model that effect.
 const RESTRICTIONS: [&str; 4] = ["ReadOnly=", "User=", "Dir=", "CapabilityDrop="];
-/// What lets a service do the work of another.
+/// The properties through which a new service could take over the work of another.
 const CONNECTIONS: [&str; 4] = ["ports", "networks", "mounts", "secrets"];
 
-/// The things of a cluster at one moment.
+/// The objects of a cluster at one moment, with their properties.
 #[derive(Clone, Debug, Default)]
 pub(super) struct LessonWorld(Vec<Thing>);
 
@@ -29,7 +29,8 @@ pub(super) struct LessonWorld(Vec<Thing>);
 struct Thing {
     kind: ThingKind,
     name: String,
-    /// What tells it from others of its name. A service that is made again with the same spec is as good as the old.
+    /// Distinguishes a swarm or a volume from others of the same name. Empty for other kinds, so a service that is
+    /// recreated with the same spec counts as unchanged.
     identity: String,
     properties: Properties,
 }
@@ -122,7 +123,7 @@ impl LessonWorld {
         world
     }
 
-    /// Only those with data count.
+    /// Adds the volumes that contain data.
     fn add_volumes(&mut self, context: &Context) {
         for (host, volumes) in &context.volumes {
             for (name, volume) in volumes {
@@ -166,12 +167,12 @@ impl LessonWorld {
         found.map(|it| &it.properties)
     }
 
-    /// How a service differs in another world. None unless both have it.
+    /// Returns how a service differs in `other`, or `None` unless both inventories have the service.
     pub(super) fn changes_of(&self, service: &str, other: &Self) -> Option<Vec<PropertyChange>> {
         Some(changes(self.service(service)?, other.service(service)?))
     }
 
-    /// What has changed in a later world, and is not free.
+    /// Returns the changes from this inventory to `later` that `free` does not allow.
     pub(super) fn breaches(&self, later: &Self, free: &[Freedom]) -> Vec<Breach> {
         let is_free = |of: &Thing, property: &str, value: &str| {
             property == ROLLOUT
@@ -194,7 +195,7 @@ impl LessonWorld {
         {
             add(old, BreachKind::Gone);
             if old.kind == ThingKind::Swarm {
-                // Everything else has gone with it.
+                // All other objects were lost with the swarm, so do not list them.
                 return all;
             }
         }
@@ -234,7 +235,7 @@ impl LessonWorld {
         all
     }
 
-    /// Whether a new thing can take part in what the lesson is about, or stand in for something.
+    /// Returns whether a new object could interfere with the lesson's objects or replace one of them.
     fn is_affected_by(&self, new: &Thing, later: &Self) -> bool {
         new.kind == ThingKind::Node
             || new

@@ -1,13 +1,13 @@
-//! The blocks that a page tells its reader to add to a stack file.
+//! Handles code blocks that a page asks its reader to add to an earlier stack file.
 
 use super::call::names;
 use super::draft::DraftBlock;
 use crate::base::collections::BTreeMap;
 
-/// Each addition keeps a copy of the whole file.
+/// The size of the largest file that is extended. The limit exists because each addition keeps a copy of the whole file.
 const FILE_BYTES_MAX: usize = 16 << 10;
 
-/// Gives each such block the file that results from it.
+/// Sets `extended_file` for each block whose prose says to add it to an earlier file.
 pub(super) fn extend_files(drafts: &mut [DraftBlock]) {
     let mut files: BTreeMap<String, String> = BTreeMap::new();
     for draft in drafts.iter_mut().filter(|it| it.is_active()) {
@@ -32,7 +32,8 @@ fn top_level_key(line: &str) -> Option<&str> {
     Some(line.split_once(':')?.0).filter(|it| it.starts_with(char::is_alphabetic))
 }
 
-/// Inserts lines at the end of `services`. None if they repeat a top-level key, as a new version of the file does.
+/// Inserts `addition` at the end of the file's `services`. Returns `None` if `addition` repeats a top-level key, as a
+/// new version of the whole file does.
 fn extended(file: &str, addition: &str) -> Option<String> {
     let keys: Vec<&str> = file.lines().filter_map(top_level_key).collect();
     if addition

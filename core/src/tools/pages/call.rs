@@ -1,4 +1,4 @@
-//! The words of a command as its author wrote them. Docker's own parser would refuse their placeholders.
+//! Splits a command of a page into words, flags and operands. Docker's own parser would reject the placeholders.
 
 use std::net::Ipv4Addr;
 use std::ops::Range;
@@ -12,21 +12,22 @@ pub(super) struct WrittenWord {
     pub(super) range: Range<usize>,
 }
 
-/// What a command calls.
+/// A leniently parsed command of a page.
 #[derive(Clone, Debug, Default)]
 pub(super) struct WrittenCall {
     /// All words before a comment or a here-document, without a leading `sudo`.
     pub(super) words: Vec<WrittenWord>,
     /// The machine that `ssh`, `docker-machine` or `@NODE` names.
     pub(super) remote: Option<String>,
-    /// The name of its first docker command, such as `["swarm", "init"]`.
+    /// The subcommand of the first docker command, such as `["swarm", "init"]`.
     pub(super) path: Vec<&'static str>,
-    /// The flags of that command by their long names, each with its value or itself.
+    /// The flags of the first docker command by long name. Each comes with its value, or with its own word if it takes
+    /// none.
     pub(super) flags: Vec<(&'static str, WrittenWord)>,
     pub(super) operands: Vec<WrittenWord>,
 }
 
-/// The places of all that looks like `<NODE>` or `<worker node>`.
+/// Returns the byte ranges of placeholders such as `<NODE>` or `<worker node>`.
 pub(super) fn angled(text: &str) -> Vec<Range<usize>> {
     let (mut found, mut opened, mut before) = (Vec::new(), None, ' ');
     for (at, letter) in text.char_indices() {
@@ -45,7 +46,8 @@ pub(super) fn angled(text: &str) -> Vec<Range<usize>> {
     found
 }
 
-/// The places of all that looks like `[NODE]` or `{service name}`, and is no template, variable or list.
+/// Returns the byte ranges of placeholders such as `[NODE]` or `{service name}`. Templates, variables and lists are
+/// skipped.
 pub(super) fn bracketed(text: &str) -> impl Iterator<Item = Range<usize>> {
     text.match_indices(['[', '{']).filter_map(|(at, sign)| {
         let rest = &text[at + 1..];
@@ -57,7 +59,7 @@ pub(super) fn bracketed(text: &str) -> impl Iterator<Item = Range<usize>> {
     })
 }
 
-/// A text of the same length in which each placeholder is one plain word. A shell would see redirections.
+/// Overwrites each placeholder with underscores, so that a shell does not read `<NODE>` as redirections. Keeps the length.
 pub(super) fn blanked(text: &str) -> String {
     let mut bytes = text.as_bytes().to_vec();
     for range in angled(text).into_iter().chain(bracketed(text)) {
@@ -66,7 +68,8 @@ pub(super) fn blanked(text: &str) -> String {
     String::from_utf8_lossy(&bytes).into_owned()
 }
 
-/// The names in a text of any language.
+/// Returns the words of a text that consist of ASCII letters, digits and `-_.`. The text around them can be in any
+/// language.
 pub(super) fn names(text: &str) -> impl DoubleEndedIterator<Item = &str> {
     let parts = text.split(|it: char| !it.is_ascii_alphanumeric() && !"-_.".contains(it));
     parts
@@ -238,7 +241,7 @@ impl WrittenCall {
             }
     }
 
-    /// Whether its program exists on machines only, and not in containers.
+    /// Returns whether the command's program exists only on machines, and not in containers.
     pub(super) fn needs_machine(&self) -> bool {
         self.word(0).starts_with("docker")
             || matches!(self.word(0), "ssh" | "scp" | "systemctl" | "reboot")
@@ -266,7 +269,7 @@ impl WrittenCall {
             .then_some((&container.text, program.range.start))
     }
 
-    /// Whether the commands after it go to another machine.
+    /// Returns whether the command switches the terminal to another machine, as `ssh HOST` does.
     pub(super) fn changes_machine(&self) -> bool {
         let last = self
             .words

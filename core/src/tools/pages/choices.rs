@@ -11,7 +11,7 @@ use crate::run::console::Console;
 use crate::shell::quoted;
 use crate::state::model::NodeRole;
 
-/// What a placeholder stands for, as far as its name and its command tell.
+/// What a placeholder stands for, judging by its name and its command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "lowercase")]
@@ -44,9 +44,9 @@ pub enum PlaceholderKind {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct PlaceholderChoice {
-    /// What is put in.
+    /// The text that replaces the placeholder.
     pub value: String,
-    /// What tells it from the others; may be empty.
+    /// A detail that helps to identify the value, such as the name for an ID; may be empty.
     pub about: String,
     /// The image of a service or a container.
     pub image: Option<String>,
@@ -126,18 +126,18 @@ impl PlaceholderChoice {
         }
     }
 
-    /// Whether it has a name, or belongs to the task or the service with that name.
+    /// Returns whether the value is called `name`, or belongs to the task or service of that name.
     fn is_named(&self, name: &str) -> bool {
         let rest = self.about.strip_prefix(name);
         self.value == name || rest.is_some_and(|it| it.is_empty() || it.starts_with('.'))
     }
 }
 
-/// Asks the cluster for values. It asks a copy, so that looking leaves no trace.
+/// Looks up values for placeholders. It runs its commands in a copy of the console, so the session stays unchanged.
 pub(super) struct ChoiceFinder<'c> {
     pub(super) console: &'c Console,
     copy: Option<Console>,
-    /// The work of all questions so far.
+    /// The work of all lookups so far.
     pub(super) expense: Expense,
 }
 
@@ -150,7 +150,7 @@ impl<'c> ChoiceFinder<'c> {
         }
     }
 
-    /// Whether a word that looks like the author's names something in this cluster too.
+    /// Returns whether an ID, name, address or variable from the author's cluster is also valid in the simulated one.
     pub(super) fn exists(&mut self, piece: &CommandPiece, machine: &str) -> bool {
         let (console, text) = (self.console, piece.text.as_str());
         if let Some(name) = variable(text) {
@@ -160,7 +160,7 @@ impl<'c> ChoiceFinder<'c> {
                 .is_some_and(|it| !it.is_empty());
         }
         let kind = piece.placeholder.unwrap_or(PlaceholderKind::Other);
-        // Lists shorten IDs.
+        // Docker's lists shorten IDs to 12 characters.
         let is_same = |own: &str| own == text || (is_id(text) && own.get(..12) == text.get(..12));
         let mut same = self
             .all(kind, machine)
@@ -325,7 +325,8 @@ impl<'c> ChoiceFinder<'c> {
         choices.collect()
     }
 
-    /// The nodes, or all machines while there is no swarm. Those with the role of a kind come first.
+    /// Returns the nodes, or all machines while there is no swarm. Managers come first for `Manager`, and otherwise
+    /// workers do.
     fn nodes(&self, kind: PlaceholderKind) -> Vec<PlaceholderChoice> {
         let kernel = &self.console.simulation().swarm().kernel;
         if kernel.store.node_count() == 0 {
@@ -350,7 +351,7 @@ impl<'c> ChoiceFinder<'c> {
     }
 }
 
-/// For something new, the words of a placeholder such as `<service name>` make a name.
+/// Derives a name for a new object from its placeholder: `<service name>` becomes `service-name`.
 fn invented_name(placeholder: &str) -> Option<PlaceholderChoice> {
     let lower = placeholder.strip_prefix(['<', '[', '{'])?.to_lowercase();
     let words: Vec<&str> = lower

@@ -1,4 +1,4 @@
-//! The cluster of a page without the mark `cluster`: the machines that its prompts, commands and output name.
+//! Infers the cluster of a page without a `cluster` mark from the machines that its prompts, commands and output name.
 
 use std::fmt::Write as _;
 use std::net::Ipv4Addr;
@@ -9,7 +9,7 @@ use super::transcript::TranscriptEntry;
 use super::{PlaceholderKind, placeholders, places, printed};
 use crate::run::console::{COURSE_MACHINES, course_beginning, with_common_images};
 
-/// At most so many machines are inferred, or looked for in the text of a page.
+/// The maximum number of machines that are inferred, or looked for in the text of a page.
 pub(super) const MACHINE_COUNT_MAX: usize = 64;
 
 /// A machine of a page.
@@ -17,10 +17,10 @@ pub(super) const MACHINE_COUNT_MAX: usize = 64;
 pub(super) struct PageMachine {
     pub(super) name: String,
     pub(super) address: Option<Ipv4Addr>,
-    /// The address at which its author has reached it from outside of a cloud.
+    /// The public address at which the page's author reached the machine, if it ran in a cloud.
     pub(super) public_address: Option<Ipv4Addr>,
     pub(super) is_manager: bool,
-    /// Whether it starts outside of the swarm.
+    /// Whether the machine starts outside of the swarm.
     pub(super) is_outside: bool,
 }
 
@@ -142,13 +142,13 @@ impl<'p> ClusterReader<'p> {
                 .chain(block.values.values())
                 .flat_map(|it| names(it))
         });
-        // A printed list of nodes says more, unless a command contradicts it.
+        // A printed `docker node ls` takes precedence, unless a command names a default machine that the list lacks.
         words.any(|it| {
             (is_name(it) && self.find(it).is_none()) || (is_address(it) && self.machines.is_empty())
         })
     }
 
-    /// Adds the nodes of each printed `docker node ls`. False if that shows no more than the founder.
+    /// Adds the nodes of each `docker node ls` that the page prints. Returns whether there is more than one.
     fn add_listed(&mut self) -> bool {
         let promotions = self
             .commands
@@ -169,8 +169,8 @@ impl<'p> ClusterReader<'p> {
         self.machines.len() > 1
     }
 
-    /// Adds the machines of prompts and commands. Beside a printed list, only those count that the page logs in to or
-    /// lets join: any other name is the author's laptop, or a mistake.
+    /// Adds the machines that prompts and commands name. If the page prints a node list (`is_listed`), adds only
+    /// machines that it logs in to or joins, because any other name is the author's laptop or a mistake.
     fn add_named(&mut self, is_listed: bool) {
         let ids: Vec<&str> = self
             .rows(PlaceholderKind::Node)
@@ -236,7 +236,7 @@ impl<'p> ClusterReader<'p> {
         }
     }
 
-    /// Puts the machine first that creates the swarm, or leads it.
+    /// Moves the machine that creates or leads the swarm to the front.
     fn choose_first(&mut self) {
         let managing = self.commands.iter().filter(|it| it.call.needs_manager());
         let managing: Vec<usize> = managing.filter_map(|it| self.find(it.host()?)).collect();
@@ -288,7 +288,7 @@ impl<'p> ClusterReader<'p> {
             Some(_) if self.machines.len() == 1 && has_unnamed => 3.max(joins().count() + 1),
             Some(_) => joins().filter(|it| host(it).is_none()).count() + 1,
         };
-        // After `worker1` comes `worker2`.
+        // Continue the page's numbering, so that `worker2` follows `worker1`.
         let sibling = self
             .machines
             .iter()
@@ -305,7 +305,8 @@ impl<'p> ClusterReader<'p> {
         }
     }
 
-    /// A machine that joins before any has left starts outside. What it advertises is its address.
+    /// Takes the addresses of machines from the `docker swarm` commands. Also lets a machine start outside of the swarm
+    /// if it joins before any `docker swarm leave`.
     fn read_joins(&mut self) {
         let mut has_left = false;
         for entry in self.commands.clone() {

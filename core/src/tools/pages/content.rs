@@ -1,4 +1,4 @@
-//! Markdown as a tree of a few harmless elements.
+//! Parses Markdown into a tree of a few kinds of elements that are safe to render.
 
 use pulldown_cmark::{CodeBlockKind, Event, Options, Parser, Tag, TagEnd};
 use serde::Serialize;
@@ -8,7 +8,7 @@ use super::marks::{self, BlockMarks};
 use super::{MarkdownPage, PageError, mistake};
 
 const DEPTH_MAX: usize = 40;
-/// A few bytes of a table can make many cells, and a browser has to draw each.
+/// The maximum number of elements in a page. A few bytes of a table can make many cells, and a browser has to render each.
 const ELEMENT_COUNT_MAX: usize = 30_000;
 
 /// An element of a page.
@@ -16,13 +16,13 @@ const ELEMENT_COUNT_MAX: usize = 30_000;
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct PageNode {
-    /// What it is.
+    /// The kind of the element.
     pub tag: PageTag,
-    /// Its text, or the address of a link.
+    /// The text of the element, or the address of a link.
     pub text: String,
     /// The level of a heading, the first number of a list, or the index of a block.
     pub number: usize,
-    /// What it contains.
+    /// The child elements.
     pub children: Vec<PageNode>,
 }
 
@@ -85,7 +85,7 @@ struct PageReader {
     open: Vec<PageNode>,
     marks: BlockMarks,
     blocks: Vec<DraftBlock>,
-    /// Whether a comment that only looks like a mark is let through.
+    /// Whether a comment that looks like a mistyped mark is ignored instead of rejected.
     is_lenient: bool,
     cluster_line: Option<u32>,
     /// The last paragraph, item or heading since the last block.
@@ -96,7 +96,7 @@ struct PageReader {
     is_in_table_head: bool,
 }
 
-/// The page as it is written, all its blocks of code, and the line of the mark `cluster`.
+/// Parses Markdown. Returns the page, all its code blocks, and the line of the `cluster` mark.
 pub(super) fn read(
     text: &str,
     is_lenient: bool,
@@ -128,7 +128,8 @@ pub(super) fn read(
     }
 }
 
-/// The parser's own option would also hide the text between two rules further down.
+/// Returns the length of the YAML front matter in bytes. The Markdown parser has an option for this, but that would
+/// also hide the text between two horizontal rules further down.
 fn front_matter_length(text: &str) -> usize {
     let mut length = 0;
     for (index, line) in text.split_inclusive('\n').enumerate() {
@@ -165,7 +166,7 @@ impl PageReader {
             Event::Text(text) | Event::Html(text) => self.add_text(PageTag::Text, &text),
             Event::Code(text) => self.add_text(PageTag::Code, &text),
             Event::InlineHtml(html) if html.starts_with("<!--") => return self.read_html(&html),
-            // It may as well be a placeholder, as in "replace <NODE>".
+            // Keep inline HTML as text, because it may be a placeholder, as in "replace <NODE>".
             Event::InlineHtml(html) => self.add_text(PageTag::Text, &html),
             Event::SoftBreak => self.add_text(PageTag::Text, " "),
             Event::HardBreak => self.add(PageNode::new(PageTag::Br, "", 0)),
@@ -250,7 +251,7 @@ impl PageReader {
         self.add(PageNode::new(tag, text, 0));
     }
 
-    /// Takes the marks, and leaves out the rest.
+    /// Reads the `<!-- swarmlab ... -->` marks in a piece of HTML, and drops the rest.
     fn read_html(&mut self, html: &str) -> Result<(), String> {
         let (mut rest, mut has_more) = (html, false);
         while let Some((before, after)) = rest.split_once("<!--") {
@@ -294,7 +295,7 @@ impl PageReader {
     }
 }
 
-/// Numbers the blocks that do something from `next` on, and turns the others into plain text.
+/// Numbers the blocks that have commands or a file, starting at `next`, and turns the others into plain text.
 pub(super) fn number_blocks(nodes: &mut [PageNode], drafts: &[DraftBlock], next: &mut usize) {
     for node in nodes {
         match drafts

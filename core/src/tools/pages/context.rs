@@ -22,25 +22,25 @@ use crate::base::collections::{BTreeMap, BTreeSet};
     reason = "each is an independent fact about the command"
 )]
 pub struct CommandContext {
-    /// The machine that the page names for it.
+    /// The machine that the page names for the command.
     pub node: Option<String>,
-    /// The shell in which it is typed, if the page tells.
+    /// The shell in which the command is typed, if the page shows that.
     pub shell: Option<PageShell>,
-    /// The error that the page prints under it.
+    /// The error that the page prints under the command.
     pub error: Option<String>,
-    /// The stack file that it prints, which the machine needs first.
+    /// The stack file that the command prints with `cat`, which has to be written to the machine first.
     pub file: Option<PageFile>,
-    /// Whether an earlier command of its block has chosen the machine, as `ssh` does.
+    /// Whether an earlier command of the same block has chosen the machine, as `ssh` does.
     pub is_logged_in: bool,
-    /// Whether it counts on all machines being in the swarm.
+    /// Whether the command assumes that all machines have joined the swarm.
     pub needs_nodes: bool,
-    /// Whether it or a later command lets a machine join.
+    /// Whether this command or a later one is `docker swarm join`.
     pub awaits_join: bool,
-    /// The machine at which a comment or the prose says to type it, even if that cannot work.
+    /// The machine on which a comment or the prose says to run the command, even if that cannot work.
     pub stated_node: Option<String>,
-    /// Whether it repeats the command before it on another machine.
+    /// Whether the command repeats the previous one on another machine.
     pub is_repeat: bool,
-    /// The address that it joins, if the page has created its swarm at another one.
+    /// The address in `docker swarm join`, if the page has created its swarm at a different address.
     pub stray_address: Option<String>,
 }
 
@@ -63,9 +63,9 @@ pub enum PageShell {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct PageFile {
-    /// Its name, as the command has it.
+    /// The name of the file, as written in the command.
     pub name: String,
-    /// Its content.
+    /// The content of the file.
     pub text: String,
 }
 
@@ -75,7 +75,7 @@ struct ContextReader<'p> {
     /// The commands after the current one.
     later: &'p [&'p TranscriptEntry],
     printed: PrintedObjects,
-    /// The names and variables that commands have chosen.
+    /// The names of the objects and variables that earlier commands have defined.
     given: BTreeSet<&'p str>,
     /// The printed join tokens, each with whether it is for managers.
     tokens: BTreeMap<&'p str, bool>,
@@ -87,7 +87,7 @@ struct ContextReader<'p> {
     advertised: BTreeSet<Ipv4Addr>,
 }
 
-/// The blocks that do something, with their commands. Without machines, none is guessed.
+/// Returns the blocks that have commands or a file. If `machines` is empty, no machine is inferred for them.
 pub(super) fn blocks(drafts: &[DraftBlock], machines: &[PageMachine]) -> Vec<PageBlock> {
     let entries: Vec<_> = drafts.iter().flat_map(|it| &it.entries).collect();
     let mut reader = ContextReader {
@@ -319,7 +319,7 @@ impl<'p> ContextReader<'p> {
         places::named(&removed.text, self.machines)
     }
 
-    /// Whether a join makes a manager, if its output or its token tells.
+    /// Returns whether a `docker swarm join` adds a manager, or `None` if neither its output nor its token shows the role.
     fn joins_as_manager(&self, entry: &TranscriptEntry) -> Option<bool> {
         let token = entry.call.flag("token").map_or(&entry.text, |it| &it.text);
         let role = entry.output.split_once("joined a swarm as a ");

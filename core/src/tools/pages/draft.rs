@@ -1,4 +1,4 @@
-//! The blocks of code of a page while it is read: which of them are commands, files or output.
+//! Classifies the code blocks of a page as commands, files or output.
 
 use super::call::{WrittenCall, names};
 use super::cluster::PageMachine;
@@ -11,9 +11,9 @@ use crate::shell::quoted;
 #[derive(Default)]
 pub(super) struct DraftBlock {
     pub(super) marks: BlockMarks,
-    /// The word after its fence, in lower case.
+    /// The language after the opening fence, in lower case.
     pub(super) language: String,
-    /// The paragraph before it.
+    /// The paragraph before the block.
     pub(super) prose: String,
     pub(super) entries: Vec<TranscriptEntry>,
 }
@@ -27,7 +27,7 @@ impl DraftBlock {
         FenceKind::of(&self.language, self.marks.line.is_some())
     }
 
-    /// Whether its mark, its language or its beginning says that it is a file.
+    /// Returns whether the block is a file, judging by its mark, its language or its first lines.
     pub(super) fn is_file(&self) -> bool {
         self.marks.block.file.is_some()
             || match self.language.as_str() {
@@ -37,7 +37,7 @@ impl DraftBlock {
             }
     }
 
-    /// Whether it does something.
+    /// Returns whether the block has commands or a file, and is not marked `skip`.
     pub(super) fn is_active(&self) -> bool {
         !self.marks.is_skipped && (self.marks.block.file.is_some() || !self.entries.is_empty())
     }
@@ -56,7 +56,7 @@ impl DraftBlock {
             .collect()
     }
 
-    /// The commands that are meant to work. Only these tell about the author's cluster.
+    /// Returns the commands that are meant to succeed. Only they are evidence of the author's cluster.
     pub(super) fn working(&self) -> impl Iterator<Item = &TranscriptEntry> {
         self.entries
             .iter()
@@ -115,8 +115,8 @@ pub(super) fn read(blocks: &mut [DraftBlock]) -> Result<Vec<ShownLine>, PageErro
     Ok(shown)
 }
 
-/// Notes the machine that the page has entered to create or join the swarm. If it builds its swarm of containers with
-/// Docker in Docker, each of them counts as a machine.
+/// Records which machine the page has logged in to when it creates or joins the swarm. If the page builds its swarm
+/// with Docker in Docker, each container counts as a machine.
 fn follow_logins(blocks: &mut [DraftBlock]) {
     let inner = |it: &TranscriptEntry| {
         it.call
@@ -146,7 +146,8 @@ fn edited_file(entry: &TranscriptEntry) -> Option<&str> {
     (transcript::is_editor(call.word(0)) && call.words.len() == 2).then(|| call.word(1))
 }
 
-/// A block without commands is the output of the command before it, or what is typed into its editor.
+/// Treats a block without commands as the output of the previous command. If that command opens an editor, the block
+/// becomes the edited file instead, and the command is removed and returned.
 fn attach(before: &mut DraftBlock, block: &mut DraftBlock) -> Option<ShownLine> {
     let last = before.entries.last_mut()?;
     if !block.entries.is_empty()
@@ -174,7 +175,8 @@ fn attach(before: &mut DraftBlock, block: &mut DraftBlock) -> Option<ShownLine> 
     None
 }
 
-/// Names each file as the text before it does, or its first comment, or else the next command that reads one.
+/// Names each file block. The name comes from the prose before the block, from its first comment, or else from the next
+/// command that reads a YAML file.
 fn name_files(blocks: &mut [DraftBlock]) {
     let is_yaml = |name: &&str| matches!(name.rsplit_once('.'), Some((stem, "yml" | "yaml")) if !stem.is_empty());
     let commands = blocks.iter().flat_map(|it| &it.entries);

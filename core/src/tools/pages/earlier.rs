@@ -1,4 +1,4 @@
-//! The numbers that version 0.3 gave to blocks. Its links and stored readings name blocks by them.
+//! Numbers blocks as version 0.3 did, because the links and the saved progress of that version refer to these numbers.
 
 use super::call::blanked;
 use super::draft::DraftBlock;

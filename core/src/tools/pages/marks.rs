@@ -7,7 +7,7 @@ use crate::base::diagnostic::nearest;
 use crate::base::time::{HOUR, SECOND, parse_duration};
 use crate::shell::split;
 
-/// About the time that a reader needs to get to the next block.
+/// The default pause after a block, which is about the time that a reader needs to get to the next one.
 const PAUSE_NS: u64 = 5 * SECOND;
 
 /// A part of the playground that is hidden until it is needed.
@@ -24,11 +24,11 @@ pub enum PagePane {
     Console,
 }
 
-/// What the marks before a block have said.
+/// The settings from the marks before a block.
 pub(super) struct BlockMarks {
     pub(super) block: PageBlock,
     pub(super) is_skipped: bool,
-    /// The line of the last of them.
+    /// The line of the last mark before the block.
     pub(super) line: Option<u32>,
 }
 
@@ -52,7 +52,7 @@ pub(super) fn body(comment: &str) -> Option<&str> {
         .then(|| rest.trim_start())
 }
 
-/// Refuses a comment that was meant as a mark, such as `<!-- swarmlab: skip -->`. Its block would run without it.
+/// Rejects a comment that looks like a mistyped mark, such as `<!-- swarmlab: skip -->`, which would otherwise be ignored.
 pub(super) fn check_spelling(comment: &str) -> Result<(), String> {
     const KEYS: [&str; 11] = [
         "on=",
@@ -92,7 +92,7 @@ pub(super) fn cluster(body: &str) -> Option<&str> {
 }
 
 impl BlockMarks {
-    /// Reads the words of any other mark.
+    /// Reads the settings of a mark other than `cluster`.
     pub(super) fn read(
         &mut self,
         body: &str,

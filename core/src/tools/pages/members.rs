@@ -3,7 +3,7 @@
 use crate::run::console::Console;
 use crate::state::model::{Node, NodeRole};
 
-/// The node that a machine is, if the swarm knows it.
+/// Returns the swarm's node object for a machine, if there is one.
 pub(super) fn node<'c>(console: &'c Console, machine: &str) -> Option<&'c Node> {
     let simulation = console.simulation();
     Some(

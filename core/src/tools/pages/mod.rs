@@ -1,14 +1,15 @@
 //! Markdown pages that run: prose with commands, such as a day of a course.
 //!
-//! `swarmlab run PAGE.md` and the playground read a page with the same parser. A page is foreign text: its HTML is
+//! `swarmlab run PAGE.md` and the playground read a page with the same parser. A page is untrusted text: its HTML is
 //! left out, its images are not loaded, and links lead only to the web.
 //!
-//! Reading a page needs no simulation. `content` reads the Markdown and `marks` the comments for swarmlab. `draft` sorts
-//! the blocks of code, `transcript` splits one into commands and output, and `call` and `printed` read those. `cluster`
-//! infers the machines. `context` then gives each command its machine (`places`) and its `placeholders`.
+//! Reading a page needs no simulation. `content` reads the Markdown, and `marks` the `<!-- swarmlab ... -->` comments.
+//! `draft` classifies the code blocks, and `transcript` splits a block into commands and output, which `call` and
+//! `printed` parse. `cluster` infers the machines. `context` then gives each command its machine (`places`) and its
+//! `placeholders`.
 //!
 //! Running a page needs a console. `step` decides where and with which values (`choices`) a command is typed, and
-//! `repairs` lists the steps that a page leaves out. The playground asks these two, and so does `play`.
+//! `repairs` lists the steps that a page leaves out. Both the playground and `play` use `step` and `repairs`.
 
 mod additions;
 mod call;
@@ -51,7 +52,7 @@ use cluster::PageMachine;
 
 const BYTES_MAX: usize = 256 << 10;
 const COMMAND_COUNT_MAX: usize = 1_000;
-/// Each placeholder of a command takes a question to the cluster.
+/// The maximum number of unfilled placeholders in a command. Each costs a lookup in the cluster.
 const PLACEHOLDER_COUNT_MAX: usize = 100;
 
 /// A page with its cluster.
@@ -59,25 +60,25 @@ const PLACEHOLDER_COUNT_MAX: usize = 100;
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct MarkdownPage {
-    /// The `title` of its front matter, or its first heading; empty without both.
+    /// The `title` in the page's front matter, or else its first heading; empty if it has neither.
     pub title: String,
-    /// The scenario on which it starts; empty if that is an example.
+    /// The scenario on which the page starts, as YAML; empty if `example` is set.
     pub scenario: String,
-    /// The name of the bundled scenario on which it starts.
+    /// The name of the bundled scenario on which the page starts.
     pub example: Option<String>,
-    /// When its first block may run.
+    /// The simulated time at which the first block may run.
     pub begins_ns: u64,
-    /// What is shown.
+    /// The elements to display.
     pub content: Vec<PageNode>,
-    /// The blocks that do something, in order.
+    /// The blocks that have commands or a file, in order.
     pub blocks: Vec<PageBlock>,
     /// The number of other blocks of code, such as output.
     pub text_block_count: u32,
     /// The number of images and pieces of HTML that are left out.
     pub left_out_count: u32,
-    /// Whether its scenario is inferred from its prompts, commands and output.
+    /// Whether the scenario was inferred from the page's prompts, commands and output.
     pub is_cluster_inferred: bool,
-    /// The lines that look as if they might run, and are only shown.
+    /// The lines that look like commands, but are not run.
     pub shown: Vec<ShownLine>,
 }
 
@@ -86,11 +87,12 @@ pub struct MarkdownPage {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct ShownLine {
-    /// The line of its block in the page.
+    /// The line of the page at which the block begins.
     pub line: u32,
-    /// Why it is not run.
+    /// Why the line is not run.
     pub reason: ShownReason,
-    /// Its first two words. The mask does not know the values of a command that is never typed.
+    /// The first two words of the line. The rest is dropped, because the mask cannot hide values of a command that
+    /// never runs.
     pub beginning: String,
 }
 
@@ -120,19 +122,19 @@ impl ShownLine {
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
 pub enum ShownReason {
-    /// It shows the syntax of a command.
+    /// The line shows the syntax of a command.
     Usage,
-    /// It is a docker command in a comment.
+    /// The line is a docker command in a comment.
     Comment,
-    /// It begins the output of a command, in a block without prompts.
+    /// The line begins the output of a command, in a block without prompts.
     Output,
-    /// It opens an editor, and the next block is saved as its file.
+    /// The line opens an editor. The next block is saved as the edited file instead.
     Editor,
-    /// It creates a machine that the cluster has from the start.
+    /// The line creates a machine that the cluster has from the start.
     Machine,
-    /// It installs a program of docker that every machine has.
+    /// The line installs a Docker tool that every simulated machine has.
     Installation,
-    /// Its block is not declared as a script, and needs a program that is not simulated.
+    /// The block is not declared as a script, and needs a program that is not simulated.
     NotSimulated,
 }
 
@@ -156,37 +158,37 @@ impl fmt::Display for ShownLine {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct PageBlock {
-    /// Its line in the page.
+    /// The line of the page at which the block begins.
     pub line: u32,
-    /// As it is written.
+    /// The text of the block, as written.
     pub text: String,
-    /// Its commands, without prompts and output. A file has none.
+    /// The commands, without prompts and output. Empty for a file.
     pub commands: Vec<Vec<CommandPiece>>,
-    /// The name of the file that it is.
+    /// The file name, if the block is a file.
     pub file: Option<String>,
-    /// Its machine. Without one it runs where the console is.
+    /// The machine on which the block runs. By default, that is the console's current machine.
     pub node: Option<String>,
-    /// Whether that machine is taken from the text around it, and not from a mark.
+    /// Whether `node` was inferred from the surrounding text instead of set by a mark.
     pub is_node_guessed: bool,
-    /// Whether one of its commands is meant to fail.
+    /// Whether one of the block's commands is meant to fail.
     pub fails: bool,
-    /// The time that passes after it.
+    /// The simulated time that passes after the block.
     pub pause_ns: u64,
-    /// What the page itself puts in for placeholders.
+    /// The values that the page's marks give to placeholders.
     pub values: BTreeMap<String, String>,
     /// The nodes and services to point out in the picture.
     pub highlight: Vec<String>,
-    /// The panes of the playground that it needs.
+    /// The panes of the playground that the block needs.
     pub show: Vec<PagePane>,
-    /// The text of its button.
+    /// The text of the button that runs the block.
     pub label: Option<String>,
-    /// What the page says about each of its commands.
+    /// What the page says about each command of the block.
     pub contexts: Vec<CommandContext>,
-    /// Whether the name of its file is taken from the text around it, and not from a mark.
+    /// Whether `file` was inferred from the surrounding text instead of set by a mark.
     pub is_file_guessed: bool,
-    /// Its index in version 0.3, if [`MarkdownPage::parse_stored`] has read a page of that version.
+    /// The index of the block in version 0.3, if [`MarkdownPage::parse_stored`] has read a page of that version.
     pub earlier_index: Option<u32>,
-    /// The whole file, if the page says to add its text to a file that it has shown before.
+    /// The whole resulting file, if the page says to add this block to a file that it has shown before.
     pub extended_file: Option<String>,
 }
 
@@ -194,7 +196,7 @@ pub struct PageBlock {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct PageError {
-    /// Its line, from 1 on.
+    /// The line of the mistake, counted from 1.
     pub line: u32,
     /// What is wrong, and what would be right.
     pub message: String,
@@ -214,13 +216,13 @@ fn mistake(line: u32, message: impl Into<String>) -> PageError {
 }
 
 impl MarkdownPage {
-    /// Reads a page. Any Markdown within the limits is one; only its marks can be wrong.
+    /// Parses a page. Any Markdown is accepted unless it exceeds a limit or has an invalid mark.
     pub fn parse(text: &str) -> Result<Self, PageError> {
         Self::read(text, None, false)
     }
 
-    /// Reads a page on the scenario that was stored with it, so that what its reader has typed means the same again.
-    /// Version 0.3 stored none: its pages without marks start on the default cluster.
+    /// Parses a page with the scenario that was stored with it, so that a reader's saved commands run on the same
+    /// cluster again. Version 0.3 stored no scenario, so its pages without marks start on the default cluster.
     pub fn parse_stored(text: &str, scenario: Option<&str>) -> Result<Self, PageError> {
         Self::read(
             text,
@@ -298,7 +300,8 @@ fn machines_of(yaml: &str, line: u32) -> Result<Vec<PageMachine>, PageError> {
     Ok(machines.collect())
 }
 
-/// Refuses too many open placeholders, and a value for a mistyped one: the right one would get a guessed value.
+/// Rejects a command with too many unfilled placeholders. Also rejects a mark that misspells a placeholder, because the
+/// intended placeholder would get a guessed value.
 fn check_placeholders(block: &PageBlock) -> Result<(), PageError> {
     let is_open =
         |it: &&CommandPiece| it.placeholder.is_some() && !block.values.contains_key(&it.text);

@@ -16,11 +16,11 @@ use crate::base::collections::StableSort as _;
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct CommandPiece {
-    /// As it is written.
+    /// The text, as written.
     pub text: String,
-    /// What it stands for, if it is a placeholder.
+    /// What the piece stands for, if it is a placeholder.
     pub placeholder: Option<PlaceholderKind>,
-    /// Which object of that kind the page means, if it tells.
+    /// Which object the placeholder means, if the page shows that.
     pub target: Option<PlaceholderTarget>,
 }
 
@@ -61,9 +61,9 @@ pub(super) struct PlaceholderFinder<'p> {
     pub(super) printed: &'p PrintedObjects,
     /// Whether an earlier command has chosen a name or set a variable.
     pub(super) is_given: &'p dyn Fn(&str) -> bool,
-    /// Whether its join token is that for managers.
+    /// Whether the command needs the join token for managers.
     pub(super) joins_as_manager: bool,
-    /// Whether its wrong values are the point of the command, so that only `<NAME>` is replaced.
+    /// Whether the command has wrong values on purpose, so that only explicit placeholders such as `<NAME>` are replaced.
     pub(super) is_literal: bool,
 }
 
@@ -157,7 +157,7 @@ impl PlaceholderFinder<'_> {
         bytes.collect()
     }
 
-    /// The flag whose value has a byte of the command.
+    /// Returns the flag whose value contains the byte offset `at`.
     fn flag_at(&self, at: usize) -> Option<&'static str> {
         let flags = &self.entry.call.flags;
         let (name, value) = flags.get(flags.partition_point(|(_, it)| it.range.end <= at))?;
@@ -218,7 +218,7 @@ impl PlaceholderFinder<'_> {
             (None, ["service", "scale"]) if before.ends_with('=') => Kind::Number,
             (Some("publish" | "publish-add"), _) => Kind::Port,
             (None, ["service", "create"] | [.., "run"]) if is_first => Kind::Image,
-            // No name that exists would do for something new.
+            // A new object cannot take the name of an existing one.
             (Some("name" | "compose-file" | "label" | "label-add"), _)
             | (None, [_, "create" | "deploy"]) => Kind::Other,
             (None, _) if is_first && Kind::of_operands(call) != Kind::Other => match own {
@@ -252,7 +252,7 @@ impl PlaceholderFinder<'_> {
             || variable(word).map_or_else(|| word.contains('$'), self.is_given)
     }
 
-    /// The public address of a machine, or a word such as `machinename` after `ssh`.
+    /// Finds a host that has to be replaced: the public address of a machine, or a word such as `machinename` after `ssh`.
     fn foreign_host(&self, word: &WrittenWord) -> Option<(Range<usize>, Meaning)> {
         let call = &self.entry.call;
         if call.remote.as_ref() == Some(&word.text)

@@ -1,4 +1,4 @@
-//! The machine that a fence, a prompt, a comment or the text before a block names.
+//! Infers the machine on which a command runs from its code fence, prompt, comment or the text before its block.
 
 use super::call::names;
 use super::cluster::PageMachine;
@@ -7,9 +7,9 @@ use super::printed;
 use super::transcript::TranscriptEntry;
 use crate::base::collections::BTreeSet;
 
-/// Only so many words before a block are compared with the names of machines.
+/// The maximum number of words before a block that are compared with the names of machines.
 pub(super) const WORD_COUNT_MAX: usize = 100;
-/// They are looked for in this part of a text.
+/// The maximum number of bytes of a text that are searched for the names of machines.
 const TEXT_BYTES_MAX: usize = 4 << 10;
 
 /// The index of the machine with a name, which may lack its domain or be its address.
@@ -152,7 +152,7 @@ fn place_phrase(sentence: &str) -> Option<&str> {
         .any(|it| before.ends_with(it));
         is_order.then_some(rest)
     })?;
-    // The place ends where the sentence goes on, as in "On node1, ping node2".
+    // The phrase ends at the first word that cannot describe a machine, such as "ping" in "On node1, ping node2".
     let words = rest.split_inclusive(' ').take_while(|word| {
         let word = word.trim_matches(|it: char| !it.is_alphanumeric());
         word.contains(char::is_numeric)
@@ -179,7 +179,7 @@ pub(super) fn is_repeatable(block: &DraftBlock) -> bool {
     })
 }
 
-/// Whether text before a command names the node that it is about, and not the one that runs it.
+/// Returns whether a node that the prose names is the subject of the command, rather than the machine that runs it.
 fn is_about_others(entry: &TranscriptEntry) -> bool {
     let call = &entry.call;
     (call.needs_manager() || call.is_swarm("init") || call.path == ["network", "create"])
@@ -192,9 +192,9 @@ fn is_local(entry: &TranscriptEntry) -> bool {
     crate::shell::find(program).is_some() || matches!(program, "systemctl" | "service" | "reboot")
 }
 
-/// The machine of a whole block.
+/// Returns the machine that the fence or the preceding prose names for a whole block.
 pub(super) fn of_block(block: &DraftBlock, machines: &[PageMachine]) -> Option<usize> {
-    // Play with Docker numbers its terminals.
+    // The site "Play with Docker" marks blocks with the number of their terminal, as in `term1`.
     let terminal = block
         .language
         .strip_prefix("term")

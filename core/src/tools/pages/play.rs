@@ -18,13 +18,13 @@ use crate::state::model::NodeRole;
 type BringFiles<'f> = &'f mut dyn FnMut(&mut Console, &str) -> Result<(), String>;
 
 impl MarkdownPage {
-    /// Plays each block, in a console at the beginning of the page's scenario. `bring` is called before each command.
-    /// All blocks share the budget of the console.
+    /// Runs each block in `console`, which must be at the start of the page's scenario. `bring` is called before each
+    /// command to provide its files. All blocks share the budget of the console.
     pub fn play(&self, console: &mut Console, bring: BringFiles<'_>) -> Vec<BlockRun> {
         PagePlayer::new(console, bring, false).play(self)
     }
 
-    /// Like [`Self::play`], but takes each [`PageRepair`], and the first value for each open placeholder.
+    /// Like [`Self::play`], but applies each [`PageRepair`], and uses the first value for each unfilled placeholder.
     pub fn play_with_repairs(&self, console: &mut Console, bring: BringFiles<'_>) -> Vec<BlockRun> {
         PagePlayer::new(console, bring, true).play(self)
     }
@@ -34,9 +34,9 @@ struct PagePlayer<'p> {
     console: &'p mut Console,
     bring: BringFiles<'p>,
     takes_repairs: bool,
-    /// Counts the work of the simulation, also where `undo` takes it back, and what happens outside of it.
+    /// Counts all work for the page, including work outside of the simulation and work that `undo` reverts.
     meter: Meter,
-    /// What the simulation had spent when `meter` last paid for it.
+    /// The simulation's own count of work when it was last added to `meter`.
     paid: Expense,
     /// The commands of containers that were reported as not simulated.
     gaps: Vec<String>,
@@ -95,7 +95,8 @@ impl<'p> PagePlayer<'p> {
         }
     }
 
-    /// Lets the time after a block pass. After the last one, a copy runs on as a scenario does.
+    /// Lets the pause after a block pass. After the last block, also runs a copy until it is idle, to find remaining
+    /// problems.
     fn pause(&mut self, block: &PageBlock, is_last: bool) -> Result<(), BlockFailure> {
         let next = self.console.simulation().moment().time + block.pause_ns;
         self.console.state_mut().skip_to(next);
@@ -171,7 +172,7 @@ impl<'p> PagePlayer<'p> {
                     &mut step.line,
                 )?;
                 if self.takes_repairs {
-                    // A swarm that a repair has created lacks the node that the line names.
+                    // Look again, because a swarm that a repair has just created lacks the node that the line names.
                     self.offer(
                         PageRepair::of_line(self.console, step.machine(), &step.line),
                         &mut step.line,
@@ -179,7 +180,7 @@ impl<'p> PagePlayer<'p> {
                 }
             }
             self.type_line(&step.line)?;
-            // Version 0.3 asked for the mark `fails` where a followed log was quiet.
+            // Following a log also satisfies the `fails` mark, which version 0.3 required if the log was quiet.
             has_failed |= self.console.has_failed() || self.console.ending().was_followed;
             let result = self.judge(step.line, block.fails, context.error.as_deref());
             self.note(result);
@@ -190,7 +191,8 @@ impl<'p> PagePlayer<'p> {
         Ok(())
     }
 
-    /// Warns if a command runs otherwise than its page says, so that a reader would see it fail.
+    /// Warns if a command ran on another machine or with another address than the page says, since it would fail as
+    /// written.
     fn warn_of_changes(&mut self, context: &CommandContext, step: &PageStep) {
         if let Some(named) = context.node.as_ref().or(context.stated_node.as_ref())
             && named != step.machine()
@@ -210,7 +212,7 @@ impl<'p> PagePlayer<'p> {
         }
     }
 
-    /// Compares the end of the last line with what the page expects.
+    /// Compares the result of the last command with what the page expects.
     fn judge(
         &mut self,
         line: String,
@@ -235,7 +237,7 @@ impl<'p> PagePlayer<'p> {
         }
     }
 
-    /// Finds the place and the values of a command. A value that is chosen holds for the rest of the block.
+    /// Determines the machine and the placeholder values of a command. A chosen value applies to the rest of the block.
     fn prepare(&mut self, block: &mut PageBlock, index: usize) -> Result<PageStep, BlockFailure> {
         loop {
             let mut expense = Expense::default();
@@ -322,7 +324,7 @@ impl<'p> PagePlayer<'p> {
     }
 
     fn type_line(&mut self, line: &str) -> Result<(), BlockFailure> {
-        // `seed` starts another simulation.
+        // Set this before every line, because the `seed` command starts a new simulation.
         self.console.state_mut().simulation.treat_lines_as_steps();
         let (prompt, answer) = (self.console.prompt(), self.console.type_line(line));
         if answer.request.is_some_and(|it| it != CallerRequest::Exit) {

@@ -1,4 +1,4 @@
-//! What the output in a page tells about its author's cluster: nodes, IDs, tokens and errors.
+//! Extracts facts about the author's cluster from the output that a page prints: nodes, IDs, tokens and errors.
 
 use super::call::{WrittenCall, names};
 use super::transcript::TranscriptEntry;
@@ -85,7 +85,8 @@ pub(super) fn error(output: &str) -> Option<&str> {
     })
 }
 
-/// Whether an output has an error that a page prints. IDs differ and versions reword, so half of its words will do.
+/// Returns whether `output` contains the error that a page prints. Half of the error's words are enough, because IDs
+/// differ and versions of docker change the wording.
 pub(super) fn has_error(output: &str, error: &str) -> bool {
     const FRAME: [&str; 8] = [
         "error", "response", "from", "daemon", "rpc", "code", "desc", "docker",
@@ -115,7 +116,7 @@ pub(super) fn tokens(entry: &TranscriptEntry) -> impl Iterator<Item = (&str, boo
     })
 }
 
-/// `web.1` for the container `web.1.ID` of a task, and `web` for that of a global service.
+/// Returns the task of a container: `web.1` for `web.1.ID`, and just `web` for a container of a global service.
 pub(super) fn task_of(container: &str) -> Option<&str> {
     let (task, _) = container
         .rsplit_once('.')
@@ -127,7 +128,8 @@ pub(super) fn task_of(container: &str) -> Option<&str> {
     )
 }
 
-/// Whether docker may have made up a name, such as `eager_turing`. The names in a stack begin with that of the stack.
+/// Returns whether docker may have generated a name, such as `eager_turing`. A name that begins with a known stack does
+/// not count.
 pub(super) fn is_made_up(name: &str, is_given: &dyn Fn(&str) -> bool) -> bool {
     let base = name.split('.').next().unwrap_or(name);
     !is_given(base)
@@ -136,7 +138,7 @@ pub(super) fn is_made_up(name: &str, is_given: &dyn Fn(&str) -> bool) -> bool {
             .is_some_and(|(stack, _)| !is_given(stack))
 }
 
-/// The objects that a page has printed so far, by their IDs and by the names that docker has made up.
+/// The objects that a page has printed so far, by their IDs and by the names that docker has generated.
 #[derive(Default)]
 pub(super) struct PrintedObjects {
     by_id: BTreeMap<String, (PlaceholderKind, PlaceholderTarget)>,
@@ -145,7 +147,7 @@ pub(super) struct PrintedObjects {
 }
 
 impl PrintedObjects {
-    /// Learns from the output of a command. `is_given` says whether an earlier command has a name.
+    /// Records the objects in the output of a command. `is_given` returns whether an earlier command has defined a name.
     pub(super) fn learn(
         &mut self,
         call: &WrittenCall,

@@ -1,4 +1,4 @@
-//! The steps that a page leaves out. The playground offers each as a button, and `run --repair` takes them all.
+//! Supplies the steps that a page leaves out. The playground offers each as a button, and `run --repair` applies them all.
 
 use std::fmt;
 
@@ -10,7 +10,7 @@ use crate::run::console::Console;
 use crate::shell::quoted;
 use crate::state::model::{Node, NodeRole, NodeState};
 
-/// For a page that deploys a file which it does not show.
+/// The stack file that is written if a page deploys a file without showing it.
 const EXAMPLE_STACK: &str = "services:\n  web:\n    image: nginx\n    deploy:\n      replicas: 2\n  cache:\n    image: redis\n";
 
 /// What a repair does.
@@ -35,14 +35,14 @@ pub enum PageRepairKind {
     Replace,
 }
 
-/// A way to get on with a page.
+/// A step that a page leaves out, and that one of its commands needs.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct PageRepair {
-    /// What it does.
+    /// What the repair does.
     pub kind: PageRepairKind,
-    /// The machine, the file or the service that it is about.
+    /// The machine, file or service that the repair is about.
     pub subject: String,
     /// The file to write before the command.
     pub file: Option<PageFile>,
@@ -74,7 +74,7 @@ impl PageRepair {
         };
         let repairs = members::with_role(console, None).map(|machine| {
             let mut lines = Vec::new();
-            // Its old entry goes first, or its name would mean two nodes from then on.
+            // Remove the machine's old node first, or two nodes would have its hostname.
             for old in swarm
                 .kernel
                 .store
@@ -94,7 +94,7 @@ impl PageRepair {
                     .node_of(machine)
                     .map(|_| leaving(machine)),
             );
-            // `join` would list all events since the page began.
+            // Discard the output of `join`, which would list all events since the page began.
             lines.push(format!("join {} >/dev/null", quoted(machine)));
             Self::new(PageRepairKind::Join, machine, lines)
         });
@@ -206,7 +206,7 @@ fn leaving(machine: &str) -> String {
 }
 
 impl fmt::Display for PageRepair {
-    /// What it does, as the rest of a sentence that begins with "`--repair`".
+    /// Describes the repair as the rest of a sentence that begins with "`--repair`".
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let subject = &self.subject;
         match self.kind {

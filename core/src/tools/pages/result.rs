@@ -1,4 +1,4 @@
-//! What the blocks of a page have done.
+//! The results of running the blocks of a page.
 
 use std::fmt;
 
@@ -7,27 +7,27 @@ use crate::base::mask::ValueMask;
 use crate::run::console::state::{GAVE_UP, QUIET_NOTE, follow_note};
 use crate::shell::quoted;
 
-/// What a block has done.
+/// The result of running a block.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct BlockRun {
-    /// Its commands.
+    /// The commands that were run.
     pub commands: Vec<TypedCommand>,
-    /// Why it is not as the page says.
+    /// Why the block did not behave as the page says.
     pub failure: Option<BlockFailure>,
-    /// The machines at which its commands have run, in order.
+    /// The machines on which the commands ran, in order.
     pub nodes: Vec<String>,
-    /// Whether the console was taken to one of these machines for it.
+    /// Whether the console was switched to one of `nodes` for this block.
     pub has_moved: bool,
     /// The placeholders with only one sensible value, each with that value.
     pub filled: Vec<(String, String)>,
-    /// The other placeholders, each with the value that a run with repairs chooses.
+    /// The placeholders that need a decision, each with the value that a run with repairs chooses.
     pub chosen: Vec<(String, String)>,
     /// The repairs that were taken, or that a run with repairs would take.
     pub repairs: Vec<PageRepair>,
     /// The files that were written from the output that the page prints.
     pub shown_files: Vec<String>,
-    /// How long it has waited before commands that would have come too early.
+    /// The total wait before commands that would otherwise have come too early.
     pub waited_seconds: u32,
     /// Whether a command has failed with the error that the page prints under it.
     pub fails_as_printed: bool,
@@ -35,7 +35,7 @@ pub struct BlockRun {
     pub warnings: Vec<String>,
 }
 
-/// The word of a mark that gives a placeholder a value.
+/// Returns the setting of a mark that gives a placeholder a value, such as `'<NODE>=worker1'`.
 fn value_mark(placeholder: &str, value: &str) -> String {
     quoted(&format!(
         "<{}>={value}",
@@ -44,7 +44,7 @@ fn value_mark(placeholder: &str, value: &str) -> String {
 }
 
 impl BlockRun {
-    /// The words of the mark that would state what was inferred for its block.
+    /// Returns the settings of a mark that would make explicit what was inferred for `block`.
     pub fn inferred_marks(&self, block: &super::PageBlock) -> Vec<String> {
         let mut marks = Vec::new();
         if let [node] = &self.nodes[..]
@@ -82,7 +82,7 @@ impl BlockRun {
         all
     }
 
-    /// Hides values in its commands and their output.
+    /// Masks hidden values in the commands, their output and the other texts of the result.
     pub fn hide_values(&mut self, mask: &ValueMask) {
         for command in &mut self.commands {
             mask.edit(&mut command.line);
@@ -116,15 +116,15 @@ impl BlockRun {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct TypedCommand {
-    /// When and where it was typed.
+    /// The prompt, which shows when and where the command was typed.
     pub prompt: String,
     /// The command, with its placeholders filled in.
     pub line: String,
-    /// Its output.
+    /// The output of the command.
     pub text: String,
 }
 
-/// Why a block is not as its page says.
+/// Why a block did not behave as its page says.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum BlockFailure {
@@ -132,15 +132,16 @@ pub enum BlockFailure {
     Unfilled(String),
     /// This command has failed.
     Fails(String),
-    /// It is marked with `fails`, and no command has.
+    /// The block is marked with `fails`, but no command failed.
     Succeeds,
-    /// It cannot be played, for this reason.
+    /// The block cannot run, for the given reason.
     Impossible(String),
-    /// It needs something that swarmlab lacks, with this error. No mark can expect that: a real swarm may take it.
+    /// The block needs something that is not simulated. The `fails` mark does not cover this error, because the block
+    /// may work in a real swarm.
     NotSimulated(String),
     /// The page has exceeded this limit of its budget, and ends here.
     OverBudget(String),
-    /// The page has ended before it.
+    /// The run of the page ended before this block.
     NotReached,
 }
 

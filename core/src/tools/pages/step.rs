@@ -28,7 +28,7 @@ pub struct PageStep {
     pub wait_seconds: u32,
     /// Whether `exit` has to leave a container first.
     pub leaves_container: bool,
-    /// Whether it is meant for a container in which no shell is open, so that it cannot be typed.
+    /// Whether the command cannot be typed, because it is meant for a container and no shell is open in one.
     pub lacks_container: bool,
     /// The machine of the console before the step.
     pub home: String,
@@ -40,21 +40,22 @@ pub struct PageStep {
     pub line: String,
     /// The placeholders that have only one sensible value, each with that value.
     pub filled: Vec<(String, String)>,
-    /// The values among these that hold for the rest of the block. The caller adds them to its `values`.
+    /// The entries of `filled` that apply to the rest of the block. The caller adds them to the block's `values`.
     pub kept: BTreeMap<String, String>,
     /// The first placeholder for which the reader has to choose. The line cannot be typed before that.
     pub open: Option<CommandPiece>,
-    /// The values for that placeholder, the most likely first.
+    /// The possible values for `open`, the most likely first.
     pub choices: Vec<PlaceholderChoice>,
 }
 
 impl PageBlock {
-    /// Prepares the command with an index, or the place of a file. A reader's choices go into `node` and `values`.
+    /// Prepares the command at `index`, or finds the machine for a file. Put a reader's choices into `node` and
+    /// `values` first.
     pub fn step(&self, index: usize, console: &Console) -> PageStep {
         self.metered_step(index, console, &mut Expense::default())
     }
 
-    /// Like [`Self::step`], and adds the work of the copies that it asks to `expense`.
+    /// Like [`Self::step`], and adds the work of its lookups and trial runs to `expense`.
     pub(super) fn metered_step(
         &self,
         index: usize,
@@ -93,8 +94,8 @@ impl PageBlock {
         waited.unwrap_or(step)
     }
 
-    /// Whether a command is a quick one that depends on the command before it having taken effect. Between blocks there
-    /// is a pause anyway, which is too short only for a node to count as down.
+    /// Returns whether a command may have to wait for the previous one to take effect. The first command of a block
+    /// already follows a pause, which is too short only for `docker node rm`, where the node has to be down.
     fn may_wait(&self, index: usize, step: &PageStep) -> bool {
         let call = WrittenCall::of(&step.line);
         let depends = match call.path[..] {
@@ -110,7 +111,8 @@ impl PageBlock {
                 .is_some_and(|it| it.error.is_none())
     }
 
-    /// Whether a placeholder is a node in all commands. It stays that node when a command changes the node's role.
+    /// Returns whether a placeholder stands for a node in all commands of the block. Its value is then kept even if the
+    /// node's role changes.
     fn means_one_node(&self, name: &str) -> bool {
         use PlaceholderKind::{Manager, Node, Worker};
         let mut same = self.commands.iter().flatten().filter(|it| it.text == name);
@@ -135,7 +137,7 @@ impl PageBlock {
         } else {
             context.node.clone()
         };
-        // The page may log in from this prompt, and the console must not return from there.
+        // Do not switch to the current machine: switching back after the block would undo an `ssh` in it.
         step.node.take_if(|it| !is_marked && *it == step.home);
         if is_free && context.error.is_none() {
             let machine = suitable(console, &call, &context, step.machine());
@@ -246,7 +248,8 @@ impl PageStep {
         let choice = match (chosen, &choices[..]) {
             (Some(value), _) => choices.iter().find(|it| it.value == *value),
             (None, [only]) if !only.is_invented => Some(only),
-            // Docker's own error says best that the object is missing. Only `<` would be a redirection.
+            // Leave the text as written, so that docker reports the missing object. The shell would misread `<NAME>`,
+            // though.
             (None, []) if !piece.text.starts_with('<') => None,
             (None, _) => {
                 (self.open, self.choices) = (Some(piece.clone()), choices);

@@ -8,17 +8,17 @@ use crate::docker::cli::tree::ROOT;
 use crate::run::console::is_console_program;
 use crate::shell::{self, prompt_length};
 
-/// A command with what stands around it.
+/// A command with its prompt, comments and output.
 #[derive(Clone, Debug, Default)]
 pub(super) struct TranscriptEntry {
     pub(super) prompt: String,
-    /// The machine that the page has entered for it, with `ssh` or with `docker exec` into Docker in Docker.
+    /// The machine that the page has logged in to for this command, with `ssh` or with `docker exec` into Docker in Docker.
     pub(super) login: Option<String>,
-    /// The comments since the command before it.
+    /// The comments between the previous command and this one.
     pub(super) comment: String,
     pub(super) text: String,
     pub(super) call: WrittenCall,
-    /// The lines below it, also those in comments.
+    /// The lines below the command, including commented ones.
     pub(super) output: String,
 }
 
@@ -26,19 +26,19 @@ pub(super) struct TranscriptEntry {
 #[derive(Default)]
 pub(super) struct BlockTranscript {
     pub(super) entries: Vec<TranscriptEntry>,
-    /// The lines that look as if they might run, and do not.
+    /// The lines that look like commands, but are not run.
     pub(super) shown: Vec<(ShownReason, String)>,
 }
 
 /// What the word after the fence says about a block.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum FenceKind {
-    /// A mark says that it has commands.
+    /// The block has a mark, and is therefore taken to have commands.
     Marked,
     Shell,
-    /// It may have commands or output.
+    /// The block may have commands or output.
     Plain,
-    /// It has code of another language.
+    /// The block has code in a language other than shell.
     Foreign,
 }
 
@@ -117,7 +117,7 @@ fn is_typed(line: &str, before: Option<&TranscriptEntry>) -> bool {
             .next()
             .is_some_and(|it| it.trim_end().contains("   "))
         && !is_id(first);
-    // A flag at the start of a line has lost its backslash.
+    // A line that starts with a flag continues a command whose backslash is missing.
     let is_code = first.ends_with("()")
         || first
             .strip_prefix("--")
@@ -131,7 +131,7 @@ fn is_typed(line: &str, before: Option<&TranscriptEntry>) -> bool {
             || (is_name && !is_echo))
 }
 
-/// The command after a lone `#` or `>`. Docker's commands have a name, unlike a comment that begins with "docker".
+/// Returns the command after a lone `#` or `>`. A line that begins with "docker" but has no subcommand or flag is prose.
 fn after_sign(line: &str, sign: char) -> Option<&str> {
     let rest = line.trim_start().strip_prefix(sign)?.trim_start();
     let is_prose =
@@ -139,7 +139,7 @@ fn after_sign(line: &str, sign: char) -> Option<&str> {
     (is_known(rest) && !is_prose).then_some(rest)
 }
 
-/// Whether all commands of a block stand after a sign, so that this may be their prompt.
+/// Returns whether all commands of a block follow the character `sign`, which may then be their prompt.
 pub(super) fn is_behind(text: &str, sign: char) -> bool {
     let mut lines = text.lines();
     let mut pairs = std::iter::once("").chain(text.lines()).zip(text.lines());
@@ -161,7 +161,7 @@ pub(super) fn is_behind(text: &str, sign: char) -> bool {
             .any(|it| prompt_length(it).is_some() || (!it.starts_with([' ', '\t']) && is_known(it)))
 }
 
-/// Whether a block has lines that are neither comments nor continue one.
+/// Returns whether a text has a line that is neither blank nor a comment.
 pub(super) fn has_bare_lines(text: &str) -> bool {
     text.lines()
         .any(|it| !it.trim().is_empty() && !it.trim_start().starts_with('#'))
@@ -214,7 +214,8 @@ fn is_usage(call: &WrittenCall) -> bool {
                 .any(|it| is_syntax(&it.text) || OPERANDS.contains(&it.text.as_str())))
 }
 
-/// Whether a command installs one of docker's programs. The failed download would hide ours behind an empty file.
+/// Returns whether a command installs `docker-compose` or `docker-machine`. The download would fail and leave an empty
+/// file that shadows the simulated program.
 fn installs_docker(call: &WrittenCall) -> bool {
     matches!(call.word(0), "curl" | "wget" | "chmod")
         && call.words.iter().any(|it| {
@@ -222,7 +223,7 @@ fn installs_docker(call: &WrittenCall) -> bool {
         })
 }
 
-/// Whether the commands of a block without a language are run. One that sets up a machine is only shown.
+/// Returns whether to run the commands of a block without a language. A block that only sets up a machine is not run.
 fn is_worth_running(entries: &[TranscriptEntry]) -> bool {
     entries.first().is_some_and(|it| is_simulated(&it.text))
         || entries.iter().all(|it| {
@@ -282,7 +283,7 @@ pub(super) fn read(text: &str, fence: FenceKind, has_root_prompts: bool) -> Bloc
         FenceKind::Foreign => return BlockTranscript::default(),
     };
     if is_run && transcript.entries.len() > COMMAND_COUNT_MAX {
-        // The caller refuses the page.
+        // The caller rejects the page for having too many commands.
         return transcript;
     }
     transcript.entries.retain(|it| {
@@ -366,7 +367,7 @@ impl BlockTranscript {
 }
 
 impl TranscriptEntry {
-    /// The machine of its login, or the hostname in its prompt.
+    /// Returns the machine that the page has logged in to for this command, or else the hostname in the prompt.
     pub(super) fn host(&self) -> Option<&str> {
         if self.login.is_some() {
             return self.login.as_deref();
@@ -396,7 +397,7 @@ impl TranscriptEntry {
         (!is_shell).then_some(host)
     }
 
-    /// Whether its prompt is the usual one of a container.
+    /// Returns whether the command's prompt looks like the prompt of a container.
     pub(super) fn has_container_prompt(&self) -> bool {
         ["/", "~ #", "bash-", "sh-"]
             .iter()

@@ -22,14 +22,14 @@ const LABELS: &str = "{{json .Spec.Labels}}";
 struct ListEntry {
     /// The command that prints the list: labels as JSON, anything else with each entry in brackets.
     line: String,
-    /// The service or the node; none for the swarm.
+    /// The name of the service or node that has the entry, or `None` for a list of the whole swarm.
     subject: Option<String>,
     kind: &'static str,
     /// A name, or `KEY=VALUE`.
     text: String,
 }
 
-/// The entries that only one of the two swarms has, as goals. The commands run at the node `on`.
+/// Returns a goal for each entry that only one of the two swarms has. The goals run their commands on the node `on`.
 pub(super) fn of(on: &str, solved: &Context, unsolved: &Context) -> Vec<GoalFact> {
     let (with, without) = (entries(solved), entries(unsolved));
     let added = with.iter().filter(|it| !without.contains(it));
@@ -41,7 +41,7 @@ pub(super) fn of(on: &str, solved: &Context, unsolved: &Context) -> Vec<GoalFact
 impl ListEntry {
     fn goal(&self, on: &str, is_there: bool) -> GoalFact {
         let (kind, text) = (self.kind, &*self.text);
-        // A label or a variable is gone if it has no value at all.
+        // A label or a variable counts as removed only if its key is gone. Another value is not enough.
         let pair = text.split_once('=');
         let name = pair.map_or(text, |it| it.0);
         let (whole, start) = match pair {
@@ -158,7 +158,7 @@ fn inspect(kind: &str, template: &str, name: &str) -> String {
     )
 }
 
-/// Without those that `docker stack deploy` adds.
+/// Returns the labels as `KEY=VALUE`, except for the labels that `docker stack deploy` adds.
 fn pairs(labels: &Labels) -> Vec<String> {
     let own = labels.iter();
     own.filter(|(key, _)| ![LABEL_NAMESPACE, LABEL_IMAGE].contains(&key.as_str()))

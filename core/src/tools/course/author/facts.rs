@@ -1,4 +1,4 @@
-//! Claims that may describe a solved lesson. The simulation decides which of them do.
+//! Lists candidate goals for a new lesson. The caller simulates the lesson to see which candidates the solution reaches.
 
 use super::entries;
 use crate::base::units::{Bytes, Cpus};
@@ -11,17 +11,17 @@ use crate::state::model::{Service, TaskState};
 use crate::state::registry::familiar;
 use crate::state::store::Store;
 
-/// In larger clusters, the nodes of a service's tasks are not offered as goals.
+/// The maximum number of nodes for which task placements are offered as goals.
 const PLACES_MAX: usize = 10;
 
 /// A claim that may become a goal.
 pub(super) struct GoalFact {
     pub(super) claim: Claim,
-    /// What a learner reads, where the claim itself would give a command away.
+    /// The title that a learner sees, if the text of the claim would reveal a command.
     pub(super) title: Option<Message>,
 }
 
-/// The candidates, from the final states with and without the solution.
+/// Returns the candidate goals, given the final states with and without the solution.
 pub(super) fn of(scenario: &Scenario, solved: &Context, unsolved: &Context) -> Vec<GoalFact> {
     let untitled = |claim| GoalFact { claim, title: None };
     let claims = claims(scenario, &solved.store, &unsolved.store);
@@ -135,7 +135,7 @@ fn of_node(store: &Store, name: &str) -> impl Iterator<Item = NodeClaim> {
     std::iter::once(role).chain(others.into_iter().flatten())
 }
 
-/// That a service runs on a node, and that it does not, for each node.
+/// Returns two claims for each node: that the service runs there, and that it does not.
 fn places(scenario: &Scenario, service: &Service) -> impl Iterator<Item = Claim> {
     const SOME: Count = Count::Between {
         at_least: Some(1),

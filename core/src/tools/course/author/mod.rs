@@ -1,5 +1,5 @@
-//! Makes a lesson from a session: what a teacher built up to a moment is the start, what was typed since is
-//! the solution, and the goals are chosen from what it changed.
+//! Makes a lesson from a teacher's console session. The session up to a chosen time becomes the initial state, the
+//! later commands become the solution, and the goals are chosen from what these commands changed.
 
 mod entries;
 mod facts;
@@ -18,19 +18,20 @@ use crate::run::simulation::{ExpectationOutcome, RunOptions, Simulation};
 use crate::state::message::Message;
 use facts::GoalFact;
 
-/// How long after the last line the goals are judged.
+/// The time from the last command to the evaluation of the goals.
 const AFTER_LAST_LINE_NS: u64 = 30 * SECOND;
 
-/// What a teacher says about a new lesson.
+/// The teacher's input for a new lesson.
 #[derive(Clone, Debug, Default, Deserialize)]
 pub struct Draft {
     /// When the learner begins to type.
     pub begins_ns: u64,
-    /// Its title.
+    /// The title of the lesson.
     pub title: String,
     /// What has to be achieved.
     pub task: String,
-    /// The goals: positions among the differences, each with what a learner reads while it is not reached.
+    /// The chosen goals. Each is an index into [`differences`], with the text that a learner sees until the goal is
+    /// reached.
     pub goals: Vec<(usize, String)>,
 }
 
@@ -39,9 +40,10 @@ pub struct Draft {
 #[serde(default)]
 #[non_exhaustive]
 pub struct DraftTexts {
-    /// What a learner can ask for, one after the other.
+    /// The hints that a learner can ask for, in order.
     pub hints: Vec<String>,
-    /// The differences in the teacher's language, by position. A goal that has a title of its own takes it from here.
+    /// The texts of [`differences`] in the teacher's language, in the same order. They replace the English titles of
+    /// the goals that have a title.
     pub titles: Vec<String>,
 }
 
@@ -55,7 +57,7 @@ pub struct PossibleGoal {
     pub message: Message,
 }
 
-/// What has changed in a session since a moment.
+/// Returns the possible goals: the changes that the commands typed since `begins` have made.
 pub fn differences(console: &Console, begins: SimTime) -> Vec<PossibleGoal> {
     let differences = facts(console, begins).into_iter().map(|fact| {
         let message = fact.title.unwrap_or_else(|| fact.claim.message());
@@ -67,7 +69,7 @@ pub fn differences(console: &Console, begins: SimTime) -> Vec<PossibleGoal> {
     differences.collect()
 }
 
-/// The session, up to when the goals are judged.
+/// Returns the session as a scenario without expectations that ends when the goals are evaluated.
 fn solved(console: &Console) -> ParsedScenario {
     let mut scenario = console.saved();
     scenario.until = Some(console.simulation().moment().time + AFTER_LAST_LINE_NS);
@@ -75,7 +77,7 @@ fn solved(console: &Console) -> ParsedScenario {
     scenario
 }
 
-/// The session without the lines that were typed since a moment, and these lines.
+/// Splits the session into a scenario without the commands typed since `begins`, and the list of these commands.
 fn unsolved(console: &Console, begins: SimTime) -> (ParsedScenario, Vec<String>) {
     let mut scenario = solved(console);
     let mut solution = Vec::new();
@@ -113,7 +115,7 @@ fn at_end(claim: Claim, why: &str) -> Expectation {
     }
 }
 
-/// Writes the lesson.
+/// Builds a lesson from the session and the teacher's input.
 pub fn lesson(console: &Console, draft: &Draft, texts: &DraftTexts) -> ParsedScenario {
     let begins = SimTime(draft.begins_ns);
     let (mut scenario, solution) = unsolved(console, begins);
@@ -147,7 +149,7 @@ pub fn lesson(console: &Console, draft: &Draft, texts: &DraftTexts) -> ParsedSce
     scenario
 }
 
-/// An empty text is none.
+/// Wraps a text as a `Translated`, which is empty if the text is blank.
 fn translated(text: &str) -> Translated {
     if text.trim().is_empty() {
         return Translated::default();
@@ -155,8 +157,8 @@ fn translated(text: &str) -> Translated {
     text.to_owned().into()
 }
 
-/// What holds at the end with the teacher's solution, and does not without it. So any choice of these goals
-/// can be reached, and not by waiting.
+/// Returns the claims that hold at the end with the teacher's solution and fail without it. Any selection of them can
+/// therefore be reached, but not by merely waiting.
 fn facts(console: &Console, begins: SimTime) -> Vec<GoalFact> {
     let mut scenarios = [solved(console), unsolved(console, begins).0];
     let [Some(with), Some(without)] = scenarios.each_ref().map(play) else {

@@ -1,4 +1,4 @@
-//! A lesson made from a session is a lesson.
+//! Tests that a lesson made from a console session is valid.
 
 use super::*;
 use crate::run::simulation::Budget;
