@@ -1,4 +1,4 @@
-//! The clients of an experiment whose story has none: one for each published port, and for each route of a proxy.
+//! Adds clients to an experiment whose scenario has none: one for each published port and each route of a proxy.
 
 use super::columns::ExperimentColumn;
 use crate::base::collections::{FlatMap, FlatSet};
@@ -12,16 +12,17 @@ use crate::swarm::{Entrance, Swarm};
 use crate::tools::explore::batch::Invalid;
 use crate::tools::rehearse::{ClientHabit, complete_entrances, open_entrances};
 
-/// How often a run is looked at to find out since when an entrance works.
+/// The maximum number of times that a run is sampled to find when a published port or route starts to work.
 const LOOK_COUNT_MAX: u64 = 300;
-/// The clients go on until all variants are at rest, but at least and at most so long after the last step.
+/// The minimum and maximum time for which clients continue after the last step. Within this range, they stop when all
+/// variants are idle.
 const AFTERMATH_NS: [u64; 2] = [MINUTE, 5 * MINUTE];
-/// A service that has had some tasks for so long gets its client, though it lacks others.
+/// A service that has had some of its tasks for this long gets its client, even if it is still under-replicated.
 const DEPLOYMENT_MAX_NS: u64 = 30 * SECOND;
-/// Clients for a story of days would use up its budget.
+/// The maximum duration of an added client. Clients that ran for days would exhaust the budget of the run.
 const LASTING_MAX_NS: u64 = 30 * MINUTE;
 
-/// Adds them, and then makes the changes that have waited for them.
+/// Adds clients if no variant has any, and then applies the edits that need clients.
 pub(super) fn add(columns: &mut [ExperimentColumn], budget: Budget) -> Result<(), Invalid> {
     if columns.iter().all(|it| it.scenario.traffic.is_empty()) {
         let starts = columns
@@ -67,7 +68,8 @@ fn start(column: &ExperimentColumn, budget: Budget) -> Result<Simulation, Diagno
     Simulation::start(&column.scenario, &options)
 }
 
-/// Each client begins when its services have all the tasks that they will get: a deployment is no failure.
+/// Adds clients to one variant. Each starts once its services are deployed, so that the deployment causes no failed
+/// requests.
 fn add_to(column: &mut ExperimentColumn, mut run: Simulation, until: SimTime) {
     let first = SimTime(until.0.saturating_sub(LASTING_MAX_NS));
     let step_ns = (until.since(first) / LOOK_COUNT_MAX)
@@ -128,7 +130,7 @@ fn add_to(column: &mut ExperimentColumn, mut run: Simulation, until: SimTime) {
     }
 }
 
-/// How long the tasks behind an entrance run before they listen.
+/// Returns the longest time that the tasks behind a published port or route run before they listen.
 fn warm_up_ns(run: &Simulation, entrance: &Entrance) -> u64 {
     let context = &run.swarm().kernel;
     let names = [&*entrance.service]
@@ -142,7 +144,7 @@ fn warm_up_ns(run: &Simulation, entrance: &Entrance) -> u64 {
         .unwrap_or(0)
 }
 
-/// The images behind the entrances of a swarm whose tasks are never too busy.
+/// Returns the images that serve a published port or route and have no limit on their capacity.
 pub(super) fn unlimited_images(swarm: &Swarm) -> Vec<String> {
     let context = &swarm.kernel;
     let specs = swarm.entrances(true).into_iter().filter_map(|it| {

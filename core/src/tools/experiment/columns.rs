@@ -22,28 +22,28 @@ use crate::tools::explore::sweep::Variation;
 
 /// The name of a variant without changes.
 const UNCHANGED: &str = "as it is";
-/// At most so many faults without an effect are named for a variant.
+/// The maximum number of failures without effect that are reported for a variant.
 const IDLE_COUNT_MAX: usize = 3;
 
-/// A variant as it is played.
+/// A variant of an experiment, ready to run.
 #[derive(Clone, Debug, Default)]
 pub(super) struct ExperimentColumn {
     pub(super) name: String,
     pub(super) changes: Vec<String>,
     pub(super) scenario: ParsedScenario,
     amendment: Amendment,
-    /// Whether it has changes that its file does not know of.
+    /// Whether the variant has changes from outside the scenario file, such as from `--vary`.
     pub(super) is_trial: bool,
-    /// The changes that wait for its clients, each with its place in the file.
+    /// The edits that are applied once the variant has clients, each with its position in the file.
     pub(super) traffic_edits: Vec<(ScenarioEdit, Span)>,
     /// The values of `--vary` that this variant has.
     settings: Vec<Setting>,
-    /// The values of `--set` that its own changes replace.
+    /// The values of `--set` that the variant's own changes replace.
     replaced: Vec<Setting>,
     pub(super) added_clients: Vec<String>,
-    /// What no client can tell.
+    /// Questions that the runs of this variant leave open, such as what happens at a port without a client.
     pub(super) unknown: Vec<String>,
-    /// What has had no effect, or was left out.
+    /// Notes for the report on what had no effect or was left out.
     pub(super) notes: Vec<String>,
     /// The notes on changes that have left a spec as it was. Such a change may have an effect in another variant.
     pub(super) spec_notes: Vec<String>,
@@ -74,8 +74,8 @@ impl ExperimentColumn {
         })
     }
 
-    /// Notes what its changes hide, or have not reached. `imported` are the tasks of the first variant, and `swarm` is
-    /// the end of its own run.
+    /// Adds the questions that this variant leaves open to `unknown`: data on removed nodes, and a start delay that hit
+    /// no task. `imported` has the tasks of the first variant, and `swarm` is the final state of this variant's run.
     pub(super) fn note_gaps(&mut self, imported: &[ExistingTask], swarm: &Swarm) {
         let end = &swarm.kernel;
         let nodes: FlatSet<&String> = self.scenario.nodes.iter().map(|it| &it.name).collect();
@@ -97,14 +97,14 @@ impl ExperimentColumn {
             })
             .collect();
         self.unknown.extend(lost);
-        // The store may have lost a task that was slow, but the log has all.
+        // Search the cause log, because a delayed task may have been deleted from the store.
         let may_be_slow = |(_, entry): &(SimTime, CauseEntry)| matches!(entry, CauseEntry::TaskCreated(task) if end.is_first_task(task) != Some(true));
         if end.overrides.start_delay_ns > 0 && !swarm.causes.entries().any(may_be_slow) {
             self.unknown.push("what a slow image does: no task starts after the first ones; add an update or a failure".to_owned());
         }
     }
 
-    /// Notes the changes and the faults that have done nothing in its own run.
+    /// Adds notes on the changes and failures that had no effect in `run`.
     pub(super) fn note_idle_changes(&mut self, run: &Simulation) {
         let (name, mask) = (&self.name, &self.scenario.mask);
         let unchanged = run
@@ -131,7 +131,7 @@ impl ExperimentColumn {
             }));
     }
 
-    /// Notes the values of `--set` that its own changes replace.
+    /// Adds notes on the values of `--set` that the variant's edits in `own` replace.
     fn note_replaced(&mut self, input: &BatchInput, own: &[ScenarioEdit]) {
         for given in given_changes(input) {
             let edit = given.as_edit(&self.scenario);
@@ -149,7 +149,7 @@ impl ExperimentColumn {
         }
     }
 
-    /// Notes that its changes have left the scenario as it was, if they have.
+    /// Adds a note if the variant's changes leave the scenario as it was.
     fn note_if_same(&mut self, unchanged: &ParsedScenario) {
         let saved = |scenario: &ParsedScenario| {
             scenario
@@ -168,7 +168,7 @@ impl ExperimentColumn {
         }
     }
 
-    /// Returns the refusal of a stack by a working swarm, unless the scenario expects it.
+    /// Returns the error with which a working swarm rejected `docker stack deploy`, unless the scenario expects the error.
     pub(super) fn refused_stack<'o>(&self, outcome: &'o Outcome) -> Option<&'o Problem> {
         outcome.problems.iter().find(|problem| {
             let Problem::Line(line) = problem else {
@@ -195,7 +195,7 @@ impl ExperimentColumn {
         }
     }
 
-    /// The machines that it has, or lacks, unlike another.
+    /// Lists the machines that only this variant has as `+name`, and the ones that only `other` has as `-name`.
     pub(super) fn machines_beside(&self, other: &Self) -> Vec<String> {
         let only = |sign, a: &Self, b: &Self| -> Vec<String> {
             let known: FlatSet<&str> = b.scenario.nodes.iter().map(|it| it.name.as_str()).collect();
@@ -244,7 +244,7 @@ pub(super) fn amended(scenario: &ParsedScenario) -> Vec<ExperimentColumn> {
         ExperimentColumn {
             name: name.to_owned(),
             changes: is_trial.then(|| name.to_owned()).into_iter().collect(),
-            // The run itself has judged them.
+            // The ordinary run of the scenario has already evaluated the expectations.
             scenario: scenario.edited(|it| it.expectations.clear()),
             amendment,
             is_trial,
@@ -254,7 +254,7 @@ pub(super) fn amended(scenario: &ParsedScenario) -> Vec<ExperimentColumn> {
     all.collect()
 }
 
-/// Each variant of the file with each combination of the values.
+/// Combines each variant of the file with each combination of the values of `--vary`.
 pub(super) fn varied(
     input: &BatchInput,
     variations: &[Variation],
@@ -337,7 +337,7 @@ pub(super) fn varied(
     Ok(columns)
 }
 
-/// Returns the values of `--set` that change the scenario. A rule for ties only chooses among its runs.
+/// Returns the values of `--set` that change the scenario. `ties` is left out, since it only selects among possible runs.
 fn given_changes(input: &BatchInput) -> impl Iterator<Item = &Setting> {
     input.settings.iter().filter(|it| it.name != "ties")
 }
@@ -350,7 +350,8 @@ pub(super) fn shared_changes<'i>(
     given_changes(input).filter(|it| columns.iter().all(|column| !column.replaced.contains(it)))
 }
 
-/// A late step prolongs its run. The other variants then go on as long, or their totals could not be compared.
+/// Gives all variants the same end, unless `until` is varied. A late step prolongs its run, and the totals of runs of
+/// different lengths could not be compared.
 fn end_together(
     columns: &mut [ExperimentColumn],
     unchanged: &ParsedScenario,
@@ -405,7 +406,7 @@ fn overruled<'v>(scenario: &ParsedScenario, variations: &'v [Variation]) -> Opti
     found.map(|it| it.name.as_str())
 }
 
-/// None if there are none, or too many.
+/// Returns all combinations of the values, or `None` if there are none or more than `VARIANT_COUNT_MAX`.
 fn combinations(variations: &[Variation]) -> Option<Vec<Vec<Setting>>> {
     variations
         .iter()
@@ -422,7 +423,8 @@ fn combinations(variations: &[Variation]) -> Option<Vec<Vec<Setting>>> {
         })
 }
 
-/// `replicas=3` for `shop_web.replicas=3`: the question has the whole name.
+/// Shortens a setting for a column heading if that is unambiguous: `shop_web.replicas=3` becomes `replicas=3`. The
+/// title of the experiment has the full name.
 fn heading(setting: &Setting, variations: &[Variation]) -> String {
     let last = |name: &str| name.rsplit('.').next().unwrap_or_default().to_owned();
     let name = last(&setting.name);
@@ -435,7 +437,7 @@ fn heading(setting: &Setting, variations: &[Variation]) -> String {
     format!("{name}={}", setting.value)
 }
 
-/// `What if managers=3, 4 or 5?`
+/// Returns the title of an experiment with `--vary`, such as `What if managers=3, 4 or 5?`.
 pub(super) fn question(variations: &[Variation]) -> Option<String> {
     let parts = variations.iter().filter_map(|Variation { name, values }| {
         Some(match values.split_last()? {

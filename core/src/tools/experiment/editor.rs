@@ -1,4 +1,4 @@
-//! An experiment as the playground has it: a console for each variant, and one file for all of them.
+//! Shows and edits an experiment in the playground, which has a console for each variant and one file for all variants.
 
 use serde::{Deserialize, Serialize};
 
@@ -20,22 +20,22 @@ const AFTERMATH_NS: u64 = MINUTE;
 pub struct ExperimentView {
     /// The title of the scenario.
     pub question: Option<String>,
-    /// Whether a class is to guess the outcomes first.
+    /// Whether the outcomes are hidden at first, so that students can guess them.
     pub hides_outcomes: bool,
-    /// Empty for a scenario without variants.
+    /// The variants. Empty if the scenario has none.
     pub variants: Vec<VariantView>,
 }
 
-/// One of them.
+/// One variant of an experiment.
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct VariantView {
-    /// Its name.
+    /// The name of the variant.
     pub name: String,
-    /// What it changes in the scenario.
+    /// What the variant changes in the scenario.
     pub changes: Vec<String>,
-    /// Its plain scenario.
+    /// The variant as a standalone scenario file.
     pub yaml: String,
 }
 
@@ -45,17 +45,17 @@ pub struct VariantView {
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum ExperimentEdit {
-    /// Adds what was typed in the columns, given their saved sessions. What all of them have is shared.
+    /// Adds the commands from the saved session of each variant. Commands that all sessions have become shared steps.
     Sessions(Vec<String>),
     /// Adds a variant.
     Add {
-        /// Its name.
+        /// The name of the new variant.
         name: String,
-        /// Its changes.
+        /// The changes of the new variant, as in its `set` key.
         set: Vec<String>,
-        /// The variant whose changes and steps it has too.
+        /// The index of a variant whose changes and steps are copied.
         like: Option<usize>,
-        /// The name of the unchanged variant, which a plain scenario gets first.
+        /// The name for the unchanged variant that is added first if the scenario has no variants yet.
         first_name: String,
     },
     /// Removes a variant. The last one that is left becomes a plain scenario.
@@ -66,7 +66,7 @@ pub enum ExperimentEdit {
     Question(String),
     /// Sets `hide_outcomes`.
     Hide(bool),
-    /// Makes changes to the scenario.
+    /// Applies changes to the scenario that all variants share.
     Share(Vec<String>),
 }
 
@@ -156,7 +156,7 @@ impl ExperimentEdit {
     }
 }
 
-/// The first error, without a place: the user has not written this file.
+/// Returns the first error without its position, because the user has not written this file.
 fn brief(errors: &Diagnostics) -> String {
     let parts = errors
         .iter()
@@ -165,7 +165,7 @@ fn brief(errors: &Diagnostics) -> String {
     parts.flatten().collect::<Vec<_>>().join(": ")
 }
 
-/// The shared expectations were written for the variants so far, and a new one is not to fail on them.
+/// Moves the shared expectations into the existing variants, so that they do not apply to a variant that is added next.
 fn hand_out_expectations(scenario: &mut ParsedScenario) {
     let shared = std::mem::take(&mut scenario.expectations);
     for variant in &mut scenario.variants {
@@ -173,7 +173,8 @@ fn hand_out_expectations(scenario: &mut ParsedScenario) {
     }
 }
 
-/// Gives a time to the events that come after the last step or during the last update: new steps would move them.
+/// Fixes the times of the variants' events that are relative to the last step or the last update, because new steps
+/// would move these events.
 fn pin(scenario: &mut ParsedScenario) -> Result<(), String> {
     let story = scenario.shared_story();
     for variant in &mut scenario.variants {
@@ -186,7 +187,8 @@ fn pin(scenario: &mut ParsedScenario) -> Result<(), String> {
     Ok(())
 }
 
-/// A saved session ends at the moment of saving, which is before the outcome.
+/// Extends a scenario with a fixed end to `AFTERMATH_NS` after its last step. A saved session ends when it was saved,
+/// which is before its last step has had its effect.
 fn prolong(scenario: &mut ParsedScenario) -> Result<(), String> {
     let all = columns::of_file(scenario).map_err(|it| brief(&it))?;
     let ends = all
@@ -230,7 +232,7 @@ fn add_sessions(scenario: &mut ParsedScenario, sessions: &[String]) -> Result<()
         let has_nodes = on
             .iter()
             .all(|name| scenario.nodes.iter().any(|it| it.name == *name));
-        // A step that fails in some columns only is expected to in just those.
+        // A step that fails in only some variants is not shared, because its `fails` differs between them.
         let is_in = |all: &Vec<Step>| {
             all.iter()
                 .any(|it| is_same(it, &step) && it.fails == step.fails)
@@ -250,8 +252,8 @@ fn add_sessions(scenario: &mut ParsedScenario, sessions: &[String]) -> Result<()
     prolong(scenario)
 }
 
-/// Variants share their draw, their end and the machines that can join. So where a session has other ones than it
-/// `began` with, the story gets them.
+/// Copies the seed, choices, end and unjoined machines of `session` to the shared scenario `story` where they have
+/// changed, because all variants have these in common. `began` is the scenario that the session started from.
 fn share_setting(story: &mut ParsedScenario, began: &ParsedScenario, session: &ParsedScenario) {
     if (session.seed, session.tie_rule()) != (began.seed, began.tie_rule()) {
         story.seed = session.seed;

@@ -17,7 +17,7 @@
 //! # Ok::<(), swarmlab_core::diagnostic::Diagnostics>(())
 //! ```
 //!
-//! `columns` lists the variants, `clients` adds requests to a story that has none, and `editor` changes the file for
+//! `columns` lists the variants, `clients` adds requests to a scenario that has none, and `editor` changes the file for
 //! the playground.
 
 mod clients;
@@ -43,19 +43,21 @@ use crate::run::simulation::{Budget, Prepared, RunOptions, Simulation};
 use crate::tools::explore::batch::{BatchInput, Invalid};
 use crate::tools::explore::sweep::Variation;
 
-/// The seeds of each variant, unless they would take more than `WORK_MAX`: events, and requests as a fraction of one.
+/// The default number of further seeds per variant. It is lowered if the runs would exceed `WORK_MAX`, which counts
+/// events, and each request as a fraction of an event.
 const SEED_COUNT: u64 = 100;
 const WORK_MAX: u64 = 2_000_000;
 const REQUESTS_PER_EVENT: u64 = 8;
 /// What a task costs at the start and at the end of a run, in events.
 const TASK_WORK: u64 = 10;
 
-/// The runs of an experiment. The first ones are each variant's own; the others have further seeds, and give the odds.
+/// The runs of an experiment. Each variant runs first with the scenario's own seed, and then with further seeds that
+/// show how likely each outcome is.
 #[derive(Debug)]
 pub struct Experiment {
     question: Option<String>,
     columns: Vec<(ExperimentColumn, Prepared)>,
-    /// The own runs, which have shown that each variant can be played and what that costs.
+    /// The run of each variant with the scenario's own seed, which shows that the variant can run and what a run costs.
     own: Vec<(Outcome, Simulation)>,
     budget: Budget,
     seed_count: usize,
@@ -64,18 +66,19 @@ pub struct Experiment {
 }
 
 impl Experiment {
-    /// The most variants.
+    /// The maximum number of variants.
     pub const VARIANT_COUNT_MAX: usize = VARIANT_COUNT_MAX;
-    /// The most seeds of each variant.
+    /// The maximum number of further seeds per variant.
     pub const SEED_COUNT_MAX: u16 = 1_000;
 
-    /// The variants of a scenario. One without any is its only variant.
+    /// Creates an experiment from the variants of a scenario. A scenario without variants counts as a single variant.
     pub fn of(scenario: &ParsedScenario, options: &RunOptions) -> Result<Self, Diagnostics> {
         let columns = columns::of_file(&scenario.with_options(options))?;
         Self::new(scenario.title.clone(), columns, options.budget).map_err(|it| it.diagnostics)
     }
 
-    /// The same with each combination of some values, as `swarmlab run --vary`. A single value is tried with and without.
+    /// Creates an experiment that runs each variant with each combination of values, as `swarmlab run --vary` does. A
+    /// variation with a single value is tried with and without that value.
     pub fn varying(
         input: &BatchInput,
         variations: &[Variation],
@@ -84,7 +87,7 @@ impl Experiment {
         Self::varying_masked(input, variations, budget, &ValueMask::default())
     }
 
-    /// The same with a [mask](ParsedScenario::set_mask) for all variants.
+    /// Like [`Self::varying`], with a [mask](ParsedScenario::set_mask) for all variants.
     pub fn varying_masked(
         input: &BatchInput,
         variations: &[Variation],
@@ -101,7 +104,7 @@ impl Experiment {
         })
     }
 
-    /// A scenario with the usual remedies for failed requests, as `swarmlab run --what-if`.
+    /// Creates an experiment that tries the usual remedies for failed requests, as `swarmlab run --what-if` does.
     pub fn of_usual_changes(
         scenario: &ParsedScenario,
         options: &RunOptions,
@@ -146,7 +149,7 @@ impl Experiment {
         })
     }
 
-    /// Plays so many further seeds of each variant. By default that is 100, or fewer if the runs are long.
+    /// Sets the number of further seeds per variant. The default is 100, or fewer if the runs are long.
     #[must_use]
     pub fn seeds(mut self, count: u16) -> Self {
         self.seed_count = count.min(Self::SEED_COUNT_MAX).into();
@@ -167,8 +170,9 @@ impl Experiment {
             .map(|(it, _)| (it.name.as_str(), &it.scenario))
     }
 
-    /// The scenario and the options that repeat a run of a variant: its own, or the one with a further seed. If
-    /// expectations fail that were not written for this run, the scenario has none, and ends at the same time.
+    /// Returns the scenario and the options that repeat a run of a variant, with `seed` or else the scenario's own
+    /// seed. If expectations fail that were not written for this run, all expectations are removed and the end time is
+    /// kept.
     pub fn replay(&self, variant: &str, seed: Option<u64>) -> Option<(ParsedScenario, RunOptions)> {
         let (column, _) = self.columns.iter().find(|(it, _)| it.name == variant)?;
         let options = seed.map_or_else(
@@ -193,7 +197,8 @@ impl Experiment {
         }
     }
 
-    /// The requests and the updates in the own runs of [`Self::of_usual_changes`], without the clients that it has added.
+    /// Returns the requests and updates of each variant of [`Self::of_usual_changes`], with the scenario's own seed.
+    /// Clients that the experiment has added are left out.
     pub fn usual_cases(&self) -> Cases {
         let runs = AMENDMENTS.iter().zip(&self.columns).zip(&self.own);
         let cases = runs.map(|(((change, _), (column, _)), (outcome, _))| WhatIfCase {
@@ -213,7 +218,7 @@ impl Experiment {
         self.columns.len() * (1 + self.seed_count)
     }
 
-    /// Plays the run with a number. The runs do not depend on each other.
+    /// Performs the run with the given number. The runs do not depend on each other.
     pub fn play(&self, number: usize) -> VariantOutcome {
         let (round, index) = (number / self.columns.len(), number % self.columns.len());
         let (column, prepared) = &self.columns[index];
@@ -226,14 +231,14 @@ impl Experiment {
         let (outcome, simulation) = drawn.as_ref().unwrap_or(&self.own[index]);
         let mut verdict = outcome.verdict_for(self.is_strict);
         if column.is_trial && !self.is_strict {
-            // What the file expects, `fails: true` included, was not written for it.
+            // The file's expectations, including `fails: true`, were not written for this variant.
             verdict = verdict.without_failures();
             let is_mistake = |it: &&Problem| {
                 it.is_mistake() && matches!(it, Problem::Line(line) if line.failure.is_some())
             };
             verdict.add_problems(outcome.problems.iter().filter(is_mistake));
         }
-        // Variants without their stack would all be alike.
+        // Report a stack that is rejected in every variant, because the variants would otherwise just look equal.
         if self
             .columns
             .iter()
@@ -261,7 +266,8 @@ impl Experiment {
         }
     }
 
-    /// The result of the first runs, in the order of their numbers.
+    /// Combines the outcomes of runs into a result. `played` has the runs in order from number 0, and may lack the last
+    /// ones.
     pub fn result(&self, played: &[VariantOutcome]) -> ExperimentResult {
         let mut result = ExperimentResult::of(self.question.clone(), played, self.columns.len());
         result.shared_changes.clone_from(&self.shared_changes);
@@ -283,7 +289,7 @@ impl Experiment {
         result
     }
 
-    /// Plays all runs, one after the other.
+    /// Performs all runs one after the other, and returns the result.
     pub fn run(&self) -> ExperimentResult {
         let played: Vec<_> = (0..self.run_count()).map(|it| self.play(it)).collect();
         self.result(&played)

@@ -13,7 +13,7 @@ const NAMED_COUNT_MAX: usize = 5;
 pub struct Merge<P> {
     first: Option<(RunOrigin, P)>,
     runs: BTreeMap<usize, (blake3::Hash, P)>,
-    /// The first run that another version has simulated than the first one.
+    /// The place of the first record that comes from another version of swarmlab than `first` does.
     foreign: Option<P>,
 }
 
@@ -57,7 +57,7 @@ impl<P: Clone + fmt::Display> Merge<P> {
         Ok(())
     }
 
-    /// What to tell the user if the runs come from several versions of swarmlab.
+    /// Returns a warning if the runs come from several versions of swarmlab.
     pub fn warning(&self) -> Option<String> {
         let ((_, first), other) = self.first.as_ref().zip(self.foreign.as_ref())?;
         Some(format!(

@@ -34,7 +34,7 @@ pub(super) struct BatchIds {
 
 /// Independent runs, numbered from 0.
 pub trait Batch: Sync {
-    /// What a thread keeps from run to run. It is fastest if the numbers ascend.
+    /// The state that a thread reuses between runs. Runs are fastest in ascending order.
     type Player: Default + Send;
     /// What the report of the batch needs of a run.
     type Summary: Send;
@@ -42,13 +42,13 @@ pub trait Batch: Sync {
     /// A hash of everything that the results depend on.
     fn id(&self) -> &str;
 
-    /// The same without the version of swarmlab, so that another version can finish the batch.
+    /// Like [`Self::id`], but independent of the version of swarmlab, so that another version can finish the batch.
     fn job_id(&self) -> &str {
         self.id()
     }
 
-    /// Whether a record is of the same job, but from a version that has listed other runs for it. Its file cannot be continued,
-    /// so the batch has to begin again.
+    /// Returns whether a record belongs to this job, but comes from a version that divided the job into different runs.
+    /// A file with such a record cannot be resumed, so the batch has to start over.
     fn supersedes(&self, _record: &str) -> bool {
         false
     }
@@ -78,8 +78,8 @@ pub struct Invalid {
     pub diagnostics: Diagnostics,
 }
 
-/// Parses a scenario with settings, and returns it with its warnings. `bring` adds the files that its
-/// commands read; the settings may name variables of these.
+/// Parses a scenario with settings, and returns it with its warnings. `bring` adds the files that the scenario's
+/// commands read. The settings may name variables of these files.
 pub fn load(
     text: &str,
     settings: &[Setting],
@@ -118,11 +118,11 @@ pub fn load(
 pub struct BatchInput {
     /// The text of the scenario file.
     pub text: String,
-    /// Overrides of its keys and variables.
+    /// Overrides of the scenario's keys and variables.
     pub settings: Vec<Setting>,
-    /// The files that its commands read, by name.
+    /// The files that the scenario's commands read, by name.
     pub files: BTreeMap<String, String>,
-    /// Overrides of its seed, ties and end.
+    /// Overrides of the scenario's seed, ties and end.
     pub options: Options,
 }
 
@@ -142,7 +142,7 @@ impl BatchInput {
         Ok(scenario)
     }
 
-    /// The options of its runs. The budget is not part of the input, so that a batch can go on with a larger one.
+    /// Returns the options for each run. The budget is not part of the input, so that a batch can resume with a larger one.
     pub fn run_options(&self, budget: Budget) -> RunOptions {
         RunOptions {
             budget,
@@ -150,8 +150,8 @@ impl BatchInput {
         }
     }
 
-    /// The ids of a batch with this input and these parameters. The path of the scenario is not part of
-    /// it, since it differs between machines.
+    /// Returns the IDs of a batch with this input and `parameters`. They ignore the scenario's path, which differs
+    /// between machines.
     pub(super) fn ids(&self, parameters: &serde_json::Value) -> BatchIds {
         let settings: Vec<String> = self.settings.iter().map(ToString::to_string).collect();
         let Options {

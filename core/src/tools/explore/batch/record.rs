@@ -46,7 +46,7 @@ impl Header {
     }
 }
 
-/// The keys of a record that say where it belongs.
+/// The keys of a record that identify its batch and its run.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(expecting = "an object")]
 pub(super) struct RunOrigin {
@@ -62,7 +62,7 @@ impl RunOrigin {
     }
 }
 
-/// Whether a record is of the job of a batch, and not one of its runs.
+/// Returns whether a record has the job ID of `batch`, but belongs to a different list of runs.
 pub(in crate::tools::explore) fn is_of_other_list(batch: &impl Batch, record: &str) -> bool {
     from_line::<RunOrigin>(record).is_ok_and(|it| {
         it.job() == batch.job_id()
@@ -95,7 +95,7 @@ pub(in crate::tools::explore) fn from_line<T: DeserializeOwned>(record: &str) ->
 pub struct Cursor {
     shard: Shard,
     position: usize,
-    /// How many of the records are from other versions, and how many of those from the first.
+    /// The number of records from other versions of swarmlab, and how many of them are from `FIRST_VERSION`.
     foreign_counts: (usize, usize),
 }
 
@@ -114,7 +114,7 @@ impl Cursor {
         self.position
     }
 
-    /// What to tell the user if [`Self::resume`] has read runs of another version of swarmlab.
+    /// Returns a warning if [`Self::resume`] has read runs of another version of swarmlab.
     pub fn warning(self) -> Option<String> {
         let (count, by_first) = self.foreign_counts;
         let version = if count == by_first {
@@ -140,8 +140,9 @@ impl Cursor {
 
     /// Like [`Self::resume`], for a batch with a mask. Also returns the record as it may be shown.
     ///
-    /// A record may have been written without the mask, and does not say which of its words are quoted. So one that contains a
-    /// value is simulated again. Another version's run would come out differently, so its whole text is masked instead.
+    /// A record may have been written without the mask, and does not mark which parts quote user input. A record that
+    /// contains a hidden value is therefore simulated again. A run of another version would come out differently, so
+    /// the whole text of its record is masked instead.
     pub fn resume_masked<'r, B: Batch>(
         &mut self,
         batch: &B,

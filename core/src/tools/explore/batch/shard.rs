@@ -15,7 +15,7 @@ impl Shard {
     /// The whole batch.
     pub const ALL: Self = Self { first: 0, step: 1 };
 
-    /// How many runs it has of a batch of `total`.
+    /// Returns the number of runs in this shard, for a batch of `total` runs.
     pub const fn run_count(self, total: usize) -> usize {
         total.saturating_sub(self.first).div_ceil(self.step)
     }

@@ -19,9 +19,9 @@ use crate::state::context::{Record, RecordKind};
 use crate::state::model::{TaskName, TaskState, Version};
 use crate::state::store::{Change, Delta};
 
-/// The maximum number of open sequences. An event after so many differences is not the first one.
+/// The maximum number of subjects with unmatched events. After this many, a new subject cannot be the first difference.
 const OPEN_COUNT_MAX: usize = 500_000;
-/// The maximum number of events kept for a subject: more than can happen in one turn.
+/// The maximum number of unmatched events for a subject. It exceeds what a run can produce before the other run continues.
 const AHEAD_COUNT_MAX: usize = 4096;
 /// The maximum number of actions shown as the cause of a difference: the last ones before it.
 const DONE_COUNT_MAX: usize = 4;
@@ -53,7 +53,7 @@ struct TaskIdentity {
     copy: u32,
 }
 
-/// An event.
+/// An event of one run, prepared for comparison with the other run.
 #[derive(Debug)]
 struct AlignedEvent {
     piece: Piece,
@@ -93,7 +93,7 @@ struct Sequence {
     has_parted: bool,
 }
 
-/// The events of a subject that differ, one for each run that has any.
+/// The first differing events of one subject: at most one from each run.
 #[derive(Debug)]
 struct Apart {
     subject: EventSubject,
@@ -253,8 +253,8 @@ impl Alignment {
             }
         }
         let first = first.min(self.shifted.at());
-        // Commands and faults that only one run has up to the first difference, and the same ones of the
-        // other run, even if they come later.
+        // Keep the commands and failures that only one run has up to the first difference, and their counterparts in
+        // the other run, even if the counterparts come later.
         let mut by_then: BTreeMap<String, Both<bool>> = BTreeMap::new();
         for apart in done.iter().filter(|apart| apart.at() <= first) {
             by_then.extend(apart.subject.line().map(|line| (line, Both::default())));
@@ -348,8 +348,8 @@ impl First {
         self.at_any().or(Some(u64::MAX))
     }
 
-    /// The differences without events that one run has later than the other. Those about the leader and
-    /// about placements stay: there the runs answer the same question differently.
+    /// Returns the differences without the events that come after the earliest moment. Later elections and placements
+    /// are kept, because they are the other run's result of the same decision.
     fn at_once(self) -> Vec<Apart> {
         let first = self.at_any();
         let mut aparts = self.0;
@@ -367,8 +367,7 @@ impl First {
         aparts
     }
 
-    /// The first task that was placed differently. Later placements may only follow from the room that it
-    /// left.
+    /// Returns the first task that was placed differently. Later differences in placement may be mere consequences.
     fn placed(&self) -> Option<DivergedTask> {
         let number = |apart: &&Apart| apart.facts.a.as_ref().map(|fact| fact.number);
         let first = self.0.iter().min_by_key(number)?;

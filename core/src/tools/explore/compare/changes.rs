@@ -39,19 +39,19 @@ pub struct ScenarioChange {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub enum Sign {
-    /// Only the first scenario has it.
+    /// Only the first scenario has the item.
     #[serde(rename = "a")]
     Removed,
-    /// Only the second scenario has it.
+    /// Only the second scenario has the item.
     #[serde(rename = "b")]
     Added,
-    /// Both have it, with different values.
+    /// Both scenarios have the item, with different values.
     #[serde(rename = "both")]
     Changed,
 }
 
 impl fmt::Display for ScenarioChange {
-    /// As in a patch: `+ node worker3`.
+    /// Formats the change like a line of a patch: `+ node worker3`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let sign = match self.sign {
             Sign::Removed => '-',
@@ -62,7 +62,7 @@ impl fmt::Display for ScenarioChange {
     }
 }
 
-/// All differences.
+/// Returns all differences between two scenarios.
 pub(super) fn between(a: &ParsedScenario, b: &ParsedScenario) -> Vec<ScenarioChange> {
     let mut found = Changes {
         all: Vec::new(),
@@ -258,7 +258,7 @@ impl Changes<'_> {
         for step in beyond(b, a) {
             by_words.entry(&step.1).or_default().push_back(step);
         }
-        // The same step at another moment.
+        // Match the steps that only moved to another time.
         let mut moved: FlatMap<i128, Vec<(&StepText, &StepText)>> = FlatMap::new();
         let mut gone = Vec::new();
         for step in removed {
@@ -273,7 +273,7 @@ impl Changes<'_> {
         }
         let mut new: Vec<&StepText> = by_words.into_values().flatten().collect();
         new.order_by_key(|step| step.0);
-        // Another command at the same moment.
+        // Match each remaining step with a similar command at the same time.
         for step in gone {
             let near = new.iter().position(|other| other.0 == step.0);
             let edit = near.and_then(|near| Some((near, edit(&step.1, &new[near].1)?)));
@@ -330,7 +330,7 @@ fn edit(a: &str, b: &str) -> Option<String> {
         return None;
     }
     let name = a[..NAME_WORD_COUNT].join(" ");
-    // A value without its flag says little.
+    // Show a changed value together with its flag.
     if from > NAME_WORD_COUNT && a[from - 1].starts_with('-') {
         from -= 1;
     }
@@ -354,7 +354,7 @@ fn set(value: &Value) -> String {
     }
 }
 
-/// A value as text: `after 2s, code 1`. Without a value, `usual`.
+/// Formats a value as in `after 2s, code 1`. Returns `usual` if there is no value.
 fn shown(value: Option<&Value>, usual: &str) -> String {
     let all = |values: Vec<String>| values.join(", ");
     match value {

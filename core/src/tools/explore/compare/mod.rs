@@ -36,7 +36,7 @@ use crate::run::scenario::Scenario;
 use crate::run::simulation::{End, RunOptions, Simulation};
 use alignment::Alignment;
 
-/// The version of a comparison as data.
+/// The version of the JSON format of a comparison.
 pub const SCHEMA_VERSION: u32 = 1;
 /// The number of events that one run simulates before it is the other's turn.
 const EVENTS_PER_TURN: u64 = 1024;
@@ -150,7 +150,7 @@ impl<'s> Comparing<'s> {
         Self::of([a, b].map(|it| (&it.scenario, it.clone())), options)
     }
 
-    /// The timeline of each run borrows the first scenario of its pair; the second is played.
+    /// Prepares both runs. In each pair, the timeline borrows the first scenario and the simulation runs the second.
     pub(crate) fn of(
         [a, b]: [(&'s Scenario, ParsedScenario); 2],
         options: &RunOptions,

@@ -35,7 +35,7 @@ pub struct Decision {
     pub node: Option<String>,
     /// Why the scheduler chose this node and not that of the other run.
     pub why: String,
-    /// `why` as data.
+    /// `why` as a translatable message.
     pub message: Message,
 }
 
@@ -45,7 +45,7 @@ pub(super) struct DivergedTask {
     pub(super) decisions: Both<(SimTime, TaskId)>,
 }
 
-/// Explains the decision of each run. Both are run again up to it, so no state has to be kept.
+/// Explains the scheduler's decision in each run. Repeats both runs up to the decision, so no state has to be kept.
 pub(super) fn explain(
     placed: DivergedTask,
     scenarios: &Both<&ParsedScenario>,

@@ -1,4 +1,4 @@
-//! The rows in which two runs differ, under the names that the key `results` has for them.
+//! Converts the outcome rows in which two runs differ into the `results` of a comparison.
 
 use serde::Serialize;
 
@@ -17,12 +17,12 @@ pub struct Difference {
     pub subject: String,
     /// The name of the value that differs: `running tasks`.
     pub what: String,
-    /// `what` as data.
+    /// `what` as a translatable message.
     pub message: Message,
     /// The value in each run.
     #[serde(flatten)]
     pub values: Both<String>,
-    /// The values as data.
+    /// `values` as translatable messages.
     pub messages: Both<Message>,
 }
 
@@ -85,7 +85,7 @@ fn name(row: &OutcomeRow) -> Message {
     }
 }
 
-/// Returns a value without the words that its name has.
+/// Returns the value of a cell, without the words that would repeat the name of its row.
 fn value(topic: FactTopic, cell: &OutcomeCell) -> Message {
     use FactTopic as Topic;
     let arguments: Vec<&Argument> = cell.value.args().map(|(_, it)| it).collect();

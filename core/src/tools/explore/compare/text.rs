@@ -8,7 +8,7 @@ use crate::run::report::document::write_parts;
 use crate::run::report::timeline::TimelineEntry;
 use crate::state::message::listed;
 
-/// The maximum number of differences between the scenarios.
+/// The maximum number of listed differences between the scenarios, and of listed common findings.
 const CHANGE_COUNT_MAX: usize = 8;
 /// The maximum number of lines of each run where the two diverge.
 const LINE_COUNT_MAX: usize = 6;
@@ -73,7 +73,7 @@ fn write_answer(text: &mut String, comparison: &Comparison) {
     }
 }
 
-/// Writes the findings that both runs have, each in its own words if these differ.
+/// Writes the findings that both runs have. If the texts of a finding differ, writes both.
 fn write_common(text: &mut String, comparison: &Comparison) {
     let Both { a, b } = &comparison.verdicts;
     let common = a.findings.iter().filter_map(|one| {
@@ -100,7 +100,7 @@ fn write_rest(text: &mut String, count: usize, told: usize) {
     }
 }
 
-/// Writes where the two diverge. False if they do not.
+/// Writes where the two runs diverge. Returns false if they do not.
 fn write_parting(text: &mut String, comparison: &Comparison) -> bool {
     let Comparison {
         done,

@@ -34,7 +34,7 @@ pub struct SweepPlayer {
     facts: FactPool,
 }
 
-/// A run.
+/// The record of one run of a sweep.
 #[derive(Debug, Serialize)]
 #[cfg_attr(
     feature = "schema",
@@ -53,7 +53,8 @@ pub struct SweepRecord<'r> {
     seed: u64,
     /// The result.
     outcome: &'r Outcome,
-    /// The same as a variant of an experiment, with the facts that are bad news. Versions before 0.3 did not write it.
+    /// The outcome in the form of an experiment's variant, with only the facts that show a problem. Versions before 0.3
+    /// did not write this key.
     variant: &'r VariantOutcome,
     /// What `--resume` reads back. Its form may change with any version.
     #[cfg_attr(feature = "schema", schemars(with = "Map<String, Value>"))]
@@ -66,7 +67,7 @@ struct StoredSweepRun {
 }
 
 impl SweepBatch {
-    /// The runs of a sweep over a scenario, each with this budget.
+    /// Prepares the runs of a sweep over a scenario. `budget` limits each run.
     pub fn prepare(input: BatchInput, sweep: Sweep, budget: Budget) -> Self {
         let variations = sweep.variations.iter();
         let named: Vec<_> = variations

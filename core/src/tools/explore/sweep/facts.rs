@@ -17,7 +17,7 @@ use crate::state::message::{Message, compare, experiment};
 const POOL_COUNT_MAX: usize = 10_000;
 const NAMESAKE_COUNT_MAX: usize = 16;
 
-/// A fact without its cause.
+/// A fact about a run's outcome, stored without its cause.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(from = "FactRecord", into = "FactRecord")]
 pub(super) struct KeptFact(pub(super) Arc<OutcomeFact>);
@@ -95,7 +95,7 @@ impl From<FactRecord> for KeptFact {
     }
 }
 
-/// Lets runs share equal facts. A table keeps those of up to millions of runs.
+/// Lets runs share equal facts to save memory, because a table keeps the facts of up to millions of runs.
 #[derive(Debug, Default)]
 pub(super) struct FactPool(FlatMap<(FactTopic, u64, String), Vec<KeptFact>>);
 
@@ -119,7 +119,7 @@ impl FactPool {
     }
 }
 
-/// Returns the numbers of the CSV as facts, for runs that have no others: those of versions before 0.4, and of `Run::play`.
+/// Converts the numbers of the CSV into facts. Runs from versions before 0.4 and from `Run::play` have no other facts.
 pub(super) fn of_totals(runs: &[Summary]) -> Vec<Vec<KeptFact>> {
     let (measures, mut pool) = (Measure::all(runs), FactPool::default());
     let facts = runs.iter().map(|run| {

@@ -60,11 +60,11 @@ pub(super) struct Measure {
 pub(super) enum Metric {
     /// Tasks of a service that fit on no node at the end.
     Unplaced,
-    /// How long a service was short of tasks.
+    /// How long a service was under-replicated.
     Short,
     /// The lowest number of tasks.
     Lowest,
-    /// How long its last update took.
+    /// How long the last update of a service took.
     Update,
     /// The number of requests of a client.
     Sent,
@@ -74,7 +74,7 @@ pub(super) enum Metric {
     Latency,
     /// Commands that failed.
     Lines,
-    /// Anything else that waits forever.
+    /// The number of things that wait forever, other than unplaced tasks and updates.
     Stuck,
     /// When the swarm settled.
     Rest,
@@ -94,7 +94,7 @@ impl Metric {
     const OF_CLIENTS: [Self; 3] = [Self::Sent, Self::Failed, Self::Latency];
     const OF_RUNS: [Self; 3] = [Self::Lines, Self::Stuck, Self::Rest];
 
-    /// The name for programs, with the unit.
+    /// Returns the name of the metric in the CSV header, including its unit.
     const fn key(self) -> &'static str {
         match self {
             Self::Unplaced => "unplaced",
@@ -140,7 +140,7 @@ impl Measure {
         all
     }
 
-    /// The name of the column for programs: `web.short_s`.
+    /// Returns the name of the column in the CSV header, such as `web.short_s`.
     pub(super) fn key(&self) -> String {
         if self.subject.is_empty() {
             return self.what.key().to_owned();
@@ -148,7 +148,7 @@ impl Measure {
         format!("{}.{}", self.subject, self.what.key())
     }
 
-    /// Returns its value in a run.
+    /// Returns the value of this column in a run.
     pub(super) fn of(&self, run: &Summary) -> Option<MeasuredValue> {
         use MeasuredValue::{Count, Took as Time};
         let service = || entry(&run.services, &self.subject);
@@ -170,7 +170,7 @@ impl Measure {
 }
 
 impl MeasuredValue {
-    /// The number in records, with durations in seconds; empty for what has not ended.
+    /// Formats the value for the CSV. A duration is in seconds, or empty if it has not ended.
     fn number(self) -> String {
         match self {
             Self::Count(count) => count.to_string(),

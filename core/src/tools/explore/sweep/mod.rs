@@ -33,7 +33,7 @@ pub struct Sweep {
 }
 
 impl Sweep {
-    /// An error if a parameter is given twice, or if there would be no runs or too many.
+    /// Creates a sweep. Fails if a parameter is given twice, or if there would be no runs or too many.
     pub fn new(variations: Vec<Variation>, seeds: Option<u32>) -> Result<Self, String> {
         for (index, variation) in variations.iter().enumerate() {
             let name = &variation.name;

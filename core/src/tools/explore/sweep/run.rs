@@ -13,16 +13,16 @@ use crate::run::simulation::Options;
 pub struct Run {
     /// The values of the parameters, in the order of the variations.
     pub settings: Vec<Setting>,
-    /// The difference between its seed and that of the scenario, if there are several seeds.
+    /// The offset of this run's seed from the scenario's seed, if the sweep has several seeds.
     seed_offset: Option<u32>,
 }
 
 /// A finished run.
 #[derive(Clone, Debug)]
 pub struct Played {
-    /// Its seed.
+    /// The seed of the run.
     pub seed: u64,
-    /// Its result.
+    /// The result of the run.
     pub outcome: Outcome,
 }
 
@@ -39,7 +39,7 @@ impl Sweep {
         runs.collect()
     }
 
-    /// The [table](Self::table) of finished runs, at any width.
+    /// Returns the [table](Self::table) of finished runs, without a limit on its width.
     pub fn tell(&self, played: &[Played]) -> String {
         self.table(&summaries(played), usize::from(u16::MAX))
     }
@@ -56,8 +56,8 @@ fn summaries(played: &[Played]) -> Vec<Summary> {
 }
 
 impl Run {
-    /// Runs it. `text` is the scenario, `given` the settings of all runs, `files` the files beside the
-    /// scenario that its commands read.
+    /// Simulates the run. `text` is the scenario, `given` has the settings of all runs, and `files` has the files that
+    /// the scenario's commands read.
     pub fn play(
         &self,
         text: &str,

@@ -1,4 +1,4 @@
-//! What tables need of a run. Unlike the outcome it is small, and can be read back from a record.
+//! The summary of a run, from which tables are made. Unlike the outcome, it is small and can be read back from a record.
 
 use serde::{Deserialize, Serialize};
 
@@ -14,7 +14,7 @@ use crate::run::simulation::End;
 /// The summary of a run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Summary {
-    /// Its seed.
+    /// The seed of the run.
     pub seed: u64,
     /// Commands that are wrong in any cluster: such a run does not show what was asked for.
     pub mistakes: Vec<Mistake>,
@@ -26,7 +26,7 @@ pub struct Summary {
     /// When the swarm settled. Absent if the run had a fixed end and did not wait for that.
     pub(super) rest: Option<Took>,
     pub(super) failed_lines: u32,
-    /// Docker's count of running tasks, which the CSV has.
+    /// The totals of each service for the CSV, based on Docker's count of running tasks.
     pub(super) services: Vec<(String, ShortageTotals)>,
     /// What the table shows. Records from before version 0.4 have none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -35,16 +35,16 @@ pub struct Summary {
     pub(super) updates: Vec<(String, Took)>,
     pub(super) clients: Vec<(String, RequestTotals)>,
     pub(super) stuck: Vec<String>,
-    /// What is wrong with its swarm.
+    /// The kind, subject and severity of each finding.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(super) findings: Vec<(FindingKind, String, FindingSeverity)>,
     /// The longest time without a quorum.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) quorum_lost: Option<Took>,
-    /// Its worst news, with the cause.
+    /// The worst outcome of the run, with its cause.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) answer: Option<(String, Option<String>)>,
-    /// What it has taken for granted.
+    /// The assumptions of the run.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub assumed: Vec<Assumption>,
 }
@@ -124,7 +124,7 @@ impl Summary {
                 text: text.clone(),
                 remedy: None,
             });
-        // Expectations have their columns.
+        // Leave out failed expectations, which have columns of their own.
         let findings = outcome.verdict.findings.iter();
         let findings = findings.filter(|it| it.kind != FindingKind::Expected);
         let quorum = findings.clone().find(|it| it.kind == FindingKind::Quorum);
@@ -185,8 +185,8 @@ pub fn mistakes(runs: &[Summary]) -> Vec<(&Mistake, usize)> {
     counts
 }
 
-/// What waits forever, except what has its own column: tasks without a node, updates, and the commands
-/// that wait for them.
+/// Lists what waits forever. Leaves out what other columns cover: tasks without a node, updates, and the commands that
+/// wait for them.
 fn stuck(outcome: &Outcome) -> Vec<String> {
     let told = outcome.stalls.iter().filter_map(|stall| {
         let why = match stall.kind {

@@ -1,4 +1,4 @@
-//! The results of a sweep for people: the rows of an experiment, with a line for each variant.
+//! Renders the results of a sweep as a text table, with a line for each variant.
 
 use std::iter::once;
 
@@ -9,15 +9,15 @@ use crate::run::report::document::{DocumentPart, ListItem, write_parts};
 use crate::run::report::finding::FindingKind;
 use crate::run::report::variants::{OutcomeGap, OutcomeRow, VariantRuns, table, titled};
 
-/// The answers of at most so many variants are written out.
+/// The maximum number of variants whose worst outcome is given as an example.
 const ANSWER_COUNT_MAX: usize = 3;
 
 impl Sweep {
-    /// A row for each variant with its parameters and the outcomes that depend on them. Below it, once,
-    /// the outcomes that do not, and the values for which all expectations hold. If the table is wider than
-    /// `width` characters, the other columns follow below.
+    /// Renders a table with a row for each variant: its parameters and the outcomes that depend on them. The outcomes
+    /// that are equal in all variants follow, and then the values for which all expectations hold. Columns that do not
+    /// fit into `width` characters continue below.
     ///
-    /// `played` may be the first runs only. Then nothing is said about the sweep as a whole.
+    /// If `played` has only the first runs, the conclusions about the whole sweep are left out.
     pub fn table(&self, played: &[Summary], width: usize) -> String {
         let variants: Vec<&[Summary]> = played.chunks(self.runs_per_variant()).collect();
         let is_complete = played.len() == self.run_count();
@@ -94,7 +94,7 @@ impl Sweep {
         }
     }
 
-    /// The worst news of the variants that have findings, each with its cause.
+    /// Returns the worst outcome and its cause for the first few variants that have findings.
     fn answers(&self, variants: &[&[Summary]]) -> Vec<ListItem> {
         let answers = variants.iter().enumerate().filter_map(|(index, runs)| {
             let run = runs.iter().find(|run| {

@@ -58,7 +58,7 @@ impl FromStr for Variation {
 }
 
 impl Variation {
-    /// Keeps its values visible in reports, where they name the variants.
+    /// Keeps the values of this parameter from being masked in reports, where they name the variants.
     pub fn show_in(&self, known: &mut KnownValues) {
         known.show(self.name.trim_start_matches("environment."), &self.values);
     }
@@ -79,7 +79,7 @@ impl Variation {
         })
     }
 
-    /// The values as JSON: numbers if all of them are numbers, and no two the same (tags 1.1 and 1.10).
+    /// Returns the values as JSON. They are strings unless all are numbers and stay distinct, unlike the tags 1.1 and 1.10.
     pub fn json_values(&self) -> Vec<Value> {
         let values = self.values.iter();
         let numbers = values

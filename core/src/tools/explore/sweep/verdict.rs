@@ -8,8 +8,8 @@ use crate::run::report::document::{DocumentPart, ListItem};
 use crate::run::report::variants::titled;
 
 impl Sweep {
-    /// A line for each finding, the worst first: `outage of web (low to high) for REPLICAS 1`. The variants are named
-    /// only if all have been played.
+    /// Returns a line for each finding, the worst first, such as `outage of web (low to high) for REPLICAS 1`. The
+    /// variants are named only if all runs have finished.
     pub(super) fn findings(&self, played: &[Summary]) -> Vec<String> {
         let mut found = FlatMap::new();
         for (number, run) in played.iter().enumerate() {
@@ -50,7 +50,7 @@ impl Sweep {
         lines.collect()
     }
 
-    /// `Both expectations hold for REPLICAS 2 to 4.`; nothing if nothing is expected.
+    /// Returns a conclusion such as `Both expectations hold for REPLICAS 2 to 4.`, or `None` if there are no expectations.
     pub(super) fn verdict(&self, variants: &[&[Summary]]) -> Option<Vec<DocumentPart>> {
         let first = variants.first()?.first()?;
         let (all, hold) = match first.expectation_count {
@@ -73,7 +73,7 @@ impl Sweep {
         let (initial, rest) = all.split_at(1);
         let start = format!("{}{rest} {hold}{seeds}", initial.to_uppercase());
         let values = match described.as_slice() {
-            // Its row says which of them fail.
+            // The row of the only variant already shows which expectations fail.
             [] if good.len() == 1 => return None,
             [] => {
                 return Some(vec![DocumentPart::Paragraph(format!(
