@@ -40,7 +40,7 @@ impl Session {
     ///
     /// # Panics
     ///
-    /// When the session is dropped with a broken invariant of which no call has told.
+    /// Dropping the session panics if an invariant is broken and no call has reported that.
     pub fn invariant(
         &mut self,
         name: &str,
@@ -58,7 +58,7 @@ impl Session {
         state.invariants.check(state.simulation.swarm());
     }
 
-    /// Fails if an invariant is broken of which no call has told yet.
+    /// Fails if an invariant is broken and no earlier call has reported that.
     pub fn check_invariants(&self) -> Result<(), Error> {
         let invariants = self.console.invariants();
         if invariants.has_untold() {
@@ -67,8 +67,8 @@ impl Session {
         Ok(())
     }
 
-    /// Waits until the cluster has come to rest, and fails as [`apply`](Self::apply) does. It ends an operation that a
-    /// test has made of commands and faults.
+    /// Waits until the cluster is idle, and fails as [`apply`](Self::apply) does. Call it to finish an operation that a
+    /// test has composed of commands and faults.
     pub fn settle(&mut self) -> Result<(), Error> {
         if self.story.is_empty() {
             return self.begin_story();
@@ -77,8 +77,8 @@ impl Session {
         self.judge()
     }
 
-    /// Does an operation from beginning to end, after the scenario's own steps. A node is away for a minute.
-    /// If an invariant or an expectation is broken, the error tells the story so far.
+    /// Performs a whole operation, after the scenario's own steps. A node that fails or reboots is down for a minute.
+    /// If an invariant or an expectation is broken, the error lists the operations so far.
     pub fn apply(&mut self, operation: &Operation) -> Result<(), Error> {
         self.begin_story()?;
         operations::check(self.simulation().swarm(), self.script(), operation)
@@ -87,7 +87,7 @@ impl Session {
             self.bring_files(&operation.subject)?;
         }
         let failed_count = self.simulation().failed_lines().len();
-        // A command of the session may still be at work, so only a known cause counts.
+        // The cluster may be busy with an earlier command, so only a known restart loop may shorten the wait.
         let patience = Patience::among_restless(self.simulation());
         let live_count = live_nodes(self.simulation().swarm()).count();
         if !perform(self, operation, MINUTE, &patience) {
@@ -95,7 +95,8 @@ impl Session {
                 "`{operation}` did not end: the cluster stayed busy, or a node did not come back"
             ));
         } else if operation.kind == OperationKind::Outage {
-            // Beside a restart loop, the outage of a leader can end before the other nodes have registered again.
+            // If a service is in a restart loop, the outage of a leader can end before the other nodes have registered
+            // again.
             let are_back = |run: &Simulation| live_nodes(run.swarm()).count() >= live_count;
             if !are_back(self.simulation()) {
                 patience.settle(self, &|run| !run.has_lapse() && are_back(run));
@@ -120,7 +121,7 @@ impl Session {
         verdict
     }
 
-    /// Runs until the scenario has nothing more to do, and all its periods have begun.
+    /// Runs until all steps of the scenario are done, all its timed expectations have begun, and the cluster has settled.
     pub(super) fn finish_setup(&mut self) -> Result<(), Error> {
         let moments = self
             .script()

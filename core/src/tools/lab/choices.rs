@@ -1,4 +1,4 @@
-//! The choices that a lab leaves open, for strategies to draw.
+//! Lists the ties, delays and races that a lab leaves undecided, so that property-testing strategies can vary them.
 
 use super::{Choice, ChoiceKind, ChoiceValue, Error, Lab, ParsedScenario};
 use crate::base::collections::StableSort as _;
@@ -8,7 +8,7 @@ use crate::state::context::Ties;
 use crate::state::model::{Availability, NodeRole, Service, ServiceMode};
 use crate::state::store::Store;
 
-/// Orders name at most this many slots of a service.
+/// The maximum number of slots of a service whose order can be chosen.
 const SLOTS_MAX: u64 = 16;
 
 /// Something that a real swarm leaves to chance, and that a lab has not decided.
@@ -17,7 +17,7 @@ const SLOTS_MAX: u64 = 16;
 pub struct OpenChoice {
     /// What is chosen.
     pub kind: ChoiceKind,
-    /// The service or node. None stands for all that have no entry of their own.
+    /// The service or node that the choice is about. `None` stands for all that have no entry of their own.
     pub of: Option<String>,
     /// The names to order, or the values to take one of.
     pub options: Vec<String>,
@@ -36,13 +36,13 @@ impl OpenChoice {
         }
     }
 
-    /// Whether its options are put in an order. If not, one of them is taken.
+    /// Returns whether the choice orders its options. Otherwise it selects one of them.
     pub fn is_order(&self) -> bool {
         self.kind.form() == ChoiceForm::Order
     }
 
-    /// The entry that puts these options first, or takes the first of them. Other names and repeated ones are left
-    /// out; none if no name remains.
+    /// Returns the entry for `choices` that puts `picks` first, or selects the first of them. Unknown and repeated
+    /// names are ignored. Returns `None` if no name remains.
     pub fn entry(&self, picks: &[String]) -> Option<Choice> {
         let mut names: Vec<String> = Vec::new();
         for pick in picks {
@@ -58,7 +58,7 @@ impl OpenChoice {
         };
         let mut entry = Choice::new(self.kind, is);
         entry.of.clone_from(&self.of);
-        // The replacement of a rejected task runs the same race, and no real swarm loses it every time.
+        // Decide this race only once. The replacement of a rejected task runs it again, and no real swarm always loses it.
         entry.nth = (self.kind == ChoiceKind::NewTask).then_some(1);
         Some(entry)
     }
@@ -75,8 +75,9 @@ impl Lab {
         })
     }
 
-    /// What strategies draw for it: orders of nodes, services, tasks and slots, the times at which a loss is noticed,
-    /// and races. A lab that sets `seed` or `ties` has none, and nothing is open that its own `choices` decide.
+    /// Returns the choices that strategies can vary: orders of nodes, services, tasks and slots, the times at which a
+    /// loss is noticed, and races. The list omits what the lab's own `choices` decide, and is empty if the lab sets
+    /// `seed` or `ties`.
     pub fn open_choices(&self) -> Result<Vec<OpenChoice>, Error> {
         let mut session = self.start()?;
         if self.sets_chance || has_seed_or_ties(session.script()) {
@@ -99,7 +100,7 @@ fn has_seed_or_ties(scenario: &ParsedScenario) -> bool {
     scenario.seed != 1 || scenario.ties != Ties::default() || scenario.fixes_ties
 }
 
-/// The keys with which a scenario keeps strategies from drawing choices, even if they have their default values.
+/// If a scenario has one of these keys, even with its default value, strategies do not vary its choices.
 pub(super) const CHANCE_KEYS: [&str; 2] = ["seed", "ties"];
 
 pub(super) fn names_chance_key(text: &str) -> bool {
@@ -109,8 +110,9 @@ pub(super) fn names_chance_key(text: &str) -> bool {
 
 fn open_in(store: &Store, scenario: &ParsedScenario) -> Vec<OpenChoice> {
     const ENDS: [&str; 2] = ["latest", "earliest"];
-    // A node whose manager dies notices that early exactly if the leader's timeout for it ends early: both follow its
-    // last heartbeat. The model draws them apart, so `earliest` alone would lose workers that a real swarm keeps.
+    // In a real swarm, a node notices the loss of its manager early exactly if the leader's timeout for the node ends
+    // early, because both follow its last heartbeat. The model chooses the two times independently, so with several
+    // managers `earliest` would lose workers that a real swarm keeps.
     let managers = store.nodes().filter(|it| it.role == NodeRole::Manager);
     let notices = &ENDS[..if managers.count() > 1 { 1 } else { 2 }];
     let is_drained = |name: &str| {
@@ -122,7 +124,7 @@ fn open_in(store: &Store, scenario: &ParsedScenario) -> Vec<OpenChoice> {
         .map(|it| it.name.as_str())
         .collect();
     let mut all = vec![
-        // For the services that a test creates later.
+        // This order applies to the services that a test creates later.
         OpenChoice::new(ChoiceKind::NodeOrder, None, &takers),
         OpenChoice::new(
             ChoiceKind::ServiceOrder,
@@ -133,7 +135,7 @@ fn open_in(store: &Store, scenario: &ParsedScenario) -> Vec<OpenChoice> {
         OpenChoice::new(ChoiceKind::LossNoticed, None, notices),
     ];
     for &kind in ChoiceKind::ALL {
-        // The other outcome is the default.
+        // Offer only the second outcome of each race, because the first is the default.
         let races = Race::ALL.iter().filter(|race| race.kind == kind);
         let mut words: Vec<&str> = races.map(|race| race.outcomes[1].word).collect();
         words.order();

@@ -26,7 +26,7 @@ pub enum Error {
     Unknown(String),
     /// Operations have broken an invariant or an expectation.
     Violated(Box<Counterexample>),
-    /// A file is over a limit. The text names both.
+    /// A file exceeds a limit. The text names the file and the limit.
     Limit(String),
 }
 
@@ -41,7 +41,7 @@ impl Error {
     }
 }
 
-/// The same text as `Display`, because `unwrap` and a test that returns an error print this one.
+/// Prints the `Display` text, because `unwrap` and tests that return an error show the `Debug` form.
 impl fmt::Debug for Error {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         fmt::Display::fmt(self, f)
@@ -64,7 +64,7 @@ impl fmt::Display for Error {
             }
             Self::Command(line) => {
                 write!(f, "{}: {}", line.command, line.error)?;
-                // The rest of its output helps, too, such as the usage or what a service waits for.
+                // Add the rest of the command's output, such as the usage or what a service waits for.
                 let message = line.message.trim_end();
                 match message.strip_prefix(line.error.as_str()) {
                     Some(rest) => f.write_str(rest),

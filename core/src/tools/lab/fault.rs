@@ -11,7 +11,7 @@ use crate::run::scenario::{Action, Verb};
 pub struct Fault(pub(super) Action);
 
 impl From<Action> for Fault {
-    /// Any other action of a scenario.
+    /// Wraps any action of a scenario, including actions that have no constructor here.
     fn from(action: Action) -> Self {
         Self(action)
     }

@@ -79,7 +79,7 @@ pub struct Lab {
     /// What has to hold from the moment at which the scenario has settled.
     always: Vec<Property>,
     budget: Budget,
-    /// Whether its source names the seed or the ties, be it with their defaults.
+    /// Whether the scenario's source sets `seed` or `ties`, even to the default.
     sets_chance: bool,
 }
 
@@ -152,7 +152,7 @@ impl From<ParsedScenario> for Source {
 impl From<ClusterBuilder> for Source {
     fn from(cluster: ClusterBuilder) -> Self {
         let scenario = cluster.build().map_err(|errors| {
-            // They have no place in a text.
+            // A builder has no source text, so its errors have no positions to show.
             let messages: Vec<&str> = errors.iter().map(|error| &*error.message).collect();
             Error::Scenario(messages.join("\n"))
         });
@@ -269,8 +269,8 @@ impl Lab {
         self
     }
 
-    /// Sets the seed of everything that SwarmKit leaves to chance. With another seed, the scheduler may
-    /// choose other nodes that are equally suitable. Strategies then draw no choices.
+    /// Sets the seed of everything that SwarmKit leaves to chance. With another seed, the scheduler may choose other
+    /// nodes that are equally suitable. Strategies then do not vary the choices.
     #[must_use]
     pub fn seed(mut self, seed: u64) -> Self {
         if let Ok(scenario) = &mut self.scenario {
@@ -292,7 +292,7 @@ impl Lab {
         let services = availability::of(simulation.records(), now);
         let traffic = traffic::of(simulation);
         let mut outcome = Outcome::of(scenario, simulation, end, services, traffic);
-        // A refused command fails a lab, as it fails a strict run.
+        // A rejected command fails a lab, as it fails `swarmlab run --strict`.
         outcome.verdict.add_problems(
             outcome
                 .problems
@@ -327,7 +327,7 @@ impl Lab {
         Ok(self.scenario()?.to_yaml())
     }
 
-    /// The names of its machines; none if it has errors.
+    /// Returns the names of the lab's machines, or nothing if the scenario has errors.
     #[cfg(feature = "proptest")]
     pub(crate) fn machine_names(&self) -> Vec<String> {
         let nodes = self.scenario.iter().flat_map(|it| &it.nodes);

@@ -20,8 +20,8 @@ use crate::run::scenario::{
 pub struct Property(Claim);
 
 impl Property {
-    /// So many tasks serve: `Property::serving("web", 1..)`. The lower bound counts the healthy tasks that could answer a
-    /// new connection, and the upper bound every container that runs and is healthy.
+    /// Requires that `count` tasks serve, as in `Property::serving("web", 1..)`. The lower bound counts the healthy
+    /// tasks that could answer a new connection, and the upper bound every container that runs and is healthy.
     pub fn serving(service: &str, count: impl RangeBounds<u64>) -> Self {
         Self::counting(
             service,
@@ -32,7 +32,7 @@ impl Property {
         )
     }
 
-    /// So many tasks are in the state RUNNING, as far as the managers know.
+    /// Requires that `count` tasks are in the state RUNNING, as far as the managers know.
     pub fn running(service: &str, count: impl RangeBounds<u64>) -> Self {
         Self::counting(
             service,
@@ -43,7 +43,7 @@ impl Property {
         )
     }
 
-    /// So many tasks wait for a node.
+    /// Requires that `count` tasks wait for a node.
     pub fn pending(service: &str, count: impl RangeBounds<u64>) -> Self {
         Self::counting(
             service,
@@ -61,7 +61,7 @@ impl Property {
         }))
     }
 
-    /// So many serve on each node, or in each zone, that has one or could take one.
+    /// Requires that `count` tasks serve on each node, or in each zone, that has a task of the service or could take one.
     pub fn serving_per(service: &str, per: &str, count: impl RangeBounds<u64>) -> Self {
         Self(Claim::Placement(PlacementClaim {
             serving: Some(count_of(&count)),
@@ -69,7 +69,7 @@ impl Property {
         }))
     }
 
-    /// So many nodes or zones have a task.
+    /// Requires that `count` nodes or zones have a task of the service.
     pub fn distinct(service: &str, per: &str, count: impl RangeBounds<u64>) -> Self {
         Self(Claim::Placement(PlacementClaim {
             distinct: Some(count_of(&count)),
@@ -77,7 +77,7 @@ impl Property {
         }))
     }
 
-    /// Wherever the service has a task, the other has one.
+    /// Requires that each node or zone with a task of `service` also has a task of `other`.
     pub fn together(service: &str, other: &str, per: &str) -> Self {
         Self(Claim::Placement(PlacementClaim {
             together_with: Some(other.to_owned()),
@@ -85,7 +85,7 @@ impl Property {
         }))
     }
 
-    /// Wherever the service has a task, the other has none.
+    /// Requires that no node or zone has tasks of both `service` and `other`.
     pub fn apart(service: &str, other: &str, per: &str) -> Self {
         Self(Claim::Placement(PlacementClaim {
             apart_from: Some(other.to_owned()),
@@ -93,7 +93,8 @@ impl Property {
         }))
     }
 
-    /// The numbers of serving tasks differ by at most so many between the nodes or zones that have one or could take one.
+    /// Requires that the numbers of serving tasks differ by at most `most` between the nodes or zones that have a task
+    /// of the service or could take one.
     pub fn max_skew(service: &str, per: &str, most: u64) -> Self {
         Self(Claim::Placement(PlacementClaim {
             max_skew: Some(most),
@@ -101,7 +102,7 @@ impl Property {
         }))
     }
 
-    /// Each replica runs on the node, or in the zone, where it first ran.
+    /// Requires that each replica stays on the node, or in the zone, where it first ran.
     pub fn stays(service: &str, per: &str) -> Self {
         Self(Claim::Placement(PlacementClaim {
             stays: true,
@@ -109,8 +110,8 @@ impl Property {
         }))
     }
 
-    /// Each of the nodes runs so many tasks of all services. A node that a pattern or a label selects may have fewer while
-    /// it is down, paused or drained.
+    /// Requires that each of the nodes runs `count` tasks, over all services. A node that a pattern or a label selects
+    /// may have fewer while it is down, paused or drained.
     pub fn tasks(nodes: &str, count: impl RangeBounds<u64>) -> Self {
         let (nodes, tasks) = (Selector::parse(nodes), Some(count_of(&count)));
         if let Some(name) = nodes.single_name() {
@@ -127,7 +128,7 @@ impl Property {
         Self(Claim::Placement(PlacementClaim::about_nodes(nodes, limits)))
     }
 
-    /// On each of the nodes, tasks reserve at most these shares of the CPUs and of the memory. More than 100 counts as 100.
+    /// Requires that tasks reserve at most these shares of each node's CPUs and memory. More than 100 counts as 100.
     pub fn max_reserved(nodes: &str, cpu_percent: u8, memory_percent: u8) -> Self {
         let [cpus, memory] =
             [cpu_percent, memory_percent].map(|it| Some(Percent(it.min(100).into())));
@@ -141,7 +142,7 @@ impl Property {
         )))
     }
 
-    /// Looks only at these nodes: `Property::running("shop_*", ..=0).on("node.role=manager")`.
+    /// Restricts the property to some nodes, as in `Property::running("shop_*", ..=0).on("node.role=manager")`.
     ///
     /// # Panics
     ///
@@ -165,7 +166,7 @@ impl Property {
         }))
     }
 
-    /// Under [`Lab::always`](super::Lab::always), it may be false for so long at a stretch.
+    /// Allows the property to be false for up to `duration` at a time under [`Lab::always`](super::Lab::always).
     #[must_use]
     pub fn tolerate(self, duration: Duration) -> Self {
         Self(self.0.strict().clone().tolerating(nanoseconds(duration)))
@@ -190,7 +191,7 @@ impl Property {
 }
 
 impl From<Claim> for Property {
-    /// Any other claim of a scenario.
+    /// Wraps any claim of a scenario, including claims that have no constructor here.
     fn from(claim: Claim) -> Self {
         Self(claim)
     }

@@ -1,4 +1,4 @@
-//! The questions of the program as functions of a lab: the search, `plan`, `maintain` and `size`.
+//! The commands `check --depth`, `plan`, `maintain` and `size` as methods of a lab.
 
 use std::time::Duration;
 
@@ -16,13 +16,13 @@ use crate::tools::maintenance::{self, Maintenance, MaintenanceOptions, Order, Re
 use crate::tools::plan::{self, Deployment, DeploymentPlan, SettledCluster};
 use crate::tools::sizing::{self, Lose, ResizableCluster, Sizing};
 
-/// The deployment of a file, as a stack with its name.
+/// Returns the deployment of a stack file, with the stack named after the file.
 pub(super) fn deployment(file: &str) -> Deployment {
     Deployment::of_files(&[file.to_owned()]).swap_remove(0)
 }
 
 impl Lab {
-    /// The operations that can be done to its cluster.
+    /// Returns the operations that can be applied to the lab's cluster.
     pub fn operations(&self) -> Result<Vec<Operation>, Error> {
         let mut session = self.start()?;
         session.finish_setup()?;
@@ -62,7 +62,7 @@ impl Lab {
         let mut session = self.start()?;
         session.begin_story()?;
         if operations.is_empty() {
-            // A strategy draws nothing from a lab that names a wrong operation, and its test must not pass.
+            // A strategy generates no operations for a lab that names an invalid one. Report that, or the test would pass.
             operations::derive(session.simulation().swarm(), session.script())?;
         }
         operations.iter().try_for_each(|it| session.apply(it))?;
@@ -75,7 +75,7 @@ impl Lab {
         Ok(SequenceBatch::search(&self.scenario()?, search)?)
     }
 
-    /// Plays the variants of the scenario, and puts them side by side, as `swarmlab run` does.
+    /// Runs the variants of the scenario and compares them, as `swarmlab run` does.
     pub fn experiment(&self) -> Result<ExperimentResult, Error> {
         let mut scenario = self.scenario()?;
         scenario.bring_to_variants(&|it| bring_files(it, |name| (self.files)(name)));
@@ -94,7 +94,7 @@ impl Lab {
         self
     }
 
-    /// What deploying a file as this stack would do, as `swarmlab plan` tells it.
+    /// Returns what deploying `file` as `stack` would do, as `swarmlab plan` does.
     pub fn plan(&self, file: &str, stack: &str) -> Result<DeploymentPlan, Error> {
         let question = Deployment {
             stack: stack.to_owned(),
@@ -123,7 +123,7 @@ impl Lab {
         Ok(best)
     }
 
-    /// How many workers its services and these stack files need to survive a loss, as `swarmlab size` tells it.
+    /// Returns how many workers the lab's services and the stack `files` need to survive a loss, as `swarmlab size` does.
     pub fn size(&self, files: &[&str], lose: &Lose) -> Result<Sizing, Error> {
         let files: Vec<String> = files.iter().map(|&it| it.to_owned()).collect();
         let stacks = Deployment::of_files(&files);
@@ -135,7 +135,7 @@ impl Lab {
         .map_err(|it| Error::Scenario(it.to_string()))
     }
 
-    /// The scenario with the files of deployments.
+    /// Returns the scenario with the files that deploying `stacks` reads.
     fn cluster_for(&self, stacks: &[Deployment]) -> Result<ParsedScenario, Error> {
         let mut scenario = self.scenario()?;
         let lines: Vec<_> = stacks

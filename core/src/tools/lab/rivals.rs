@@ -7,7 +7,7 @@ use crate::manager::orchestrator::task::{node_meets, parse_constraints};
 use crate::state::model::{PortProtocol, PublishMode, Service};
 use crate::swarm::Swarm;
 
-/// A counterexample shows at most this many of them.
+/// The maximum number of competing services that a counterexample shows.
 const RIVALS_SHOWN: usize = 3;
 
 /// Returns the services that hold a host port or a resource which a named service needs, on a node that its constraints

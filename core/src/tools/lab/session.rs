@@ -37,24 +37,24 @@ pub struct Session {
 /// What a command printed.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Output {
-    /// Its standard output.
+    /// The standard output.
     pub stdout: String,
-    /// Its standard error.
+    /// The standard error.
     pub stderr: String,
 }
 
 /// A task as the managers see it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Task {
-    /// Its id.
+    /// The ID of the task.
     pub id: TaskId,
-    /// Its name: `web.1`, or `web.worker1` for global services.
+    /// The name of the task: `web.1`, or `web.worker1` for global services.
     pub name: String,
-    /// The node that it is assigned to. `None` while it is pending.
+    /// The node that the task is assigned to. `None` while the task is pending.
     pub node: Option<String>,
-    /// Its state.
+    /// The state of the task.
     pub state: TaskState,
-    /// Its error; empty if there is none.
+    /// The error of the task; empty if there is none.
     pub error: String,
 }
 
@@ -201,8 +201,8 @@ impl Session {
         }
     }
 
-    /// The number of tasks of a service that the managers see running. They count those of a dead node until its
-    /// heartbeat times out; [`serving`](Self::serving) does not.
+    /// Returns the number of tasks of a service that the managers see running. This includes the tasks of a dead node
+    /// until its heartbeat times out, unlike [`serving`](Self::serving).
     pub fn running(&self, service: &str) -> Result<usize, Error> {
         let tasks = self.tasks(service)?.into_iter();
         Ok(tasks

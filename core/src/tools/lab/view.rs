@@ -14,27 +14,27 @@ pub struct ClusterSnapshot<'s> {
     pub(super) swarm: &'s Swarm,
 }
 
-/// A node with what is on it.
+/// A node with its free resources and its tasks.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[non_exhaustive]
 pub struct NodeSnapshot {
-    /// Its hostname.
+    /// The hostname of the node.
     pub name: String,
-    /// Its role.
+    /// The role of the node.
     pub role: NodeRole,
-    /// Its state, as the managers see it.
+    /// The state of the node, as the managers see it.
     pub state: NodeState,
-    /// Whether it takes tasks.
+    /// Whether the node is active, paused or drained.
     pub availability: Availability,
-    /// Its node labels.
+    /// The node labels.
     pub labels: Labels,
     /// The CPU that no task reserves, in billionths of a core.
     pub cpu_free_nano: i64,
     /// The memory that no task reserves.
     pub memory_free_bytes: i64,
-    /// The service of each task on it whose container runs and is healthy.
+    /// The service of each task on the node whose container runs and is healthy.
     pub serving: Vec<String>,
-    /// The service of each task on it that could answer a new connection.
+    /// The service of each task on the node that could answer a new connection.
     pub available: Vec<String>,
 }
 

@@ -6,8 +6,8 @@ use super::shrink::{ShrunkBy, replaced, shorter};
 use crate::base::rng::Stream;
 use crate::tools::lab::{Choice, ChoiceValue, Lab, OpenChoice};
 
-/// Entries for the [open choices of a lab](Lab::open_choices), for [`Lab::choose`]. They shrink to those that a failure
-/// needs.
+/// Generates entries for the [open choices of a lab](Lab::open_choices), to pass to [`Lab::choose`]. They shrink to the
+/// entries that the test needs to fail.
 pub fn choices(lab: &Lab) -> impl Strategy<Value = Vec<Choice>> + use<> {
     let open = lab.open_choices().unwrap_or_default();
     let known = open.clone();
@@ -19,7 +19,7 @@ pub fn choices(lab: &Lab) -> impl Strategy<Value = Vec<Choice>> + use<> {
 
 pub(super) fn drawn(open: &[OpenChoice], seed: u64) -> Vec<Choice> {
     let mut stream = Stream::new(seed, "choices of a strategy");
-    // The run without any is the one that `swarmlab run` shows.
+    // Sometimes make no choices, which gives the run that `swarmlab run` shows.
     if stream.below(8) == 0 {
         return Vec::new();
     }
@@ -32,7 +32,8 @@ pub(super) fn drawn(open: &[OpenChoice], seed: u64) -> Vec<Choice> {
     entries.collect()
 }
 
-/// Fewer entries, then shorter orders, then entries for one subject in place of those for all.
+/// Returns candidates for shrinking: lists with fewer entries, with shorter orders, or with an entry for one service or
+/// node instead of all.
 pub(super) fn simpler(choices: &[Choice], open: &[OpenChoice]) -> Vec<Vec<Choice>> {
     let mut lists = shorter(choices);
     for (at, choice) in choices.iter().enumerate() {
@@ -54,7 +55,7 @@ pub(super) fn simpler(choices: &[Choice], open: &[OpenChoice]) -> Vec<Vec<Choice
     lists
 }
 
-/// The entries with other names, as far as they are open then.
+/// Renames the subjects and options of `choices`, and drops the entries that are then not in `open`.
 pub(super) fn renamed(
     choices: &[Choice],
     open: &[OpenChoice],

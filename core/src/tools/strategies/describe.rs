@@ -27,7 +27,7 @@ fn platform(line: &mut String, platform: &Platform) {
     let _ = write!(line, " {}/{}", platform.os, platform.architecture);
 }
 
-/// Example: `h1 worker ready active zone=a 2 cpu 512 MiB ssd=3 gpu=g1 linux/x86_64 Volume/nfs`
+/// Describes a node, as in `h1 worker ready active zone=a 2 cpu 512 MiB ssd=3 gpu=g1 linux/x86_64 Volume/nfs`.
 pub(super) fn node(node: &Node) -> String {
     let (state, availability) = (node.status.state, node.spec.availability);
     let mut line = format!("{} {} {state} {availability}", node.hostname(), node.role);
@@ -64,8 +64,7 @@ pub(super) fn node(node: &Node) -> String {
     line
 }
 
-/// Example: `3 replicas --reserve-cpu 0.5 --constraint node.role==worker`, similar to docker's
-/// flags.
+/// Describes a service, as in `3 replicas reserving 0.5 cpu --constraint 'node.role==worker'`.
 pub(super) fn service(spec: &ServiceSpec) -> String {
     let mut line = match spec.mode {
         ServiceMode::Replicated { replicas } => format!("{replicas} replicas"),

@@ -215,7 +215,7 @@ impl Driver {
         });
         let service = Service {
             endpoint,
-            // Without it, the orchestrator would not recognize the tasks of a job.
+            // Without a job status, the orchestrator would not recognize the tasks of a job.
             job_status: spec.mode.is_job().then_some(JobStatus {
                 iteration: JobIteration::default(),
                 last_execution: self.swarm.now(),

@@ -13,7 +13,7 @@ use proptest::test_runner::TestRunner;
 use super::shrink::{ShrunkBy, replaced, shorter};
 use crate::tools::lab::{ClusterBuilder, Lab, node};
 
-/// A nearly full cluster is the fullest of this many.
+/// The number of random clusters from which the fullest is taken.
 const CANDIDATE_COUNT: usize = 6;
 const ZONES: [&str; 3] = ["a", "b", "c"];
 const MEMORY_GIB: [u32; 3] = [4, 8, 16];
@@ -21,8 +21,8 @@ const MEMORY_GIB: [u32; 3] = [4, 8, 16];
 /// The number of managers, and the zone and memory of each worker.
 type ClusterDraw = (u32, Vec<(&'static str, u32)>);
 
-/// Clusters of one or three drained managers and so many workers: `w1`, `w2` and so on. Each has 4 to 16 GiB, and
-/// the first three are in the zones `a`, `b` and `c` (the label `zone`).
+/// Generates clusters with one or three drained managers, and a number of workers in the given range: `w1`, `w2` and so
+/// on. Each worker has 4 to 16 GiB, and the first three are in the zones `a`, `b` and `c` (the label `zone`).
 ///
 /// At least a third of the clusters have the fewest workers, and in at least half all workers have the same memory.
 pub fn clusters(workers: RangeInclusive<usize>) -> impl Strategy<Value = ClusterBuilder> {
@@ -78,7 +78,8 @@ fn smaller_clusters((managers, workers): &ClusterDraw, fewest: usize) -> Vec<Clu
     all
 }
 
-/// Draws from `clusters`. Every third time, it takes the fullest of several on which the lab's tasks have room.
+/// A strategy that wraps `clusters`. In a third of the cases, it takes the fullest of several clusters that have room
+/// for the lab's tasks.
 pub(super) struct OftenFull<S, F> {
     pub(super) clusters: S,
     pub(super) lab_of: Arc<F>,
@@ -104,7 +105,7 @@ where
             return Ok(best);
         }
         let fullness = |tree: &S::Tree| (self.lab_of)(tree.current()).reserved_percent();
-        // A lab with an error is kept, so that its story reports the error.
+        // A lab with an error is kept, so that the test reports the error.
         let Ok(mut most @ (None | Some(1..))) = fullness(&best) else {
             return Ok(best);
         };

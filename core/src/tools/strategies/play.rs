@@ -1,4 +1,4 @@
-//! Plays a plan with docker commands and faults in a simulated cluster.
+//! Runs a plan as docker commands and faults in a simulated cluster.
 //!
 //! Unlike the driver, which writes to the store directly, this produces a scenario that replays the
 //! same run.
@@ -26,8 +26,8 @@ const MEMORY_MIN_BYTES: i64 = 256 << 20;
 const MANAGER: &str = "operator";
 
 impl Plan {
-    /// Plays the plan with docker commands in a simulated cluster and returns it after the last
-    /// step. As in a real cluster, commands that are refused have no effect.
+    /// Runs the plan as docker commands in a simulated cluster, and returns the session after the last step. As in a
+    /// real cluster, commands that are refused have no effect.
     ///
     /// The nodes of the plan are workers or additional managers; one more manager runs the commands
     /// and accepts no tasks. Managers do not fail, so all steps can be applied.
@@ -241,7 +241,7 @@ impl PlanPlayer {
         }
     }
 
-    /// Commands may be refused.
+    /// Runs a command and ignores its error, because docker may reject a random step.
     fn docker(&mut self, line: &str) {
         let _ = self.session.docker_at(MANAGER, line);
     }
@@ -257,7 +257,7 @@ impl PlanPlayer {
         Some((service.name().to_owned(), service.spec.mode))
     }
 
-    /// The nodes of the plan, without the one that runs the commands.
+    /// Returns the node with an index, which wraps around. The manager that runs the commands is skipped.
     fn node(&self, number: usize) -> Option<(String, NodeRole)> {
         let store = &self.session.simulation().swarm().kernel.store;
         let nodes = || store.nodes().filter(|node| node.hostname() != MANAGER);

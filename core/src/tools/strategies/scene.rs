@@ -25,7 +25,7 @@ pub struct Scene {
 pub struct TaskGroup {
     /// The service. Its replica count is ignored.
     pub spec: ServiceSpec,
-    /// Whether its tasks have a spec version; those without are placed one by one.
+    /// Whether the tasks have a spec version. The scheduler places tasks without a version one by one.
     pub has_version: bool,
     /// Tasks that already have a node.
     pub standing: Vec<StandingTask>,
@@ -33,18 +33,18 @@ pub struct TaskGroup {
     pub waiting: u64,
     /// The nodes of preassigned tasks, which wait to be confirmed.
     pub preassigned: Vec<usize>,
-    /// Recent failures: a node, and their number.
+    /// The recent task failures, as pairs of a node and the number of failures on it.
     pub failures: Vec<(usize, u32)>,
 }
 
 /// A task that was placed earlier. Nodes are given as in [`super::PlanStep`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct StandingTask {
-    /// Its node.
+    /// The index of the task's node.
     pub node: usize,
-    /// Its state.
+    /// The state of the task.
     pub state: TaskState,
-    /// Its desired state.
+    /// The desired state of the task.
     pub desired_state: TaskState,
 }
 

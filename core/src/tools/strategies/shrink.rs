@@ -1,4 +1,4 @@
-//! Shrinking by lists of candidates: the first that still fails is taken, until none does.
+//! Shrinks a failing value by taking the first simpler candidate that still fails, until no candidate does.
 
 use std::fmt;
 
@@ -9,7 +9,8 @@ use crate::base::collections::BTreeSet;
 
 /// Offers values that are simpler than one that fails.
 pub(super) trait CandidateSource<T> {
-    /// The next ones to try, the boldest first; none at the end. `is_new` unless all earlier ones for `best` passed.
+    /// Returns the next candidates, the largest simplification first, or `None` if there are no more. `is_new` is false
+    /// if `best` is unchanged because all earlier candidates passed the test.
     fn offer(&mut self, best: &T, is_new: bool) -> Option<Vec<T>>;
 }
 
@@ -107,7 +108,8 @@ where
     }
 }
 
-/// The list without all items, without each half, each quarter and so on, down to single items.
+/// Returns shorter copies of a list: the empty list, then the list without each half, each quarter and so on, down to
+/// single items.
 pub(super) fn shorter<T: Clone>(items: &[T]) -> Vec<Vec<T>> {
     let (mut lists, mut length) = (Vec::new(), items.len());
     while length > 0 {

@@ -14,17 +14,17 @@ use super::machines::OftenFull;
 use super::shrink::{CandidateSource, CandidateTree, replaced, shorter};
 use crate::tools::lab::{Choice, ClusterBuilder, Error, Lab, OpenChoice, Operation, Session};
 
-/// Up to `most` of the [operations of a lab](Lab::operations), for [`Lab::play`]. A lab with an error has none, and
-/// `play` returns that error. [`stories_on`] draws ties, delays and races too.
+/// Generates up to `most` of the [operations of a lab](Lab::operations), for [`Lab::play`]. A lab with an error has
+/// none, and `play` returns that error. [`stories_on`] also generates ties, delays and races.
 pub fn sequences(lab: &Lab, most: usize) -> impl Strategy<Value = Vec<Operation>> + use<> {
     let all = lab.operations().unwrap_or_default();
     vec(any::<Index>(), 0..=most).prop_map(move |picks| picked(&all, &picks))
 }
 
-/// A random cluster with the lab that `lab_of` makes of it, entries for its [open choices](Lab::open_choices), and up
-/// to `most` operations. All of it shrinks.
+/// Generates test cases. Each has a random cluster, the lab that `lab_of` builds for it, entries for the lab's [open
+/// choices](Lab::open_choices), and up to `most` operations. The cluster, choices and operations all shrink.
 ///
-/// If the lab reserves resources, every third story is on the fullest of several clusters that have room for its tasks.
+/// If the lab reserves resources, a third of the cases use the fullest of several clusters that have room for its tasks.
 pub fn stories(
     clusters: impl Strategy<Value = ClusterBuilder>,
     lab_of: impl Fn(ClusterBuilder) -> Lab,
@@ -43,7 +43,7 @@ pub fn stories(
     }
 }
 
-/// The same for a lab that has its own machines.
+/// Like [`stories`], for a lab with a fixed cluster.
 pub fn stories_on(lab: &Lab, most: usize) -> impl Strategy<Value = LabStory> + use<> {
     let stage = StoryStage::new(lab.clone(), ClusterBuilder::new());
     Stories {
@@ -58,7 +58,7 @@ fn picked(all: &[Operation], picks: &[Index]) -> Vec<Operation> {
     valid(all, picks.map(|it| it.get(all).clone()))
 }
 
-/// Leaves out the operations that cannot be done at their turn.
+/// Drops the operations that are not in `all`, or that cannot follow the operations before them.
 fn valid(all: &[Operation], operations: impl IntoIterator<Item = Operation>) -> Vec<Operation> {
     let mut sequence = Vec::new();
     for operation in operations {
@@ -73,13 +73,13 @@ fn valid(all: &[Operation], operations: impl IntoIterator<Item = Operation>) -> 
 #[derive(Clone)]
 #[non_exhaustive]
 pub struct LabStory {
-    /// The machines that were drawn; none from [`stories_on`].
+    /// The generated cluster. Empty if the case comes from [`stories_on`].
     pub cluster: ClusterBuilder,
     /// The lab, with the choices.
     pub lab: Lab,
     /// The operations in their order.
     pub operations: Vec<Operation>,
-    /// The ties, delays and races that were drawn.
+    /// The generated outcomes of ties, delays and races.
     pub choices: Vec<Choice>,
     stage: Arc<StoryStage>,
 }
@@ -94,7 +94,8 @@ impl LabStory {
         self.stage.story(operations, self.choices.clone())
     }
 
-    /// The same on a stage where nodes or zones have other names, or none.
+    /// Returns this test case on the cluster of `stage`. `rename` gives the new name of each node or zone, or `None` to
+    /// drop it.
     fn moved(&self, stage: &Arc<StoryStage>, rename: &dyn Fn(&str) -> Option<String>) -> Self {
         let operations = self.operations.iter();
         let operations =
@@ -103,7 +104,7 @@ impl LabStory {
         stage.story(operations.collect(), choices)
     }
 
-    /// The same with two subjects in each other's place.
+    /// Returns this test case on the cluster of `stage`, with the names `one` and `other` exchanged.
     fn swapped(&self, stage: &Arc<StoryStage>, one: &str, other: &str) -> Self {
         self.moved(stage, &|name| {
             let pairs = [(one, other), (other, one), (name, name)];
@@ -117,12 +118,12 @@ impl LabStory {
         lists.map(|it| self.with_operations(it)).collect()
     }
 
-    /// The ways to tell it on another cluster.
+    /// Returns candidates for repeating this test case on another cluster.
     fn retold_on(&self, stage: &Arc<StoryStage>) -> Vec<Self> {
         let same = self.moved(stage, &|name| Some(name.to_owned()));
         let (old, new) = (&self.stage.machines, &stage.machines);
         let mut stories = Vec::new();
-        // Machines are often numbered, so those behind a gap take over the names.
+        // Machines are often numbered, so removing some shifts the names of the later ones. Try each position of the gap.
         let gap = old.len().saturating_sub(new.len());
         for start in (0..=new.len()).rev().filter(|_| gap > 0) {
             let moved = self.moved(stage, &|name| match old.iter().position(|it| it == name) {
@@ -145,7 +146,8 @@ impl LabStory {
         stories
     }
 
-    /// The same cluster with fewer choices, fewer operations, or operations that are earlier in the lab's list.
+    /// Returns simpler test cases on this cluster: with fewer choices, fewer operations, or operations that are earlier
+    /// in the lab's list.
     fn simpler(&self) -> Vec<Self> {
         let stage = &self.stage;
         let lists = chance::simpler(&self.choices, &stage.open).into_iter();
@@ -187,7 +189,7 @@ impl fmt::Debug for LabStory {
     }
 }
 
-/// A lab, and what can be drawn for it.
+/// A lab, with the operations and choices that can be generated for it.
 struct StoryStage {
     cluster: ClusterBuilder,
     lab: Lab,
@@ -256,8 +258,8 @@ where
     }
 }
 
-/// What is being shrunk. The cluster comes before the choices: while every order is written out, a story does not
-/// depend on the names of its nodes.
+/// The part of a test case that is being shrunk. The cluster comes before the choices, because a case does not depend
+/// on the names of its nodes as long as its choices specify every order.
 #[derive(Clone, Copy)]
 enum ShrinkPhase {
     Operations,
@@ -285,7 +287,7 @@ where
             }
             (ShrinkPhase::Cluster, false) => self.clusters.complicate(),
         };
-        // The best cluster is known to fail.
+        // Skip the cluster of `best`, which is already known to fail.
         let best_cluster = format!("{:?}", best.cluster);
         while has_moved && format!("{:?}", self.clusters.current()) == best_cluster {
             has_moved = self.clusters.simplify();
