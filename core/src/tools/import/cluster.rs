@@ -22,7 +22,7 @@ const TASK_HISTORY_LIMIT: i64 = 5;
 const HEARTBEAT_PERIOD_NS: u64 = 5_000_000_000;
 const ADDRESS_POOL: &str = "10.0.0.0/8";
 
-/// A scenario in the making.
+/// The state of an import while it builds the scenario.
 struct Assembly<'r, 'a> {
     reader: &'r mut InspectReader<'a>,
     scenario: ParsedScenario,
@@ -109,7 +109,7 @@ impl Assembly<'_, '_> {
         }
         // Commands run on the first manager by default. Make that the leader.
         read.order_by_key(|(_, node, _)| !node.leads());
-        // Of the nodes with the same hostname or address, one that is up keeps it.
+        // If nodes share a hostname or an address, a node that is up keeps it.
         let mut claimants: Vec<_> = read.iter_mut().collect();
         claimants.order_by_key(|(_, node, _)| node.is_away());
         let plain = |name: &str| name.replace(char::is_whitespace, "-");
@@ -244,7 +244,7 @@ impl Assembly<'_, '_> {
         specs.map(placed).collect()
     }
 
-    /// Reads the services, and adds a network for each that they use and no input has.
+    /// Reads the services. Adds a default overlay network for each network that they use and that no input describes.
     fn read_services<'p>(
         &mut self,
         parts: impl Iterator<Item = &'p InputPart>,

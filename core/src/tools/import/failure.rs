@@ -1,7 +1,8 @@
-//! Finds the specs whose tasks keep ending, so that a service that is broken stays broken.
+//! Finds the specs whose tasks keep exiting, so that a service that is broken in the real swarm is broken in the
+//! simulation.
 //!
-//! A slot counts if its last tasks ended by themselves, each within a few minutes, and the present one has not
-//! clearly outlived them. Rarer crashes are only history.
+//! A slot counts as failing if its last tasks each ended by themselves within a few minutes, and its current task has
+//! not run clearly longer. Rarer crashes stay in the task history, but are not reproduced.
 
 use super::service::ServiceRead;
 use super::task::TaskRead;
@@ -13,14 +14,14 @@ use crate::run::scenario::{ImportedFailure, WallTime};
 use crate::state::model::{TaskState, UpdateState};
 use crate::state::observed::FailureStage;
 
-/// A task that runs for longer has started properly.
+/// A task that runs longer than this has started successfully.
 const LIFE_MAX_NS: u64 = 5 * MINUTE;
-/// A task has outlived others if it runs twice as long, and this much more.
+/// A task counts as stable if it has run twice as long as its failed predecessors, plus this margin.
 const MARGIN_NS: u64 = 30 * SECOND;
 /// The exit code of a container whose node lost its power.
 const UNSEEN: i32 = 255;
 
-/// The failures of the present spec, and of one that was rolled back. `tasks` are the oldest first.
+/// Returns the recurring failures of the current spec, and of a spec that was rolled back. `tasks` must be oldest first.
 pub(super) fn find(
     service: &ServiceRead,
     tasks: &[TaskRead],
@@ -102,7 +103,7 @@ fn of_spec(
             failed.push(row);
         }
     }
-    // Tasks that have only just started prove nothing.
+    // A node counts as working only if its task has run long enough or has completed.
     let works_on: FlatSet<&String> = healthy
         .iter()
         .filter(|it| it.1)

@@ -5,8 +5,8 @@
 //! specs as they are. The rest of their state goes into `cluster.snapshot`. What the simulator does not support is
 //! left out, with a diagnostic.
 //!
-//! Left out without one: the content of secrets and volumes, which docker does not show, the IDs of everything
-//! but nodes, the addresses of containers, and the earlier runs of jobs.
+//! These are left out without a diagnostic: the content of secrets and volumes, which docker does not show, the IDs of
+//! everything but nodes, the addresses of containers, and the earlier runs of jobs.
 
 mod cluster;
 mod failure;
@@ -45,8 +45,7 @@ pub struct Imported {
     pub diagnostics: Vec<Diagnostics>,
 }
 
-/// Imports a cluster. With `redact`, names, addresses and values are replaced, equal ones by the same
-/// replacement.
+/// Imports a cluster. With `redact`, names, addresses and values are replaced, and equal ones get the same replacement.
 pub fn import(inputs: &[InspectOutput<'_>], redact: bool) -> Imported {
     let mut reader = read::InspectReader::new(inputs);
     let found = reader.read();
@@ -64,8 +63,8 @@ pub fn import(inputs: &[InspectOutput<'_>], redact: bool) -> Imported {
     }
 }
 
-/// The IDs of the networks that services use and that no input names. `GET /networks` leaves out those that stand
-/// for `host` and `bridge`, and only running tasks show them.
+/// Returns the IDs of the networks that services use and that no input names. `GET /networks` omits the swarm-scoped
+/// counterparts of `host` and `bridge`, so only running tasks show them.
 pub fn unnamed_networks(inputs: &[InspectOutput<'_>]) -> Vec<String> {
     let existing = import(inputs, false).scenario.unwrap_or_default().existing;
     let strangers = existing

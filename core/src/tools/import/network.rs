@@ -38,8 +38,8 @@ struct NetworkHead {
     name: String,
 }
 
-/// Reads a network, unless every swarm has it or it was read before. With `has_own_pools`, a new swarm would give
-/// the ingress network another subnet than the default.
+/// Reads a network, unless every swarm has it or it was read before. `has_own_pools` says that the swarm has custom
+/// address pools. The ingress network is then always imported, because the simulation would give it another subnet.
 pub(super) fn read(
     reader: &mut InspectReader<'_>,
     part: &InputPart,
@@ -89,7 +89,8 @@ pub(super) fn read(
     Some(network)
 }
 
-/// A network that only a task shows. `host` and `bridge` have a twin in the swarm, which no list has.
+/// Reads a network that only a task's attachment shows. This also resolves the IDs of the swarm-scoped counterparts of
+/// `host` and `bridge`, which docker does not list.
 pub(super) fn of_task(
     reader: &mut InspectReader<'_>,
     part: &InputPart,

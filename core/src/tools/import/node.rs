@@ -119,14 +119,14 @@ struct InspectedManagerStatus {
 }
 
 impl Inspected {
-    /// Whether it is the leader.
+    /// Returns whether the node is the leader.
     pub(super) fn leads(&self) -> bool {
         self.manager_status
             .as_ref()
             .is_some_and(|status| status.leader)
     }
 
-    /// Whether the leader does not hear from it, as a node or as a manager.
+    /// Returns whether the node is not ready, or is an unreachable manager. Always false for the leader.
     pub(super) fn is_away(&self) -> bool {
         let manager = self.manager_status.as_ref();
         !self.leads()
@@ -134,7 +134,7 @@ impl Inspected {
                 || manager.is_some_and(|it| it.reachability == "unreachable"))
     }
 
-    /// Its state, if that shows that it is away.
+    /// Returns `Down` or `Unknown` for a node that is not ready, unless it is the leader.
     pub(super) fn state_if_away(&self) -> Option<NodeState> {
         let state = match self.status.state {
             NodeState::Ready => None,
@@ -144,7 +144,7 @@ impl Inspected {
         state.filter(|_| self.is_away())
     }
 
-    /// The node in a scenario.
+    /// Converts the node into a node of a scenario.
     pub(super) fn setup(&self) -> NodeSetup {
         let description = &self.description;
         let is_known = |address: &&str| {
@@ -178,7 +178,7 @@ impl Inspected {
         }
     }
 
-    /// The version of its engine, unless it is the simulated one.
+    /// Returns the node's engine version, unless it is the version that swarmlab simulates.
     pub(super) fn engine_version(&self) -> Option<String> {
         let version = &self.description.engine.engine_version;
         (version.starts_with(|c: char| c.is_ascii_digit()) && version != ENGINE_VERSION)

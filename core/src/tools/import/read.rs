@@ -50,14 +50,14 @@ pub(super) struct InspectReader<'a> {
     diagnostics: Vec<Diagnostics>,
     /// The warnings, by input and message: the first place, and the number of further places.
     warnings: BTreeMap<(usize, String), (Range<usize>, u32)>,
-    /// Those of the messages that say what the scenario lacks.
+    /// The warnings about things that the scenario leaves out.
     left_out: FlatSet<String>,
 }
 
 const EXPECTED: &str = "give the JSON of docker node, service, network, config or secret inspect, \
                         or of docker info --format '{{json .}}'";
 
-/// A text from its first character that a terminal shows. A recorded session has control sequences around its prompts.
+/// Skips leading whitespace and terminal control sequences, which a recorded session has around its prompts.
 fn visible(mut text: &str) -> &str {
     while let Some(rest) = text.trim_start().strip_prefix("\x1b[") {
         let rest = rest.trim_start_matches(|it| matches!(it, ' '..='?'));
@@ -246,8 +246,8 @@ impl<'a> InspectReader<'a> {
         value.filter(|_| !has_errors)
     }
 
-    /// Decodes a part. Unknown keys are left out. Those with a value are reported, except the top-level keys
-    /// in `passed`; without `passed`, none are reported.
+    /// Decodes a part and ignores unknown keys. Reports each unknown key that has a value, except for the top-level
+    /// keys in `passed`. If `passed` is `None`, no key is reported.
     pub(super) fn decode<T: DeserializeOwned>(
         &mut self,
         part: &InputPart,
@@ -313,7 +313,8 @@ fn byte_of(text: &str, line: usize, column: usize) -> usize {
 /// emoji, as two escapes (`\ud83d\ude80`); YAML has one for it (`\U0001f680`).
 struct Escapes<'a> {
     text: Cow<'a, str>,
-    /// Where the new escapes end. Each is shorter than the old ones.
+    /// The offset in `text` at which each rewritten escape ends. A rewritten escape is shorter than the pair that it
+    /// replaces.
     ends: Vec<usize>,
 }
 
@@ -377,7 +378,7 @@ impl<'a> Escapes<'a> {
     }
 }
 
-/// The range that a diagnostic shows: of a long part, only the first byte.
+/// Returns the range that a diagnostic highlights. For a long part, that is only its first byte.
 fn head(part: &InputPart) -> Range<usize> {
     if part.range.len() > 60 {
         part.range.start..part.range.start + 1
@@ -398,7 +399,7 @@ fn has_value(key: &str, rest: &str) -> bool {
     let rest = rest.trim_start_matches(['"', ' ', '\n', '\r', '\t', ':']);
     let mut values = serde_json::Deserializer::from_str(rest).into_iter::<Value>();
     match values.next() {
-        // For these, zero is a setting: no swap.
+        // For the swap settings, zero is a real value that disables swap.
         Some(Ok(value)) if matches!(key, "MemorySwappiness" | "SwapBytes") => !value.is_null(),
         Some(Ok(value)) => !is_empty(&value),
         _ => true,

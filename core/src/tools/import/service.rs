@@ -20,7 +20,7 @@ pub(super) struct Ids {
     pub(super) foreign: FlatSet<String>,
 }
 
-/// How the name of a network begins of which only the ID is known.
+/// The prefix of the generated name for a network of which only the ID is known.
 pub(super) const STRANGER: &str = "network-";
 /// The default that `inspect` shows for services that set no grace period.
 const STOP_GRACE_PERIOD_NS: u64 = 10 * SECOND;
@@ -69,11 +69,11 @@ pub(super) struct ServiceRead {
     pub(super) part: InputPart,
     pub(super) spec: ServiceSpec,
     pub(super) previous: Option<ServiceSpec>,
-    /// When it was last written, and when its spec was, as far as that is known.
+    /// When the service was last updated, if known. `spec_changed_at` is when its spec last changed.
     pub(super) updated_at: Option<WallTime>,
     pub(super) spec_changed_at: Option<WallTime>,
     pub(super) iteration: Option<u64>,
-    /// The specs that `past.specs` stands for.
+    /// The full earlier specs, of which `past.specs` has only the patches.
     earlier: Vec<ServiceSpec>,
     pub(super) past: ImportedService,
 }
@@ -162,7 +162,7 @@ pub(super) fn read(
     })
 }
 
-/// Removes what only the engine's way of printing has put into a spec.
+/// Normalizes a spec from `docker inspect`, for example by replacing network IDs with names.
 fn normalize(spec: &mut ServiceSpec, ids: &Ids) {
     let legacy = std::mem::take(&mut spec.networks);
     if spec.task_template.networks.is_empty() {
@@ -211,7 +211,7 @@ pub(super) fn is_same(a: &TaskSpec, b: &TaskSpec) -> bool {
     a == b || a.to_model() == b.to_model()
 }
 
-/// Unsets a field that has its default. Returns whether it had.
+/// Unsets a field if it has its default value, and returns whether it did.
 fn unset(field: DefaultedField, spec: &mut ServiceSpec) -> bool {
     let task = &mut spec.task_template;
     match field {
@@ -235,7 +235,7 @@ fn unset(field: DefaultedField, spec: &mut ServiceSpec) -> bool {
 }
 
 impl ServiceRead {
-    /// Whether its spec can be the output of `docker service inspect`. `GET /services` adds no defaults.
+    /// Returns whether the spec may come from `docker service inspect`, which fills in defaults. `GET /services` does not.
     pub(super) fn may_show_defaults(&self) -> bool {
         let spec = &self.spec;
         spec.update_config.is_some()
@@ -243,8 +243,9 @@ impl ServiceRead {
             && is_filled(&spec.task_template)
     }
 
-    /// Notes that no engine has added to its task spec. The empty parts of a service of a stack count only if they are
-    /// those that `docker stack deploy` sends: otherwise the input was edited, and a plan would replace every task.
+    /// Records that the task spec is as its client sent it, without defaults from the engine. For a service of a stack,
+    /// the empty parts must be the ones that `docker stack deploy` sends. Otherwise the input was edited, and a plan
+    /// that trusted it would replace every task.
     pub(super) fn trust_form(&mut self) {
         let task = &self.spec.task_template;
         let container = &task.container_spec;
@@ -254,8 +255,8 @@ impl ServiceRead {
                 || container.privileges.is_some() && container.dns_config != Some(Dns::default()));
     }
 
-    /// Removes the defaults that `docker service inspect` has added. Tasks show their specs as they are, so one
-    /// of `tasks`, the newest first, tells which were written.
+    /// Removes the defaults that `docker service inspect` has added. Tasks show their specs without defaults, so a
+    /// matching task reveals which fields were really set. `tasks` must be newest first.
     pub(super) fn remove_defaults<'t>(&mut self, mut tasks: impl Iterator<Item = &'t TaskSpec>) {
         let filled = |task: &TaskSpec| {
             let mut task = task.clone();
@@ -283,7 +284,8 @@ impl ServiceRead {
         }
     }
 
-    /// The whole spec that a task was made from; `None` for the present one. A task does not show its ports.
+    /// Returns the index of the earlier service spec that a task was created from, or `None` for the current spec. A
+    /// task does not show its ports, so `created_at` decides if only they differ.
     pub(super) fn spec_of(
         &mut self,
         task: &TaskSpec,
@@ -321,7 +323,7 @@ impl ServiceRead {
         Some(self.index_of(earlier))
     }
 
-    /// Moves the previous spec to the earlier ones.
+    /// Adds the service's `PreviousSpec` to its earlier specs.
     pub(super) fn keep_previous(&mut self) {
         if let Some(mut previous) = self.previous.clone() {
             self.settle_unsure(&mut previous);

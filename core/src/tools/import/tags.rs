@@ -41,7 +41,8 @@ impl TagHistory {
         }
     }
 
-    /// A tag points to the digest that appeared last.
+    /// Stores for each tag the digest that appeared last. If the tag last appeared without a digest, marks it as
+    /// unresolved.
     pub(super) fn put_into(self, snapshot: &mut ImportedState) {
         for (tag, digests) in self.0 {
             match digests.into_iter().max_by_key(|(_, at)| *at) {

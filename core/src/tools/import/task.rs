@@ -69,7 +69,7 @@ pub(super) struct AttachedSpec {
 }
 
 impl TaskHead {
-    /// Its networks, if it has not ended: those of an old task may be gone.
+    /// Returns the task's networks, or nothing if the task has ended, because its networks may have been removed since.
     pub(super) fn networks(&self) -> impl Iterator<Item = &AttachedNetwork> {
         let all = self.networks_attachments.iter().flatten();
         all.map(|it| &it.network)
@@ -85,14 +85,14 @@ impl TaskHead {
 pub(super) struct TaskRead {
     pub(super) task: ImportedTask,
     pub(super) created_at: WallTime,
-    /// When it reached its state.
+    /// When the task reached its current state.
     pub(super) changed_at: WallTime,
-    /// Whether its container was still starting then.
+    /// Whether the task's container was still starting at `changed_at`.
     pub(super) was_starting: bool,
 }
 
 impl TaskRead {
-    /// Its slot, or its node if the service has one task on each.
+    /// Returns the task's slot, and also its node if the service is global (`is_of_nodes`).
     pub(super) fn place(&self, is_of_nodes: bool) -> (u64, Option<&String>) {
         (
             self.task.slot,
@@ -101,7 +101,7 @@ impl TaskRead {
     }
 }
 
-/// The tasks by the ID of their service. Warns of those whose service is unknown.
+/// Groups the tasks by the ID of their service. Warns about live tasks whose service is unknown.
 pub(super) fn by_service<'t>(
     reader: &mut InspectReader<'_>,
     tasks: &'t [(InputPart, TaskHead)],
@@ -124,8 +124,8 @@ pub(super) fn by_service<'t>(
     groups
 }
 
-/// Reads the tasks of a service, the oldest first. Of a job, only the last run counts. With `shows_defaults`, they
-/// first tell which defaults its spec has.
+/// Reads the tasks of a service, oldest first. For a job, only the last run counts. If the service's spec has defaults
+/// filled in (`shows_defaults`), the specs of the tasks are first used to remove them.
 pub(super) fn read(
     reader: &mut InspectReader<'_>,
     service: &mut ServiceRead,
@@ -209,8 +209,8 @@ pub(super) fn read(
     tasks
 }
 
-/// Marks the tasks whose end the leader no longer counts as an attempt: it was before the window of the restart
-/// policy, or before the count began anew with a change of the service.
+/// Marks the tasks that no longer count towards `max_attempts`, because they ended before the window of the restart
+/// policy, or before a change of the service reset the count.
 pub(super) fn mark_expired(service: &ServiceRead, tasks: &mut [TaskRead], now: WallTime) {
     let policy = service.spec.task_template.restart_policy.as_ref();
     let Some(policy) = policy.filter(|it| it.max_attempts > 0) else {
@@ -238,8 +238,8 @@ pub(super) fn mark_expired(service: &ServiceRead, tasks: &mut [TaskRead], now: W
     }
 }
 
-/// Puts each task into one of two lists: the one that is returned if it simply runs, or has completed its part of
-/// a job, else that of the snapshot.
+/// Returns the tasks that run with the current spec, or have completed their part of a job. Moves all other tasks to
+/// `service.past`.
 pub(super) fn sort_out(service: &mut ServiceRead, tasks: Vec<TaskRead>) -> Vec<ExistingTask> {
     let mode = service.spec.mode.to_model();
     let mut plain: FlatMap<(u64, Option<String>), ExistingTask> = FlatMap::new();
@@ -271,8 +271,8 @@ pub(super) fn sort_out(service: &mut ServiceRead, tasks: Vec<TaskRead>) -> Vec<E
     plain.into_values().collect()
 }
 
-/// Orders services so that the scheduler places those first that fit on few nodes: it has to guess where
-/// tasks run, and would fill their nodes with others.
+/// Sorts the services so that the ones that fit on few nodes are scheduled first. Without imported tasks, the scheduler
+/// has to guess the placement, and could otherwise fill these nodes with other services.
 pub(super) fn order_by_need(existing: &mut Existing) {
     existing.services.order_by_key(|placed| {
         let task = &placed.what.task_template;

@@ -1,8 +1,8 @@
 //! The clients that send requests during a maintenance.
 //!
-//! In a large cluster most turns leave most routes alone, so a client only sends in the turns that concern it: those of
-//! a manager, of a node that it sends to, and of a node with a task that its requests depend on. It goes on while its
-//! requests fail.
+//! A *turn* is the maintenance of one node. In a large cluster, most turns do not affect most routes. A client
+//! therefore sends only during the turn of a manager, of a node that it sends to, or of a node with a task that its
+//! requests depend on. It also keeps sending while its requests fail.
 
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::base::ids::ServiceId;
@@ -23,18 +23,19 @@ use crate::tools::rehearse::{ClientHabit, open_entrances};
 
 /// Clients send fewer requests if there would be more than about this many in all.
 const REQUEST_COUNT: u64 = 1_000_000;
-/// Each reboot changes the table of each port on each node. Beyond this many tables, clients use fewer nodes.
+/// Each reboot changes the load-balancing table of each port on each node. Beyond this many tables, clients use fewer
+/// nodes.
 const TABLE_COUNT_MAX: usize = 300;
-/// The fewest nodes that a port of the routing mesh is asked on.
+/// The minimum number of nodes through which a port of the routing mesh gets requests.
 const NODE_COUNT_MIN: usize = 8;
 
 /// The clients of a maintenance, and their results so far.
 #[derive(Clone, Debug)]
 pub(super) struct MaintenanceClients {
     all: Vec<MaintenanceClient>,
-    /// The indexes of those that send now, in order.
+    /// The sorted indices in `all` of the clients that are sending now.
     sending: Vec<usize>,
-    /// The services that any turn may change.
+    /// The services whose clients always send, because the maintenance of any node may affect them.
     always_watched: FlatSet<ServiceId>,
     /// The services that have changed while a client that depends on them did not send.
     missed: FlatSet<ServiceId>,
@@ -43,25 +44,25 @@ pub(super) struct MaintenanceClients {
 #[derive(Clone, Debug)]
 struct MaintenanceClient {
     setup: ClientSetup,
-    /// None if every turn concerns it.
+    /// What the client's requests depend on, or `None` if the client always sends.
     needs: Option<ClientNeeds>,
-    /// Its results before the sending clients last changed.
+    /// The client's results up to the last change of the set of sending clients.
     earlier: Sums,
-    /// The number of its requests that had failed when the current turn began.
+    /// The number of the client's requests that had failed when the maintenance of the current node began.
     failed_count: u64,
 }
 
 /// What the requests of a client depend on.
 #[derive(Clone, Debug)]
 struct ClientNeeds {
-    /// The hostnames of the nodes whose routing mesh it uses.
+    /// The hostnames of the nodes whose routing mesh the client uses.
     nodes: FlatSet<String>,
     services: FlatSet<ServiceId>,
 }
 
 impl MaintenanceClients {
-    /// Adds a client for each published port and each route, or lets the scenario's own clients go on. Also returns
-    /// what they leave unknown.
+    /// Adds a client for each published port and each route, or prolongs the scenario's own clients. Also returns notes
+    /// on what the clients do not test.
     pub(super) fn add_to(
         scenario: &mut Scenario,
         settled: &Simulation,
@@ -96,12 +97,12 @@ impl MaintenanceClients {
         (clients, unknown)
     }
 
-    /// Lets the clients that depend on these services send in every turn.
+    /// Makes the clients that depend on `services` send during the whole maintenance.
     pub(super) fn always_watch(&mut self, services: &FlatSet<ServiceId>) {
         self.always_watched.extend(services.iter().copied());
     }
 
-    /// Lets those clients send that the turn of a node concerns.
+    /// Starts the clients that the maintenance of `node` can affect. Stops the others, unless their requests are failing.
     pub(super) fn begin_turn(&mut self, simulation: &mut Simulation, node: &Node) {
         let mut watched = services_on(&simulation.swarm().kernel.store, node);
         watched.extend(self.always_watched.iter().copied());
@@ -122,7 +123,7 @@ impl MaintenanceClients {
         for (&index, sums) in self.sending.iter().zip(simulation.final_sums()) {
             let client = &mut self.all[index];
             client.earlier.merge(&sums);
-            // A request that hangs fails only after its turn.
+            // Keep the client sending: a request that hangs fails only after the maintenance of its node has ended.
             if client.earlier.counts.failed() > client.failed_count {
                 sending.push(index);
             }
@@ -188,7 +189,8 @@ impl MaintenanceClient {
         }
     }
 
-    /// Whether it sends in the turn of a node, in which these services may change.
+    /// Returns whether the client has to send while `node` is maintained. `services` are the services that may change
+    /// meanwhile.
     fn is_concerned(&self, node: &Node, services: &FlatSet<ServiceId>) -> bool {
         self.needs.as_ref().is_none_or(|needs| {
             node.role == NodeRole::Manager
@@ -198,14 +200,14 @@ impl MaintenanceClient {
     }
 }
 
-/// The services with a task on a node that has not ended.
+/// Returns the services that have a live task on `node`.
 fn services_on(store: &Store, node: &Node) -> FlatSet<ServiceId> {
     let tasks = store.tasks_of_node(node.id);
     let tasks = tasks.filter(|it| it.status.state <= TaskState::Running);
     tasks.filter_map(|it| it.service_id).collect()
 }
 
-/// A client for each published port and each route that works, and what they leave unknown.
+/// Returns a client for each working published port and route, and notes on what these clients do not test.
 fn for_entrances(
     settled: &Simulation,
     from: SimTime,
@@ -227,7 +229,7 @@ fn for_entrances(
     } else {
         FlatMap::new()
     };
-    // The ports share the nodes out among them, so that the work grows with the nodes, not with nodes times ports.
+    // Divide the nodes among the ports, so that the work grows with the nodes, not with nodes times ports.
     let share = all.len().div_ceil(mesh_ports.len().max(1));
     let share = share.clamp(NODE_COUNT_MIN, most);
     let client = |entrance: &Entrance| {
@@ -281,7 +283,7 @@ fn limit_rate(clients: &mut [MaintenanceClient], store: &Store, turns: &[String]
     }
 }
 
-/// For each port in host mode, the nodes that have a task with it, or could get one. No other answers on it.
+/// Returns, for each host-mode port, the nodes that have or could get a task with that port. No other node answers on it.
 fn hosts(context: &Context) -> FlatMap<u32, FlatSet<String>> {
     let store = &context.store;
     let ports_of = |service: &Service| -> Vec<PortConfig> {

@@ -1,4 +1,4 @@
-//! A maintenance as a document.
+//! Renders the report of a maintenance.
 
 use super::{Maintenance, NodeMaintenance, judge};
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
@@ -14,8 +14,8 @@ use crate::tools::plan::Shortfall;
 
 /// The document of a maintenance. `others` are the orders that were tried as well.
 ///
-/// A script with a value that the mask hides is left out. It compares the cluster with what was rehearsed, so nothing
-/// can be hidden in it.
+/// The script is left out if it contains a value that the mask hides. It cannot be masked, because it compares these
+/// values with the real cluster.
 pub fn document(maintenance: &Maintenance, others: &[Maintenance]) -> Document {
     let mut document = document_without_script(maintenance, others);
     if maintenance.script_has_hidden_values() {
@@ -114,7 +114,7 @@ fn turns(maintenance: &Maintenance) -> Table {
     table
 }
 
-/// What an operator has to prevent before the maintenance.
+/// Lists the problems to fix before the maintenance, such as a lost quorum or data that is left behind.
 fn trouble(maintenance: &Maintenance) -> Vec<ListItem> {
     let mut items = Vec::new();
     for turn in &maintenance.nodes {
@@ -161,7 +161,7 @@ fn lasting(maintenance: &Maintenance) -> Vec<ListItem> {
     maintenance.short.iter().map(item).collect()
 }
 
-/// Services without a running task, with the nodes that are away meanwhile.
+/// Lists the services that have no running task for a while, each with the nodes whose maintenance causes that.
 fn unserved(maintenance: &Maintenance) -> Vec<ListItem> {
     let mut services: FlatMap<&str, Vec<(&NodeMaintenance, u64)>> = FlatMap::default();
     for turn in &maintenance.nodes {

@@ -1,5 +1,5 @@
-//! The findings of a maintenance. Their subjects are services where possible: which node runs a task changes from week
-//! to week.
+//! Derives the findings of a maintenance. Where possible they name a service instead of a node, because the placement
+//! of tasks changes from week to week.
 
 use super::{Maintenance, NodeMaintenance};
 use crate::run::report::finding::{
@@ -40,7 +40,7 @@ pub(super) fn judge(
             .map(RatedFinding::from),
     );
     let found = found.into_iter().map(|it| {
-        // Two tasks for a moment are no reason to call a maintenance off.
+        // A task that briefly runs twice does not fail the maintenance.
         let fails = it.kind != FindingKind::RunsTwice;
         it.failing(fails)
     });
@@ -59,7 +59,8 @@ pub(super) fn judge(
     }
 }
 
-/// An event with the turn in which it begins. A lost quorum has an ID for each node that costs it.
+/// Rates a finding, and adds to its message which node was being maintained. A lost quorum becomes one finding, with
+/// its own ID, for each node whose reboot causes it.
 fn of_event(maintenance: &Maintenance, mut event: SwarmFinding) -> Vec<RatedFinding> {
     let turns = || maintenance.nodes.iter();
     if event.kind == FindingKind::Quorum && turns().any(NodeMaintenance::loses_quorum) {
@@ -86,7 +87,7 @@ fn of_event(maintenance: &Maintenance, mut event: SwarmFinding) -> Vec<RatedFind
     ]
 }
 
-/// What goes wrong with the node of a turn.
+/// Returns the findings about a rebooted node itself: that it stays locked, or does not become ready again.
 pub(super) fn of_reboot(turn: &NodeMaintenance) -> impl Iterator<Item = SwarmFinding> {
     let node = &turn.node;
     let not_back = || SwarmFinding::new(FindingKind::NotBack, node, finding::not_back(node));

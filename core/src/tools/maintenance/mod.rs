@@ -1,9 +1,9 @@
 //! Rehearses maintenance: drains, reboots and reactivates every node, one after the other.
 //!
-//! A [`Rehearsal`] prepares the cluster and proposes orders; [`Rehearsal::play`] plays one of them on a
-//! fork, so callers can compare several in parallel ([`best`]). Clients send requests to every published
-//! port and every route of a proxy meanwhile, through a load balancer that checks the nodes each second.
-//! [`Maintenance::script`] does the same to a real swarm.
+//! A [`Rehearsal`] prepares the cluster and proposes orders of the nodes. [`Rehearsal::play`] simulates one order on a
+//! fork, so callers can compare several in parallel ([`best`]). Clients send requests to every published port and every
+//! route of a proxy meanwhile, through a load balancer that checks the nodes each second. [`Maintenance::script`]
+//! performs the maintenance on a real swarm.
 //!
 //! Left out: nodes that are maintained at the same time, and upgrades of the engine.
 
@@ -37,13 +37,13 @@ use crate::tools::plan::{Interruption, Shortfall, Unplaced};
 use crate::tools::rehearse::{self, Patience, SettledCluster, proxy_wait_ns};
 use clients::MaintenanceClients;
 
-/// The version of this format.
+/// The version of the JSON format of [`Maintenance`].
 pub const SCHEMA_VERSION: u32 = 1;
 
 /// The maintenance to rehearse.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct MaintenanceOptions {
-    /// How long a node is away, in nanoseconds.
+    /// How long a node is down for its reboot, in nanoseconds.
     pub reboot_ns: u64,
     /// The order of the nodes.
     pub order: Order,
@@ -81,7 +81,7 @@ pub struct Maintenance {
     pub schema_version: u32,
     /// How the order of the nodes was chosen.
     pub order_by: OrderBy,
-    /// How long each node is away, in nanoseconds.
+    /// How long each node is down for its reboot, in nanoseconds.
     pub reboot_ns: u64,
     /// How long everything takes, in nanoseconds.
     pub duration_ns: u64,
@@ -98,7 +98,7 @@ pub struct Maintenance {
     pub short: Vec<Shortfall>,
     /// The running tasks of each service over time, as Docker counts them. `verdict.uptime` has the available ones.
     pub services: Vec<availability::Availability>,
-    /// Whether it passes, and what that rests on.
+    /// Whether the maintenance passes, with its findings and assumptions.
     pub verdict: Verdict,
     #[serde(skip)]
     began_at: SimTime,
@@ -115,19 +115,19 @@ pub struct Maintenance {
 pub struct NodeMaintenance {
     /// The node.
     pub node: String,
-    /// Its role.
+    /// The role of the node.
     pub role: NodeRole,
-    /// Its availability, which it gets back at the end.
+    /// The availability of the node before the drain, which is restored at the end.
     pub availability: Availability,
-    /// When it begins, in nanoseconds since the start of the maintenance.
+    /// When the drain of the node begins, in nanoseconds since the start of the maintenance.
     pub after_ns: u64,
-    /// How long its tasks take to move to other nodes, in nanoseconds.
+    /// How long the node's tasks take to move to other nodes, in nanoseconds.
     pub drain_ns: u64,
-    /// How long its turn takes in all, in nanoseconds.
+    /// How long the whole maintenance of the node takes, in nanoseconds.
     pub duration_ns: u64,
-    /// The number of tasks that leave it.
+    /// The number of tasks that leave the node.
     pub moved_tasks: u64,
-    /// The number of requests that fail meanwhile.
+    /// The number of requests that fail during the maintenance of the node.
     pub failed_requests: u64,
     /// Services that have fewer tasks than before for a while.
     pub interruptions: Vec<Interruption>,
@@ -135,13 +135,13 @@ pub struct NodeMaintenance {
     pub unplaced: Vec<Unplaced>,
     /// Tasks that find an empty volume on another node.
     pub left_behind: Vec<Message>,
-    /// The managers that are left while a manager is away.
+    /// The managers that remain while this node is down, if it is a manager.
     pub managers: Option<Managers>,
     /// The errors of docker's commands.
     pub refusals: Vec<String>,
-    /// Whether the node is ready again at the end of its turn.
+    /// Whether the node is ready again after its reboot.
     pub is_back: bool,
-    /// Whether it is a manager that needs the unlock key after its reboot. The rehearsal enters it at once.
+    /// Whether the node is a manager that needs the unlock key after its reboot. The rehearsal enters the key at once.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_locked: bool,
     /// Whether the rehearsal went on before the cluster had settled, because that took too long.
@@ -149,7 +149,7 @@ pub struct NodeMaintenance {
     pub is_cut_short: bool,
 }
 
-/// The managers that are left while one of them is away.
+/// The managers that remain while one manager is down.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Managers {
@@ -166,7 +166,8 @@ impl NodeMaintenance {
             .is_some_and(|managers| managers.reachable < managers.quorum)
     }
 
-    /// Whether everything runs on in the meantime.
+    /// Returns whether the node comes back unlocked, without an outage, lost data, a lost quorum, or a failed request
+    /// or command.
     pub fn succeeds(&self) -> bool {
         self.is_back
             && !self.is_locked
@@ -185,7 +186,8 @@ impl Maintenance {
         self.verdict.passes
     }
 
-    /// Whether the script has a value that the mask of the scenario hides. It needs them to recognise the swarm.
+    /// Returns whether the script contains values that the scenario's mask hides. The script needs them to recognise
+    /// the swarm.
     pub const fn script_has_hidden_values(&self) -> bool {
         self.has_hidden_values
     }
@@ -204,13 +206,13 @@ pub struct Rehearsal {
     watch: AvailabilityWatch,
     reboot_ns: u64,
     orders: Vec<(OrderBy, Vec<String>)>,
-    /// The services whose tasks come and go by themselves, such as one that crashes.
+    /// The services whose tasks keep restarting even before the maintenance.
     restless: FlatSet<ServiceId>,
     patience: Patience,
-    /// The expectations of the scenario, which it does not judge.
+    /// The expectations of the scenario, which the rehearsal does not evaluate.
     expectations: Vec<Expectation>,
     clients: MaintenanceClients,
-    /// What the clients do not find out.
+    /// Notes on what the clients do not test.
     unasked: Vec<String>,
 }
 
@@ -229,7 +231,7 @@ impl Rehearsal {
         let expectations = scenario.expectations.clone();
         let cluster = SettledCluster::of(scenario, &options).map_err(Error::Scenario)?;
         let (mut scenario, settled) = (cluster.scenario, cluster.simulation);
-        // Proxies first get the time to learn what the cluster has now.
+        // Give proxies time to discover the current services first.
         let began_at = settled.moment().time + proxy_wait_ns(settled.swarm());
         let orders = question.order.candidates(settled.swarm())?;
         let turns = orders.first().map_or(&[][..], |(_, nodes)| nodes);

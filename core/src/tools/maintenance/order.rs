@@ -11,9 +11,9 @@ use crate::swarm::Swarm;
 /// The requested order.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Order {
-    /// The one with the least harm, of several that are tried.
+    /// Tries several orders and takes the one with the least harm.
     Best,
-    /// These nodes or labels (`zone=a`) only, in this order.
+    /// Maintains only the nodes with the given names or labels (`zone=a`), in that order.
     Given(Vec<String>),
 }
 
@@ -22,7 +22,7 @@ pub enum Order {
 #[serde(rename_all = "kebab-case")]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub enum OrderBy {
-    /// The caller gave it.
+    /// The caller specified the order.
     Given,
     /// As the cluster lists its nodes, the leader last.
     Listed,
@@ -91,7 +91,7 @@ impl Order {
         };
         ready.order_by_key(|node| leads(node));
         let listed = names(&ready);
-        // Managers have few tasks, so they come first or last together.
+        // Keep the managers together, after the workers, however many tasks they have.
         ready.order_by_key(|node| {
             let is_manager = node.role == NodeRole::Manager;
             (leads(node), is_manager, task_count(node))
@@ -123,18 +123,18 @@ fn is_meant(node: &Node, operand: &str) -> bool {
         })
 }
 
-/// The maintenance with the least harm, the first of equal ones, and the others.
+/// Returns the maintenance with the least harm, and all others. The first one wins a tie.
 ///
 /// # Panics
 ///
-/// If there is none.
+/// Panics if `played` is empty.
 pub fn best(mut played: Vec<Maintenance>) -> (Maintenance, Vec<Maintenance>) {
     let best = (0..played.len()).min_by_key(|&index| harm(&played[index]));
     let best = played.remove(best.expect("at least one order"));
     (best, played)
 }
 
-/// What an order costs, the worst first.
+/// Returns the costs of a maintenance as a sort key, the most serious cost first.
 fn harm(maintenance: &Maintenance) -> [u64; 7] {
     let turns = || maintenance.nodes.iter();
     let missing = || turns().flat_map(|turn| &turn.interruptions);

@@ -1,4 +1,4 @@
-//! Plays a maintenance, one node after the other.
+//! Simulates a maintenance, one node after the other.
 
 use std::sync::Arc;
 
@@ -34,7 +34,8 @@ impl Rehearsal {
             if run.clients.missed().is_empty() {
                 break (run, turns);
             }
-            // A turn has changed a service elsewhere, such as one whose health check asks a database.
+            // A service on other nodes was affected while its clients did not send, for example because its health
+            // check queries a database. Repeat the run with these clients sending.
             clients.always_watch(run.clients.missed());
         };
         let (counts, now) = (run.clients.counts(&run.simulation), run.now());
@@ -206,7 +207,7 @@ impl MaintenanceRun<'_> {
             .count() as u64
     }
 
-    /// The availability since a moment of the services that do not come and go by themselves.
+    /// Returns the availability of the services since a moment, except for services that were already in a restart loop.
     fn uptime(&self, since: SimTime) -> Vec<ServiceUptime> {
         let mut services = uptime::since(self.simulation.swarm(), since);
         services.retain(|it| !self.patience.is_restless(it.id));
@@ -269,7 +270,7 @@ impl SwarmOperator for MaintenanceRun<'_> {
         !halt.is_cut_short()
     }
 
-    /// A script does not wait for the clock.
+    /// Returns the current time, because the maintenance script does not wait for a whole second.
     fn next_moment(&self) -> SimTime {
         self.now()
     }

@@ -1,5 +1,5 @@
-//! What the decisions of the script rest on, as a line for each node and service. The script has `docker inspect` print
-//! the same lines for the real swarm, and stops if they differ.
+//! Describes the cluster state that the maintenance script relies on, with a line for each node and service. The script
+//! has `docker inspect` print these lines for the real swarm, and stops if they differ.
 //!
 //! Left out: the resources of nodes, since a new kernel reports other memory, and the values of most options of a
 //! volume, which may hold a password.
@@ -12,7 +12,7 @@ use crate::state::constraint::{self, ENGINE_LABEL_PREFIX, NODE_LABEL_PREFIX, str
 use crate::state::context::Context;
 use crate::state::model::{Mount, Node, NodeState, PublishMode, Service, ServiceMode};
 
-/// Prints what [`service_line`] returns.
+/// The `docker inspect` template that prints what [`service_line`] returns.
 pub(super) const SERVICE_FORMAT: &str = "service {{.Spec.Name}}{{with .Spec.Mode.Replicated}} x{{.Replicas}}\
     {{else}} {{if .Spec.Mode.Global}}global{{else}}job{{end}}{{end}}\
     {{with .Spec.TaskTemplate}}\
@@ -28,7 +28,7 @@ pub(super) const SERVICE_FORMAT: &str = "service {{.Spec.Name}}{{with .Spec.Mode
 
 /// The swarm in which a rehearsal began.
 pub(super) struct RehearsedState {
-    /// Prints the line of a node that is ready.
+    /// The `docker inspect` template that prints the line of a node that is ready.
     pub(super) node_format: String,
     pub(super) lines: Vec<String>,
 }
@@ -64,7 +64,7 @@ pub(super) fn has_hidden_values(context: &Context) -> bool {
     })
 }
 
-/// A fact about nodes that a constraint asks for. Other labels may change, and may be secret.
+/// A node attribute that a placement constraint uses. Other labels are not compared, since they may change or be secret.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 enum ConstrainedFact {
     Label(String),
@@ -93,7 +93,7 @@ impl ConstrainedFact {
         }
     }
 
-    /// Returns the action of a template that prints it.
+    /// Returns the Go template action that prints this attribute.
     fn action(&self) -> String {
         let label = |owner, key: &str| format!("index {owner}.Labels {}", serde_json::json!(key));
         match self {
@@ -193,7 +193,7 @@ mod tests {
     use crate::shell::quoted;
     use crate::tools::lab::{Error, Lab};
 
-    /// Each gives a service with which the script may have to decide otherwise.
+    /// Flags of `docker service create` that can each change what the maintenance script has to do.
     const FLAGS: [&str; 21] = [
         "",
         "--replicas 0",

@@ -27,7 +27,7 @@ const HEAD: &str = r#"#!/bin/sh
 const PROGRESS_VERSION: u32 = 2;
 const FUNCTIONS: &str = include_str!("script.sh");
 
-/// The script for a maintenance that began in this swarm. `restless` are the services whose tasks come and go.
+/// Returns the script for a maintenance that began in `swarm`. `restless` names the services in a restart loop.
 pub(super) fn script(maintenance: &Maintenance, swarm: &Swarm, restless: &[&str]) -> String {
     let context = &swarm.kernel;
     let (store, rehearsed) = (&context.store, RehearsedState::of(context));
@@ -51,7 +51,7 @@ pub(super) fn script(maintenance: &Maintenance, swarm: &Swarm, restless: &[&str]
     });
     let turns = turns(maintenance, swarm, restless);
     let lines = lines.join(" \\\n    ");
-    // The progress of another rehearsal must not count for this one, nor that of a script with other proofs.
+    // The hash keeps the script from resuming the progress file of another rehearsal or another `PROGRESS_VERSION`.
     let hash = blake3::hash(format!("{PROGRESS_VERSION}{lines}{turns}").as_bytes()).to_hex();
     // In a subshell, a pasted script is read to its end before it begins, and `exit` leaves the terminal open.
     format!(
@@ -66,9 +66,9 @@ pub(super) fn script(maintenance: &Maintenance, swarm: &Swarm, restless: &[&str]
 /// How many tasks of a service the script waits for.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Vigilance {
-    /// None: they come and go, or none ran in the rehearsal.
+    /// The script waits for no task, because the service's tasks come and go, or none ran in the rehearsal.
     Never,
-    /// One, since some were missing in the rehearsal too.
+    /// The script waits for one task, because the service was already under-replicated in the rehearsal.
     Short,
     Full,
 }
@@ -92,7 +92,7 @@ fn is_global(service: &Service) -> bool {
     matches!(service.spec.mode, ServiceMode::Global)
 }
 
-/// The lines that maintain the nodes, each with what the rehearsal has found to be missing meanwhile.
+/// Returns a `maintain` line of the script for each node, with the services that lacked tasks meanwhile in the rehearsal.
 fn turns(maintenance: &Maintenance, swarm: &Swarm, restless: &[&str]) -> String {
     let (context, store) = (&swarm.kernel, &swarm.kernel.store);
     let mut lines = String::new();
@@ -104,7 +104,7 @@ fn turns(maintenance: &Maintenance, swarm: &Swarm, restless: &[&str]) -> String 
     for turn in &maintenance.nodes {
         let waiting: FlatSet<&str> = turn.unplaced.iter().map(Unplaced::service).collect();
         let waiting: Vec<&str> = waiting.into_iter().collect();
-        // Any other service is without a task only while that moves.
+        // List the services that stay down with the node. Any other service is down only while its task moves.
         let down = turn.interruptions.iter().filter(|it| it.running == 0);
         let down: Vec<_> = down
             .filter_map(|it| store.service_by_name(&it.service))
@@ -114,7 +114,8 @@ fn turns(maintenance: &Maintenance, swarm: &Swarm, restless: &[&str]) -> String 
                     || Vigilance::of(swarm, it, restless) == Vigilance::Short
             })
             .collect();
-        // These do not recover, so nothing waits for them from their turn on. A paused node gets no task back.
+        // From this node on, stop waiting for services that do not recover. That includes global services that are down
+        // with a paused node, which gets no task back.
         let gone = lost.extract_if(.., |name| {
             turn.interruptions.iter().any(|it| it.service == *name)
         });

@@ -1,4 +1,4 @@
-//! What stack files ask of nodes: names, labels and platforms.
+//! Gives the nodes of a generated cluster the hostnames, labels and platforms that the constraints of stack files require.
 
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::docker::compose::{self, Purpose};
@@ -11,7 +11,7 @@ use crate::swarm::local_data::has_local_data;
 /// Gives the nodes of a cluster, of which nothing else is known, the labels and names that the
 /// constraints of stack files ask for. Returns what was assumed, or nothing if the files cannot be read.
 ///
-/// A label that pins a service is on one node. The nodes get the values of any other label in turn, workers first.
+/// A label that pins a service goes to one node. The values of any other label are assigned round-robin, workers first.
 pub fn assume_nodes(scenario: &mut Scenario, client: &HostShells, files: &[String]) -> Vec<String> {
     let specs = specs_of(client, "", files);
     NodeWishes::of(&specs).grant(&mut scenario.nodes).assumed
@@ -29,7 +29,7 @@ pub(crate) fn specs_of(client: &HostShells, stack: &str, files: &[String]) -> Ve
     services.map(|it| it.spec).collect()
 }
 
-/// What a constraint compares.
+/// The node attribute that a constraint compares.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum NodeTrait {
     EngineLabel(String),
@@ -39,9 +39,9 @@ enum NodeTrait {
     Architecture,
 }
 
-/// A trait with a value.
+/// A node attribute with its value.
 type NodeMark = (NodeTrait, String);
-/// What has been decided of a node. None stands for a trait that it must not get.
+/// The attributes assigned to a node so far. `None` means that the node must not get the attribute.
 type NodeMarks = FlatMap<NodeTrait, Option<String>>;
 
 impl NodeTrait {
@@ -57,7 +57,8 @@ impl NodeTrait {
         })
     }
 
-    /// Whether a real node can report a value. It gives its architecture as `uname -m` does, so never as `amd64`.
+    /// Returns whether a real node can report `value`. A node reports its architecture as `uname -m` does, so never as
+    /// `amd64`.
     fn can_be(&self, value: &str) -> bool {
         let values = match self {
             Self::Os => "linux windows",
@@ -69,7 +70,7 @@ impl NodeTrait {
         values.split(' ').any(|it| it.eq_ignore_ascii_case(value))
     }
 
-    /// Gives it to a node, and returns the assumption unless the node has had it.
+    /// Sets this attribute on a node. Returns the text of the assumption, or `None` if the node already had the value.
     fn set(&self, node: &mut NodeSetup, value: &str) -> Option<String> {
         let (own, what) = match self {
             Self::Name => (&mut node.name, "node ".to_owned()),
@@ -161,15 +162,15 @@ fn has(marks: &NodeMarks, (key, value): &NodeMark) -> bool {
 /// What all services ask of the nodes.
 pub(crate) struct NodeWishes {
     services: Vec<ServiceWish>,
-    /// The marks that one node has.
+    /// The attributes that pin a service, and that therefore go to a single node.
     pins: FlatSet<NodeMark>,
-    /// The values that the other nodes get in turn.
+    /// The values of the other attributes, which are spread evenly over the nodes.
     shared: FlatMap<NodeTrait, FlatSet<Option<String>>>,
 }
 
-/// What nodes were given.
+/// The result of assigning hostnames, labels and platforms to nodes.
 pub(crate) struct GrantedWishes {
-    /// `label disk=ssd`
+    /// A description of each assigned attribute, such as `label disk=ssd`.
     pub(crate) assumed: Vec<String>,
     /// The nodes that a service is pinned to.
     pub(crate) pinned: FlatSet<String>,
@@ -201,7 +202,7 @@ impl NodeWishes {
                 values.insert(None);
             }
         }
-        // Those with the fewest nodes to choose from choose first.
+        // The services with the fewest suitable nodes choose first.
         services.order_by_key(|it| {
             let pin_count = it.wanted.iter().filter(|it| pins.contains(*it)).count();
             std::cmp::Reverse((pin_count > 0, it.role.is_some(), pin_count, it.wanted.len()))
@@ -218,13 +219,14 @@ impl NodeWishes {
         self.shared.values().map(FlatSet::len).max().unwrap_or(1)
     }
 
-    /// How many nodes it takes to have each name, and each value of a label that pins.
+    /// Returns the number of nodes needed for all required hostnames, and for all values of each label that pins a service.
     pub(crate) fn pinned_count(&self) -> usize {
         let count = |mark: &NodeMark| self.pins.iter().filter(|it| it.0 == mark.0).count();
         self.pins.iter().map(count).max().unwrap_or(0)
     }
 
-    /// First each service gets a node that has all it asks for; then the other nodes get the shared labels.
+    /// Assigns attributes to nodes. Each service first gets a node that meets its constraints, and then the shared
+    /// labels are spread over the other nodes.
     pub(crate) fn grant(&self, nodes: &mut [NodeSetup]) -> GrantedWishes {
         let mut all: Vec<(NodeMarks, &mut NodeSetup)> =
             nodes.iter_mut().map(|it| (self.marks_of(it), it)).collect();
@@ -242,7 +244,7 @@ impl NodeWishes {
                     .filter(|it| self.pins.contains(*it) == is_pin);
                 meant.filter(|it| !has(marks, it)).count()
             };
-            // No two nodes have one name.
+            // Hostnames are unique, so use the node that already has the required one.
             let mut names = wish.wanted.iter().filter(|it| it.0 == NodeTrait::Name);
             let given = names.rfind(|name| all.iter().any(|it| has(&it.0, name)));
             let fitting = all.iter_mut().filter(|(marks, node)| {
@@ -292,7 +294,7 @@ impl NodeWishes {
         }
     }
 
-    /// A node keeps its labels, and a name that is asked for.
+    /// Returns the attributes that a node keeps: its labels, and its hostname if a constraint requires it.
     fn marks_of(&self, node: &NodeSetup) -> NodeMarks {
         let name = Some((NodeTrait::Name, node.name.clone())).filter(|it| self.pins.contains(it));
         let labels = node

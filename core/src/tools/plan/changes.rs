@@ -40,11 +40,11 @@ pub struct ObjectChange {
     pub action: ChangeKind,
     /// `network`, `secret`, `config` or `service`.
     pub kind: &'static str,
-    /// Its name in the swarm.
+    /// The name of the object in the swarm.
     pub name: String,
-    /// The number of its tasks that are replaced.
+    /// The number of the service's tasks that are replaced.
     pub replaced_tasks: u64,
-    /// The number of its tasks before the deployment.
+    /// The number of the service's tasks before the deployment.
     pub present_tasks: u64,
     /// The fields that differ.
     pub fields: Vec<Field>,
@@ -64,7 +64,8 @@ pub struct Field {
     pub replaces_tasks: bool,
 }
 
-/// Compares the state before a deployment with the one right after its command. `records` are all that follow.
+/// Compares the state before a deployment with the state right after its command. `records` are all records since the
+/// deployment began.
 pub(super) fn between(
     before: &Store,
     context: &Context,
@@ -184,16 +185,16 @@ fn compare(
     renewed: &RenewedSlots,
 ) -> ObjectChange {
     let json = |service: &Service| {
-        // A part whose form is unknown on one side is shown alike on both.
+        // If either spec leaves open whether an optional part was sent, show that part alike in both.
         let form = service.form.as_far_as(old.form).as_far_as(new.form);
-        // An import does not know these, and they replace no task.
+        // Ignore whether the monitor periods were sent: an import does not know that, and it replaces no task.
         let form = (form.without(SpecPart::UpdateMonitor)).without(SpecPart::RollbackMonitor);
         let form = SpecForm::of(&|part| {
             form.has(part)
                 .unwrap_or(part != SpecPart::Privileges && part != SpecPart::RestartWindow)
         });
         let mut object = ServiceSpec::of(&service.spec, &context.ids, false).in_form(form, false);
-        // Digests are of interest only where a tag has moved.
+        // Show digests only if the tag is unchanged and points to another image.
         if old.spec.task.container.image != new.spec.task.container.image {
             object
                 .task_template
@@ -237,7 +238,8 @@ fn compare(
     }
 }
 
-/// The change between an unset part and an empty one, which has no leaves.
+/// Returns the change between an unset part of a spec and an empty one. `differences` misses it, since it compares only
+/// leaves.
 fn empty_part(known: &[Field], path: &str, specs: &[Value; 2]) -> Option<Field> {
     let pointer = format!("/{}", path.replace('.', "/"));
     let [before, after] = specs.each_ref().map(|it| it.pointer(&pointer).cloned());

@@ -23,7 +23,7 @@ pub(super) fn left_behind(left: &LeftData) -> Risk {
     Risk::told(RiskKind::DataLeftBehind, &left.task, message)
 }
 
-/// Volumes that the services of a stack no longer mount, and those that docker does not change.
+/// Returns the risks from volumes that the stack's services no longer mount, and from volume changes that docker ignores.
 pub(super) fn of_specs(
     before: &Context,
     after: &Context,
@@ -67,7 +67,8 @@ fn users<'s>(store: &'s Store, volume: &'s str) -> impl Iterator<Item = (&'s Tas
     mounting.filter_map(|task| Some((&**task, store.node(task.node_id?)?.hostname())))
 }
 
-/// A service that is renamed keeps its data if the new one runs on the same node.
+/// Returns the risks to the local volumes of a removed service. A volume is safe if another task mounts it on the same
+/// node, as after a service is renamed.
 fn pruned(before: &Store, after: &Store, old: &Service) -> Vec<Risk> {
     let mut risks = Vec::new();
     for volume in mounts(old)
@@ -103,7 +104,7 @@ fn unmounted(old: &Service, new: &Service) -> Vec<Risk> {
     let lost = volumes.filter_map(|mount| match mount.source.as_str() {
         "" => Some(message::anonymous_volume(&mount.target)),
         volume if mounts(new).any(|it| it.source == volume) => None,
-        // The same options may name the same share of a file server.
+        // A new volume with equal driver options may be the same share of a file server.
         _ if !is_local_volume(mount)
             && mounts(new)
                 .any(|it| it.options.volume_driver_opts == mount.options.volume_driver_opts) =>
@@ -116,7 +117,8 @@ fn unmounted(old: &Service, new: &Service) -> Vec<Risk> {
         .collect()
 }
 
-/// An engine uses the volume that it has, whatever a mount says (moby `volume/service/store.go`).
+/// Returns a risk if a volume already exists with another driver or other options than the mount has. The engine then
+/// uses the existing volume (moby `volume/service/store.go`).
 fn kept(context: &Context, service: &Service, mount: &Mount) -> Option<Risk> {
     let (driver, options) = (
         mount.volume_driver.as_str(),

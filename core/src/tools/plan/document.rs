@@ -20,7 +20,7 @@ const EVENTS_TOLD: usize = 60;
 const REMEDIES_TOLD: usize = 3;
 /// The maximum number of names in a list.
 const NAMES_TOLD: usize = 6;
-/// So many changed objects keep their fields in the shortest report.
+/// The maximum number of changed or removed objects that the shortest report still lists one by one.
 const CHANGES_TOLD: usize = 3;
 /// The width of [`render`].
 const WIDTH: usize = 100;
@@ -100,8 +100,8 @@ pub fn document(plan: &DeploymentPlan) -> Document {
     })
 }
 
-/// What a folded report keeps: docker's warnings and the changes. New objects share a line. With `is_tight`, so do the
-/// others, unless they are few.
+/// Returns the parts of a plan that the short report keeps: docker's warnings and the changes. New objects share a
+/// line. With `is_tight`, so do changed and removed objects, unless they are few.
 pub(crate) fn folded_parts(plan: &DeploymentPlan, is_tight: bool) -> Vec<DocumentPart> {
     let mut items = Vec::new();
     for (action, sign) in [
@@ -206,7 +206,7 @@ fn change(change: &ObjectChange) -> Option<ListItem> {
         ChangeKind::Remove if present > 0 => format!(" (with {present} tasks)"),
         _ => String::new(),
     };
-    // This label names the image as written in the file, which the field of the image shows as well.
+    // Skip the stack's image label, which only repeats the change of the image.
     let fields = change.fields.iter();
     let fields = fields.filter(|field| !field.path.ends_with(LABEL_IMAGE));
     let fields =
@@ -252,7 +252,7 @@ fn interruptions(plan: &DeploymentPlan) -> Vec<ListItem> {
     plan.interruptions.iter().map(item).collect()
 }
 
-/// Tasks of a service that wait for the same reason share an item.
+/// Lists the tasks that fit on no node. Tasks of a service that wait for the same reason share an item.
 fn unplaced(plan: &DeploymentPlan) -> Vec<ListItem> {
     let is_alike = |a: &Unplaced, b: &Unplaced| {
         let reason = |one: &Unplaced| (one.why.clone(), one.waits_already, one.may_fit);

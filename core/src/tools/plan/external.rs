@@ -6,9 +6,8 @@ use crate::shell::HostShells;
 use crate::state::api;
 use crate::state::model::OVERLAY;
 
-/// Adds the external objects of stack files to a cluster of which nothing else is known, unless they are
-/// there. Returns their names, or none if the files cannot be read. `created` are networks that another
-/// stack creates before.
+/// Adds the missing external objects of stack files to a generated cluster. Returns their names, or nothing if the
+/// files cannot be read. `created` has the networks that an earlier stack creates.
 pub fn assume_external(
     scenario: &mut Scenario,
     client: &HostShells,
@@ -18,7 +17,7 @@ pub fn assume_external(
     assume(scenario, client, files, created, |_| true)
 }
 
-/// The same for an imported cluster, and only for the kinds of objects that its engine did not show.
+/// Like [`assume_external`], for an imported cluster. Adds only the kinds of objects that the import could not read.
 pub fn assume_unread(
     scenario: &mut Scenario,
     client: &HostShells,

@@ -1,4 +1,4 @@
-//! A plan in one sentence, the worst thing first.
+//! Summarizes a plan in one sentence, with the worst problem first.
 
 use super::document::{duration, listed};
 use super::judge::UNSEEN;
@@ -20,7 +20,7 @@ pub(super) fn rating(plan: &DeploymentPlan) -> Rating {
     }
 }
 
-/// What would change a service that counts as unchanged.
+/// Returns the conditions, such as "a tag has moved", under which a service that looks unchanged would be updated.
 pub(super) fn unseen(plan: &DeploymentPlan) -> Vec<&'static str> {
     let assumed = UNSEEN
         .iter()
@@ -72,7 +72,7 @@ pub(super) fn headline(plan: &DeploymentPlan) -> String {
     format!("{}.", clauses.join("; "))
 }
 
-/// What all services do, if none lacks tasks.
+/// Returns the end of the headline for a plan in which no service lacks tasks, such as "would run, after 5s".
 fn result(plan: &DeploymentPlan) -> String {
     if let Some(room) = clause(
         plan.unplaced.iter().map(Unplaced::service),
@@ -106,7 +106,7 @@ fn recovers(plan: &DeploymentPlan, service: &str) -> bool {
         && plan.unplaced.iter().all(|it| it.service() != service)
 }
 
-/// What makes the plan more than a plain success.
+/// Returns a clause of the headline for each kind of problem in the plan.
 fn troubles(plan: &DeploymentPlan) -> Vec<String> {
     let risky = |kind: RiskKind| {
         let new = plan
@@ -199,7 +199,7 @@ fn troubles(plan: &DeploymentPlan) -> Vec<String> {
         .collect()
 }
 
-/// Those that leave every service with its tasks in the end.
+/// Returns the clauses for the problems that leave every service with all its tasks in the end.
 fn other_troubles(plan: &DeploymentPlan) -> Vec<Option<String>> {
     let first = |kind| {
         let mut all = plan.verdict.findings.iter();

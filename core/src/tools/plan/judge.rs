@@ -1,4 +1,4 @@
-//! The verdict on a plan: its findings, and what it takes for granted.
+//! Builds the verdict on a plan, with its findings and assumptions.
 
 use super::{ChangeKind, DeploymentPlan, PlanOptions, RiskKind};
 use crate::base::mask::ValueMask;
@@ -22,7 +22,8 @@ pub(super) const UNSEEN: [(AssumptionKind, &str); 3] = [
     (AssumptionKind::Defaults, "a default was written out"),
 ];
 
-/// Adds what a snapshot cannot tell about the objects that the files name.
+/// Adds assumptions about what a snapshot does not show: unused volumes, the current digests of tags, the content of
+/// secrets and configs, and whether defaults were written out.
 pub(super) fn assume_unseen(
     plan: &mut DeploymentPlan,
     before: &Context,
@@ -88,8 +89,8 @@ pub(super) fn assume_unseen(
     verdict.assume(AssumptionKind::Defaults, unsure);
 }
 
-/// Adds the findings and the other assumptions. `troubles` are those of the stack's services, and `observed` is what
-/// the deployment has brought about anywhere.
+/// Adds the findings and the remaining assumptions to the verdict. `troubles` are the problems of the stack's own
+/// services, and `observed` has the findings that the deployment has caused anywhere in the cluster.
 pub(super) fn judge(
     plan: &mut DeploymentPlan,
     troubles: &[ServiceTrouble],
@@ -116,7 +117,7 @@ pub(super) fn judge(
         it.at(place.cloned())
     });
     let findings: Vec<RatedFinding> = findings.collect();
-    // Until here, the names with their values have told the routes apart.
+    // Mask the names of routes only now, because the code above needs the full names to match routes.
     let cut = plan.cut_routes.iter_mut().map(|it| &mut it.route);
     for route in plan.routes.iter_mut().map(|it| &mut it.route).chain(cut) {
         mask.edit(route);
@@ -156,7 +157,8 @@ pub(super) fn add_spec_findings(
     plan.verdict.add_findings(placed.collect());
 }
 
-/// What is wrong with the services of the stack at the end. All of it fails.
+/// Returns the findings about the stack's services at the end. They fail the plan, except for a waiting task that may
+/// fit in the real cluster.
 fn of_troubles(plan: &DeploymentPlan, troubles: &[ServiceTrouble]) -> Vec<RatedFinding> {
     let mut found = Vec::new();
     for own in troubles.chunk_by(|a, b| a.service == b.service) {
@@ -219,7 +221,7 @@ fn of_risks(plan: &DeploymentPlan) -> impl Iterator<Item = RatedFinding> {
         let is_task = plan.places.contains_key(service) || kind == FindingKind::DataLeftBehind;
         let name = if is_task { service } else { subject };
         let mut one = risk.finding(name);
-        // It has no other node for replicas.
+        // More replicas are no remedy for a service that only one node can run.
         one.remedy.take_if(|_| risk.kind == RiskKind::OneNode);
         if kind == FindingKind::DataLeftBehind && risk.message.arg("target").is_some() {
             // The task has not moved: another volume is mounted there.

@@ -29,8 +29,8 @@ pub struct Loss {
     pub unplaced: Vec<Unplaced>,
 }
 
-/// Loses each node in turn and lists the tasks that fit on no other one, and what was not tried. Managers
-/// that the quorum needs have no entry: that is a risk of its own.
+/// Simulates the failure of each node that runs tasks. Returns the results, and notes on what was not simulated.
+/// Managers that the quorum needs are skipped, because a separate risk covers them.
 fn losses(simulation: &Simulation) -> (Vec<Loss>, Vec<String>) {
     let store = &simulation.swarm().kernel.store;
     let running_on = |node: &Node| {
@@ -73,12 +73,12 @@ fn losses(simulation: &Simulation) -> (Vec<Loss>, Vec<String>) {
     (losses, unknown)
 }
 
-/// What the loss of each node does before the first stack of a plan, and after the last. The states in between pass, and
-/// trying each would cost stacks times tasks.
+/// The effect of losing each node, before the first stack of a plan and after the last. The states in between are
+/// temporary, and simulating each would take time proportional to stacks times tasks.
 pub(super) struct PlanLosses<'s> {
     pub(super) before: Vec<Loss>,
     pub(super) after: Vec<Loss>,
-    /// What was not tried after the last stack.
+    /// Notes on the node failures that were not simulated after the last stack.
     unknown: Vec<String>,
     stacks: &'s [Deployment],
 }
@@ -98,7 +98,7 @@ impl<'s> PlanLosses<'s> {
         self.stacks.last().is_some_and(|it| it.stack == stack)
     }
 
-    /// Returns what the plan of a stack has to name as not tried.
+    /// Returns the notes on node failures that were not simulated, if `stack` is the last one.
     pub(super) fn unknown_of(&self, stack: &str) -> &[String] {
         if self.is_last(stack) {
             &self.unknown
@@ -107,8 +107,8 @@ impl<'s> PlanLosses<'s> {
         }
     }
 
-    /// Returns the part of some losses that the plan of a stack reports: its own tasks. The last stack also has those
-    /// from outside of the plan that fitted on another node before.
+    /// Reduces `losses` to the tasks that the plan of `stack` reports, which are its own. The last stack also reports
+    /// tasks from outside of the plan, if they fitted on another node before the deployment.
     pub(super) fn of_interest(&self, store: &Store, losses: &[Loss], stack: &str) -> Vec<Loss> {
         let is_of = |one: &Unplaced, stack: &str| {
             store

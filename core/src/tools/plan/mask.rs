@@ -1,4 +1,4 @@
-//! Hides values in a plan before any format sees it: plans are posted on pull requests.
+//! Hides secret values in a plan before it is rendered, because plans are posted on pull requests.
 //!
 //! The [mask of all reports](crate::run::report::mask) takes out the values that it knows. The fields that a
 //! deployment changes need more, because a CI job without secrets does not know the values that were
@@ -15,7 +15,7 @@ use crate::run::report::mask::{KnownValues, StackWords, ValueMask, is_apart};
 use crate::run::scenario::Scenario;
 use crate::state::context::Context;
 
-/// The fields of a service that a plan is about, as the beginnings of their paths.
+/// The path prefixes of the spec fields whose old values are shown, because they are the point of a plan.
 const OPEN_FIELDS: [&str; 10] = [
     "EndpointSpec.",
     "Mode.",
@@ -28,7 +28,7 @@ const OPEN_FIELDS: [&str; 10] = [
     "TaskTemplate.RestartPolicy.",
     "UpdateConfig.",
 ];
-/// Other fields by a part of their path, and the keys of a stack file that fill them.
+/// For each field outside of `OPEN_FIELDS`, a part of its path and the keys of a stack file that set it.
 const FIELD_KEYS: [(&str, &[&str]); 16] = [
     ("Labels.", &["labels", "deploy"]),
     ("LogDriver", &["logging"]),
@@ -47,7 +47,7 @@ const FIELD_KEYS: [(&str, &[&str]); 16] = [
     (".Ulimits", &["ulimits"]),
     (".User", &["user"]),
 ];
-/// The parts of paths below which any text can stand.
+/// The path components of spec fields that can hold arbitrary text.
 const FREE_TEXTS: [&str; 7] = [
     "Args",
     "Command",
@@ -87,7 +87,7 @@ impl HiddenValues {
             .collect()
     }
 
-    /// Hides them in what docker has printed, and in the fields that change.
+    /// Masks the hidden values in docker's output and in the changed fields.
     pub(super) fn mask_quotes(&self, plan: &mut DeploymentPlan) {
         for text in plan.refusal.iter_mut().chain(&mut plan.warnings) {
             *text = credentials::masked(&self.mask.text(text), TextKind::Prose);
@@ -136,7 +136,7 @@ impl HiddenValues {
         }
         if !is_open && !is_environment {
             let [before, after] = &mut sides;
-            // What is not listed may hold anything.
+            // A field that `FIELD_KEYS` does not list may hold any text.
             let is_free = has_variables
                 || keys.is_none()
                 || path.split('.').any(|it| FREE_TEXTS.contains(&it));
@@ -149,7 +149,7 @@ impl HiddenValues {
                 hide_old_words(old, is_free, &is_known);
             }
             for value in sides.iter_mut().filter_map(|side| side.as_mut()) {
-                // Drivers and labels name the last part of a path.
+                // For labels, driver options and sysctls, the path ends in a user's key, which may identify a password.
                 let key = ["Labels.", "Options.", "Sysctls."]
                     .iter()
                     .find_map(|it| path.split_once(it));
@@ -165,7 +165,7 @@ impl HiddenValues {
     }
 }
 
-/// Hides the words of an old value that are not known, in free texts.
+/// Masks each word of an old value for which `is_known` is false. Only fields with arbitrary text are affected.
 fn hide_old_words(old: &mut Value, is_free: bool, is_known: &dyn Fn(&str) -> bool) {
     match old {
         Value::String(text) if is_free => {

@@ -1,10 +1,10 @@
 //! The dry run: what would `docker stack deploy` do to this cluster?
 //!
-//! Docker has no such command. The plan deploys to a fork of the simulation (`play`) and compares it with the
-//! state before: created, changed and removed objects ([`changes`](ObjectChange)), the timeline until the
-//! swarm settles, services that are short of tasks meanwhile, tasks that fit on no node and why, and
-//! risks (`risks`, `data`, `networks`, and the loss of each node, `losses`). `judge` makes the verdict of these.
-//! The simulation itself does not change.
+//! Docker has no such command. The plan deploys to a fork of the simulation (`play`) and compares it with the state
+//! before: created, changed and removed objects ([`changes`](ObjectChange)), the timeline until the swarm settles,
+//! services that are under-replicated meanwhile, tasks that fit on no node and why, and risks (`risks`, `data`,
+//! `networks`, and the loss of each node, `losses`). `judge` turns the results into a verdict. The original simulation
+//! does not change.
 //!
 //! Left out: the loss of several nodes at once.
 
@@ -65,7 +65,7 @@ use crate::tools::rehearse::{belongs, unplaced};
 /// How long the cluster is simulated after the deployment.
 pub const WATCH_NS: u64 = 15 * MINUTE;
 
-/// The version of this format.
+/// The version of the JSON format of [`DeploymentPlan`].
 pub const SCHEMA_VERSION: u32 = 1;
 
 /// The deployment to plan.
@@ -94,7 +94,7 @@ pub struct PlanOptions {
 }
 
 impl Deployment {
-    /// The networks that the stack creates, and those that it needs.
+    /// Returns the networks that the stack creates, and the external networks that it needs.
     pub(crate) fn networks(&self, client: &HostShells) -> (Vec<String>, Vec<String>) {
         let Ok(config) = compose::load_files(client, &self.files, Purpose::Deploy) else {
             return Default::default();
@@ -112,7 +112,7 @@ impl Deployment {
 
     /// The command that deploys the stack.
     pub(crate) fn line(&self, cluster: &Scenario, options: &PlanOptions) -> String {
-        // The user's environment is there for the stack files, and may name a real engine.
+        // The user's environment is passed on for the stack files, but must not point this command at a real engine.
         let names_engine = ["DOCKER_HOST", "DOCKER_CONTEXT"]
             .iter()
             .any(|name| cluster.environment.contains_key(*name));
@@ -172,7 +172,7 @@ pub struct DeploymentPlan {
     pub undescribed_images: Vec<String>,
     /// Services of the stack that the files no longer have. Without `--prune` they stay.
     pub unlisted: Vec<String>,
-    /// Jobs that were there and run again.
+    /// Existing jobs that the deployment runs again.
     pub reruns: Vec<String>,
     /// How long the swarm takes to settle, in nanoseconds; absent if it does not settle while it is
     /// simulated.
@@ -188,9 +188,9 @@ pub struct DeploymentPlan {
     cut_routes: Vec<requests::CutRoute>,
     /// Tasks that fit on no node.
     pub unplaced: Vec<Unplaced>,
-    /// Services that are short of tasks at the end, though their tasks have nodes.
+    /// Services that are under-replicated at the end, although their tasks have nodes.
     pub short: Vec<Shortfall>,
-    /// Those of them whose tasks only wait for their first health check.
+    /// The services in `short` whose tasks only wait for their first health check.
     #[serde(skip)]
     starting: Vec<String>,
     /// Whether the scheduler had to guess where the tasks of the cluster run, because the scenario does
@@ -206,10 +206,10 @@ pub struct DeploymentPlan {
     reserves: bool,
     /// The effect of losing each node that runs tasks. Not simulated for managers that the quorum needs.
     pub losses: Vec<Loss>,
-    /// What the plan cannot tell because a limit has cut the simulation short, one line each.
+    /// What remains unknown because a limit stopped the simulation, one line each.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub unknown: Vec<String>,
-    /// Whether it passes, and what that rests on.
+    /// Whether the plan passes, with its findings and assumptions.
     pub verdict: Verdict,
 }
 
@@ -236,11 +236,11 @@ pub struct Interruption {
     pub of: u64,
     /// How long there were fewer tasks, in nanoseconds.
     pub short_ns: u64,
-    /// How long there was none, in nanoseconds.
+    /// How long no task was available, in nanoseconds.
     pub down_ns: u64,
 }
 
-/// A service that is short of tasks at the end.
+/// A service that is under-replicated at the end.
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schema", schemars(rename = "Short"))]
@@ -251,18 +251,18 @@ pub struct Shortfall {
     pub running: u64,
     /// The number of tasks that the service wants.
     pub wanted: u64,
-    /// What it waits for, or the error of its last failed task.
+    /// What the service waits for, or the error of its last failed task.
     pub why: String,
     /// What would help; empty if nothing is known.
     pub way_out: String,
-    /// `why` as data.
+    /// `why` as a translatable message.
     pub message: Option<Message>,
-    /// `way_out` as data.
+    /// `way_out` as a translatable message.
     pub remedy: Option<Message>,
 }
 
 impl Shortfall {
-    /// `web: 1 of 3 run: why`
+    /// Returns a line such as `web: 1 of 3 run`, followed by the reason.
     fn summary(&self) -> String {
         let colon = if self.why.is_empty() { "" } else { ": " };
         format!(
@@ -271,7 +271,7 @@ impl Shortfall {
         )
     }
 
-    /// The view of a trouble. None for tasks without a node, which have a view of their own.
+    /// Converts a service's problem. Returns `None` for tasks without a node, which are reported as [`Unplaced`].
     pub(crate) fn of(trouble: &ServiceTrouble) -> Option<Self> {
         let text = |it: &Option<Message>| it.as_ref().map(ToString::to_string).unwrap_or_default();
         (!trouble.is_unplaced).then(|| Self {
@@ -287,7 +287,7 @@ impl Shortfall {
 }
 
 impl Interruption {
-    /// `None` if the service always had as many tasks as before.
+    /// Returns the interruption of a service, or `None` if it always had as many tasks as before.
     pub(crate) fn of(service: &ServiceUptime) -> Option<Self> {
         let lowest = service.lowest.filter(|_| service.has_changed())?;
         Some(Self {
@@ -330,15 +330,15 @@ impl DeploymentPlan {
     }
 }
 
-/// The JSON Schema (draft 2020-12) of a plan as data.
+/// Returns the JSON Schema (draft 2020-12) of a plan.
 #[cfg(feature = "schema")]
 pub fn json_schema() -> serde_json::Value {
     crate::run::report::schema::of::<DeploymentPlan>("swarmlab plan")
 }
 
 impl Deployment {
-    /// Plans it from the present state of a simulation. Passwords and the values of variables are hidden, unless
-    /// the options say otherwise.
+    /// Plans this deployment from the current state of a simulation. Passwords and the values of variables are hidden,
+    /// unless the options say otherwise.
     pub fn plan(
         &self,
         simulation: &Simulation,

@@ -1,13 +1,13 @@
-//! Names for the stacks of files that come without one.
+//! Derives stack names from file names, for files that are deployed without a stack name.
 
 use super::Deployment;
 
-/// The name of a file that has no letter or digit in its own.
+/// The stack name for a file whose name has no letter or digit.
 const NAMELESS: &str = "stack";
 
 impl Deployment {
-    /// Each file as a stack of its own, under the name of the file. Where files share that, as `docker-compose.yml`
-    /// does, their folders name them.
+    /// Returns one deployment per file, with the stack named after the file. Files with equal names, such as several
+    /// `docker-compose.yml`, are named after their folders.
     pub fn of_files(paths: &[String]) -> Vec<Self> {
         let mut all: Vec<Self> = Vec::new();
         for path in paths {
@@ -38,7 +38,7 @@ fn name_of_file(path: &str) -> String {
     valid_name(stem).unwrap_or_else(|| NAMELESS.to_owned())
 }
 
-/// A text as the beginning of a service's name: `docker-compose-prod` for `docker-compose.prod`.
+/// Turns a text into a valid stack name: `docker-compose.prod` becomes `docker-compose-prod`.
 pub(crate) fn valid_name(text: &str) -> Option<String> {
     let is_inner = |it: char| it.is_ascii_alphanumeric() || matches!(it, '-' | '_');
     let name = text.replace(|it| !is_inner(it), "-");

@@ -27,7 +27,7 @@ pub(super) fn kept(before: &Store, stack: &str, config: &StackConfig) -> Vec<Ris
     risks
 }
 
-/// The keys of the file that differ.
+/// Returns the keys of a network in the stack file that differ from the existing network.
 fn differences(present: &Network, wanted: &StackNetwork) -> Vec<&'static str> {
     let spec = &present.spec;
     let subnets: Vec<&String> = spec.ipam.iter().map(|range| &range.subnet).collect();
@@ -49,8 +49,8 @@ fn differences(present: &Network, wanted: &StackNetwork) -> Vec<&'static str> {
     other.map(|(key, _)| key).collect()
 }
 
-/// The services of a stack that answer to a name that a service of another has on the same network (libnetwork,
-/// `ResolveName`).
+/// Returns a risk for each network alias in the stack that a service outside of the stack also has on the same network
+/// (libnetwork, `ResolveName`).
 pub(super) fn shared_names(context: &Context, stack: &str) -> Vec<Risk> {
     let services = context.store.services().map(|it| &**it);
     let (own, others): (Vec<&Service>, Vec<&Service>) =

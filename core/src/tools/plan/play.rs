@@ -25,11 +25,11 @@ use crate::state::store::{Change, Store};
 use crate::swarm::ServiceStatus;
 use crate::tools::rehearse::{self, belongs, unplaced};
 
-/// Beside services that never rest, the others have settled if they have not changed for this long.
+/// While some services keep restarting, the others count as settled once they have not changed for this long.
 const CALM_NS: u64 = 5 * MINUTE;
 
-/// Plans each stack on the cluster that those before it leave, up to the first that docker refuses. Also returns the
-/// cluster at the end. Only the last plan has a picture and the losses of nodes.
+/// Plans the stacks one after the other, each on the result of the earlier ones, and stops after the first that docker
+/// rejects. Also returns the final cluster. Only the last plan has a picture and the losses of nodes.
 pub(crate) fn plan_in_turn(
     stacks: &[Deployment],
     start: &Simulation,
@@ -101,7 +101,7 @@ fn play(
     let mut run = DeploymentRun::new(simulation);
     deploy(&mut run.fork);
     let (refusal, warnings) = said(run.records(), config.as_ref().ok());
-    // A rollback may undo what the command itself has done.
+    // Copy the state right after the command, because a later rollback may undo its changes.
     let deployed = run.fork.swarm().kernel.clone();
     let settled_at = run.settle(simulation, stack);
     let (fork, context) = (&run.fork, &run.fork.swarm().kernel);
@@ -219,9 +219,9 @@ fn runs_again(before: &Store, service: &Service) -> bool {
 struct DeploymentRun {
     fork: Simulation,
     begun_at: SimTime,
-    /// The number of records before it.
+    /// The number of records from before the deployment.
     first: usize,
-    /// The services that come and go without it.
+    /// The services whose tasks keep restarting regardless of the deployment.
     ignored: FlatSet<ServiceId>,
 }
 
@@ -252,13 +252,13 @@ impl DeploymentRun {
         }
     }
 
-    /// Whether a service comes and goes without the deployment.
+    /// Returns whether the tasks of a service keep restarting regardless of the deployment.
     fn ignores(&self, service: &str) -> bool {
         let service = self.fork.swarm().kernel.store.service_by_name(service);
         service.is_some_and(|it| self.ignored.contains(&it.id))
     }
 
-    /// What the observer finds, and has not found before the deployment.
+    /// Returns the findings that did not exist before the deployment.
     fn findings(&self, before: &Simulation) -> Vec<SwarmFinding> {
         let mut found = SwarmObserver::of(&self.fork)
             .after_waiting(true)
@@ -295,7 +295,7 @@ impl DeploymentRun {
             .filter(|it| is_ignored(it))
             .map(|it| it.id)
             .collect();
-        // The end of a warm-up leaves no record.
+        // Look at the availability too, because the end of a warm-up leaves no record.
         let uptime = self.uptime();
         let changes = uptime.iter().filter_map(|it| Some(it.series.last()?.at_ns));
         let last = changes
@@ -428,7 +428,7 @@ fn with_remedies(
 
 /// The error of the command, if it failed, and its warnings.
 fn said(records: &[Record], config: Option<&StackConfig>) -> (Option<String>, Vec<String>) {
-    // The warnings about the files alone.
+    // Docker prints its warnings about the stack files first. They are not part of the error.
     let told = &*config.map_or_else(String::new, |it| format!("{}{}", it.notices, it.warnings));
     let (mut errors, mut code) = (String::new(), 0);
     for record in records {

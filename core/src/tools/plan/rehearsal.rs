@@ -28,7 +28,7 @@ impl Deployment {
     }
 }
 
-/// [`Deployment::rehearsal`] for several stacks, which one line deploys in their order.
+/// Like [`Deployment::rehearsal`], for several stacks. A single step deploys them in order.
 pub(crate) fn rehearsal_of(
     stacks: &[Deployment],
     cluster: &ParsedScenario,
@@ -72,7 +72,7 @@ pub(crate) fn rehearsal_of(
         line: lines.collect::<Vec<_>>().join(" && "),
     };
     scenario.steps.push(Step::new(at, action));
-    // Steps that only read may come later.
+    // Sort the steps, because read-only steps of the scenario may come after the deployment.
     scenario.steps.order_by_key(|step| step.at);
     // `at: end` was written about the cluster without the deployment, which may well change it.
     let before = SimTime(at.as_nanos().saturating_sub(MILLISECOND));

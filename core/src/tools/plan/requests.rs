@@ -19,23 +19,23 @@ use crate::tools::rehearse::{ClientHabit, proxy_wait_ns};
 
 /// How long gossip and the load balancer may take to catch up with a swarm that has settled.
 const CATCH_UP_NS: u64 = 3 * SECOND;
-/// How long the entrances are tried after that.
+/// How long the published ports and routes are probed after `CATCH_UP_NS`.
 const PROBE_NS: u64 = 3 * SECOND;
 
-/// A route that is out for a known reason.
+/// A route that is broken for a known reason.
 #[derive(Clone, Debug)]
 pub(super) struct CutRoute {
     pub(super) route: String,
     pub(super) message: Message,
-    /// Whether it fails the plan.
+    /// Whether the broken route fails the plan.
     pub(super) fails: bool,
 }
 
 /// The results of the requests, and the routes that the deployment breaks for good.
 pub(super) type RouteFindings = (Vec<RouteResult>, Vec<CutRoute>);
 
-/// Deploys once more, while clients use the entrances that have to do with the stack. `deploy` types the command,
-/// which leads to `after`.
+/// Repeats the deployment while clients send requests to the published ports and routes that involve the stack.
+/// `deploy` types the command, and `after` is the result of the deployment without clients.
 pub(super) fn send(
     before: &Simulation,
     after: &Simulation,
@@ -50,7 +50,7 @@ pub(super) fn send(
             .find_map(|it| it.kernel.store.service_by_name(name));
         service.is_some_and(|it| belongs(&it.spec.annotations.labels, stack))
     };
-    // Any service may depend on the stack by way of a call.
+    // If services call each other, any of them may depend on the stack.
     let has_calls = swarm.proxies.callers().next().is_some();
     let mut entrances = swarm.entrances(true);
     entrances.retain(|it| {
@@ -65,7 +65,7 @@ pub(super) fn send(
         .map(|it| (&*it.unmasked_name, it.is_broken))
         .collect();
     let worked = |entrance: &Entrance| known.contains(&(&*entrance.unmasked_name, false));
-    // Proxies first get the time to learn what the cluster has now.
+    // Give proxies time to discover the current services first.
     let wait_ns = |run: &Simulation| proxy_wait_ns(run.swarm()) + CATCH_UP_NS;
     let begins_at = before.moment().time + wait_ns(before);
     let warm_ups = swarm

@@ -1,4 +1,4 @@
-//! The risks of a deployed stack: those of its specs, and those that depend on the cluster and on where tasks run.
+//! Finds the risks of a deployed stack, both in its specs and in the cluster and the placement of tasks.
 
 use super::belongs;
 use super::losses::Loss;

@@ -1,4 +1,5 @@
-//! The routes of proxies before and after a deployment: those that disappear, and those that labels name in vain.
+//! Compares the routes of proxies before and after a deployment. Finds routes that disappear, and routes that labels
+//! declare but no proxy serves.
 
 use super::requests::CutRoute;
 use super::{DeploymentPlan, belongs};
@@ -14,14 +15,14 @@ use crate::swarm::{Entrance, Swarm};
 struct UnservedRoute<'s> {
     name: String,
     service: &'s Service,
-    /// None if its proxy may be one that the simulation lacks.
+    /// Why the route is not served, or `None` if a proxy that is not simulated may serve it.
     why: Option<Message>,
 }
 
 /// Whether the simulation has every service that can reach this one.
 fn is_self_contained(swarm: &Swarm, service: &Service, stack: &str) -> bool {
     let context = &swarm.kernel;
-    // A network with a name of its own is meant to be shared.
+    // A network whose name lacks the stack's prefix is meant to be shared with other stacks.
     let is_private = |it: &Network| {
         belongs(&it.spec.annotations.labels, stack) && it.name().starts_with(&format!("{stack}_"))
     };
@@ -32,7 +33,8 @@ fn is_self_contained(swarm: &Swarm, service: &Service, stack: &str) -> bool {
         })
 }
 
-/// Why no Traefik serves a router. One that is served by only some tasks of a Traefik fails for a part of the requests.
+/// Returns why no Traefik serves a router, or `None` if one may. A router that only some tasks of a Traefik serve
+/// counts as not served, because a part of its requests fails.
 fn refusal(traefiks: &[ProxyView], service: &Service, router: &str) -> Option<Message> {
     let mut why = message::not_read(service.name());
     for tasks in traefiks.chunk_by(|a, b| a.service == b.service) {
@@ -95,7 +97,8 @@ fn unserved<'s>(swarm: &'s Swarm, stack: &str) -> Vec<UnservedRoute<'s>> {
     found
 }
 
-/// Whether the requests of an entrance that worked before no longer get anywhere near its service.
+/// Returns whether a route that worked before the deployment is gone, so that its requests are no longer forwarded to
+/// its service.
 fn is_gone([before, after]: [&Swarm; 2], old: &Entrance, entrances: &[Entrance]) -> bool {
     let key = |it: &Entrance| (it.port.published_port, it.port.protocol);
     let mut on_port = entrances.iter().filter(|it| key(it) == key(old));
@@ -114,12 +117,12 @@ fn is_gone([before, after]: [&Swarm; 2], old: &Entrance, entrances: &[Entrance])
         Handling::Forwards(call) if Some(&call.service) == old.upstream.as_ref() => false,
         Handling::Fixed(300.., _) => false,
         Handling::Fails(_) | Handling::Closed => true,
-        // What has become unknown is an assumption.
+        // If the simulator no longer understands the route, that is reported as an assumption instead.
         _ => is.doubts_about(request, port).is_subset(&known),
     }
 }
 
-/// Adds the routes that are out after the deployment of a stack, and what is assumed about the others.
+/// Adds the routes that are broken after the deployment to the plan, and assumptions about the others.
 pub(super) fn compare(plan: &mut DeploymentPlan, [before, after]: [&Swarm; 2]) {
     let (stack, verdict) = (plan.stack.as_str(), &mut plan.verdict);
     let (results, cuts) = (&mut plan.routes, &mut plan.cut_routes);
@@ -192,7 +195,7 @@ pub(super) fn compare(plan: &mut DeploymentPlan, [before, after]: [&Swarm; 2]) {
             unproxied.iter().map(|it| mask.text(it).into_owned()),
         );
     }
-    // A report shows only the first few.
+    // Put new assumptions first, because a report shows only the first few.
     if let Some(assumption) = verdict
         .assumed
         .iter_mut()

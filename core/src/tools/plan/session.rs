@@ -10,11 +10,11 @@ use crate::docker::compose::{self, Purpose};
 use crate::run::console::Console;
 use crate::shell::{WORKING_DIRECTORY, absolute};
 
-/// The plan deploys at the first manager, which gets a copy of the console's files here.
+/// The directory of the first manager into which the console's files are copied for the deployment.
 const COPIES: &str = "/stack-files";
 
-/// Plans a deployment once the swarm of a session has come to rest, without the steps that its scenario has later.
-/// The files are named as in [`Console::files`].
+/// Plans a deployment once the swarm of a session is idle. Later steps of the session's scenario are ignored. The files
+/// are named as in [`Console::files`].
 pub fn plan_in_session(
     console: &Console,
     question: &Deployment,
@@ -46,7 +46,7 @@ pub fn plan_in_session(
     Ok(plan)
 }
 
-/// The stack of a session that stack files most likely are a new version of: the one with most of their services.
+/// Guesses which deployed stack `files` are a new version of. Returns the stack that has most of their services.
 pub fn likely_stack(console: &Console, files: &[String]) -> Option<String> {
     let files: Vec<String> = files
         .iter()

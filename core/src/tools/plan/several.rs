@@ -1,12 +1,12 @@
-//! Several stacks: their order, and their plans as one.
+//! Orders several stacks for deployment, and merges their plans.
 
 use super::{Deployment, DeploymentPlan, PlanEvent};
 use crate::base::collections::StableSort as _;
 use crate::shell::HostShells;
 
 impl Deployment {
-    /// The stacks by name, each after those whose networks it uses. What fits depends on the order of deployment, and the
-    /// answer must not depend on the order of arguments.
+    /// Sorts stacks by name, but puts each after the stacks whose networks it uses. Which tasks fit depends on the
+    /// order of deployment, and the result must not depend on the order of arguments.
     pub(crate) fn in_order(stacks: &[Self], client: &HostShells) -> Vec<Self> {
         let mut left: Vec<_> = stacks.iter().map(|it| (it, it.networks(client))).collect();
         left.order_by(|(a, _), (b, _)| (&a.stack, &a.files).cmp(&(&b.stack, &b.files)));
@@ -23,7 +23,7 @@ impl Deployment {
 }
 
 impl DeploymentPlan {
-    /// The plan for this deployment, and then for one that begins when it has settled.
+    /// Merges this plan with the plan of a deployment that begins once this one has settled.
     pub(crate) fn followed_by(mut self, mut next: Self) -> Self {
         let begin_ns = self.settled_after_ns.unwrap_or(super::WATCH_NS);
         let later = next.timeline.into_iter().map(|it| PlanEvent {

@@ -1,4 +1,4 @@
-//! The environment variables of a deployment. A saved rehearsal must not hold any other.
+//! Finds and sets the environment variables that a deployment uses. A saved scenario must not contain any others.
 
 use super::Deployment;
 use crate::base::collections::{BTreeSet, FlatSet};
@@ -7,8 +7,8 @@ use crate::run::scenario::{Action, Scenario, Step};
 use crate::run::simulation::{Simulation, follow_lines};
 use crate::shell::{HostShells, quoted};
 
-/// Adds the variables of `caller` to a cluster, except those that its own steps and files mention: these have made the
-/// cluster without them. Call it before the planned files are added.
+/// Adds the variables of `caller` to a scenario. Skips variables that the scenario's own steps and files mention,
+/// because they would change the cluster that these steps build. Call this before the planned files are added.
 pub fn share_variables(cluster: &mut Scenario, caller: &HostShells) {
     let mut own = used_by_steps(cluster);
     let in_files = cluster.files.values().flat_map(|text| in_script(text));
@@ -20,7 +20,8 @@ pub fn share_variables(cluster: &mut Scenario, caller: &HostShells) {
     }
 }
 
-/// The line that gives the variables of a deployment the values that `caller` has, if `client` has others.
+/// Returns an `export` command with `caller`'s values of the deployment's variables, or `None` if `client` already has
+/// them.
 pub(crate) fn export_line(
     question: &Deployment,
     caller: &HostShells,
@@ -38,8 +39,8 @@ pub(crate) fn export_line(
     (!changed.is_empty()).then(|| format!("export {}", changed.join(" ")))
 }
 
-/// Gives the variables of the stack files the values that `caller` has, where the cluster has others. Its steps
-/// keep theirs: it gets a step that exports the new ones.
+/// Sets the variables of the stack files to `caller`'s values where the cluster has others. It appends an `export`
+/// step, so the scenario's earlier steps keep their values.
 pub fn override_variables(
     simulation: &mut Simulation,
     cluster: &mut Scenario,
@@ -60,7 +61,7 @@ pub fn override_variables(
     }
 }
 
-/// The variables that deployments use, and the steps of their cluster.
+/// Returns the variables that the stack files or the steps of the scenario use.
 pub(super) fn used(cluster: &Scenario, stacks: &[Deployment]) -> BTreeSet<String> {
     let mut names = used_by_steps(cluster);
     let client = cluster.client();
@@ -84,7 +85,7 @@ fn used_by_steps(cluster: &Scenario) -> BTreeSet<String> {
             others.retain(|other| *other != path[0] && !referred.contains_key(other));
         }
     }
-    // What else the steps read may be a script.
+    // Any other file that the steps read may be a script.
     let scripts = others.iter().filter_map(|path| client.files().read(path));
     let lines = cluster.steps.iter().filter_map(|step| match &step.action {
         Action::Run { line, .. } => Some(line.as_str()),
@@ -96,7 +97,8 @@ fn used_by_steps(cluster: &Scenario) -> BTreeSet<String> {
     names
 }
 
-/// The names in `$NAME`, `${NAME}` and `--env NAME`, and those that are a line of their own, as in an env file.
+/// Returns the variable names in `$NAME`, `${NAME}` and `--env NAME`. Also returns each whole line, since an env file
+/// can have a bare name.
 fn in_script(script: &str) -> impl Iterator<Item = &str> {
     let is_of_name = |letter: char| letter.is_ascii_alphanumeric() || letter == '_';
     let lines = script.lines().map(str::trim);

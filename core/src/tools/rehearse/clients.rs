@@ -5,7 +5,7 @@ use crate::base::units::{Duration, Rate};
 use crate::node::traffic::ClientSetup;
 use crate::swarm::{Entrance, ServiceStatus, Swarm};
 
-/// How a client sends.
+/// The request rate and the retries of a generated client.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct ClientHabit {
     pub(crate) rate: Rate,
@@ -14,18 +14,18 @@ pub(crate) struct ClientHabit {
 }
 
 impl ClientHabit {
-    /// For a change that is planned, and so need not cost any request.
+    /// A client without retries. It suits planned changes, which should not lose any request.
     pub(crate) const STRICT: Self = Self {
         rate: Rate(10_000),
         retries: None,
     };
-    /// For a failure, which costs the requests that are on their way.
+    /// A client that retries. It suits failures, which always lose the requests in flight.
     pub(crate) const PATIENT: Self = Self {
         rate: Rate(2_000),
         retries: Some((2, Duration(2 * SECOND))),
     };
 
-    /// A client of an entrance.
+    /// Returns a client that sends to a published port or route.
     pub(crate) fn client(self, entrance: &Entrance, from: SimTime, until: SimTime) -> ClientSetup {
         let mut client = entrance.client(self.rate, from, until);
         if let Some(retries) = self.retries {
@@ -35,8 +35,8 @@ impl ClientHabit {
     }
 }
 
-/// The entrances that work, and a line for each of the others: no client can tell what a rehearsal does to those.
-/// With `is_fresh`, proxies count as having read their routes now.
+/// Returns the published ports and routes that work, and a note for each of the others, which no client can test. With
+/// `is_fresh`, proxies are treated as if they had just reloaded their routes.
 pub(crate) fn open_entrances(swarm: &Swarm, is_fresh: bool) -> (Vec<Entrance>, Vec<String>) {
     let runs = |name: &str| {
         let service = swarm.kernel.store.service_by_name(name);
@@ -53,7 +53,7 @@ pub(crate) fn open_entrances(swarm: &Swarm, is_fresh: bool) -> (Vec<Entrance>, V
     (open, broken.iter().map(unknown).collect())
 }
 
-/// How long proxies take to learn what the cluster has now.
+/// Returns how long proxies take to discover the current services, up to 10 minutes.
 pub(crate) fn proxy_wait_ns(swarm: &Swarm) -> u64 {
     swarm
         .proxies
@@ -61,7 +61,7 @@ pub(crate) fn proxy_wait_ns(swarm: &Swarm) -> u64 {
         .min(10 * MINUTE)
 }
 
-/// The entrances that work, and whose services have all their tasks.
+/// Returns the published ports and routes that work and whose services have all their tasks.
 pub(crate) fn complete_entrances(swarm: &Swarm) -> Vec<Entrance> {
     let is_complete = |name: &str| {
         let service = swarm.kernel.store.service_by_name(name);

@@ -8,23 +8,24 @@ use crate::swarm::Swarm;
 /// The nodes with one value of a label.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct FailureDomain {
-    /// `zone=a`
+    /// The label with its value, such as `zone=a`.
     pub(crate) label: String,
-    /// `zone`
+    /// The key of the label, such as `zone`.
     pub(crate) key: String,
-    /// Their hostnames.
+    /// The hostnames of the nodes.
     pub(crate) nodes: Vec<String>,
-    /// Whether they are several, but not all: only then is their loss neither that of a node nor that of everything.
+    /// Whether the domain has several nodes, but not all. Otherwise its loss equals that of one node or of the whole
+    /// cluster.
     pub(crate) is_part: bool,
 }
 
 impl FailureDomain {
-    /// Those of the live nodes of a swarm, in the order of their labels.
+    /// Returns the failure domains of a swarm's live nodes, sorted by label.
     pub(crate) fn of(swarm: &Swarm) -> Vec<Self> {
         Self::among(live_nodes(swarm).map(|it| (it.hostname(), &it.spec.annotations.labels)))
     }
 
-    /// The same for any nodes with their labels.
+    /// Returns the failure domains of the given hostnames and labels, sorted by label.
     pub(crate) fn among<'n>(nodes: impl Iterator<Item = (&'n str, &'n Labels)>) -> Vec<Self> {
         let (mut by_label, mut count) = (FlatMap::<String, Self>::new(), 0);
         for (name, labels) in nodes {

@@ -1,4 +1,4 @@
-//! Loses nodes and looks at what is left.
+//! Simulates the failure of nodes in a fork of the cluster.
 
 use crate::base::time::{HOUR, MINUTE, format_duration};
 use crate::run::scenario::Action;
@@ -8,12 +8,12 @@ use crate::state::model::{NodeRole, NodeState};
 
 /// How long the managers get to mark a lost node DOWN. They need three heartbeat periods, 15 s by default.
 const NOTICE_NS: u64 = HOUR;
-/// How long the scheduler then gets, in a swarm that never settles. It decides within a second.
+/// How long the scheduler gets to replace lost tasks, if the swarm never settles. It decides within a second.
 const REPLACE_NS: u64 = 3 * MINUTE;
 
 /// What follows the loss of some nodes.
 pub(crate) enum Aftermath {
-    /// The managers have replaced their tasks as far as they can, in this fork.
+    /// A fork in which the managers have replaced the lost tasks as far as they can.
     Replaced(Box<Simulation>),
     /// The managers have no quorum, so they replace nothing.
     NoQuorum(Majority),
@@ -76,7 +76,7 @@ impl Majority {
         self.alive >= self.quorum
     }
 
-    /// The numbers while the nodes with these hostnames are away.
+    /// Counts the managers as if the nodes with the hostnames in `away` were down.
     pub(crate) fn without(context: &Context, away: &[&str]) -> Self {
         let nodes = context.store.nodes();
         let managers = nodes.filter(|node| node.role == NodeRole::Manager);

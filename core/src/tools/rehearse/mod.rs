@@ -1,7 +1,7 @@
 //! What `check`, `check --depth`, `plan`, `maintain` and `size` have in common: one way to `settle` a cluster, to list
 //! its failure `domains`, to maintain a node as an `operator` does, to send `clients`, and to look at the `loss` of nodes.
 //!
-//! What they find wrong comes from one observer, [`finding`](crate::run::report::finding), and from the `specs`.
+//! The findings of these commands come from one observer, [`finding`](crate::run::report::finding), and from `specs`.
 
 mod clients;
 mod domains;
@@ -37,7 +37,7 @@ use crate::run::simulation::Simulation;
 use crate::state::model::{Labels, RestartCondition};
 use crate::swarm::{ServiceStatus, Swarm};
 
-/// The services whose tasks come and go by themselves, so that the cluster never comes to rest.
+/// Returns the services that are in a restart loop or rerun periodically, and so keep the cluster from becoming idle.
 pub(crate) fn restless(simulation: &Simulation) -> FlatSet<ServiceId> {
     let swarm = simulation.swarm();
     let services = swarm.kernel.store.services().filter(|it| {
@@ -54,7 +54,7 @@ pub(crate) fn belongs(labels: &Labels, stack: &str) -> bool {
         .is_some_and(|name| name == stack)
 }
 
-/// A line for each job that has started and not ended, of one stack or of all. Its image decides whether it ever does.
+/// Returns a note for each job that is still running, in one stack or in all. Whether a job ever ends depends on its image.
 pub(crate) fn unfinished_jobs(swarm: &Swarm, stack: Option<&str>) -> Vec<String> {
     let unfinished = swarm.kernel.store.services().filter(|it| {
         it.spec.mode.is_job()

@@ -15,7 +15,7 @@ use crate::swarm::{ServiceStatus, Swarm};
 
 /// How long an operator waits for the cluster to settle.
 pub(crate) const PATIENCE_NS: u64 = 15 * MINUTE;
-/// How often an operator looks at a cluster that never comes to rest.
+/// How often an operator polls a cluster that never becomes idle.
 const POLL_NS: u64 = SECOND;
 
 /// A simulation that takes commands and faults: a branch of a search, a session, or a maintenance.
@@ -28,15 +28,15 @@ pub(crate) trait SwarmOperator {
     /// Runs until a condition holds or nothing is left to do. False if the limit comes first.
     fn wait(&mut self, limit: SimTime, is_done: &dyn Fn(&Simulation) -> bool) -> bool;
 
-    /// Hears that one half of an operation is over.
+    /// Called when one half of an operation, such as the drain of a node, is over.
     fn rest(&mut self) {}
 
-    /// The first moment at which it can do something.
+    /// Returns the earliest time at which the operator can act.
     fn next_moment(&self) -> SimTime {
         next_second(self.simulation())
     }
 
-    /// Types a line at the first manager that is up, at a moment or as soon after it as it can.
+    /// Types a line on the first manager that is up, at the time `at` or as soon as possible after it.
     fn type_at(&mut self, at: SimTime, line: String) {
         let mut nodes = live_nodes(self.simulation().swarm());
         let manager = nodes.find(|it| it.role == NodeRole::Manager);
@@ -52,35 +52,36 @@ pub(crate) fn next_second(simulation: &Simulation) -> SimTime {
     SimTime(simulation.moment().time.as_nanos() / SECOND * SECOND) + SECOND
 }
 
-/// How an operator tells that a change has had its effect.
+/// The rule by which an operator decides that a change has taken effect.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Patience {
-    /// If the cluster never comes to rest, the services that are the reason.
+    /// If the cluster never becomes idle, the services that keep restarting.
     restless: Option<FlatSet<ServiceId>>,
 }
 
 impl Patience {
-    /// For a cluster that has had the time to come to rest.
+    /// Returns the rule for a cluster that has had time to settle. If it is still busy, it is assumed never to become idle.
     pub(crate) fn of(simulation: &Simulation) -> Self {
         Self {
             restless: (!simulation.is_settled()).then(|| super::restless(simulation)),
         }
     }
 
-    /// For a cluster that may merely be busy.
+    /// Returns the rule for a cluster that may be busy temporarily. The operator waits until it is idle, unless a
+    /// service is known to keep restarting.
     pub(crate) fn among_restless(simulation: &Simulation) -> Self {
         let restless = Self::of(simulation).restless.filter(|it| !it.is_empty());
         Self { restless }
     }
 
-    /// For a cluster in which these services never come to rest.
+    /// Returns a rule that ignores the `restless` services, which keep restarting.
     pub(crate) const fn despite(restless: FlatSet<ServiceId>) -> Self {
         Self {
             restless: Some(restless),
         }
     }
 
-    /// Whether the tasks of a service come and go by themselves.
+    /// Returns whether a service is ignored because its tasks keep restarting.
     pub(crate) fn is_restless(&self, service: ServiceId) -> bool {
         (self.restless.as_ref()).is_some_and(|it| it.contains(&service))
     }
@@ -114,7 +115,8 @@ impl Patience {
         services.any(|it| !self.is_restless(it))
     }
 
-    /// What the script of a maintenance waits for: a drained node runs nothing, and each task runs that has a node.
+    /// Returns whether drained nodes run nothing and every task that has a node runs. The maintenance script waits for
+    /// this too.
     pub(crate) fn has_its_tasks(&self, swarm: &Swarm) -> bool {
         let store = &swarm.kernel.store;
         let drained = live_nodes(swarm).filter(|it| it.spec.availability == Availability::Drain);
@@ -127,7 +129,7 @@ impl Patience {
                     tasks.filter(|it| it.is_wanted() && it.status.state < TaskState::Running);
                 let (starting, status) = (starting.count(), ServiceStatus::of(swarm, service));
                 let unplaced = stalls::unplaced(swarm, service).len();
-                // An update that waits for a node goes on no further.
+                // Do not wait for an update that is blocked by a task without a node.
                 starting <= unplaced && !status.is_in_flux && (!status.is_updating || unplaced > 0)
             })
     }
@@ -139,7 +141,7 @@ pub(crate) struct NodeTurn {
     nodes: Vec<(NodeId, String, Availability)>,
 }
 
-/// How the reboot of a turn has gone.
+/// The result of rebooting the nodes of a [`NodeTurn`].
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Reboot {
     /// Whether a manager has asked for the unlock key, which it got at once.
@@ -148,7 +150,7 @@ pub(crate) struct Reboot {
 }
 
 impl NodeTurn {
-    /// The turn of the live nodes with a name or a label.
+    /// Prepares the maintenance of the live nodes whose name or label is `subject`.
     pub(crate) fn of(swarm: &Swarm, subject: &str) -> Self {
         let nodes = nodes_named(swarm, subject);
         let nodes = nodes.map(|it| (it.id, it.hostname().to_owned(), it.spec.availability));
@@ -162,7 +164,7 @@ impl NodeTurn {
         operator.type_at(SimTime::ZERO, self.commands(|_| Availability::Drain));
     }
 
-    /// Gives the nodes their availability back, not before a moment.
+    /// Restores the original availability of the nodes, no earlier than `at`.
     pub(crate) fn restore(&self, operator: &mut dyn SwarmOperator, at: SimTime) {
         operator.type_at(at, self.commands(|before| before));
     }

@@ -62,7 +62,7 @@ pub enum RiskKind {
 }
 
 impl RiskKind {
-    /// The kind of finding that it is, or is the risk of.
+    /// Returns the kind of finding under which this risk is reported.
     pub(crate) const fn finding(self) -> FindingKind {
         match self {
             Self::DataLeftBehind => FindingKind::DataLeftBehind,
@@ -99,13 +99,13 @@ impl RiskKind {
 pub struct Risk {
     /// The kind of risk.
     pub kind: RiskKind,
-    /// The service, network or node that it is about, or the cluster.
+    /// The service, network or node that the risk is about, or the cluster.
     pub subject: String,
     /// The risk in words.
     pub text: String,
-    /// `text` as data.
+    /// `text` as a translatable message.
     pub message: Message,
-    /// Whether the deployment causes it. If not, it existed before.
+    /// Whether the deployment introduces the risk. Otherwise the risk existed before.
     pub is_new: bool,
     /// The text below a heading that already names the kind.
     #[serde(skip)]
@@ -129,7 +129,7 @@ impl Risk {
         }
     }
 
-    /// A risk whose heading does not say it all.
+    /// Creates a risk that shows its whole message below the heading of its kind.
     pub(crate) fn told(kind: RiskKind, subject: &str, message: Message) -> Self {
         Self::new(kind, subject, message.to_string(), message)
     }
@@ -138,7 +138,7 @@ impl Risk {
     pub(crate) fn finding(&self, name: &str) -> SwarmFinding {
         use RiskKind as Kind;
         let say = match self.kind {
-            // These messages are sentences without their subject.
+            // The messages of these kinds are sentences that lack their subject.
             Kind::DataLeftBehind
             | Kind::DataPruned
             | Kind::NameTaken
@@ -161,7 +161,7 @@ impl Risk {
         )
     }
 
-    /// Hides the values in the paths that it quotes.
+    /// Masks hidden values in the paths that the risk's message quotes.
     pub(crate) fn hide_values(&mut self, mask: &ValueMask) {
         let message = self.message.masked(mask);
         if message != self.message {

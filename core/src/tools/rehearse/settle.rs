@@ -1,4 +1,4 @@
-//! Brings the cluster of a scenario to rest, so that a question can be put to it.
+//! Runs a scenario until its cluster is idle, as the starting point of a rehearsal.
 
 use crate::base::diagnostic::Diagnostics;
 use crate::docker::call::only_reads;
@@ -12,12 +12,12 @@ use crate::shell::Line;
 pub struct SettledCluster {
     /// The run, at its end.
     pub simulation: Simulation,
-    /// What was played: the scenario without its end, its expectations and the steps that only read.
+    /// The scenario that was run, without its end, its expectations and its read-only steps.
     pub(crate) scenario: ParsedScenario,
 }
 
 impl SettledCluster {
-    /// Plays the steps of a scenario and waits until nothing is left to do. The scenario's own end does not count. With
+    /// Runs the steps of a scenario and waits until nothing is left to do. The scenario's own end is ignored. With
     /// [`RunOptions::until`], the cluster is taken as it is at that moment, and later steps are left out.
     pub fn of(scenario: &ParsedScenario, options: &RunOptions) -> Result<Self, Diagnostics> {
         let mut scenario = without_reads(scenario);

@@ -27,7 +27,7 @@ pub(crate) fn spec_risks(context: &Context, service: &Service) -> Vec<Risk> {
     risks
 }
 
-/// Services that are meant to wait for others.
+/// Returns a risk for each service with `depends_on`, which a swarm ignores.
 pub(crate) fn depends_on(before: &Context, stack: &str, config: &StackConfig) -> Vec<Risk> {
     let services = config.services.iter();
     let risk = |service: &ServiceConfig| {
@@ -35,7 +35,7 @@ pub(crate) fn depends_on(before: &Context, stack: &str, config: &StackConfig) ->
         let name = compose::scoped(stack, &service.name);
         let message = message::depends_on(&names);
         (!names.is_empty()).then(|| Risk {
-            // The swarm does not store it, so it is new only with its service.
+            // The swarm does not store `depends_on`, so the risk counts as new only if the service is new.
             is_new: before.store.service_by_name(&name).is_none(),
             ..Risk::new(RiskKind::DependsOn, &name, "", message)
         })
@@ -50,7 +50,7 @@ pub(crate) fn possible_nodes(context: &Context, service: &Service) -> Vec<String
     possible.map(|node| node.hostname().to_owned()).collect()
 }
 
-/// The test of [`possible_nodes`].
+/// Returns the predicate by which [`possible_nodes`] selects nodes.
 pub(crate) fn is_possible_for<'c>(
     context: &'c Context,
     service: &Service,
@@ -71,7 +71,8 @@ pub(crate) fn replicas(service: &Service) -> Option<u64> {
     }
 }
 
-/// A service that runs everywhere does not move, and a volume with options may lie on a file server.
+/// Adds the risks of local volumes and bind mounts. Volumes of global services are safe because their tasks do not
+/// move, and a volume with options may be on a file server.
 fn storage(risks: &mut Vec<Risk>, service: &Service, possible: u64) {
     let wanted = match service.spec.mode {
         ServiceMode::Replicated { replicas: wanted }
@@ -110,7 +111,7 @@ fn storage(risks: &mut Vec<Risk>, service: &Service, possible: u64) {
     }
 }
 
-/// A service with one task has a risk of its own.
+/// Adds a risk if an update stops all replicas at once. A service with one replica gets a separate risk.
 fn update(risks: &mut Vec<Risk>, service: &Service) {
     let config = service.spec.update.unwrap_or_default();
     let Some(wanted) = replicas(service).filter(|&wanted| wanted > 1) else {
@@ -124,7 +125,7 @@ fn update(risks: &mut Vec<Risk>, service: &Service) {
     risks.push(Risk::new(RiskKind::Update, service.name(), "", message));
 }
 
-/// With `order: start-first` there is one task more for a while, which needs a place too.
+/// Adds the risks of `order: start-first`. The extra task needs room, and may write to the old task's volume.
 fn start_first(risks: &mut Vec<Risk>, context: &Context, service: &Service, possible: &[String]) {
     let config = service.spec.update.unwrap_or_default();
     let Some(wanted) = replicas(service).filter(|&wanted| wanted > 0) else {
@@ -136,7 +137,7 @@ fn start_first(risks: &mut Vec<Risk>, context: &Context, service: &Service, poss
     let (name, task) = (service.name(), &service.spec.task);
     let mounts = task.container.mounts.iter();
     let mut written = mounts.filter(|mount| {
-        // The socket of docker holds no data, and each task has a nameless volume to itself.
+        // Docker's socket holds no data, and an anonymous volume belongs to a single task.
         !mount.read_only
             && (mount.kind == MountType::Volume && !mount.source.is_empty()
                 || host_path(mount).is_some())

@@ -27,7 +27,7 @@ const DURABLE_IMAGES: [&str; 5] = ["elasticsearch", "mariadb", "mongo", "mysql",
 /// Where databases keep their data, also in images that are built on the well-known ones.
 const DATABASE_PATHS: [&str; 3] = ["/data/db", "/var/lib/mysql", "/var/lib/postgresql"];
 
-/// Returns the findings that the specs of the selected services show. `scenario` is that of their swarm.
+/// Returns the findings that the specs of the selected services show. `scenario` is the scenario that `swarm` runs.
 pub(crate) fn spec_findings(
     swarm: &Swarm,
     scenario: &Scenario,
@@ -149,8 +149,8 @@ fn no_node(swarm: &Swarm, service: &Service) -> Option<SwarmFinding> {
     })
 }
 
-/// The engine stops an unhealthy container. Its task is complete if it exits with 0 (moby, `container/controller.go`), and
-/// `on-failure` does not replace a complete task.
+/// Finds a service with a health check and the restart condition `on-failure`. The engine stops an unhealthy container,
+/// whose task is complete if it exits with 0 (moby, `container/controller.go`), and is then not replaced.
 fn ends_if_unhealthy(service: &Service) -> Option<SwarmFinding> {
     let (name, task) = (service.name(), &service.spec.task);
     let test = task.container.healthcheck.as_ref()?.test.first()?;
@@ -186,12 +186,12 @@ pub(crate) fn late_check_ns(spec: &ServiceSpec) -> Option<u64> {
     check.first_wait_ns().filter(|&it| it > FIRST_CHECK_MAX_NS)
 }
 
-/// Why the real image would not keep running. What its tag proves fails the verdict; a variable may only be unset where the
-/// question is asked.
+/// Finds a reason why the real image would not keep running. A mistake that follows from the image's tag fails the
+/// verdict. A missing variable does not, because it may be unset only where swarmlab runs.
 fn exits(context: &Context, scenario: &Scenario, service: &Service) -> Option<RatedFinding> {
     let (name, container) = (service.name(), &service.spec.task.container);
     let image = WellKnownImage::of(container.origin())?;
-    // Then the run itself shows what the image does.
+    // If the image's behaviour is simulated, the run itself shows the problem.
     if uses_well_known(&context.settings)
         || declared_image(&context.settings, container.origin())
             .is_some_and(Image::describes_process)
@@ -243,7 +243,7 @@ pub(crate) fn database_mount(service: &Service) -> Option<&Mount> {
     })
 }
 
-/// Another replica or another database that can have the same files open.
+/// Finds a database whose files another replica or another database can have open at the same time.
 fn shared_data(
     swarm: &Swarm,
     service: &Service,
@@ -265,7 +265,7 @@ fn shared_data(
             mode == ServiceMode::Global && !is_on_node && swarm.eligible_nodes(service).count() > 1
         }
     };
-    // An unknown image beside a database is rather its backup.
+    // An unknown image that mounts the data of a database is probably its backup.
     let others = databases
         .iter()
         .copied()
@@ -285,7 +285,7 @@ fn shared_data(
     ))
 }
 
-/// The nodes whose tasks may together use more memory than there is, if a service that is meant adds to that.
+/// Finds the nodes whose tasks' memory limits exceed the node's memory, if a selected service contributes to that.
 fn overcommitted(context: &Context, is_meant: &dyn Fn(&Service) -> bool) -> Vec<SwarmFinding> {
     let mut sums: FlatMap<_, (i64, bool)> = FlatMap::new();
     for service in context.store.services().filter(|it| !it.spec.mode.is_job()) {

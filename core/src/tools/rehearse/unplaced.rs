@@ -18,18 +18,18 @@ pub struct Unplaced {
     pub task: String,
     /// The reason, in docker's words.
     pub why: String,
-    /// Whether it already waited before the deployment.
+    /// Whether the task was already pending before the deployment.
     pub waits_already: bool,
-    /// Whether it may fit all the same: it lacks only what others hold where they were guessed to run.
+    /// Whether the task may fit in the real cluster, because it is only blocked by tasks whose placement was guessed.
     pub may_fit: bool,
     /// Changes that would each place the task.
     pub remedies: Vec<String>,
-    /// `remedies` as data.
+    /// `remedies` as translatable messages.
     pub messages: Vec<Message>,
 }
 
 impl Unplaced {
-    /// The name of its service.
+    /// Returns the name of the task's service.
     pub fn service(&self) -> &str {
         TaskName::parse(&self.task).service
     }
@@ -53,8 +53,8 @@ pub(crate) fn unplaced(swarm: &Swarm, stack: Option<&str>) -> Vec<Unplaced> {
     waiting.collect()
 }
 
-/// What would place a task without taking it away from its data, and whether it only lacks what others hold.
-/// With `is_loss`, the question is what helps while a node is down, so bringing it back is no answer.
+/// Returns the changes that would place a task without separating it from its data, and whether only other tasks block
+/// it. With `is_loss`, the changes have to help while a node is down, so bringing that node back is not offered.
 pub(crate) fn remedies(simulation: &Simulation, task: &str, is_loss: bool) -> (Vec<Message>, bool) {
     let context = &simulation.swarm().kernel;
     let explained = simulation.find_task(task).and_then(|subject| {

@@ -16,7 +16,7 @@ pub struct ResizableCluster {
     assumes: Option<HostShells>,
     /// The caller's files and variables. They apply to the new stacks, not to the steps of the scenario.
     pub(super) caller: Option<HostShells>,
-    /// The label of the zones, which a new cluster has three of.
+    /// The key of the label that divides a new cluster into three zones.
     zone: Option<String>,
     pub(crate) options: RunOptions,
 }
@@ -25,8 +25,7 @@ pub struct ResizableCluster {
 const ZONES: [&str; 3] = ["a", "b", "c"];
 
 impl ResizableCluster {
-    /// A cluster that exists. Workers are removed from the end, or added with the properties of the
-    /// present ones.
+    /// Wraps an existing cluster. Workers are removed from the end, or added as copies of the existing ones.
     pub fn of(scenario: ParsedScenario, options: &RunOptions) -> Self {
         Self {
             scenario,
@@ -37,8 +36,9 @@ impl ResizableCluster {
         }
     }
 
-    /// Makes it a new cluster, whose scenario has its managers and one worker. What the stack files ask for is
-    /// assumed to exist. With `zone`, the nodes are in three zones, which have this label.
+    /// Treats the cluster as a new one, whose scenario has only the managers and one worker. The labels and external
+    /// objects that the stack files require are assumed to exist. With `zone`, that label divides the nodes into three
+    /// zones.
     #[must_use]
     pub fn assuming(self, client: HostShells, zone: Option<String>) -> Self {
         Self {
@@ -48,7 +48,7 @@ impl ResizableCluster {
         }
     }
 
-    /// Deploys the stacks with the variables of `caller`. The steps of the scenario keep theirs.
+    /// Deploys the stacks with the variables of `caller`. The steps of the scenario keep their own values.
     #[must_use]
     pub fn deployed_by(self, caller: HostShells) -> Self {
         Self {
@@ -73,8 +73,8 @@ impl ResizableCluster {
         own.cloned().unwrap_or_else(|| self.scenario.client())
     }
 
-    /// Sorts the workers, so that those that are removed first are last: nodes that no service is bound to
-    /// and that have the labels of others.
+    /// Moves the most dispensable workers to the end, where they are removed first. These are the nodes that are not in
+    /// `needed` and whose labels other nodes have too.
     pub(super) fn sort_workers(&mut self, needed: &FlatSet<String>) {
         let mut seen: FlatMap<Labels, usize> = FlatMap::default();
         let mut rank = |node: &NodeSetup| {
@@ -120,7 +120,7 @@ impl ResizableCluster {
                 break;
             };
             let mut node = model.clone();
-            // Among one name more than there are nodes, one is free.
+            // The range has more names than there are nodes, so one is free.
             let mut free = (index + 1..=index + 1 + names.len())
                 .map(|number| format!("worker{number}"))
                 .filter(|name| !names.contains(name));
@@ -179,9 +179,9 @@ impl ResizableCluster {
 /// A cluster with a number of workers.
 pub(super) struct Grown {
     pub(crate) scenario: ParsedScenario,
-    /// What is assumed about it.
+    /// The assumptions about the cluster, such as `label disk=ssd`.
     pub(super) assumed: Vec<String>,
-    /// The workers that have no name or label of their own.
+    /// The added workers to which no service is pinned by hostname or label.
     pub(super) added: FlatSet<String>,
 }
 

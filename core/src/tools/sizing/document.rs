@@ -1,4 +1,4 @@
-//! A size as a document.
+//! Renders the report of `swarmlab size`.
 
 use super::trial::QUORUM;
 use super::{ADDED_MAX, Obstacle, Sizing};
@@ -13,7 +13,7 @@ use crate::state::message::listed;
 /// At most this many obstacles are listed.
 const OBSTACLES_SHOWN: usize = 10;
 
-/// What a folded report keeps: the nodes, and what fails with fewer.
+/// Returns the parts that the short report keeps: the nodes, and what fails with one worker less.
 pub(crate) fn folded_parts(sizing: &Sizing) -> Vec<DocumentPart> {
     let limit = match sizing.workers {
         Some(_) => "What fails with one worker less",
@@ -42,7 +42,7 @@ fn section(heading: &str, verdict: Rating, obstacles: &[Obstacle]) -> Vec<Docume
     ]
 }
 
-/// The document of a size.
+/// Returns the report of a sizing.
 pub fn document(sizing: &Sizing) -> Document {
     let mut parts = folded_parts(sizing);
     parts.extend(section(

@@ -32,7 +32,7 @@ use crate::tools::rehearse::spec_findings;
 use search::SizeSearch;
 use trial::Bound;
 
-/// The version of this format.
+/// The version of the JSON format of [`Sizing`].
 pub const SCHEMA_VERSION: u32 = 1;
 /// At most this many workers are added.
 pub const ADDED_MAX: usize = 256;
@@ -40,11 +40,11 @@ pub const ADDED_MAX: usize = 256;
 /// The failure that a cluster must survive.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Lose {
-    /// None.
+    /// No failure.
     Nothing,
-    /// Any node.
+    /// The failure of any single node.
     Node,
-    /// All nodes with the same value of this label.
+    /// The failure of all nodes that have the same value of this label.
     Zone(String),
 }
 
@@ -111,7 +111,7 @@ impl std::fmt::Display for Error {
 pub struct Sizing {
     /// The version of this format.
     pub schema_version: u32,
-    /// The failure that it survives: `node`, `zone=LABEL` or nothing.
+    /// The failure that the cluster survives: `node`, `zone=LABEL` or nothing.
     pub lose: Option<String>,
     /// The number of managers.
     pub managers: usize,
@@ -127,7 +127,7 @@ pub struct Sizing {
     pub unavoidable: Vec<Obstacle>,
     /// The nodes with what is reserved on them.
     pub nodes: Vec<NodeCapacity>,
-    /// Whether it passes, and what that rests on.
+    /// Whether the sizing passes, with its findings and assumptions.
     pub verdict: Verdict,
 }
 
@@ -135,7 +135,7 @@ pub struct Sizing {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Obstacle {
-    /// The node or zone whose failure causes it; absent if it needs none.
+    /// The node or zone whose failure causes the obstacle; absent if the obstacle exists without a failure.
     pub lost: Option<String>,
     /// The task, or `quorum`.
     pub subject: String,
@@ -151,7 +151,7 @@ impl Sizing {
         self.verdict.passes
     }
 
-    /// Adds its findings to the verdict on the rehearsal. `unavoidable` are those that no size removes.
+    /// Adds the findings of the sizing to its verdict. `unavoidable` has the findings that no number of workers removes.
     fn judged(mut self, unavoidable: Vec<RatedFinding>) -> Self {
         let small = match (self.workers, self.present_workers) {
             (None, _) => Some(finding::no_size(ADDED_MAX as u64)),
@@ -181,7 +181,7 @@ pub fn size(
     size_and_deploy(cluster, stacks, lose).map(|it| it.0)
 }
 
-/// The same, with the cluster of that size.
+/// Like [`size`], and also returns the cluster of that size with the stacks deployed.
 pub(crate) fn size_and_deploy(
     cluster: &ResizableCluster,
     stacks: &[plan::Deployment],
@@ -211,7 +211,7 @@ pub(crate) fn size_and_deploy(
         None => Vec::new(),
     };
     let (unavoidable, mut findings): (_, Vec<_>) = enough.unavoidable()?.into_iter().unzip();
-    // They have no bearing on the size.
+    // Findings about specs have no bearing on the size, so they do not fail the verdict.
     let of_specs = spec_findings(enough.simulation.swarm(), &given, &|_| true);
     findings.extend(
         of_specs
@@ -238,7 +238,8 @@ pub(crate) fn size_and_deploy(
     Ok((sizing.judged(findings), enough.simulation))
 }
 
-/// The set-up counts as it was given: a smaller cluster may lack the nodes that its steps name.
+/// Returns the verdict before findings are added. The scenario's steps are evaluated on the `given` cluster, because a
+/// smaller one may lack the nodes that they name.
 fn size_verdict(
     given: &ParsedScenario,
     found: &Simulation,

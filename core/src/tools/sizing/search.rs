@@ -1,7 +1,8 @@
 //! Searches for the smallest number of workers.
 //!
-//! Losing every node at every size would take quadratic time, so the search loses only a few, and the others at the size
-//! that it finds. If one of those is an obstacle, it joins the few and the search goes on.
+//! Failing every node at every size would take quadratic time. The search therefore fails only a few nodes at each
+//! size, and the remaining ones only at the size that it finds. If one of these failures is an obstacle, the search
+//! continues and tries that failure at each further size.
 
 use super::trial::{Bound, SizeTrial};
 use super::{ADDED_MAX, Error, Lose, ResizableCluster};
@@ -14,18 +15,18 @@ pub(super) struct SizeSearch<'s> {
     pub(super) bound: &'s Bound,
     /// The nodes or zones whose loss has been an obstacle.
     pub(super) suspects: Vec<String>,
-    /// The most workers that were too few.
+    /// The largest number of workers that was too small, with its trial.
     pub(super) too_few: Option<(usize, SizeTrial<'s>)>,
 }
 
 impl<'s> SizeSearch<'s> {
-    /// The smallest size that holds, or the largest one if none does.
+    /// Returns the smallest number of workers that is enough, or the largest allowed number if none is, with its trial.
     pub(super) fn smallest(&mut self) -> Result<(usize, SizeTrial<'s>), Error> {
         let present = self.cluster.present_workers();
         let most_allowed = present.unwrap_or(0) + ADDED_MAX;
         let mut most = present.unwrap_or(1).max(1);
         let mut enough = self.attempt(most)?;
-        // Whether the given cluster is large enough must not rest on a smaller one.
+        // Try all failures on the given cluster, so that its verdict is not inferred from a smaller one.
         enough.finish()?;
         let proven = enough.holds().then(|| (most, enough.clone()));
         loop {

@@ -1,4 +1,4 @@
-//! Tells which losses need no rehearsal, because the tasks that would move have room to spare.
+//! Finds the node failures that need no simulation, because the tasks that would move have room to spare.
 //!
 //! A task that moves takes room on one node. So if `n` tasks move and each fits on `n` other nodes, the last one still
 //! finds a node, whatever the scheduler chooses. This spares a large cluster a fork for each of its nodes.
@@ -18,25 +18,26 @@ pub(super) struct SpareRoom<'s> {
 /// A task that may find no node after a loss.
 pub(super) struct TaskAtRisk<'s> {
     pub(super) service: &'s Service,
-    /// The number of other nodes that it fits on before the loss.
+    /// The number of other nodes on which the task fits before the loss.
     pub(super) node_count: usize,
 }
 
 impl<'s> SpareRoom<'s> {
-    /// `None` if other tasks may be replaced too: the cluster is not at rest, or containers depend on each other.
+    /// Returns `None` if a failure could also replace tasks elsewhere, because the cluster is busy or containers depend
+    /// on each other.
     pub(super) fn of(simulation: &'s Simulation) -> Option<Self> {
         let view = simulation.swarm().leader.scheduler.as_ref()?.view();
         (simulation.is_settled() && !simulation.has_dependent_containers())
             .then_some(Self { simulation, view })
     }
 
-    /// The tasks that may find no node when these nodes fail. `None` if only a rehearsal can tell.
+    /// Returns the tasks that may find no node when the `lost` nodes fail, or `None` if that has to be simulated.
     pub(super) fn at_risk(&self, lost: &[NodeId]) -> Option<Vec<TaskAtRisk<'s>>> {
         let context = &self.simulation.swarm().kernel;
         let store = &context.store;
         let mut moving = Vec::new();
         for &node in lost {
-            // A new leader looks at all services again.
+            // Losing a manager has to be simulated, because a new leader reconciles all services.
             if store.node(node)?.role == NodeRole::Manager {
                 return None;
             }
@@ -45,7 +46,7 @@ impl<'s> SpareRoom<'s> {
                     continue;
                 };
                 let pipeline = Pipeline::new(task);
-                // A cluster volume can be taken away on all nodes at once.
+                // A cluster volume can become unavailable on all nodes at once.
                 if !is_replaced_by_its_like(service, task)
                     || pipeline.is_enabled(FilterKind::Volumes)
                 {
@@ -84,7 +85,7 @@ impl<'s> SpareRoom<'s> {
     }
 }
 
-/// Whether the loss of a task leads to at most one new task, which asks for the same.
+/// Returns whether the loss of a task leads to at most one new task, with the same spec and ports.
 fn is_replaced_by_its_like(service: &Service, task: &Task) -> bool {
     // An update may be waiting for this very task.
     let is_updating = service.update_status.as_ref().is_some_and(|status| {
@@ -168,7 +169,7 @@ mod tests {
         simulation
     }
 
-    /// The services that may have a task without a node, as this module tells and as a rehearsal shows.
+    /// Returns the services that may have a task without a node: first as `SpareRoom` predicts them, then as simulated.
     fn told_and_seen(simulation: &Simulation, lost: &[&str]) -> Option<(Vec<String>, Vec<String>)> {
         let nodes = simulation.swarm().kernel.store.nodes();
         let ids: Vec<NodeId> = nodes

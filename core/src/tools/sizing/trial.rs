@@ -35,9 +35,9 @@ pub(super) struct SizeTrial<'t> {
     pub(super) assumed: Vec<String>,
     pub(super) simulation: Arc<Simulation>,
     bound: &'t Bound,
-    /// The tasks without a node before any loss that more nodes would place.
+    /// The tasks that have no node even without a failure, and that more nodes would place.
     unplaced: Vec<Unplaced>,
-    /// Those that more nodes would not place.
+    /// The tasks that have no node even without a failure, and that more nodes would not place.
     never_placed: Vec<Unplaced>,
     groups: Vec<FailureGroup>,
     /// The groups whose loss has yet to be rehearsed, the most likely obstacle last.
@@ -51,12 +51,13 @@ pub(super) struct SizeTrial<'t> {
 struct FailureGroup {
     name: String,
     nodes: Vec<NodeId>,
-    /// Whether its loss may cost the quorum, or leave a bound task without a node.
+    /// Whether the loss of the group may cost the quorum, or leave a task of a [`Bound`] service without a node.
     may_be_unavoidable: bool,
 }
 
 impl<'t> SizeTrial<'t> {
-    /// Deploys the stacks to a cluster with this many workers, and lets the suspects and a few other nodes or zones fail.
+    /// Deploys the stacks to a cluster with this many workers, and fails a few nodes or zones. These include the
+    /// `suspects`, whose loss was an obstacle at another size.
     pub(super) fn play(
         cluster: &ResizableCluster,
         workers: usize,
@@ -66,7 +67,7 @@ impl<'t> SizeTrial<'t> {
         suspects: &[String],
     ) -> Result<Self, Error> {
         let (simulation, grown) = deployed(cluster, workers, stacks)?;
-        // Without its node, such a service is a reason to keep the node.
+        // If this size may lack the node that a service is pinned to, a pending task of that service means too few workers.
         let is_whole = workers >= cluster.present_workers().unwrap_or(bound.worker_count);
         let (never_placed, unplaced) = rehearse::unplaced(simulation.swarm(), None)
             .into_iter()
@@ -98,12 +99,12 @@ impl<'t> SizeTrial<'t> {
         self.fatal.map(|index| self.groups[index].name.as_str())
     }
 
-    /// Lets the other nodes or zones fail.
+    /// Fails each node or zone that has not been tried yet, up to the first obstacle.
     pub(super) fn finish(&mut self) -> Result<(), Error> {
         self.lose_next(usize::MAX)
     }
 
-    /// Lists the losses that may be an obstacle: first the suspects, then those with a task that fits on few other nodes.
+    /// Orders the failures to try: first the `suspects`, then the failures that move a task which fits on few other nodes.
     fn choose_losses(&mut self, suspects: &[String]) {
         let room = SpareRoom::of(&self.simulation);
         let mut untried = Vec::new();
@@ -158,7 +159,7 @@ impl<'t> SizeTrial<'t> {
         }
     }
 
-    /// The tasks that a loss has left without a node: those of bound services, and the others.
+    /// Returns the tasks that a loss has left without a node, split into the tasks of [`Bound`] services and the others.
     fn unplaced_in(&self, fork: &Simulation) -> (Vec<Unplaced>, Vec<Unplaced>) {
         let waiting = rehearse::newly_unplaced(fork.swarm(), &self.never_placed).into_iter();
         waiting.partition(|one| self.bound.has(one.service()))
@@ -224,7 +225,7 @@ impl<'t> SizeTrial<'t> {
     }
 }
 
-/// One task of each of the first services: the tasks of a service wait for the same reason.
+/// Returns one obstacle per service, up to `OBSTACLE_COUNT_MAX`. The other tasks of a service wait for the same reason.
 fn first_of_services(
     simulation: &Simulation,
     lost: Option<&FailureGroup>,
@@ -247,7 +248,8 @@ fn obstacle(simulation: &Simulation, lost: Option<&FailureGroup>, task: &Unplace
     }
 }
 
-/// An obstacle with what the observer makes of it. What a loss leaves missing lasts only while the nodes are away.
+/// Pairs an obstacle with its finding. If a failure causes the obstacle, the finding says that it lasts while the nodes
+/// are down.
 fn with_finding(simulation: &Simulation, obstacle: Obstacle) -> (Obstacle, RatedFinding) {
     let (swarm, name) = (
         simulation.swarm(),
@@ -292,7 +294,7 @@ fn without_address(simulation: &Simulation) -> Vec<Obstacle> {
     obstacles.collect()
 }
 
-/// What keeps the quorum of `all` managers when these nodes are lost.
+/// Returns advice on how to keep the quorum of `all` managers when the `lost` nodes fail.
 fn quorum_remedy(simulation: &Simulation, lost: &[NodeId], all: usize) -> Option<String> {
     let context = &simulation.swarm().kernel;
     let managers = context
@@ -311,18 +313,18 @@ fn quorum_remedy(simulation: &Simulation, lost: &[NodeId], all: usize) -> Option
     Some(remedy.to_owned())
 }
 
-/// Services that constraints bind to nodes of which there is only one. More nodes do not help them.
+/// The services whose constraints no added worker would meet. More workers do not help them.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Bound {
     services: FlatSet<String>,
-    /// The nodes that they need.
+    /// The nodes that can run these services.
     pub(super) nodes: FlatSet<String>,
-    /// How many of these are workers.
+    /// The number of workers in `nodes`.
     worker_count: usize,
 }
 
 impl Bound {
-    /// Looks which services none of many added workers could take, and whether any node has a zone.
+    /// Finds the services that none of many added workers could run. Fails if no node has the zone label of `lose`.
     pub(super) fn find(
         cluster: &ResizableCluster,
         stacks: &[Deployment],
@@ -364,7 +366,7 @@ impl Bound {
 /// With at least this many workers, each value of a label that constraints ask for is there several times.
 const WORKERS_TRIED: usize = 6;
 
-/// The subject of an obstacle that is no task.
+/// The subject of the obstacle for a lost quorum.
 pub(super) const QUORUM: &str = "quorum";
 
 /// The cluster with the stacks, once it has settled.
@@ -396,7 +398,7 @@ fn deployed(
     };
     let cluster = SettledCluster::of(&scenario, &options).map_err(Error::Scenario)?;
     let mut simulation = cluster.simulation;
-    // Imported containers are first probed in this time, which each loss would otherwise repeat.
+    // Run the first health checks of imported containers now, or each simulated failure would repeat them.
     if simulation.moment().time < from {
         simulation.run_until(from);
         simulation.run_to_end();

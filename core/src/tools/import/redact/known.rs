@@ -1,4 +1,4 @@
-//! The words that a redacted cluster keeps, because they do not tell whose cluster it is.
+//! The words that `--redact` keeps, because they do not identify the owner of a cluster.
 
 /// The socket of the engine, which many services mount.
 pub(super) const SOCKET: &str = "/var/run/docker.sock";
@@ -30,7 +30,7 @@ pub(super) const SIGNALS: &str = "1 2 3 9 15 HUP INT KILL QUIT RTMIN+3 TERM USR1
 pub(super) const PLACEHOLDERS: &str =
     ".Node.Hostname .Node.ID .Service.ID .Service.Name .Task.ID .Task.Name .Task.Slot";
 
-/// Whether one of these lists has a word, in any case.
+/// Returns whether a space-separated list contains `word`, ignoring case.
 pub(super) fn has(list: &str, word: &str) -> bool {
     list.split_whitespace()
         .any(|own| own.eq_ignore_ascii_case(word))

@@ -1,5 +1,5 @@
-//! Builds a cluster again without its names, addresses and values. Equal ones get the same replacement, so
-//! that the cluster still behaves as before.
+//! Rebuilds a cluster with its names, addresses and values replaced. Equal ones get the same replacement, so that the
+//! cluster still behaves as before.
 //!
 //! Each object starts empty and gets the fields that are named here, so any other field is left out. Of texts,
 //! only the names of variables, the tags of images and the words of `known` are kept.
@@ -21,7 +21,7 @@ use crate::state::engine::split_name;
 use crate::state::model::{Cidr, GenericResource, Labels, OVERLAY, Platform, Plugin};
 use crate::state::registry::familiar;
 
-/// A scenario of the import, redacted.
+/// Returns a redacted copy of an imported scenario.
 pub(super) fn redact(scenario: &ParsedScenario) -> ParsedScenario {
     let (mut words, existing) = (Words::default(), &scenario.existing);
     for service in &existing.services {
@@ -77,7 +77,7 @@ pub(super) fn redact(scenario: &ParsedScenario) -> ParsedScenario {
         .engine_versions
         .iter()
         .filter_map(|(node, version)| {
-            // A build of a distribution has a suffix.
+            // Drop the suffix that a Linux distribution adds to the version.
             let number = version
                 .split(|c: char| c != '.' && !c.is_ascii_digit())
                 .next()?;
@@ -98,7 +98,7 @@ fn each<T>(all: &[Located<T>], mut redact: impl FnMut(&T) -> T) -> Vec<Located<T
     all.collect()
 }
 
-/// Another subnet of the same size, if it is valid.
+/// Returns a replacement subnet of the same size, or `None` if the original is invalid.
 fn other_subnet(range: &IpamRange) -> Option<IpamRange> {
     let subnet = range.subnet.parse::<Cidr>().ok()?;
     let other = Cidr::new([10, 255, 0, 0].into(), subnet.prefix_bits);
@@ -111,7 +111,7 @@ fn other_subnet(range: &IpamRange) -> Option<IpamRange> {
 /// The replacements so far.
 #[derive(Default)]
 struct Words {
-    /// By kind and original word.
+    /// The replacement for each kind and original word.
     known: FlatMap<(&'static str, String), String>,
     counts: FlatMap<&'static str, u32>,
     stacks: Vec<String>,
@@ -198,8 +198,8 @@ impl Words {
         }
     }
 
-    /// The well-known options of a driver, with other values. An engine refuses names that it does not know,
-    /// so the rest is left out.
+    /// Keeps the well-known options of a driver and redacts their values. Other options are dropped, because an engine
+    /// would reject their redacted names.
     fn options(&mut self, options: &Labels) -> Labels {
         let mut redacted = Labels::new();
         for (key, value) in options.iter().filter(|it| known::has(known::OPTIONS, it.0)) {
@@ -248,7 +248,7 @@ impl Words {
         self.unless_known("resource", kind, known::RESOURCES)
     }
 
-    /// Replaces an operating system or an architecture, if there is none of that name.
+    /// Replaces the name of an operating system or an architecture, unless it is a well-known one.
     fn platform(&mut self, word: &str) -> String {
         self.unless_known("value", word, known::PLATFORMS)
     }
@@ -271,7 +271,7 @@ impl Words {
         let mut generic: Vec<GenericResource> = generic.collect();
         generic.order_by(|a, b| a.kind().cmp(b.kind()));
         let plugins = node.plugins.iter().map(|plugin| Plugin {
-            // The import takes only docker's kinds.
+            // The kind reveals nothing, because the import keeps only docker's own kinds of plugins.
             kind: plugin.kind.clone(),
             name: self.driver(&plugin.name),
         });

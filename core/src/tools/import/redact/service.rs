@@ -27,7 +27,7 @@ impl Words {
             name: self.scoped("service", &service.name),
             labels: service.labels.as_ref().map(|labels| self.labels(labels)),
             task_template: self.task(&service.task_template),
-            // These three have only numbers and docker's own words.
+            // The mode and the update and rollback configs have only numbers and docker's own words.
             mode: service.mode.clone(),
             update_config: service.update_config.clone(),
             rollback_config: service.rollback_config.clone(),

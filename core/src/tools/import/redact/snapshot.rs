@@ -1,4 +1,4 @@
-//! Redacts the state beyond the specs. Of an error, only what docker itself has written is kept.
+//! Redacts the imported state other than specs. An error keeps only the text that docker itself has written.
 
 use super::Words;
 use crate::base::ids::engine_id;
@@ -8,7 +8,7 @@ use crate::run::scenario::{
 };
 use crate::state::api::ServiceSpec;
 
-/// How the errors of tasks begin that have no name in them up to there.
+/// Prefixes of task errors that contain no names, and can therefore be kept.
 const ERRORS: [&str; 4] = [
     "No such image",
     "No such container",
@@ -27,7 +27,7 @@ fn error(text: &str, exit_code: i32) -> String {
 }
 
 impl Words {
-    /// Another digest. It must not depend on the real one, which anybody can look up.
+    /// Returns a replacement digest. It is not derived from the real digest, which anybody can look up.
     pub(super) fn digest(&mut self, digest: &str) -> String {
         format!("sha256:{}", engine_id(0, &self.word("digest", digest)))
     }
@@ -41,7 +41,7 @@ impl Words {
         }
     }
 
-    /// Address pools are left out, as the subnets of networks are.
+    /// Returns a redacted copy of the imported state. Address pools are dropped, like the subnets of networks.
     pub(super) fn snapshot(
         &mut self,
         snapshot: &ImportedState,
@@ -51,7 +51,7 @@ impl Words {
             taken_at: snapshot.taken_at,
             changed_at: snapshot.changed_at,
             autolock: snapshot.autolock,
-            // The import has written these words itself.
+            // The entries of `unread` come from the import itself, so they need no redaction.
             unread: snapshot.unread.clone(),
             unresolved: snapshot
                 .unresolved
@@ -118,10 +118,10 @@ impl Words {
             tasks,
             previous_spec: service.previous_spec,
             update: service.update,
-            // They have only numbers and docker's own words.
+            // `ports` and `unsure` have only numbers and docker's own words.
             ports: service.ports.clone(),
             unsure: service.unsure.clone(),
-            // Some fields are left out.
+            // Redaction drops some fields, so the spec is no longer as its client sent it.
             as_sent: false,
         }
     }

@@ -1,4 +1,4 @@
-//! Law: after any history, a plan against the import agrees with one against the swarm itself.
+//! Tests that after any sequence of deployments, a plan against the import agrees with a plan against the swarm itself.
 
 use std::fmt::Write as _;
 
@@ -89,7 +89,7 @@ fn planned(scenario: &ParsedScenario, simulation: &Simulation) -> DeploymentPlan
     question.plan(simulation, scenario, &PlanOptions::default())
 }
 
-/// What a plan says that depends neither on ties nor on what `of_import` assumes.
+/// Returns the parts of a plan that depend neither on ties nor on the assumptions of `of_import`.
 fn answer(plan: &DeploymentPlan, of_import: &DeploymentPlan) -> String {
     let knows_volumes = of_import
         .verdict

@@ -133,11 +133,11 @@ fn tasks_that_do_not_run_are_kept_with_their_state() {
         "web.2 b preparing ready",
         // The only task of its slot is not ready yet.
         "web.5 b starting",
-        // The swarm replaces these.
+        // The swarm replaces the next three tasks.
         "web.6 c running",
         "web.7 a running shutdown",
         "web.8 a failed",
-        // Unknown to the files.
+        // The inputs lack the node of one task and the service of the other.
         "web.9 x running",
         "other.1 a running",
     ];
@@ -234,7 +234,7 @@ fn without_tasks_the_placement_is_a_guess() {
     "#]].assert_eq(&said);
 }
 
-/// What the scheduler would never do: all tasks are on a node without room for them.
+/// A placement that the scheduler would never choose: all tasks are on a node without room for them.
 const FULL: &str = "
 cluster:
   nodes: [{name: a, role: manager, memory: 1GiB}, {name: b, memory: 8GiB}]
