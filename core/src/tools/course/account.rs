@@ -321,7 +321,7 @@ impl Chronicle<'_> {
     fn of_service(&self, old: &Service, new: &Service) -> Option<String> {
         let (language, name) = (self.language, new.name());
         let [before, state] = [old, new].map(|it| it.update_status.as_ref().map(|it| it.state));
-        let news = match state.filter(|_| state != before) {
+        let update_event = match state.filter(|_| state != before) {
             Some(UpdateState::Paused) => Some(say!(
                 language,
                 "The update of `{name}` pauses.",
@@ -338,7 +338,8 @@ impl Chronicle<'_> {
             _ => None,
         };
         let specs = [old, new].map(|it| properties::of_service(self.context, &it.spec));
-        news.into_iter()
+        update_event
+            .into_iter()
             .chain(self.of_changes(ThingKind::Service, name, &specs))
             .reduce(|one, other| format!("{one} {other}"))
     }

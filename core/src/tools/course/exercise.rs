@@ -1,7 +1,7 @@
 //! Starts a lesson and evaluates a learner's session in it.
 
+use super::inventory::{Breach, LessonInventory};
 use super::judge::{Judge, LearnerWork, Rules};
-use super::world::{Breach, LessonWorld};
 use super::{AccountEntry, Error, Goal, GoalState, account, type_lines};
 use crate::run::console::Console;
 use crate::run::scenario::{Action, Claim, FIRST_REVISION, Lesson, ParsedScenario, SharedScenario};
@@ -117,7 +117,7 @@ impl Exercise {
             .as_ref()
             .is_some_and(|it| it.to <= work.now);
         let is_harmed = judge.as_typed(&work, false).is_ok_and(|played| {
-            let present = LessonWorld::of(console.simulation(), &self.scenario);
+            let present = LessonInventory::of(console.simulation(), &self.scenario);
             let breaches = played
                 .before
                 .breaches(&present, &self.scenario.teaching.free);

@@ -3,9 +3,9 @@
 //! The evaluation can need several runs, and a goal has to be reached in all of them: with and without the failures
 //! that the learner has injected, and once for each node that the lesson may fail. Stack files get a run of their own.
 
+use super::inventory::LessonInventory;
 use super::ruling::PlayedLesson;
 use super::words::say;
-use super::world::LessonWorld;
 use super::{Exercise, Goal, GoalState};
 use crate::base::collections::StableSort as _;
 use crate::base::escape::flag_field;
@@ -358,7 +358,7 @@ impl<'e> Judge<'e> {
         if let Some(untouched_ns) = self.begins().0.checked_sub(is_taken.into()) {
             run.run_until(SimTime(untouched_ns));
         }
-        let before = LessonWorld::of(&run, lesson);
+        let before = LessonInventory::of(&run, lesson);
         run.run_until(work.now.max(run.moment().time));
         let claims = scenario.expectations.iter().map(|it| &it.claim);
         let has_failed: Vec<bool> = claims.map(|it| only_grows(it) && !run.holds(it)).collect();
@@ -388,7 +388,7 @@ impl<'e> Judge<'e> {
         Ok(PlayedLesson {
             states: states.collect(),
             before,
-            after: LessonWorld::of(&run, lesson),
+            after: LessonInventory::of(&run, lesson),
             run,
         })
     }

@@ -15,6 +15,7 @@ pub mod author;
 mod diagnosis;
 mod difference;
 mod exercise;
+mod inventory;
 mod judge;
 mod law;
 pub mod marks;
@@ -24,7 +25,6 @@ mod ruling;
 mod spoilers;
 mod view;
 mod words;
-mod world;
 
 use std::fmt;
 

@@ -3,8 +3,8 @@
 //! A lesson with `closed: true` has an extra goal after its expectations: everything else must stay unchanged. A lesson
 //! with `stacks` has another: deploying the stack files alone must reach all goals.
 
+use super::inventory::{Breach, LessonInventory};
 use super::words::{quotes, say, term};
-use super::world::{Breach, LessonWorld};
 use super::{Goal, GoalState, GoalView, diagnosis, difference};
 use crate::docker::cli::stack::LABEL_NAMESPACE;
 use crate::run::scenario::{Claim, ParsedScenario, Teaching};
@@ -19,20 +19,20 @@ pub(super) struct PlayedLesson {
     /// The state of each expectation.
     pub(super) states: Vec<GoalState>,
     /// The objects of the cluster when the learner began. `after` has the objects at the end.
-    pub(super) before: LessonWorld,
-    pub(super) after: LessonWorld,
+    pub(super) before: LessonInventory,
+    pub(super) after: LessonInventory,
 }
 
 /// Returns the titles of the extra goals that `closed` and `stacks` add after the expectations.
 pub(super) fn further_titles(teaching: &Teaching, language: &str) -> Vec<String> {
-    let world = teaching.is_closed.then(|| world_title(language));
-    world
+    let unchanged = teaching.is_closed.then(|| unchanged_title(language));
+    unchanged
         .into_iter()
         .chain((!teaching.stacks.is_empty()).then(|| files_title(teaching, language)))
         .collect()
 }
 
-fn world_title(language: &str) -> String {
+fn unchanged_title(language: &str) -> String {
     say!(
         language,
         "Everything else stays as it was",
@@ -115,7 +115,7 @@ impl PlayedLesson {
             );
             goals.push(further_goal(
                 goals.len(),
-                world_title(language),
+                unchanged_title(language),
                 why,
                 breaches,
             ));

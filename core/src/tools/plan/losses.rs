@@ -115,16 +115,15 @@ impl<'s> PlanLosses<'s> {
                 .service_by_name(one.service())
                 .is_some_and(|it| belongs(&it.spec.annotations.labels, stack))
         };
-        let is_news = |node: &str, one: &Unplaced| {
+        let is_side_effect = |node: &str, one: &Unplaced| {
             let mut same = self.before.iter().filter(|loss| loss.node == node);
             !same.any(|loss| loss.unplaced.iter().any(|known| known.task == one.task))
                 && !self.stacks.iter().any(|it| is_of(one, &it.stack))
         };
         let told = losses.iter().map(|loss| {
-            let unplaced = loss
-                .unplaced
-                .iter()
-                .filter(|one| is_of(one, stack) || self.is_last(stack) && is_news(&loss.node, one));
+            let unplaced = loss.unplaced.iter().filter(|one| {
+                is_of(one, stack) || self.is_last(stack) && is_side_effect(&loss.node, one)
+            });
             Loss {
                 node: loss.node.clone(),
                 unplaced: unplaced.cloned().collect(),

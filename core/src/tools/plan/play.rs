@@ -26,7 +26,7 @@ use crate::swarm::ServiceStatus;
 use crate::tools::rehearse::{self, belongs, unplaced};
 
 /// While some services keep restarting, the others count as settled once they have not changed for this long.
-const CALM_NS: u64 = 5 * MINUTE;
+const SETTLE_NS: u64 = 5 * MINUTE;
 
 /// Plans the stacks one after the other, each on the result of the earlier ones, and stops after the first that docker
 /// rejects. Also returns the final cluster. Only the last plan has a picture and the losses of nodes.
@@ -304,7 +304,7 @@ impl DeploymentRun {
         let is_updating = store
             .services()
             .any(|it| !is_ignored(it) && ServiceStatus::of(self.fork.swarm(), it).is_updating);
-        (!self.ignored.is_empty() && !is_updating && now.since(last) >= CALM_NS).then_some(last)
+        (!self.ignored.is_empty() && !is_updating && now.since(last) >= SETTLE_NS).then_some(last)
     }
 
     /// The availability of the services since the deployment.

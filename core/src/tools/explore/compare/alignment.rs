@@ -271,11 +271,11 @@ impl Alignment {
         done.order_by_key(Apart::at);
         // A delayed action also delays its effects, so these need no mention.
         let is_delayed = by_then.values().any(|of| of.a && of.b);
-        let is_news = self.shifted.at() < self.parted.at() && !is_delayed;
+        let reports_shift = self.shifted.at() < self.parted.at() && !is_delayed;
         let done = done.split_off(done.len().saturating_sub(DONE_COUNT_MAX));
         FoundDifferences {
             done: lines(done),
-            shifted: is_news.then(|| lines(self.shifted.0)),
+            shifted: reports_shift.then(|| lines(self.shifted.0)),
             parting: (!self.parted.0.is_empty()).then(|| lines(self.parted.at_once())),
             placement,
         }

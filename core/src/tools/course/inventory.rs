@@ -23,7 +23,7 @@ const CONNECTIONS: [&str; 4] = ["ports", "networks", "mounts", "secrets"];
 
 /// The objects of a cluster at one moment, with their properties.
 #[derive(Clone, Debug, Default)]
-pub(super) struct LessonWorld(Vec<Thing>);
+pub(super) struct LessonInventory(Vec<Thing>);
 
 #[derive(Clone, Debug)]
 struct Thing {
@@ -50,9 +50,9 @@ enum BreachKind {
     Changed(PropertyChange),
 }
 
-impl LessonWorld {
+impl LessonInventory {
     pub(super) fn of(run: &Simulation, scenario: &Scenario) -> Self {
-        let (context, mut world) = (&run.swarm().kernel, Self::default());
+        let (context, mut inventory) = (&run.swarm().kernel, Self::default());
         let store = &context.store;
         let machines = scenario.nodes.iter();
         let members = machines
@@ -60,7 +60,7 @@ impl LessonWorld {
             .collect::<Vec<_>>();
         if !members.is_empty() && !context.raft.is_empty() {
             let cluster = store.cluster();
-            world.add(
+            inventory.add(
                 ThingKind::Swarm,
                 "",
                 cluster.generation.to_string(),
@@ -68,7 +68,7 @@ impl LessonWorld {
             );
         }
         let mut add =
-            |kind, name: &str, properties| world.add(kind, name, String::new(), properties);
+            |kind, name: &str, properties| inventory.add(kind, name, String::new(), properties);
         for (name, node) in members {
             add(ThingKind::Node, name, properties::of_node(node));
         }
@@ -119,8 +119,8 @@ impl LessonWorld {
                 add(ThingKind::File, name, content(text.as_bytes()));
             }
         }
-        world.add_volumes(context);
-        world
+        inventory.add_volumes(context);
+        inventory
     }
 
     /// Adds the volumes that contain data.
