@@ -18,7 +18,7 @@ const MISS_COUNT_MAX: usize = 200_000;
 /// The time from the repair of a fault to the next one.
 const PAUSE_NS: u64 = MINUTE;
 
-/// Which runs a search has. Those of earlier versions are there to finish their files.
+/// Which cases a check without `--depth` has. The lists of earlier versions serve only to finish their stored files.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum CaseList {
     /// Those of 0.1.0: none for late periods, and none after a repair.

@@ -233,7 +233,8 @@ impl Check {
         let seeds = (0..seed_count.min(search.run_count_max))
             .map(|number| seed.wrapping_add(number as u64));
         let seeds: Vec<u64> = seeds.collect();
-        let explores = super::likeness::explores(written, options, search.seed_count, list);
+        let explores = list == CaseList::Current
+            && super::likeness::explores(written, options, search.seed_count);
         let given = written.with_options(options);
         let options = match search.seed_count {
             0 | 1 => options.clone(),

@@ -4,7 +4,6 @@
 
 use std::sync::Arc;
 
-use super::cases::CaseList;
 use super::unrelated::Unrelated;
 use crate::base::collections::FlatSet;
 use crate::run::scenario::{Action, Claim, NodeSetup, ParsedScenario, PlacementClaim};
@@ -17,14 +16,9 @@ use crate::swarm::Swarm;
 use crate::tools::rehearse::live_nodes;
 
 /// Whether a search makes the choices. Otherwise its seeds do.
-pub(super) fn explores(
-    scenario: &ParsedScenario,
-    options: &RunOptions,
-    seed_count: u64,
-    list: CaseList,
-) -> bool {
+pub(super) fn explores(scenario: &ParsedScenario, options: &RunOptions, seed_count: u64) -> bool {
     let is_fixed = scenario.fixes_ties || scenario.ties == Ties::Seeded || options.ties.is_some();
-    !is_fixed && seed_count <= 1 && list == CaseList::Current
+    !is_fixed && seed_count <= 1
 }
 
 /// Whether something is drawn that is no choice, and matters: when requests are sent, and how fast gossip spreads.

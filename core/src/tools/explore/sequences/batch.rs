@@ -20,7 +20,7 @@ use crate::run::simulation::RunOptions;
 use crate::tools::explore::batch::{
     Batch, BatchIds, BatchInput, Header, Invalid, from_line, is_of_other_list, to_line,
 };
-use crate::tools::explore::cases::CaseList;
+
 use crate::tools::explore::conclusion::conclude_in_full;
 
 /// The runs of a search for sequences, shortest first.
@@ -45,8 +45,8 @@ struct SequenceRecord {
 }
 
 impl SequenceBatch {
-    /// Lists the runs, and plays all but the longest. `scenario` is the parsed `input`. `first_record` is empty, or what
-    /// the batch that is resumed begins with: an earlier version had other runs.
+    /// Lists the runs, and plays all but the longest. `scenario` is the parsed `input`. `first_record` is ignored:
+    /// a stored search with other runs is [superseded](Batch::supersedes), and begins again.
     pub fn prepare(
         input: &BatchInput,
         scenario: &ParsedScenario,
@@ -62,10 +62,9 @@ impl SequenceBatch {
         input: &BatchInput,
         scenario: &ParsedScenario,
         search: &SequenceSearch,
-        first_record: &str,
+        _first_record: &str,
     ) -> Result<Self, Diagnostics> {
-        let list = CaseList::continuing(first_record);
-        let space = SearchSpace::new(scenario, &input.options.into(), search, list)?;
+        let space = SearchSpace::new(scenario, &input.options.into(), search)?;
         Ok(Self::of(input, ValueMask::of_records(scenario), space))
     }
 
@@ -161,7 +160,7 @@ impl SequenceBatch {
         scenario: &ParsedScenario,
         search: &SequenceSearch,
     ) -> Result<SequenceFindings, Diagnostics> {
-        let space = SearchSpace::new(scenario, &RunOptions::default(), search, CaseList::Current)?;
+        let space = SearchSpace::new(scenario, &RunOptions::default(), search)?;
         let batch =
             Self::of(&BatchInput::default(), ValueMask::default(), space).listed(&|_, _| true);
         let mut player = SequencePlayer::default();
@@ -240,7 +239,7 @@ impl Batch for SequenceBatch {
     }
 
     fn supersedes(&self, record: &str) -> bool {
-        self.space.list == CaseList::Current && is_of_other_list(self, record)
+        is_of_other_list(self, record)
     }
 
     fn run_count(&self) -> usize {

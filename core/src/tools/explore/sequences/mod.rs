@@ -4,14 +4,14 @@
 
 // `operations` derives what can be done, and `perform` does it to a `branch`. A `space` has the requirements and the
 // start, where they ask for the `best_start`.
-// The `tree` lists the runs, shortest first, and skips each `state` that it has seen (`earlier` for old files).
+// The `tree` lists the runs, shortest first, and skips each `state` that it has seen.
 // `play` plays one under each choice, and `batch` all. `findings` has a `story` for what breaks, with its `plot`, and a
 // `remedy`.
 mod batch;
 mod best_start;
 mod branch;
 mod document;
-mod earlier;
+
 mod findings;
 mod lasting;
 pub(crate) mod operations;

@@ -5,7 +5,7 @@ use crate::base::diagnostic::{Diagnostics, quoted_list};
 use crate::run::scenario::{Claim, Operation, OperationKind, ParsedScenario, Scenario, When};
 use crate::state::model::{Availability, Node, Service, ServiceMode};
 use crate::swarm::Swarm;
-use crate::tools::explore::cases::CaseList;
+
 use crate::tools::rehearse::{FailureDomain, is_zone_key, live_nodes, nodes_named, zone_keys};
 
 /// The operations that can be done to a cluster, by kind. Some have to wait for a join: see
@@ -15,24 +15,18 @@ pub(crate) fn derive(
     scenario: &ParsedScenario,
 ) -> Result<Vec<Operation>, Diagnostics> {
     // Sessions and strategies get lasting operations only if `only` names them.
-    derive_for(
-        swarm,
-        scenario,
-        CaseList::Current,
-        scenario.operations.has_only(),
-    )
+    derive_for(swarm, scenario, scenario.operations.has_only())
 }
 
-/// The same as some version has listed them.
+/// Returns the operations for a cluster. `grow` and `drain` are included only with `has_lasting`.
 pub(super) fn derive_for(
     swarm: &Swarm,
     scenario: &ParsedScenario,
-    list: CaseList,
     has_lasting: bool,
 ) -> Result<Vec<Operation>, Diagnostics> {
     let joins = outsiders(swarm, scenario).map(Operation::join);
     let joins: Vec<Operation> = joins.filter(|it| scenario.operations.allows(it)).collect();
-    let mut all = on_nodes(swarm, scenario, list);
+    let mut all = on_nodes(swarm, scenario);
     for join in &joins {
         all.extend([
             Operation::maintain(&join.subject),
@@ -40,7 +34,7 @@ pub(super) fn derive_for(
             join.clone(),
         ]);
     }
-    all.extend(on_services(swarm, scenario, list));
+    all.extend(on_services(swarm, scenario));
     if has_lasting {
         all.extend(super::lasting::derive(swarm, scenario, &all));
     }
@@ -55,7 +49,7 @@ pub(super) fn derive_for(
     Ok(all)
 }
 
-fn on_nodes(swarm: &Swarm, scenario: &Scenario, list: CaseList) -> Vec<Operation> {
+fn on_nodes(swarm: &Swarm, scenario: &Scenario) -> Vec<Operation> {
     let mut all = Vec::new();
     for node in live_nodes(swarm) {
         if node.spec.availability != Availability::Drain {
@@ -65,14 +59,14 @@ fn on_nodes(swarm: &Swarm, scenario: &Scenario, list: CaseList) -> Vec<Operation
     }
     let spread = zone_keys(swarm, scenario);
     let zones = FailureDomain::of(swarm).into_iter().filter(|it| {
-        let is_zone = || list == CaseList::Current && is_zone_key(swarm, scenario, &it.key);
+        let is_zone = || is_zone_key(swarm, scenario, &it.key);
         it.is_part && (spread.contains(&it.key) || is_zone())
     });
     all.extend(zones.map(|it| Operation::outage(&it.label)));
     all
 }
 
-fn on_services(swarm: &Swarm, scenario: &Scenario, list: CaseList) -> Vec<Operation> {
+fn on_services(swarm: &Swarm, scenario: &Scenario) -> Vec<Operation> {
     let mut all = Vec::new();
     for service in swarm.kernel.store.services() {
         let (name, count) = (service.name(), replicas(service));
@@ -80,9 +74,8 @@ fn on_services(swarm: &Swarm, scenario: &Scenario, list: CaseList) -> Vec<Operat
             all.extend([Operation::update(name), Operation::rollback(name)]);
         }
         // One replica with a volume is most likely a database, which must not run twice.
-        let may_double = list == CaseList::Current
-            && service.spec.task.container.mounts.is_empty()
-            && !must_be_single(scenario, name);
+        let may_double =
+            service.spec.task.container.mounts.is_empty() && !must_be_single(scenario, name);
         if count > Some(1) || count == Some(1) && may_double {
             all.push(Operation::scale(name));
         }

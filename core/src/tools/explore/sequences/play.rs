@@ -10,7 +10,7 @@ use crate::run::report::finding::{SwarmFinding, SwarmObserver};
 use crate::state::chance::{DrawScript, Tape};
 use crate::state::facts::StateDigest;
 use crate::state::message::{check, finding, joined};
-use crate::tools::explore::cases::CaseList;
+
 use crate::tools::explore::draws::DrawCount;
 use crate::tools::explore::{proof, rating};
 
@@ -62,10 +62,8 @@ pub(super) struct RunEnd {
     pub(super) script: DrawScript,
     /// Equal for states with the same future.
     pub(super) key: Option<u64>,
-    /// Version 0.2: equal for states that differ only in the next random numbers.
-    pub(super) twin_key: Option<u64>,
-    /// For each operation: one that does the same, and for version 0.2 whether chance can decide its result.
-    pub(super) operations: Vec<(u32, bool)>,
+    /// For each operation, the index of the first one that has the same effect in this state.
+    pub(super) operations: Vec<u32>,
 }
 
 impl LevelRun {
@@ -175,9 +173,7 @@ impl SearchSpace {
                 findings = rating::worst_of(findings.iter().chain(&seen));
             }
             if end_count_max > 0 {
-                let digest = (self.list == CaseList::Current)
-                    .then(|| self.digest(branch))
-                    .flatten();
+                let digest = self.digest(branch);
                 if keys.insert(
                     digest
                         .as_ref()
@@ -199,15 +195,12 @@ impl SearchSpace {
 
     fn end(&self, branch: &mut SequenceBranch, digest: Option<&StateDigest>) -> RunEnd {
         let script = branch.tape().script();
-        if self.list != CaseList::Current {
-            return self.earlier_end(branch, script);
-        }
         let same = self.representatives(branch.run.swarm(), digest).into_iter();
         RunEnd {
             script,
             key: digest.filter(|_| self.search.prunes).map(|it| it.whole),
-            twin_key: None,
-            operations: same.map(|it| (short(it), false)).collect(),
+
+            operations: same.map(short).collect(),
         }
     }
 

@@ -15,7 +15,7 @@ use crate::run::report::verdict::Certainty;
 use crate::run::scenario::{Operation, OperationKind, ParsedScenario};
 use crate::run::simulation::RunOptions;
 use crate::tools::explore::batch::BatchInput;
-use crate::tools::explore::cases::CaseList;
+
 use crate::tools::explore::document::Extent;
 use crate::tools::explore::remedies::SearchedCluster;
 use crate::tools::rehearse::next_second;
@@ -248,13 +248,8 @@ impl SequenceBatch {
         index: Option<usize>,
         go_on: GoOn<'_>,
     ) -> Result<SequenceFindings, TrialFailure> {
-        let mut space = SearchSpace::new(
-            scenario,
-            &RunOptions::default(),
-            &self.space.search,
-            CaseList::Current,
-        )
-        .or(Err(TrialFailure::Rejected))?;
+        let mut space = SearchSpace::new(scenario, &RunOptions::default(), &self.space.search)
+            .or(Err(TrialFailure::Rejected))?;
         if let RemedyChange::ForcedUpdate(service) = change {
             space.afterwards = Some(Operation::update(service));
         }

@@ -17,7 +17,7 @@ use crate::run::simulation::{ExpectationOutcome, Prepared, RunLimit, RunOptions,
 use crate::state::chance::{Explorer, Likeness, Tape};
 use crate::state::context::Ties;
 use crate::state::model::Availability;
-use crate::tools::explore::cases::CaseList;
+
 use crate::tools::explore::moments::MomentLimits;
 use crate::tools::explore::requirement::{
     Judged, Requirement, expectations, requirements, updates_finish,
@@ -25,7 +25,9 @@ use crate::tools::explore::requirement::{
 use crate::tools::explore::undisturbed::Undisturbed;
 use crate::tools::explore::unrelated::Unrelated;
 use crate::tools::explore::{as_written, check, draws, likeness, listing, rating};
-use crate::tools::rehearse::{FailureDomain, PATIENCE_NS, Patience, is_zone_key, open_entrances};
+use crate::tools::rehearse::{
+    FailureDomain, PATIENCE_NS, Patience, is_zone_key, open_entrances, without_reads,
+};
 
 /// How long clients go on: longer than any sequence.
 const TRAFFIC_NS: u64 = 365 * DAY;
@@ -58,7 +60,7 @@ pub(super) struct SearchSpace {
     /// The labels whose nodes can fail together.
     pub(super) zones: Vec<String>,
     pub(super) unrelated: Unrelated,
-    pub(super) list: CaseList,
+
     pub(super) operations: Vec<Operation>,
     pub(super) requirements: Vec<Judged>,
     /// Expectations whose period is over before the first operation.
@@ -80,13 +82,12 @@ impl SearchSpace {
         scenario: &ParsedScenario,
         options: &RunOptions,
         search: &SequenceSearch,
-        list: CaseList,
     ) -> Result<Self, Diagnostics> {
         let seed_count = search.seed_count.min(search.run_count_max as u64);
         listing::admit(seed_count, seed_count, search.budget)?;
-        let explores = likeness::explores(scenario, options, search.seed_count, list);
+        let explores = likeness::explores(scenario, options, search.seed_count);
         let as_given = scenario.with_options(options);
-        let mut scenario = list.scenario(&as_given);
+        let mut scenario = without_reads(&as_given);
         if search.seed_count > 1 {
             scenario.ties = Ties::Seeded;
         }
@@ -95,7 +96,7 @@ impl SearchSpace {
         let mut all = requirements(&scenario, &run, None, options, search.only_expected)?;
         // Operations start updates of their own, so `require_updates` replaces these.
         all.retain(|it| !matches!(it.promise, Requirement::Updated { .. }));
-        all.retain(|it| it.expectation.is_some() || list == CaseList::Current);
+
         let mut calm = run.outcome.verdict.without_failures();
         let mut problems = check::problems(&run, search.only_expected);
         as_written::judge(&as_given, options, &mut problems, &mut calm)?;
@@ -113,7 +114,7 @@ impl SearchSpace {
             .iter()
             .map(|it| it.from)
             .fold(written.ended_at_ns, SimTime::max);
-        let is_imported = scenario.existing.tasks.is_some() && list == CaseList::Current;
+        let is_imported = scenario.existing.tasks.is_some();
         let begins_at = begins_at.max(if is_imported {
             FIRST_PROBES_AT
         } else {
@@ -145,7 +146,6 @@ impl SearchSpace {
             calm,
             calm_findings: (!search.only_expected).then_some(run.findings),
             unmet: problems.iter().filter_map(Problem::unmet).collect(),
-            list,
             patience: Patience::default(),
         };
         space.set_expectations();
@@ -158,13 +158,10 @@ impl SearchSpace {
         // Only what the user expects says which operations make sense.
         let own =
             (space.scenario).edited(|it| it.expectations.clone_from(&space.given.expectations));
-        space.operations =
-            operations::derive_for(start.run.swarm(), &own, list, list == CaseList::Current)?;
+        space.operations = operations::derive_for(start.run.swarm(), &own, true)?;
         space.try_commands(&start);
         space.look_at(&start, explores);
-        if list == CaseList::Current {
-            space.require_updates(&start);
-        }
+        space.require_updates(&start);
         space.note_assumptions(&start, has_clients);
         let calm = space.calm_findings.as_deref().unwrap_or_default();
         let findings = rating::rated(calm, &[], &[]).into_iter();
@@ -268,7 +265,7 @@ impl SearchSpace {
                 && (step_count > 2 || is_seen && count >= NUMBERED_REPLICA_COUNT)
         });
         let scaled: FlatSet<String> = scaled.map(|it| it.subject.clone()).collect();
-        if self.search.only_expected && self.list == CaseList::Current {
+        if self.search.only_expected {
             self.unrelated = Unrelated::of(swarm, &self.requirements);
         }
         self.likeness = explores.then(|| {

@@ -49,9 +49,9 @@ pub(super) struct SequenceTree {
     /// Whether no further level is to be listed.
     is_listed: bool,
     states: Vec<TreeState>,
-    /// States by their keys, and by their twin keys.
+    /// States by their keys.
     seen: BTreeMap<u64, usize>,
-    twins: BTreeMap<u64, usize>,
+
     broken: FlatSet<usize>,
     /// About how many draws each operation has.
     weights: Vec<u64>,
@@ -78,9 +78,9 @@ struct TreeState {
     script: DrawScript,
     /// Whether only first draws lead to it. These states are enough to cover every sequence.
     is_first: bool,
-    twin: Option<usize>,
+
     /// See `RunEnd::operations`.
-    operations: Vec<(u32, bool)>,
+    operations: Vec<u32>,
     /// For each operation, the run that stands for it. Empty if the state is not in the sample.
     runs: Vec<Option<u32>>,
 }
@@ -191,14 +191,11 @@ impl SequenceTree {
                 .filter(is_enough);
             if known.is_none() {
                 self.seen.extend(end.key.map(|key| (key, new)));
-                let twin = end
-                    .twin_key
-                    .map(|key| *self.twins.entry(key).or_insert(new));
                 self.states.push(TreeState {
                     run,
                     script: end.script,
                     is_first,
-                    twin: twin.filter(|&it| it != new),
+
                     operations: end.operations,
                     runs: Vec::new(),
                 });
@@ -273,7 +270,7 @@ impl SequenceTree {
             return false;
         }
         let operations = (0..space.operations.len()).filter(|&it| space.may_follow(&[], it));
-        let operations = operations.filter(|&it| self.states[0].operations[it].0 as usize == it);
+        let operations = operations.filter(|&it| self.states[0].operations[it] as usize == it);
         let operations =
             operations.filter(|&it| !space.unrelated.has_operation(&space.operations[it]));
         let mut broken = self.broken.clone();
@@ -400,7 +397,6 @@ impl SequenceTree {
             run,
             script,
             is_first,
-            twin,
             ..
         } = &self.states[state];
         let (run, is_first) = (&self.runs[*run], *is_first);
@@ -411,14 +407,9 @@ impl SequenceTree {
             .chain([(run.operation, script.clone())])
             .collect();
         let (seed, done) = (run.seed, run.operations());
-        // Before the last level, the random numbers are needed for what follows.
-        let twin = twin.filter(|_| self.depth == space.search.depth);
         for operation in 0..space.operations.len() {
-            let (same, is_up_to_chance) = self.states[state].operations[operation];
-            let known = self
-                .run_of(state, same as usize)
-                .or_else(|| self.run_of(twin.filter(|_| !is_up_to_chance)?, operation));
-            let run = match known {
+            let same = self.states[state].operations[operation];
+            let run = match self.run_of(state, same as usize) {
                 _ if !space.may_follow(&done, operation) => None,
                 Some(run) => Some(run),
                 None if self.is_sample
