@@ -26,7 +26,10 @@ class Search:
     """The maximum number of moments at which each fault is tried."""
     seeds: int = 1
     runs: int = 1000
-    """Beyond this many runs, choices and then cases are sampled."""
+    """Beyond this many runs, choices and then cases are sampled.
+
+    With the default, a small cluster may take more runs to get a proof.
+    """
     only_expected: bool = False
     """Check only the scenario's own expectations."""
     remedies: bool = True

@@ -227,8 +227,13 @@ fn prepare_check(
     search: &Search,
 ) -> PyResult<CaseBatch> {
     let Lab { name, input, .. } = lab;
-    py.detach(|| CaseBatch::prepare(input, scenario, search, "", lab.budget))
-        .map_err(|errors| error::of_scenario(&errors, &input.text, name, &input.settings))
+    let mut batch = py
+        .detach(|| CaseBatch::prepare(input, scenario, search, "", lab.budget))
+        .map_err(|errors| error::of_scenario(&errors, &input.text, name, &input.settings))?;
+    if search.run_count_max == Search::default().run_count_max {
+        batch.allow_proof();
+    }
+    Ok(batch)
 }
 
 fn prepare_sequences(

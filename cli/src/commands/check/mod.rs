@@ -96,10 +96,13 @@ pub(crate) fn run(arguments: &args::Check, typed: &[String], color: Color) -> io
         // Nodes that share a made-up label do not fail together.
         search.kinds.retain(|it| *it != Kind::Zone);
     }
-    let batch = match CaseBatch::prepare(input, scenario, &search, &first_record, budget) {
+    let mut batch = match CaseBatch::prepare(input, scenario, &search, &first_record, budget) {
         Ok(batch) => batch,
         Err(mistakes) => return refuse(mistakes),
     };
+    if arguments.runs.is_none() {
+        batch.allow_proof();
+    }
     if let Some(shortfall) = batch.check().shortfall(&search) {
         complain!("swarmlab: warning: {shortfall} with --runs");
     }

@@ -10,7 +10,7 @@ use super::cases::{CaseList, cases, counts, singles};
 use super::check_draws::CheckDraws;
 pub use super::check_draws::DrawTally;
 pub use super::check_player::CheckPlayer;
-use super::check_queue::CaseShares;
+use super::check_queue::{CaseShares, SMALL_RUN_COUNT, is_small};
 use super::client_groups::ClientGroups;
 use super::document::Extent;
 use super::fault::{Kind, TimedFault};
@@ -98,6 +98,8 @@ pub struct Check {
     pub(super) dropped_moments: Vec<SimTime>,
     pub(super) unrelated: Unrelated,
     pub(super) shares: CaseShares,
+    /// Whether the cluster is [small](is_small).
+    pub(super) is_small: bool,
     /// The version whose cases it has.
     pub(super) list: CaseList,
     pub(super) lasting_ns: u64,
@@ -256,6 +258,7 @@ impl Check {
             unrelated,
             list,
             shares: CaseShares::default(),
+            is_small: is_small(run.ended.swarm()),
             dropped_moments: run.dropped_moments,
             has_faults: search.fault_count_max > 0,
             scenario,
@@ -271,6 +274,9 @@ impl Check {
         };
         check.draws = explores.then(|| CheckDraws::of(&check, seed));
         check.share_runs();
+        if search.run_count_max >= SMALL_RUN_COUNT {
+            check.allow_proof();
+        }
         check.pool_runs();
         Ok(check)
     }

@@ -86,6 +86,12 @@ impl CaseBatch {
         })
     }
 
+    /// Allows more runs than the search has asked for, if the cluster is small enough for a proof. This is meant for users who
+    /// have set no limit. It changes neither the cases nor the ID of the batch.
+    pub fn allow_proof(&mut self) {
+        self.check.allow_proof();
+    }
+
     /// The search.
     pub const fn check(&self) -> &Check {
         &self.check

@@ -8,6 +8,8 @@ use super::draws::DrawLimits;
 use super::fault::{Kind, Target};
 use crate::base::collections::BTreeMap;
 use crate::base::time::SimTime;
+use crate::state::model::NodeRole;
+use crate::swarm::Swarm;
 
 /// The draws of a case in a sample, unless it has more placements or `--runs` is raised for more.
 const SAMPLE_COUNT: usize = 8;
@@ -15,6 +17,24 @@ const SAMPLE_COUNT: usize = 8;
 const POOLED_RUN_COUNT_MAX: usize = 20_000;
 /// Below this many runs per case and world, a complete search is unlikely.
 const POOLED_SHARE_MIN: usize = 4;
+
+/// A cluster is small if it has one manager, and at most this many workers and services.
+const SMALL_WORKER_COUNT: usize = 4;
+const SMALL_SERVICE_COUNT: usize = 2;
+/// The runs that one case of a small cluster may take for a proof. Most cases need fewer than a hundred. But if the manager is
+/// cut off, each worker is marked down and comes back early or late, and these choices multiply.
+const SMALL_CASE_RUN_COUNT: usize = 25_000;
+/// From this value of `--runs` on, the cases of a small cluster get that many runs, as they do by default.
+pub(super) const SMALL_RUN_COUNT: usize = 4 * SMALL_CASE_RUN_COUNT;
+
+/// Whether all choices of a swarm can usually be tried within seconds.
+pub(super) fn is_small(swarm: &Swarm) -> bool {
+    let store = &swarm.kernel.store;
+    let count = |role| store.nodes().filter(|it| it.role == role).count();
+    count(NodeRole::Manager) == 1
+        && count(NodeRole::Worker) <= SMALL_WORKER_COUNT
+        && store.service_count() <= SMALL_SERVICE_COUNT
+}
 
 /// How much other draws of a case can tell.
 #[derive(Clone, Copy, Debug)]
@@ -41,8 +61,10 @@ pub(super) struct CaseShares {
     further: [usize; 3],
     /// The last moment of a single failure.
     idle_at: Option<SimTime>,
-    /// The most draws of a case while the runs are pooled.
-    pooled: Option<usize>,
+    /// The most runs that a case may take to try all of its choices, if that exceeds its share.
+    for_proof: Option<usize>,
+    /// Whether [`Check::allow_proof`] was called. The test of a remedy then calls it too.
+    pub(super) allows_proof: bool,
     /// The results of all cases, if the pooled runs were enough for every choice.
     pub(super) results: Arc<BTreeMap<Case, CaseResult>>,
 }
@@ -71,7 +93,7 @@ impl Check {
         }
         let most = 1 + self.shares.further[self.rank(case) as usize];
         DrawLimits {
-            most: self.shares.pooled.unwrap_or(most),
+            most: self.shares.for_proof.unwrap_or(most),
             sample: most.min(
                 SAMPLE_COUNT
                     .max(most / SAMPLE_COUNT)
@@ -116,6 +138,16 @@ impl Check {
         }
     }
 
+    /// Lets each case of a small cluster try all of its choices, if that can give a proof.
+    pub(super) fn allow_proof(&mut self) {
+        self.shares.allows_proof = true;
+        if self.is_small && self.may_be_whole() {
+            self.shares.for_proof.get_or_insert(
+                SMALL_CASE_RUN_COUNT.max(self.given.1.run_count_max / POOLED_SHARE_MIN),
+            );
+        }
+    }
+
     /// Lets each case take the runs that it needs, and keeps the results if that covers all choices of all cases.
     pub(super) fn pool_runs(&mut self) {
         let allowed = self.given.1.run_count_max.min(POOLED_RUN_COUNT_MAX);
@@ -128,22 +160,25 @@ impl Check {
             return;
         };
         let least = world_count.saturating_mul(self.cases.len());
-        if !self.may_be_whole() || allowed / POOLED_SHARE_MIN < least {
+        if self.shares.for_proof.is_some()
+            || !self.may_be_whole()
+            || allowed / POOLED_SHARE_MIN < least
+        {
             return;
         }
         let (mut player, mut results) = (CheckPlayer::default(), BTreeMap::new());
         let mut spare = allowed - least;
         for number in self.play_order() {
             let (case, most) = (&self.cases[number], world_count + spare);
-            self.shares.pooled = Some(most);
+            self.shares.for_proof = Some(most);
             let result = player.observe(self, case);
             let Some(draws) = result.draws.as_ref().filter(|it| it.is_whole) else {
-                self.shares.pooled = None;
+                self.shares.for_proof = None;
                 return;
             };
             spare = most.saturating_sub(draws.count);
             results.insert(case.clone(), result);
         }
-        (self.shares.pooled, self.shares.results) = (Some(allowed), Arc::new(results));
+        (self.shares.for_proof, self.shares.results) = (Some(allowed), Arc::new(results));
     }
 }

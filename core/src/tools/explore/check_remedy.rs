@@ -122,12 +122,15 @@ impl Findings {
         index: Option<usize>,
         go_on: GoOn<'_>,
     ) -> Result<Verdict, TrialFailure> {
-        let check = Check::prepare(
+        let mut check = Check::prepare(
             scenario,
             &self.check.options.budget.into(),
             &self.check.given.1,
         )
         .or(Err(TrialFailure::Rejected))?;
+        if self.check.shares.allows_proof {
+            check.allow_proof();
+        }
         let index = index.and_then(|index| {
             check
                 .promises
