@@ -18,9 +18,9 @@ use swarmlab_core::explore::fault::Kind;
 use swarmlab_core::explore::findings;
 use swarmlab_core::explore::sequences::{GoOn, SequenceBatch, SequenceResult, SequenceSearch};
 use swarmlab_core::explore::sweep::{self, Summary, Sweep, SweepBatch, Variation};
+use swarmlab_core::project::conclude_reviewed;
 use swarmlab_core::scenario::ParsedScenario;
 
-use crate::conclusion::conclude_reviewed;
 use crate::error;
 use crate::lab::Lab;
 use crate::questions::Answer;
@@ -410,17 +410,14 @@ impl Results {
             return Err(error::of_value("only a search has stories"));
         };
         let lab = self.lab.get();
-        let conclude =
-            |scenario: &ParsedScenario, batch: &SequenceBatch, results: &[SequenceResult]| {
-                interruptible(py, |go_on| {
-                    conclude_reviewed(batch, results, scenario, lab.budget, Some(go_on))
-                })
-            };
-        let plain = conclude(&lab.scenario, &pool.batch, &self.sequences)?;
+        let conclude = |batch: &SequenceBatch, results: &[SequenceResult]| {
+            interruptible(py, |go_on| conclude_reviewed(batch, results, Some(go_on)))
+        };
+        let plain = conclude(&pool.batch, &self.sequences)?;
         Answer::of_search(&plain, lab.mask(), || {
             let masked = lab.masked_scenario();
             let batch = prepare_sequences(py, lab, &masked, search)?;
-            conclude(&masked, &batch, &self.masked(py, &batch, &self.sequences)?)
+            conclude(&batch, &self.masked(py, &batch, &self.sequences)?)
         })
     }
 
@@ -429,23 +426,17 @@ impl Results {
             return Err(error::of_value("a sweep has no findings"));
         };
         let lab = self.lab.get();
-        let conclude = |scenario: &ParsedScenario, batch: &CaseBatch, results: &[CaseResult]| {
+        let conclude = |batch: &CaseBatch, results: &[CaseResult]| {
             interruptible(py, |go_on| {
-                conclude_reviewed(
-                    batch,
-                    results,
-                    scenario,
-                    lab.budget,
-                    remedies.then_some(go_on),
-                )
+                conclude_reviewed(batch, results, remedies.then_some(go_on))
             })
         };
         let again = || {
             let masked = lab.masked_scenario();
             let batch = prepare_check(py, lab, &masked, search)?;
-            conclude(&masked, &batch, &self.masked(py, &batch, &self.verdicts)?)
+            conclude(&batch, &self.masked(py, &batch, &self.verdicts)?)
         };
-        let plain = conclude(&lab.scenario, &pool.batch, &self.verdicts)?;
+        let plain = conclude(&pool.batch, &self.verdicts)?;
         Masked::new(
             plain,
             lab.mask(),

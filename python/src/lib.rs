@@ -8,7 +8,7 @@
 
 mod batch;
 mod choices;
-mod conclusion;
+
 mod error;
 mod files;
 mod lab;

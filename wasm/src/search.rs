@@ -2,9 +2,9 @@
 //! page can show the progress.
 
 use swarmlab_core::explore::check::{CaseResult, Check, CheckPlayer, Search as Wanted};
-use swarmlab_core::explore::conclusion::conclude_in_full;
 use swarmlab_core::explore::findings::Findings;
 use swarmlab_core::explore::summary::{CauseView, Sheet};
+use swarmlab_core::project::conclude_reviewed;
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::RunOptions;
 use wasm_bindgen::prelude::*;
@@ -75,7 +75,7 @@ impl Search {
         if let Some(check) = self.check.take() {
             let mut verdicts = std::mem::take(&mut self.verdicts);
             verdicts.resize(self.run_count, None);
-            self.findings = Some(conclude_in_full(&check, &verdicts, None));
+            self.findings = Some(conclude_reviewed(&check, &verdicts, None));
         }
         text(&self.findings.as_ref().map(Sheet::of))
     }

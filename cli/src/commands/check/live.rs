@@ -44,7 +44,7 @@ impl Live {
             return Vec::new();
         }
         let news = news.filter(|it| self.told.insert(it.0));
-        news.map(|it| format!("swarmlab: breaks: {}", it.1))
+        news.map(|it| format!("swarmlab: found: {}", it.1))
             .collect()
     }
 }

@@ -1,14 +1,15 @@
 //! `swarmlab check`
 
+mod listed;
 mod live;
 
 use std::io::{self, Write as _};
 use std::path::Path;
 
-use swarmlab_core::explore::check::{DrawTally, Search};
+use swarmlab_core::explore::check::Search;
 use swarmlab_core::explore::check_batch::CaseBatch;
 use swarmlab_core::explore::conclusion::{
-    PlayedSearch, RemedyJob, ReportRequest, ReviewedInput, SearchReport, conclude,
+    RemedyJob, ReportRequest, ReviewedInput, SearchReport, conclude,
 };
 use swarmlab_core::explore::document::Extent;
 use swarmlab_core::explore::fault::Kind;
@@ -18,6 +19,7 @@ use swarmlab_core::report::metrics::prometheus;
 use swarmlab_core::report::verdict::Verdict;
 use swarmlab_core::scenario::ParsedScenario;
 
+use self::listed::ListedSearch;
 use self::live::Live;
 use crate::args::{self, CheckFormat, Color, ReportFormat};
 use crate::batch::{self, End, Reaction, Sink};
@@ -86,10 +88,15 @@ pub(crate) fn run(arguments: &args::Check, typed: &[String], color: Color) -> io
         .as_deref()
         .map(crate::records::first_record)
         .unwrap_or_default();
+    let mut live = Live::new(arguments);
     if let Some(depth) = arguments.depth {
         let search = sequence_search(arguments, depth, subject.is_made_up());
-        let begun = SequenceBatch::begin(input, scenario, &search, &first_record);
-        return begun.map_or_else(refuse, |batch| run_sequences(batch, &report));
+        let mut batch = match SequenceBatch::begin(input, scenario, &search, &first_record) {
+            Ok(batch) => batch,
+            Err(mistakes) => return refuse(mistakes),
+        };
+        live::list(&mut batch, arguments, &mut live)?;
+        return report.run(&batch, live);
     }
     let mut search = search(arguments);
     if arguments.kind.is_empty() && subject.is_made_up() {
@@ -106,107 +113,8 @@ pub(crate) fn run(arguments: &args::Check, typed: &[String], color: Color) -> io
     if let Some(shortfall) = batch.check().shortfall(&search) {
         complain!("swarmlab: warning: {shortfall} with --runs");
     }
-    run_faults(&batch, &report)
-}
-
-fn run_faults(batch: &CaseBatch, report: &CheckReport<'_>) -> io::Result<ExitCode> {
-    let (arguments, reports) = (report.arguments, report.is_written);
-    let mut holds = reports || report.subject.complain_of_stacks();
-    for requirement in batch.check().untested().filter(|_| !reports) {
-        holds = false;
-        complain!("swarmlab: not tested: {requirement}");
-    }
-    if !reports {
-        let verdict = batch.check().verdict();
-        holds &= verdict.passes;
-        for problem in verdict.failed.iter().chain(&verdict.not_simulated) {
-            complain!("swarmlab: without any failure: {problem}");
-        }
-        for what in &verdict.cut_short {
-            complain!("swarmlab: not known: {what}");
-        }
-        output::complain_of_doubts(&verdict);
-    }
-    let mut verdicts = Vec::new();
-    let print: Sink<'_> = &mut output::write_document;
-    let sink = (arguments.format == CheckFormat::Jsonl).then_some(print);
-    let (mut live, mut number, mut tally) = (Live::new(arguments), 0, DrawTally::default());
     live.begin(batch.check().cases().len(), &batch.check().outlook());
-    let end = batch::run_telling(batch, &arguments.parts, sink, |verdict| {
-        holds &= verdict.broken.is_empty();
-        let lines = live.lines(batch.news(number, &verdict));
-        number += 1;
-        if reports {
-            verdicts.push(verdict);
-        } else {
-            tally.add(&verdict);
-        }
-        Reaction {
-            lines,
-            is_enough: false,
-        }
-    })?;
-    if !reports && arguments.parts.shard.is_none() && holds && matches!(end, End::Complete) {
-        complain!(
-            "swarmlab: every requirement holds {}",
-            batch.check().certainty(tally)
-        );
-    }
-    if reports {
-        holds = report.finish(batch, &verdicts)?.passes;
-    }
-    Ok(if holds && matches!(end, End::Complete) {
-        ExitCode::Ok
-    } else {
-        ExitCode::Failed
-    })
-}
-
-fn run_sequences(mut batch: SequenceBatch, report: &CheckReport<'_>) -> io::Result<ExitCode> {
-    let reports = report.is_written;
-    let (arguments, mut live) = (report.arguments, Live::new(report.arguments));
-    live::list(&mut batch, arguments, &mut live)?;
-    let (mut results, mut is_complete) = (Vec::new(), false);
-    if !batch.is_interrupted() {
-        let print: Sink<'_> = &mut output::write_document;
-        let sink = (arguments.format == CheckFormat::Jsonl).then_some(print);
-        let end = batch::run_telling(&batch, &arguments.parts, sink, |result| {
-            let lines = live.lines(batch.news(results.len(), &result));
-            results.push(result);
-            Reaction {
-                lines,
-                is_enough: batch.is_decided(&results),
-            }
-        })?;
-        is_complete = matches!(end, End::Complete);
-    }
-    let verdict = if arguments.parts.shard.is_some() {
-        batch.verdict().clone()
-    } else {
-        report.finish(&batch, &results)?
-    };
-    if !reports {
-        for line in [&verdict.failed, &verdict.not_simulated, &verdict.cut_short]
-            .into_iter()
-            .flatten()
-        {
-            complain!("swarmlab: {line}");
-        }
-        output::complain_of_doubts(&verdict);
-        if let Some(certainty) = verdict.certainty.filter(|_| verdict.passes) {
-            complain!("swarmlab: every requirement holds {certainty}");
-        }
-    }
-    Ok(
-        if verdict.passes
-            && is_complete
-            && (reports || results.iter().all(|it| it.broken.is_empty()))
-        {
-            ExitCode::Ok
-        } else {
-            ExitCode::Failed
-        },
-    )
+    report.run(&batch, live)
 }
 
 fn sequence_search(arguments: &args::Check, depth: u8, is_made_up: bool) -> SequenceSearch {
@@ -253,8 +161,12 @@ impl ReportRequest for CheckReport<'_> {
         }
     }
 
+    fn is_written(&self) -> bool {
+        self.is_written
+    }
+
     fn tries_remedies(&self) -> bool {
-        self.is_written && !self.arguments.detail.no_remedies && !self.arguments.quiet
+        !self.arguments.detail.no_remedies && !self.arguments.quiet
     }
 
     fn goes_on(&self, _: usize, _: usize) -> bool {
@@ -281,13 +193,45 @@ impl ReportRequest for CheckReport<'_> {
 }
 
 impl CheckReport<'_> {
-    /// Concludes a search, writes its report, and returns its verdict.
-    fn finish<S: PlayedSearch>(&self, search: &S, results: &[S::Run]) -> io::Result<Verdict> {
-        let findings = conclude(search, results, self)?;
-        if self.is_written {
-            self.write(&findings)?;
-        }
-        Ok(findings.verdict().clone())
+    /// Runs a search or a shard of it, and writes the report if there is one.
+    fn run<S: ListedSearch>(&self, search: &S, mut live: Live) -> io::Result<ExitCode> {
+        let args::Check { parts, format, .. } = self.arguments;
+        let print: Sink<'_> = &mut output::write_document;
+        let sink = (*format == CheckFormat::Jsonl).then_some(print);
+        let (mut results, mut shard_holds) = (Vec::new(), true);
+        let see = |result| {
+            if parts.shard.is_some() {
+                shard_holds &= S::holds(&result);
+                return Reaction::default();
+            }
+            let lines = live.lines(search.violations(results.len(), &result));
+            results.push(result);
+            Reaction {
+                lines,
+                is_enough: search.is_decided(&results),
+            }
+        };
+        let is_complete = search.is_listed()
+            && matches!(batch::run_telling(search, parts, sink, see)?, End::Complete);
+        let passes = if parts.shard.is_some() {
+            let verdict = search.baseline();
+            shard_holds &= self.subject.complain_of_stacks();
+            complain_of(&verdict);
+            shard_holds && verdict.passes
+        } else {
+            let findings = conclude(search, &results, self)?;
+            if self.is_written {
+                self.write(&findings)?;
+            } else {
+                complain_of(findings.verdict());
+            }
+            findings.verdict().passes
+        };
+        Ok(if passes && is_complete {
+            ExitCode::Ok
+        } else {
+            ExitCode::Failed
+        })
     }
 
     fn printed_extent(&self) -> Extent {
@@ -334,6 +278,20 @@ impl CheckReport<'_> {
             Some(directory) => keep(findings.counterexamples(), directory, arguments.force),
             None => Ok(()),
         }
+    }
+}
+
+/// Writes a verdict to standard error, because standard output has the records.
+fn complain_of(verdict: &Verdict) {
+    for line in verdict.failed.iter().chain(&verdict.not_simulated) {
+        complain!("swarmlab: {line}");
+    }
+    for what in &verdict.cut_short {
+        complain!("swarmlab: not known: {what}");
+    }
+    output::complain_of_doubts(verdict);
+    if let Some(certainty) = verdict.certainty.filter(|_| verdict.passes) {
+        complain!("swarmlab: the check passes {certainty}");
     }
 }
 

@@ -165,8 +165,7 @@ impl Verdict {
     /// Returns the errors and the findings, of which the first few are explained. Also counts the minor findings that are
     /// left out unless `shows_all`.
     fn items(&self, explained_count: usize, shows_all: bool) -> (Vec<ListItem>, usize) {
-        let errors = self.errors.iter().chain(&self.not_simulated);
-        let mut items: Vec<ListItem> = errors.map(|it| ListItem::judged(Rating::Bad, it)).collect();
+        let mut items = self.error_items();
         let (mut hidden_count, mut fixes, mut remarks) = (0, FlatSet::new(), Vec::new());
         for (index, group) in self.ranked().iter().enumerate() {
             let first = group[0];

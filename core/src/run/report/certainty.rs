@@ -4,8 +4,6 @@ use std::fmt;
 
 use serde::Serialize;
 
-use super::document::{Document, Rating, TestCase};
-
 /// How thoroughly a search has tested the requirements that it reports as met.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -90,29 +88,6 @@ impl Certainty {
             }
             (CertaintyKind::EveryChoice | CertaintyKind::NotDecided, _) => None,
         }
-    }
-
-    /// Adds the certainty to a document as a test case. Also appends it to the headline if the search is undecided, or
-    /// if `holds` says that the headline reports a met requirement.
-    pub(super) fn append_to(self, document: &mut Document, holds: bool) {
-        if self.kind == CertaintyKind::NotDecided {
-            document.headline = format!("{}: not decided", document.headline);
-        } else if holds {
-            document.headline = format!("{} {self}", document.headline.trim_end_matches('.'));
-        }
-        document.cases.push(TestCase {
-            name: match self.kind {
-                CertaintyKind::NotDecided => "What holds is not decided".to_owned(),
-                _ => format!("What holds does so {self}"),
-            },
-            verdict: if self.kind == CertaintyKind::NotDecided {
-                Rating::Bad
-            } else {
-                Rating::Good
-            },
-            text: String::new(),
-            place: None,
-        });
     }
 }
 

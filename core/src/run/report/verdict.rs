@@ -380,6 +380,12 @@ impl Verdict {
         self.errors.len() + self.not_simulated.len() + usize::from(self.is_aborted)
     }
 
+    /// Returns a list item for each failure that is not a finding, such as a refused command.
+    pub(crate) fn error_items(&self) -> Vec<ListItem> {
+        let errors = self.errors.iter().chain(&self.not_simulated);
+        errors.map(|it| ListItem::judged(Rating::Bad, it)).collect()
+    }
+
     /// Adds the verdict on a later deployment to the same cluster.
     pub(crate) fn join(&mut self, later: Self) {
         for (own, mut more) in [
@@ -462,15 +468,6 @@ impl Verdict {
                 .map(str::to_owned),
         );
         self.certainty = Some(certainty);
-    }
-
-    /// Like [`Self::append_to`], but also adds how thorough the search was. `holds` says that the headline ends with
-    /// the requirements that are met, so that the certainty can follow them.
-    pub(crate) fn append_to_search(&self, mut document: Document, holds: bool) -> Document {
-        if let Some(certainty) = self.certainty {
-            certainty.append_to(&mut document, holds);
-        }
-        self.append_to(document)
     }
 
     /// Adds an assumption that is about no subject in particular.

@@ -336,6 +336,9 @@ impl Check {
         let mut verdict = self.calm.clone();
         let calm = self.calm_findings.as_deref().unwrap_or_default();
         self.judge(&mut verdict, rating::rated(calm, &[], &[]));
+        for requirement in self.untested() {
+            rating::note_untested(&mut verdict, requirement);
+        }
         verdict
     }
 
@@ -430,27 +433,6 @@ impl Check {
             let recovered = mended.map_or(until, |mended| mended + RECOVERY_NS);
             until.max(recovered)
         })
-    }
-
-    /// The scenario of a case with one requirement as its only expectation.
-    pub(super) fn kept(&self, case: &Case, promise: usize, worst: &Cost) -> ParsedScenario {
-        let choices = self.choices_for(case, promise, worst);
-        let Judged {
-            promise,
-            expectation,
-            ..
-        } = &self.promises[promise];
-        let mut scenario = self.scenario(case);
-        scenario.choices = choices;
-        scenario.expectations = expectation.iter().cloned().collect();
-        let mishaps = case.faults.iter().map(|fault| fault.mishap.to_string());
-        let mishaps: Vec<String> = mishaps.collect();
-        let broken = promise.title();
-        scenario.title = Some(mishaps.join(", ")).filter(|title| !title.is_empty());
-        // It is one run of the scenario without its variants.
-        scenario.variants.clear();
-        scenario.description = Some(format!("What this breaks: {broken}"));
-        scenario
     }
 
     /// The start of the run without faults, after some changes to its scenario and its options.

@@ -113,7 +113,10 @@ impl CaseBatch {
             };
             (
                 index,
-                format!("{} ({faults})", self.check.promises[index].promise.title()),
+                format!(
+                    "{} ({faults})",
+                    self.check.promises[index].promise.violation()
+                ),
             )
         })
     }

@@ -3,18 +3,18 @@
 
 use std::sync::Arc;
 
-use super::check::{Case, CaseResult, Check, CheckPlayer, violations};
-use super::draws::{DrawLimits, choices_of, is_large, needed};
+use super::check::{Case, CaseResult, Check};
+use super::draws::{DrawLimits, is_large};
 use super::likeness;
 use super::proof::{ProofGap, SearchEvidence};
-use super::requirement::Cost;
+
 use crate::base::collections::{BTreeSet, FlatSet};
 use crate::base::time::SimTime;
 use crate::run::report::finding::SwarmFinding;
 use crate::run::report::verdict::Certainty;
 use crate::run::scenario::{Claim, When};
-use crate::run::simulation::Simulation;
-use crate::state::chance::{Choice, ChoiceList, DrawScript, Explorer, Likeness, Tape};
+
+use crate::state::chance::{DrawScript, Explorer, Likeness, Tape};
 
 /// The worlds take at most this part of the runs.
 const WORLD_SHARE: usize = 10;
@@ -246,49 +246,5 @@ impl Check {
             ),
             (ProofGap::LaterStep, self.has_later_step(promise)),
         ])
-    }
-
-    /// Returns the choices with which `swarmlab run` violates a requirement in a case, as badly as the report says.
-    pub(super) fn choices_for(&self, case: &Case, promise: usize, worst: &Cost) -> ChoiceList {
-        let own = &self.scenario.choices;
-        let list =
-            |more: &[Choice]| -> ChoiceList { own.entries().iter().chain(more).cloned().collect() };
-        let violates = |run: &Simulation| {
-            violations(self, case, run).iter().any(|(index, cost)| {
-                *index == promise && (cost.size >= worst.size || cost.message == worst.message)
-            })
-        };
-        let mut fails = |choices: &[Choice]| {
-            let mut run = self.undisturbed(case.seed, None, |it, _| it.choices = list(choices));
-            self.finish(&mut run, case);
-            violates(&run)
-        };
-        let Some(draws) = self.draws.as_ref().filter(|_| !fails(&[])) else {
-            return own.clone();
-        };
-        let mut found = None;
-        CheckPlayer::default().each_draw(self, case, &mut |run, _, world| {
-            if violates(run) && !draws.worlds[world].excused.contains(&promise) {
-                found = run.explorer().map(|it| (world, it.tape.script()));
-            }
-            found.is_none()
-        });
-        let Some((world, script)) = found else {
-            return own.clone();
-        };
-        let explorer = draws.explorer(Tape::new(draws.worlds[world].script.clone(), None));
-        let mut run = self.undisturbed(case.seed, Some(explorer), |_, options| {
-            options.notes_choices = true;
-        });
-        if let Some(first) = case.faults.first() {
-            run.run_up_to(first.at_ns);
-            let mut tape = Tape::new(script, None);
-            tape.decide(draws.worlds.len());
-            run.explorer()
-                .into_iter()
-                .for_each(|it| it.begin(tape.clone()));
-        }
-        self.finish(&mut run, case);
-        list(&needed(choices_of(&run), &mut fails))
     }
 }

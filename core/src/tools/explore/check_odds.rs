@@ -4,10 +4,12 @@ use serde::Serialize;
 
 use super::causes::groups;
 use super::check::{Case, CaseResult, Check, CheckPlayer, violations};
+use super::counterexample::FindingDetails;
 use super::document::{Extent, named_effects};
 use super::findings::{Finding, Findings};
 use super::likeness;
-use super::odds::OddsTally;
+use super::odds::OddsQuestion;
+use super::requirement::Requirement;
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::base::time::SimTime;
 use crate::run::report::verdict::Odds;
@@ -85,73 +87,83 @@ pub(super) fn unsure_ways(
 }
 
 impl Findings {
-    /// Gives their odds to the findings about stack files that are rare, whichever node fails.
+    /// Copies their odds to the findings that are rare, whichever node fails.
     pub fn note_odds(&mut self) {
-        let groups = groups(self);
-        let rare = self
-            .promises
-            .iter()
-            .enumerate()
-            .filter_map(|(index, finding)| {
-                let effects = groups
-                    .iter()
-                    .flat_map(|it| &it.effects)
-                    .filter(|it| it.worst.0 == index);
-                let odds = effects.map(|effect| {
-                    self.odds
-                        .iter()
-                        .find(|it| (it.promise, it.way) == effect.worst)
-                        .map(|it| it.odds)
-                });
-                let odds: Vec<Odds> = odds.collect::<Option<_>>()?;
-                // Chance may only decide which node it takes: then these add up to all runs.
-                let sum: usize = odds.iter().map(|it| it.broken).sum();
-                let most = odds
-                    .into_iter()
-                    .max_by_key(|it| it.broken)
-                    .filter(|it| 2 * sum < it.runs)?;
-                Some((finding.promise.clone(), most))
-            });
-        for (promise, odds) in rare.collect::<Vec<_>>() {
-            self.verdict
-                .reviews(&|it| promise.is_violated_by(it))
-                .for_each(|it| it.odds = Some(odds));
+        let effects = self.effects(usize::MAX);
+        for (index, finding) in self.promises.iter().enumerate() {
+            // The finding of an expectation has the odds of its counterexample instead.
+            if !matches!(finding.promise, Requirement::Expected { .. })
+                && let Some(odds) = self.rare_odds(index, &effects, &[])
+                && let Some(odds) = odds.into_iter().max_by_key(|it| it.broken)
+            {
+                let details = FindingDetails {
+                    odds: Some(odds),
+                    lines: Vec::new(),
+                };
+                details.attach(&mut self.verdict, &finding.promise);
+            }
         }
+    }
+
+    /// Returns the worst way in which each of the `count` worst failures breaks each requirement.
+    fn effects(&self, count: usize) -> Vec<WayIndex> {
+        let worst = groups(self).into_iter().take(count);
+        worst.flat_map(|it| it.effects).map(|it| it.worst).collect()
+    }
+
+    /// Returns the measured odds of a way. None if it was not measured, or if every random run has shown it.
+    pub(super) fn odds_of(&self, way: WayIndex) -> Option<Odds> {
+        let own = self.odds.iter().find(|it| (it.promise, it.way) == way);
+        own.map(|it| it.odds)
+    }
+
+    /// Returns the odds of the effects on a requirement, apart from the `open` ones. None if they show that it breaks often.
+    fn rare_odds(
+        &self,
+        requirement: usize,
+        effects: &[WayIndex],
+        open: &[WayIndex],
+    ) -> Option<Vec<Odds>> {
+        let own = effects
+            .iter()
+            .filter(|it| it.0 == requirement && !open.contains(it));
+        let odds: Vec<Odds> = own.map(|&it| self.odds_of(it)).collect::<Option<_>>()?;
+        // Chance may only decide which node has to fail. The odds of the nodes then add up to all runs.
+        let sum: usize = odds.iter().map(|it| it.broken).sum();
+        odds.iter().all(|it| 2 * sum < it.runs).then_some(odds)
     }
 
     /// Measures the odds of the effects of the worst failures, as far as a report of this extent shows them.
     pub(super) fn measure_odds(&mut self, extent: Extent) {
-        let worst = groups(self)
-            .into_iter()
-            .take(Extent::SHORT.failure_count_max);
-        let mut open: Vec<WayIndex> = worst
-            .flat_map(|it| it.effects)
-            .map(|it| it.worst)
-            .filter(|it| self.unsure.contains_key(it))
-            .collect();
-        let case_count = open
-            .iter()
-            .map(|&it| self.start_of(it))
-            .collect::<FlatSet<_>>()
-            .len();
+        let (effects, mut open) = (
+            self.effects(usize::MAX),
+            self.effects(Extent::SHORT.failure_count_max),
+        );
+        open.retain(|it| self.unsure.contains_key(it));
+        let starts: FlatSet<_> = open.iter().map(|&it| self.start_of(it)).collect();
+        let case_count = starts.len();
         // An effect that turns out to be rare makes room for another in the report.
         loop {
-            let (named, news) = (
-                named_effects(self, extent),
-                super::conclusion::leading_findings(&self.verdict),
-            );
-            let is_shown = |way: &mut WayIndex| {
-                extent == Extent::FULL
-                    || named.contains(way)
-                    || news
-                        .iter()
-                        .any(|it| self.promises[way.0].promise.is_violated_by(it))
-            };
-            let shown: Vec<WayIndex> = open.extract_if(.., is_shown).collect();
+            let mut wanted = named_effects(self, extent);
+            for index in self.leading_requirements() {
+                // A built-in requirement only shows odds if it rarely breaks, and one effect is often enough to rule that out.
+                let count = match self.promises[index].promise {
+                    Requirement::Expected { .. } => usize::MAX,
+                    _ => self.rare_odds(index, &effects, &open).map_or(0, |_| 1),
+                };
+                wanted.extend(open.iter().copied().filter(|it| it.0 == index).take(count));
+            }
+            let shown = open.extract_if(.., |it| extent == Extent::FULL || wanted.contains(it));
+            let shown: Vec<WayIndex> = shown.collect();
             if shown.is_empty() {
                 return;
             }
-            self.odds.extend(self.repeat(&shown, case_count));
+            self.odds.extend(self.repeat(shown.clone(), case_count));
+            for way in shown {
+                if self.odds_of(way).is_none() {
+                    self.unsure.remove(&way);
+                }
+            }
             self.note_odds();
         }
     }
@@ -165,7 +177,7 @@ impl Findings {
     }
 
     /// Returns the odds of those ways that some random run does not show. `case_count` cases share the runs.
-    fn repeat(&self, ways: &[WayIndex], case_count: usize) -> Vec<WayOdds> {
+    fn repeat(&self, mut ways: Vec<WayIndex>, case_count: usize) -> Vec<WayOdds> {
         let check = &self.check;
         let Some(draws) = &check.draws else {
             return Vec::new();
@@ -173,21 +185,22 @@ impl Findings {
         let ((least, most), allowed) = (ODDS_RUN_COUNTS, check.given.1.run_count_max);
         let runs = (allowed / 2 / case_count).clamp(least, most);
         let runs = if draws.is_large { least / 2 } else { runs }.min(allowed);
+        // The run without failures can only go forward.
+        ways.order_by_key(|&it| first_at(self.start_of(it).0));
         let is_by_chance = |way| self.unsure.get(way).is_some_and(|it| it.is_by_chance);
-        let mut tallies: Vec<OddsTally> = ways
-            .iter()
-            .map(|it| OddsTally::new(runs, draws.is_large, is_by_chance(it)))
-            .collect();
-        let mut order: Vec<usize> = (0..ways.len()).collect();
-        order.order_by_key(|&it| first_at(self.start_of(ways[it]).0));
+        let is_by_chance: Vec<bool> = ways.iter().map(is_by_chance).collect();
         let (mut player, mut models) = (CheckPlayer::default(), FlatMap::<_, Simulation>::new());
-        let mut seed = self.start_of(ways[0]).0.seed;
-        while !order.is_empty() {
+        let question = OddsQuestion {
+            run_count_max: runs,
+            is_large: draws.is_large,
+        };
+        let odds = question.count(&is_by_chance, &mut |number, open| {
+            let seed = self.start_of(ways[0]).0.seed.wrapping_add(number as u64);
             let mut calm =
                 check.undisturbed(seed, None, |it, _| it.set_tie_rule(it.tie_rule_for_odds()));
             // Cases of different worlds often strike the same node of this run.
             let (mut counterparts, mut played) = (FlatMap::new(), FlatMap::new());
-            for &index in &order {
+            let all = open.iter().map(|&index| {
                 let (case, world) = self.start_of(ways[index]);
                 let own = counterparts.entry((case, world)).or_insert_with(|| {
                     let model = models
@@ -208,18 +221,21 @@ impl Findings {
                 let broken = played.entry(own.clone()).or_insert_with(|| {
                     violations(check, own, &check.finish_fork(own, &|| calm.fork()).0)
                 });
-                tallies[index].add(broken.iter().any(|it| it.0 == ways[index].0));
-            }
-            order.retain(|&it| tallies[it].is_open());
-            seed = seed.wrapping_add(1);
-        }
-        let all = ways.iter().zip(tallies).filter(|it| !it.1.is_unanimous());
-        all.map(|(&(promise, way), tally)| WayOdds {
-            promise,
-            way,
-            odds: tally.seen,
-        })
-        .collect()
+                broken.iter().any(|it| it.0 == ways[index].0)
+            });
+            all.collect()
+        });
+        let all = ways
+            .into_iter()
+            .zip(odds)
+            .filter_map(|((promise, way), odds)| {
+                Some(WayOdds {
+                    promise,
+                    way,
+                    odds: odds.filter(|it| it.broken < it.runs)?,
+                })
+            });
+        all.collect()
     }
 }
 

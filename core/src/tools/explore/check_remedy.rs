@@ -60,7 +60,8 @@ impl Findings {
         }
     }
 
-    fn violated_by(&self, finding: &RatedFinding) -> Option<usize> {
+    /// Returns the index of the broken requirement that a finding violates.
+    pub(super) fn violated_by(&self, finding: &RatedFinding) -> Option<usize> {
         self.promises
             .iter()
             .position(|it| !it.ways.is_empty() && it.promise.is_violated_by(finding))
@@ -85,10 +86,7 @@ impl Findings {
             // An expectation that fails in every run without a failure is a mistake in the scenario, which `run` explains.
             if finding.kind == FindingKind::Expected
                 && ways[0].mishaps.is_empty()
-                && !self
-                    .odds
-                    .iter()
-                    .any(|it| (it.promise, it.way) == (index, 0))
+                && self.odds_of((index, 0)).is_none()
             {
                 return Trials::default();
             }

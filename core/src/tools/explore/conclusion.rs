@@ -15,6 +15,7 @@ use crate::run::report::finding::RatedFinding;
 use crate::run::report::problems::{Problem, ProblemSeverity};
 use crate::run::report::verdict::Verdict;
 use crate::run::scenario::ParsedScenario;
+use crate::run::simulation::Budget;
 use crate::tools::remedy::{RemedyInput, ScenarioInput};
 
 /// What a caller wants of a report, and what it adds to it.
@@ -25,6 +26,11 @@ pub trait ReportRequest {
     /// Returns how much is going to be shown. Findings beyond that get no odds, no reduction and no scenario.
     fn extent(&self) -> Extent {
         Extent::FULL
+    }
+
+    /// Whether a report is going to be written. Otherwise only the verdict is needed, without odds, causes and remedies.
+    fn is_written(&self) -> bool {
+        true
     }
 
     /// Whether remedies are tested.
@@ -81,6 +87,8 @@ pub trait PlayedSearch {
     type Findings: SearchReport;
 
     #[doc(hidden)]
+    fn subject(&self) -> (&ParsedScenario, Budget);
+    #[doc(hidden)]
     fn evaluate(&self, results: &[Self::Run], extent: Extent) -> Self::Findings;
     #[doc(hidden)]
     fn verdict_of(findings: &mut Self::Findings) -> &mut Verdict;
@@ -101,7 +109,9 @@ pub fn conclude<S: PlayedSearch, R: ReportRequest>(
 ) -> Result<S::Findings, R::Error> {
     let mut findings = search.evaluate(results, request.extent());
     request.review(S::verdict_of(&mut findings))?;
-    search.add_details(&mut findings, results, request);
+    if request.is_written() {
+        search.add_details(&mut findings, results, request);
+    }
     Ok(findings)
 }
 
@@ -146,6 +156,10 @@ impl PlayedSearch for Check {
     type Run = Option<CaseResult>;
     type Findings = Findings;
 
+    fn subject(&self) -> (&ParsedScenario, Budget) {
+        (&self.given.0, self.options.budget)
+    }
+
     fn evaluate(&self, results: &[Self::Run], _: Extent) -> Findings {
         self.clone().findings_without_odds(results.to_vec())
     }
@@ -156,7 +170,7 @@ impl PlayedSearch for Check {
 
     fn add_details(&self, findings: &mut Findings, _: &[Self::Run], request: &impl ReportRequest) {
         findings.measure_odds(request.extent());
-        findings.note_failures();
+        findings.note_counterexamples();
         if shows_causes(&findings.verdict, request.extent()) {
             findings.explain();
         }
@@ -179,6 +193,10 @@ impl PlayedSearch for CaseBatch {
     type Run = CaseResult;
     type Findings = Findings;
 
+    fn subject(&self) -> (&ParsedScenario, Budget) {
+        self.check().subject()
+    }
+
     fn evaluate(&self, results: &[CaseResult], _: Extent) -> Findings {
         self.check()
             .clone()
@@ -197,6 +215,10 @@ impl PlayedSearch for CaseBatch {
 impl PlayedSearch for SequenceBatch {
     type Run = SequenceResult;
     type Findings = SequenceFindings;
+
+    fn subject(&self) -> (&ParsedScenario, Budget) {
+        self.given()
+    }
 
     fn evaluate(&self, results: &[SequenceResult], extent: Extent) -> SequenceFindings {
         self.findings_for(results, extent)

@@ -5,15 +5,13 @@ use std::fmt::Write as _;
 use super::causes::{EffectGroup, FailingPart, FaultEffect, groups};
 use super::check_odds::WayIndex;
 use super::fault::{Kind, Mishap};
-use super::findings::{Finding, Findings};
-use super::proof;
+use super::findings::Findings;
+use super::report::{RequirementResult, SearchSummary};
 use super::requirement::Requirement;
 use crate::base::collections::{FlatMap, FlatSet};
 use crate::base::time::{briefly, format_duration};
 use crate::run::report::certainty::grouped;
-use crate::run::report::document::{
-    Document, DocumentPart, FileLocation, ListItem, Rating, TestCase,
-};
+use crate::run::report::document::{Document, DocumentPart, ListItem, Rating};
 use crate::run::report::finding::{FindingKind, RatedFinding};
 use crate::run::report::problems::ProblemSeverity;
 use crate::state::message::{NAME_COUNT_MAX, listed};
@@ -111,10 +109,9 @@ impl EffectGroup<'_> {
                 .clone()
                 .map(|effect| {
                     let odds = findings
-                        .odds
-                        .iter()
-                        .find(|it| (it.promise, it.way) == effect.worst);
-                    let odds = odds.map(|it| format!(" ({})", it.odds)).unwrap_or_default();
+                        .odds_of(effect.worst)
+                        .map(|it| format!(" ({it})"))
+                        .unwrap_or_default();
                     format!("{}{odds}", effect.text())
                 })
                 .collect();
@@ -138,9 +135,8 @@ fn take_rare(
 ) -> Vec<String> {
     let is_rare = |effect: &FaultEffect<'_>| {
         findings
-            .odds
-            .iter()
-            .any(|it| (it.promise, it.way) == effect.worst && it.odds.broken == 0)
+            .odds_of(effect.worst)
+            .is_some_and(|it| it.broken == 0)
     };
     let mut rare = Vec::new();
     // If nothing else was found, they are the result.
@@ -233,7 +229,7 @@ pub fn document(findings: &Findings, file: &str, extent: Extent) -> Document {
         parts.extend(chains(findings, &is_told, extent));
     }
     parts.extend(findings.verdict.other_findings(is_told, extent.has_details));
-    let broken = || findings.promises.iter().filter(|one| !one.ways.is_empty());
+
     if extent.has_details {
         let remedies: Vec<ListItem> = remedies(findings);
         if !remedies.is_empty() {
@@ -241,14 +237,6 @@ pub fn document(findings: &Findings, file: &str, extent: Extent) -> Document {
             parts.push(DocumentPart::List(remedies));
         }
         parts.push(DocumentPart::Paragraph(tried(findings)));
-        let requirements = findings.promises.iter().map(|it| &it.promise);
-        parts.extend(
-            proof::proved(
-                &findings.verdict,
-                requirements.zip(findings.certainties.iter().copied()),
-            )
-            .map(DocumentPart::Paragraph),
-        );
     }
     if findings.runs.len() == 2 && (extent.has_details || findings.hold()) {
         parts.push(DocumentPart::Paragraph(
@@ -256,50 +244,33 @@ pub fn document(findings: &Findings, file: &str, extent: Extent) -> Document {
                 .to_owned(),
         ));
     }
-    let untested = findings.promises.iter().filter(|it| !it.is_tested).count();
-    let (bad, all) = (broken().count(), findings.promises.len());
-    let has_others = findings.verdict.has_notable_findings();
-    let holds = if bad == 0 {
-        all > 0 && findings.hold()
-    } else {
-        bad < all && !findings.verdict.is_aborted()
-    };
-    let document = Document {
+    let requirements = findings
+        .promises
+        .iter()
+        .enumerate()
+        .map(|(index, it)| RequirementResult {
+            requirement: &it.promise,
+            is_tested: it.is_tested,
+            certainty: findings.certainties[index],
+            repeats: findings.repeated_by(index),
+            line: findings.line_of(&it.promise),
+            details: it
+                .rows()
+                .iter()
+                .map(|row| format!("{}: {} ({})", row.what, row.cost, row.when))
+                .collect(),
+        });
+    let summary = SearchSummary {
         title: match findings.title() {
             Some(title) => format!("{title}: what breaks if something fails"),
             None => "What breaks if something fails".to_owned(),
         },
-        headline: match (bad, findings.hold()) {
-            _ if findings.missing > 0 => format!(
-                "Interrupted with {} runs left: so far, {bad} of {all} requirements do not hold",
-                findings.missing
-            ),
-            (0, true) if all == 0 => "No requirement was tested".to_owned(),
-            (0, true) if has_others => {
-                format!("There are other findings, but {all} of {all} requirements hold")
-            }
-            (0, true) => format!("Nothing breaks: {all} of {all} requirements hold"),
-            (0, false) if untested > 0 => {
-                format!("{untested} of {all} requirements were not tested")
-            }
-            (0, false) => "The scenario has problems even without a failure".to_owned(),
-            _ if holds => format!("{bad} of {all} requirements do not hold; the others do"),
-            _ => format!("{bad} of {all} requirements do not hold in every run"),
-        },
-        verdict: if has_others {
-            Rating::Warning
-        } else {
-            Rating::Good
-        },
+        verdict: &findings.verdict,
+        requirements: requirements.collect(),
+        is_interrupted: findings.missing > 0,
         parts,
-        cases: findings
-            .promises
-            .iter()
-            .map(|one| case(one, file, findings.line_of(&one.promise)))
-            .chain((findings.missing > 0).then(|| interrupted(findings.missing)))
-            .collect(),
     };
-    findings.verdict.append_to_search(document, holds)
+    summary.document(file, extent.has_details)
 }
 
 /// Lists the chains of causes of the findings that violate a requirement.
@@ -370,7 +341,7 @@ fn remedies(findings: &Findings) -> Vec<ListItem> {
     {
         let tested = findings.remedies.iter().find(|it| it.promise == index);
         if let Some(tested) = tested {
-            items.push(ListItem::new(finding.promise.title().to_string()).with(tested.lines()));
+            items.push(ListItem::new(finding.promise.violation()).with(tested.lines()));
         }
         if let Some(remedy) = finding
             .remedy()
@@ -386,39 +357,4 @@ fn remedies(findings: &Findings) -> Vec<ListItem> {
         }
     }
     items
-}
-
-/// A requirement as a case of a test report.
-fn case(finding: &Finding, file: &str, line: Option<u32>) -> TestCase {
-    let rows = finding.rows();
-    let rows = rows.iter().map(|row| {
-        let (what, cost, when) = (&row.what, &row.cost, &row.when);
-        format!("{what}: {cost} ({when})")
-    });
-    TestCase {
-        name: finding.promise.title().to_string(),
-        verdict: if finding.ways.is_empty() && finding.is_tested {
-            Rating::Good
-        } else {
-            Rating::Bad
-        },
-        text: rows
-            .chain((!finding.is_tested).then(|| "not tested".to_owned()))
-            .collect::<Vec<_>>()
-            .join("\n"),
-        place: line.map(|line| FileLocation {
-            file: file.to_owned(),
-            line: Some(line),
-        }),
-    }
-}
-
-/// The case that keeps the test report of an interrupted search from passing.
-fn interrupted(missing: usize) -> TestCase {
-    TestCase {
-        name: "the search is complete".to_owned(),
-        verdict: Rating::Bad,
-        text: format!("interrupted with {missing} runs left"),
-        place: None,
-    }
 }

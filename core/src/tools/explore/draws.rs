@@ -4,22 +4,15 @@
 //! priority and then those with the fewest departures first.
 //! When none is left, every way has been played exactly once, or has joined one that was.
 
-use crate::base::collections::{BTreeSet, FlatMap, FlatSet};
+use crate::base::collections::{BTreeSet, FlatMap};
 use crate::base::rng::Stream;
 use crate::run::simulation::Simulation;
-use crate::state::chance::{
-    Choice, ChoiceKind, ChoiceOptions, ChoiceValue, DrawPriority, DrawScript, Tape,
-};
+use crate::state::chance::{Choice, ChoiceOptions, ChoiceValue, DrawPriority, DrawScript, Tape};
 
 /// From this many tasks on, a run is slow enough to make do with fewer.
 const LARGE_TASK_COUNT: usize = 200;
 /// Equal effects save more than a guess knows, so it may exceed a limit by this factor.
 pub(super) const GUESS_SLACK: u64 = 8;
-/// Up to this many choices of a story are dropped one by one.
-const SINGLY_DROPPED_MAX: usize = 40;
-/// The longest beginning of an order that is tried in place of all of it.
-const ORDER_LENGTH_MAX: usize = 4;
-
 /// How many draws are played.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct DrawLimits {
@@ -217,52 +210,10 @@ pub(super) fn choices_of(run: &Simulation) -> Vec<Choice> {
     made.collect()
 }
 
-/// Drops the choices that a failure does not need: whole kinds first, then single ones.
-pub(super) fn needed(
-    mut choices: Vec<Choice>,
-    fails: &mut dyn FnMut(&[Choice]) -> bool,
-) -> Vec<Choice> {
-    let mut try_without = |choices: &mut Vec<Choice>,
-                           is_dropped: &dyn Fn(usize, &Choice) -> bool| {
-        let kept = choices
-            .iter()
-            .enumerate()
-            .filter(|&(index, it)| !is_dropped(index, it));
-        let kept: Vec<Choice> = kept.map(|(_, it)| it.clone()).collect();
-        if kept.len() < choices.len() && fails(&kept) {
-            *choices = kept;
-        }
-    };
-    try_without(&mut choices, &|_, _| true);
-    let kinds: FlatSet<ChoiceKind> = choices.iter().map(|it| it.kind).collect();
-    for kind in kinds.into_iter().rev() {
-        try_without(&mut choices, &|_, it| it.kind == kind);
-    }
-    if choices.len() <= SINGLY_DROPPED_MAX {
-        for dropped in (0..choices.len()).rev() {
-            try_without(&mut choices, &|index, _| index == dropped);
-        }
-    }
-    // Of an order, mostly the first few names count.
-    for index in 0..choices.len().min(SINGLY_DROPPED_MAX) {
-        let ChoiceValue::Order(names) = choices[index].is.clone() else {
-            continue;
-        };
-        let mut shorter = (1..names.len().min(ORDER_LENGTH_MAX + 1)).map(|length| {
-            let mut shorter = choices.clone();
-            shorter[index].is = ChoiceValue::Order(names[..length].to_vec());
-            shorter
-        });
-        if let Some(shorter) = shorter.find(|it| fails(it)) {
-            choices = shorter;
-        }
-    }
-    choices
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::base::collections::FlatSet;
 
     /// Throws two dice, of which only the sum has an effect, and then a coin.
     fn throws(limits: DrawLimits) -> (FlatSet<(usize, usize)>, DrawCount) {

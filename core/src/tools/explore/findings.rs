@@ -20,7 +20,7 @@ use crate::run::report::document::text;
 use crate::run::report::finding::SwarmObserver;
 use crate::run::report::problems::Problem;
 use crate::run::report::verdict::{AssumptionKind, CertaintyKind, Verdict};
-use crate::run::scenario::ParsedScenario;
+
 use crate::run::simulation::End;
 use crate::state::message::{AnyOf, Message, check as message, finding, joined};
 
@@ -28,8 +28,6 @@ use crate::state::message::{AnyOf, Message, check as message, finding, joined};
 pub const SCHEMA_VERSION: u32 = 1;
 /// The width of the findings as text.
 const TEXT_WIDTH: usize = 100;
-/// The short report names this many kinds of failures under an expectation.
-const FAILURES_SHOWN: usize = 3;
 
 /// The result of a search.
 #[derive(Clone, Debug, Serialize)]
@@ -63,7 +61,7 @@ pub struct Findings {
     #[serde(skip)]
     pub(super) check: Check,
     #[serde(skip)]
-    origins: Vec<FindingOrigin>,
+    pub(super) origins: Vec<FindingOrigin>,
     #[serde(skip)]
     pub(super) unsure: FlatMap<WayIndex, UnsureWay>,
 }
@@ -214,10 +212,7 @@ impl Findings {
         let problems = check.problems.iter().filter(|it| !is_told(it));
         let problems = problems.cloned().collect();
         for finding in promises.iter().filter(|it| !it.is_tested) {
-            verdict.abort(format!(
-                "{}: no run has a failure while it applies; allow more `--runs` or another `--kind`",
-                finding.promise
-            ));
+            rating::note_untested(&mut verdict, &finding.promise);
         }
         if promises.is_empty() {
             verdict.cut_short.push("what a failure would break: there is no requirement, which takes a running service or an expectation with `always` or `at: end`".to_owned());
@@ -269,39 +264,6 @@ impl Findings {
         }
     }
 
-    /// Gives the finding of each broken expectation its worst failures. The other findings name theirs.
-    pub(super) fn note_failures(&mut self) {
-        let all = self.promises.iter().enumerate();
-        for (index, broken) in
-            all.filter(|(_, it)| matches!(it.promise, Requirement::Expected { .. }))
-        {
-            let line = |row: &FindingRow| {
-                let odds = self
-                    .odds
-                    .iter()
-                    .find(|it| (it.promise, it.way) == (index, row.way));
-                let odds = odds.map(|it| format!(" ({})", it.odds)).unwrap_or_default();
-                if broken.ways[row.way].mishaps.is_empty() {
-                    format!("without any failure: {}{odds}", row.cost)
-                } else {
-                    format!("if {}: {}{odds}", row.what, row.cost)
-                }
-            };
-            let lines: Vec<String> = broken
-                .rows()
-                .iter()
-                .take(FAILURES_SHOWN)
-                .map(line)
-                .collect();
-            for review in self
-                .verdict
-                .reviews(&|it| broken.promise.is_violated_by(it))
-            {
-                review.steps.clone_from(&lines);
-            }
-        }
-    }
-
     /// Plays the runs with the worst findings again, and gives those findings their chains of causes.
     pub fn explain(&mut self) {
         let (check, mut player) = (&self.check, CheckPlayer::traced());
@@ -323,25 +285,6 @@ impl Findings {
         self.verdict.passes
     }
 
-    /// The run with the worst effect as a scenario, with the requirement as its expectation. `promise`
-    /// and `way` are indexes.
-    pub fn kept(&self, promise: usize, way: usize) -> Option<ParsedScenario> {
-        let way = self.promises.get(promise)?.ways.get(way)?;
-        Some(self.check.kept(&way.worst, promise, &way.cost))
-    }
-
-    /// Returns the way of a requirement whose run the verdict describes, or else its first.
-    pub(super) fn reported_way(&self, promise: usize) -> usize {
-        let Finding { promise, ways, .. } = &self.promises[promise];
-        let origin = self.origins.iter().find(|it| it.explains(promise));
-        origin
-            .and_then(|it| {
-                ways.iter()
-                    .position(|way| way.worst == self.check.cases[it.run])
-            })
-            .unwrap_or(0)
-    }
-
     /// The line of the scenario that a requirement is about, if there is one.
     pub(super) fn line_of(&self, requirement: &Requirement) -> Option<u32> {
         self.check.line_of(requirement)
@@ -350,7 +293,8 @@ impl Findings {
     /// The index of the built-in requirement that an expectation repeats.
     pub(super) fn repeated_by(&self, promise: usize) -> Option<usize> {
         let all = &self.check.promises;
-        all.iter().position(|other| all[promise].repeats(other))
+        let is_own = matches!(all[promise].promise, Requirement::Expected { .. });
+        is_own.then(|| all.iter().position(|other| all[promise].repeats(other)))?
     }
 
     /// The title of the scenario.

@@ -5,38 +5,38 @@ use crate::run::report::verdict::Odds;
 /// After so many runs, an effect that all of them have had counts as certain: on a small cluster, and on a large one.
 const CERTAIN_COUNTS: [usize; 2] = [30, 4];
 
-/// The runs of one counterexample so far.
+/// How many random runs may be spent on the odds of each counterexample.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct OddsTally {
-    pub(super) seen: Odds,
-    run_count_max: usize,
-    /// None if a run is known in which the requirement holds.
-    certain_count: Option<usize>,
+pub(super) struct OddsQuestion {
+    pub(super) run_count_max: usize,
+    pub(super) is_large: bool,
 }
 
-impl OddsTally {
-    /// `is_by_chance` says that the requirement is known to hold with some choices.
-    pub(super) fn new(run_count_max: usize, is_large: bool, is_by_chance: bool) -> Self {
-        Self {
-            seen: Odds { broken: 0, runs: 0 },
-            run_count_max,
-            certain_count: (!is_by_chance).then_some(CERTAIN_COUNTS[usize::from(is_large)]),
+/// Takes the number of a random run and the indexes of some counterexamples. Returns for each whether it breaks its requirement.
+type RandomRun<'r> = &'r mut dyn FnMut(usize, &[usize]) -> Vec<bool>;
+
+impl OddsQuestion {
+    /// Returns the odds of each counterexample, or none if no run is known in which its requirement holds. `is_by_chance` says
+    /// for each whether the search has seen such a run. All are repeated together, so that they can share the start of a run.
+    pub(super) fn count(self, is_by_chance: &[bool], run: RandomRun<'_>) -> Vec<Option<Odds>> {
+        let mut all = vec![Odds { broken: 0, runs: 0 }; is_by_chance.len()];
+        let is_certain =
+            |index: usize, odds: Odds| !is_by_chance[index] && odds.broken == odds.runs;
+        let mut open: Vec<usize> = (0..all.len()).collect();
+        for number in 0..self.run_count_max {
+            if number == CERTAIN_COUNTS[usize::from(self.is_large)] {
+                open.retain(|&it| !is_certain(it, all[it]));
+            }
+            if open.is_empty() {
+                break;
+            }
+            for (&index, is_broken) in open.iter().zip(run(number, &open)) {
+                all[index].runs += 1;
+                all[index].broken += usize::from(is_broken);
+            }
         }
-    }
-
-    /// Whether it needs another run.
-    pub(super) fn is_open(self) -> bool {
-        let is_certain = self.is_unanimous() && self.certain_count == Some(self.seen.runs);
-        !is_certain && self.seen.runs < self.run_count_max
-    }
-
-    pub(super) fn add(&mut self, is_broken: bool) {
-        self.seen.runs += 1;
-        self.seen.broken += usize::from(is_broken);
-    }
-
-    /// Whether every run has broken the requirement.
-    pub(super) const fn is_unanimous(self) -> bool {
-        self.seen.broken == self.seen.runs
+        let all = all.into_iter().enumerate();
+        all.map(|(index, odds)| (!is_certain(index, odds)).then_some(odds))
+            .collect()
     }
 }

@@ -108,3 +108,10 @@ pub(super) fn note_unobserved(verdict: &mut Verdict, count: usize) {
         format!("what else goes wrong in {count} of the runs, such as lost data: they were only asked for their requirements")
     }));
 }
+
+/// Fails a verdict because no run has put a requirement to the test.
+pub(super) fn note_untested(verdict: &mut Verdict, requirement: &Requirement) {
+    verdict.abort(format!(
+        "{requirement}: no run has a failure while it applies; allow more `--runs` or another `--kind`"
+    ));
+}

@@ -535,6 +535,19 @@ impl Requirement {
         }
     }
 
+    /// Says what goes wrong if the requirement is broken.
+    pub(super) fn violation(&self) -> String {
+        match self {
+            Self::Expected { claim, .. } => format!("`{claim}` does not hold"),
+            Self::Served { service } => format!("{service} goes down"),
+            Self::Alone { service } => format!("{service} runs twice"),
+            Self::Recovers { service } => format!("{service} does not recover"),
+            Self::Updated { service } => format!("the update of {service} does not complete"),
+            Self::Answered { client } => format!("requests of {client} fail"),
+            Self::KeepsData { service } => format!("{service} leaves its data behind"),
+        }
+    }
+
     /// Its service, its client or its claim.
     pub(super) fn subject(&self) -> &str {
         match self {

@@ -64,7 +64,7 @@ use crate::run::simulation;
 use crate::run::simulation::{Budget, RunOptions};
 use crate::tools::explore::batch::BatchInput;
 use crate::tools::explore::check::Check;
-use crate::tools::explore::conclusion::conclude_in_full;
+use crate::tools::project::conclude_reviewed;
 use crate::tools::rehearse::next_second;
 
 /// Returns the content of a file by its name.
@@ -319,7 +319,7 @@ impl Lab {
     pub fn check(&self, search: &Search) -> Result<Findings, Error> {
         let scenario = self.scenario()?;
         let check = Check::prepare(&scenario, &self.budget.into(), search)?;
-        Ok(conclude_in_full(&check, &check.play_all(), None))
+        Ok(conclude_reviewed(&check, &check.play_all(), None))
     }
 
     /// The lab as a scenario file, with its files, properties and operations.

@@ -14,6 +14,7 @@ use crate::tools::experiment::{Experiment, ExperimentResult};
 use crate::tools::explore::sequences::{SequenceBatch, operations};
 use crate::tools::maintenance::{self, Maintenance, MaintenanceOptions, Order, Rehearsal};
 use crate::tools::plan::{self, Deployment, DeploymentPlan, SettledCluster};
+use crate::tools::project::conclude_reviewed;
 use crate::tools::sizing::{self, Lose, ResizableCluster, Sizing};
 
 /// Returns the deployment of a stack file, with the stack named after the file.
@@ -72,7 +73,8 @@ impl Lab {
     /// Finds the shortest sequence of operations that breaks each requirement, and a remedy, as `swarmlab check
     /// --depth` does. Tests assert [`SequenceFindings::hold`].
     pub fn search(&self, search: &SequenceSearch) -> Result<SequenceFindings, Error> {
-        Ok(SequenceBatch::search(&self.scenario()?, search)?)
+        let (batch, results) = SequenceBatch::search(&self.scenario()?, search)?;
+        Ok(conclude_reviewed(&batch, &results, Some(&|_, _| true)))
     }
 
     /// Runs the variants of the scenario and compares them, as `swarmlab run` does.

@@ -6,12 +6,14 @@
 
 mod changes;
 mod cluster;
+mod conclusion;
 mod files;
 mod plans;
 mod refusals;
 mod review;
 mod stack_edits;
 
+pub use conclusion::conclude_reviewed;
 pub use files::{ProjectFile, is_stack_candidate, is_stack_file};
 pub use plans::ProjectPlans;
 pub use review::{ReportSubject, StackReview};

@@ -16,7 +16,7 @@ use crate::run::report::certainty::grouped;
 use crate::run::report::mask::ValueMask;
 use crate::run::report::verdict::Verdict;
 use crate::run::scenario::ParsedScenario;
-use crate::run::simulation::RunOptions;
+use crate::run::simulation::{Budget, RunOptions};
 use crate::tools::explore::batch::{
     Batch, BatchIds, BatchInput, Header, Invalid, from_line, is_of_other_list, to_line,
 };
@@ -149,17 +149,22 @@ impl SequenceBatch {
                 index,
                 format!(
                     "{} ({operations})",
-                    self.space.requirements[index].promise.title()
+                    self.space.requirements[index].promise.violation()
                 ),
             )
         })
     }
 
-    /// Runs a whole search, and tries remedies.
+    /// Returns the scenario as it was given, and the budget of each run.
+    pub(crate) const fn given(&self) -> (&ParsedScenario, Budget) {
+        (&self.space.given, self.space.search.budget)
+    }
+
+    /// Runs a whole search in one thread.
     pub(crate) fn search(
         scenario: &ParsedScenario,
         search: &SequenceSearch,
-    ) -> Result<SequenceFindings, Diagnostics> {
+    ) -> Result<(Self, Vec<SequenceResult>), Diagnostics> {
         let space = SearchSpace::new(scenario, &RunOptions::default(), search)?;
         let batch =
             Self::of(&BatchInput::default(), ValueMask::default(), space).listed(&|_, _| true);
@@ -168,7 +173,7 @@ impl SequenceBatch {
         while results.len() < batch.run_count() && !batch.is_decided(&results) {
             results.push(batch.result(&mut player, results.len()));
         }
-        Ok(batch.findings_with_remedies(&results, &|_, _| true))
+        Ok((batch, results))
     }
 
     /// [`findings`](Self::findings) with their [causes](Self::explain), and then the [`remedy`](Self::remedy) of each.

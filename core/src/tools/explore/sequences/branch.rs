@@ -12,6 +12,7 @@ use crate::state::facts::{digest, digest_all};
 use crate::state::model::{Node, TaskState};
 use crate::tools::explore::fault::{Mishap, Target, TimedFault};
 use crate::tools::explore::moments::{GRID_NS, just_after, just_before};
+use crate::tools::explore::reduction::BranchFault;
 use crate::tools::rehearse::{
     PATIENCE_NS, SwarmOperator, is_meant, live_nodes, next_second, nodes_named,
 };
@@ -30,18 +31,6 @@ pub(super) struct SequenceBranch {
     pub(super) is_refused: bool,
     /// It decides about failures if the run has no explorer.
     own_tape: Tape,
-}
-
-/// A failure in a sequence.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct BranchFault {
-    /// The number of operations that have begun.
-    pub(super) step: usize,
-    /// The number of moments of that operation before it; none if the operation is over.
-    pub(super) moment: Option<usize>,
-    /// Whether it strikes just before the next change, instead of just after that moment.
-    pub(super) is_late: bool,
-    pub(super) fault: TimedFault,
 }
 
 /// Where the failures of an operation come from.

@@ -2,20 +2,18 @@
 
 use std::fmt;
 
+use super::Counterexample;
 use super::findings::{SequenceFinding, SequenceFindings};
 use super::remedy::RemedyTrial;
-use super::story::Counterexample;
 use crate::base::collections::StableSort as _;
 use crate::base::time::format_duration;
 use crate::run::report::certainty::grouped;
-use crate::run::report::document::{
-    Document, DocumentPart, FileLocation, ListItem, Rating, TestCase, text,
-};
+use crate::run::report::document::{Document, DocumentPart, ListItem, Rating, text};
 use crate::run::report::finding::RatedFinding;
 use crate::state::context::Ties;
 use crate::state::message::listed;
 use crate::tools::explore::document::{Extent, rare_item};
-use crate::tools::explore::proof;
+use crate::tools::explore::report::{RequirementResult, SearchSummary};
 use crate::tools::explore::requirement::Requirement;
 
 impl SequenceFindings {
@@ -28,56 +26,43 @@ impl SequenceFindings {
                 .filter(|it| it.counterexample.is_some());
             stories.any(|story| story.requirement.is_violated_by(it))
         };
-        let told = self.verdict.findings.iter().filter(|it| is_story(it));
-        let told: Vec<&String> = told.map(|it| &it.text).collect();
-        let failures = self
-            .verdict
-            .failed
+        let verdict = &self.verdict;
+        let others = verdict
+            .findings
             .iter()
-            .chain(&self.verdict.not_simulated);
-        let problems = failures
-            .filter(|text| !told.contains(text))
-            .map(|it| ListItem::judged(Rating::Bad, it));
-        let others = self
-            .verdict
-            .other_findings(|it| it.fails || is_story(it), extent.has_details);
-        let items: Vec<ListItem> = problems.chain(self.stories(extent)).collect();
-        let certainties = self
-            .requirements
-            .iter()
-            .map(|it| (&it.requirement, it.certainty));
-        let list = (!items.is_empty()).then_some(DocumentPart::List(items));
-        let title = "sequences of operations";
-        let (headline, holds) = self.headline();
-        let tried = if extent.has_details {
+            .filter(|it| it.fails && !is_story(it));
+        let mut items = verdict.error_items();
+        items.extend(others.map(|it| ListItem::judged(Rating::Bad, &it.text)));
+        items.extend(self.stories(extent));
+        let mut parts = Vec::from_iter((!items.is_empty()).then_some(DocumentPart::List(items)));
+        parts.extend(verdict.other_findings(|it| it.fails || is_story(it), extent.has_details));
+        parts.push(DocumentPart::Paragraph(if extent.has_details {
             self.tried()
         } else {
             self.covered()
-        };
-        let document = Document {
-            title: self.title.as_ref().map_or_else(
-                || format!("Search for {title}"),
-                |own| format!("{own}: {title}"),
-            ),
-            headline,
-            verdict: if self.verdict.has_notable_findings() {
-                Rating::Warning
-            } else {
-                Rating::Good
+        }));
+        let requirements = self.requirements.iter().map(|it| RequirementResult {
+            requirement: &it.requirement,
+            is_tested: it.is_tested,
+            certainty: it.certainty,
+            repeats: it.repeats,
+            line: match it.requirement {
+                Requirement::Expected { line, .. } => Some(line),
+                _ => None,
             },
-            parts: list
-                .into_iter()
-                .chain(others)
-                .chain([DocumentPart::Paragraph(tried)])
-                .chain(
-                    proof::proved(&self.verdict, certainties)
-                        .map(DocumentPart::Paragraph)
-                        .filter(|_| extent.has_details),
-                )
-                .collect(),
-            cases: self.requirements.iter().map(|it| case(it, file)).collect(),
+            details: details(it),
+        });
+        let summary = SearchSummary {
+            title: match &self.title {
+                Some(title) => format!("{title}: sequences of operations"),
+                None => "Search for sequences of operations".to_owned(),
+            },
+            verdict,
+            requirements: requirements.collect(),
+            is_interrupted: self.is_interrupted,
+            parts,
         };
-        self.verdict.append_to_search(document, holds)
+        summary.document(file, extent.has_details)
     }
 
     /// Lists the broken requirements. A short report has one line for the built-in ones that no random run has broken.
@@ -103,54 +88,19 @@ impl SequenceFindings {
                     .unwrap_or("without any operation");
                 items.push(ListItem::judged(
                     Rating::Bad,
-                    format!("{} ({title})", finding.text),
+                    format!("{} ({title})", finding.requirement.violation()),
                 ));
             } else if folds && is_rare(finding, story) {
                 rare.push(format!("`{}`", finding.text));
             } else {
-                items.push(ListItem::judged(Rating::Bad, &finding.text).with(details(finding)));
+                items.push(
+                    ListItem::judged(Rating::Bad, finding.requirement.violation())
+                        .with(details(finding)),
+                );
             }
         }
         items.extend(rare_item(&rare));
         items
-    }
-
-    /// The last line, and whether it ends with what holds.
-    fn headline(&self) -> (String, bool) {
-        let bad = self
-            .requirements
-            .iter()
-            .flat_map(|it| &it.counterexample)
-            .count();
-        let all = self.requirements.len();
-        match self.requirements.iter().filter(|it| it.is_tested).count() - bad {
-            _ if self.is_interrupted => (
-                format!("Interrupted: so far, {bad} of {all} requirements break"),
-                false,
-            ),
-            0 if bad == 0 => ("No requirement was tested".to_owned(), false),
-            0 => (format!("{bad} of {all} requirements break"), false),
-            _ if bad > 0 => (
-                format!("{bad} of {all} requirements break; the others hold"),
-                true,
-            ),
-            _ if !self.hold() => (
-                "The scenario has problems even without an operation".to_owned(),
-                false,
-            ),
-            good if good < all => (
-                format!(
-                    "{} of {all} requirements were not tested; the others hold",
-                    all - good
-                ),
-                true,
-            ),
-            _ if self.verdict.has_notable_findings() => (
-                "There are other findings, but every requirement holds".to_owned(),
-                true,
-            ),
-            _ => ("Every requirement holds".to_owned(), true),
-        }
     }
 
     pub(in crate::tools::explore) fn covered(&self) -> String {
@@ -207,7 +157,7 @@ impl SequenceFindings {
             ),
         };
         format!(
-            "{} Its operations: {}.{faults} A node is away for {}.{ties}",
+            "{} Its operations: {}.{faults} A node is drained or down for {}.{ties}",
             self.covered(),
             kinds.collect::<Vec<_>>().join("; "),
             format_duration(self.lasting_ns)
@@ -223,27 +173,6 @@ fn details(finding: &SequenceFinding) -> Vec<String> {
         .collect();
     lines.extend(finding.remedy.iter().flat_map(RemedyTrial::lines));
     lines
-}
-
-fn case(finding: &SequenceFinding, file: &str) -> TestCase {
-    let (verdict, text) = match finding.counterexample {
-        Some(_) => (Rating::Bad, details(finding).join("\n")),
-        None if finding.is_tested => (Rating::Good, String::new()),
-        None => (Rating::Warning, "not tested".to_owned()),
-    };
-    let place = match finding.requirement {
-        Requirement::Expected { line, .. } => Some(FileLocation {
-            file: file.to_owned(),
-            line: Some(line),
-        }),
-        _ => None,
-    };
-    TestCase {
-        name: finding.text.clone(),
-        verdict,
-        text,
-        place,
-    }
 }
 
 impl fmt::Display for SequenceFindings {

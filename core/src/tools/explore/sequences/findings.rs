@@ -4,11 +4,11 @@ use std::fmt;
 
 use serde::Serialize;
 
+use super::Counterexample;
 use super::batch::SequenceBatch;
+use super::likeliest::CounterexampleFinder;
 use super::play::{SequencePlayer, SequenceResult};
-use super::plot::Storyteller;
 use super::remedy::RemedyTrial;
-use super::story::Counterexample;
 use super::tree::TreeRun;
 use crate::base::collections::StableSort as _;
 use crate::run::report::certainty::grouped;
@@ -97,7 +97,7 @@ pub struct SequenceFinding {
     pub remedy: Option<RemedyTrial>,
     /// The index of the built-in requirement that says the same.
     #[serde(skip)]
-    repeats: Option<usize>,
+    pub(super) repeats: Option<usize>,
     /// Whether its counterexample only names its operations, because the report shows no more of it.
     #[serde(skip)]
     pub(in crate::tools::explore) is_outline: bool,
@@ -209,7 +209,7 @@ impl SequenceBatch {
         extent: Extent,
     ) {
         let results = self.counted(results);
-        let mut teller = Storyteller::new(&self.space, self.has_every_choice(results));
+        let mut finder = CounterexampleFinder::new(&self.space, self.has_every_choice(results));
         loop {
             findings.note_odds();
             let (all, news) = (&findings.requirements, leading_findings(&findings.verdict));
@@ -230,7 +230,7 @@ impl SequenceBatch {
                 return;
             };
             let finding = &mut findings.requirements[index];
-            finding.counterexample = Some(teller.story(&self.shortest_runs(results, index), index));
+            finding.counterexample = Some(finder.story(&self.shortest_runs(results, index), index));
             finding.is_outline = false;
         }
     }
@@ -278,7 +278,7 @@ impl SequenceBatch {
         let (space, tree, results) = (&self.space, &self.tree, self.counted(results));
         let deciding_count = space.deciding_count(results.iter());
         let (coverage, origins) = (tree.coverage(space, results), self.worst_findings(results));
-        let mut teller = Storyteller::new(space, self.has_every_choice(results));
+        let mut finder = CounterexampleFinder::new(space, self.has_every_choice(results));
         let mut requirements = Vec::new();
         for (index, judged) in space.requirements.iter().chain(&space.untested).enumerate() {
             let runs = self.shortest_runs(results, index);
@@ -288,9 +288,9 @@ impl SequenceBatch {
                 && origins.iter().any(|it| it.explains(&judged.promise));
             let story = runs.first().map(|first| {
                 if is_outline {
-                    teller.outline(first, index)
+                    finder.outline(first, index)
                 } else {
-                    teller.story(&runs, index)
+                    finder.story(&runs, index)
                 }
             });
             requirements.push(SequenceFinding {

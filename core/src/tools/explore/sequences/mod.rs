@@ -14,14 +14,14 @@ mod document;
 
 mod findings;
 mod lasting;
+mod likeliest;
 pub(crate) mod operations;
 pub(crate) mod perform;
 mod play;
-mod plot;
 mod remedy;
 mod space;
 mod state;
-pub(crate) mod story;
+mod story;
 mod tree;
 mod view;
 
@@ -31,12 +31,12 @@ use crate::base::time::MINUTE;
 use crate::run::scenario::FaultKind;
 use crate::run::simulation::Budget;
 
+pub use super::counterexample::{Counterexample, StoryFault, StoryStep};
 pub use crate::run::report::finding::Advice;
 pub use batch::SequenceBatch;
 pub use findings::{Coverage, SequenceFinding, SequenceFindings};
 pub use play::{LevelRun, SequencePlayer, SequenceResult};
 pub use remedy::{RemedyTrial, TestedRemedy};
-pub use story::{Counterexample, StoryFault, StoryStep};
 pub use view::{RemedyView, StoriesView, StorySearch, StoryStepView, StoryView};
 
 /// The limits of a search for sequences.

@@ -2,11 +2,11 @@
 
 use serde::Serialize;
 
+use super::Counterexample;
 use super::batch::SequenceBatch;
 use super::findings::{Coverage, SequenceFindings};
 use super::play::{SequencePlayer, SequenceResult};
 use super::space::SearchSpace;
-use super::story::Counterexample;
 use super::{Advice, GoOn};
 use crate::base::time::{MINUTE, SimTime};
 use crate::run::report::finding::{RatedFinding, trial_lines};
@@ -16,6 +16,7 @@ use crate::run::scenario::{Operation, OperationKind, ParsedScenario};
 use crate::run::simulation::RunOptions;
 use crate::tools::explore::batch::BatchInput;
 
+use crate::tools::explore::counterexample::FindingDetails;
 use crate::tools::explore::document::Extent;
 use crate::tools::explore::remedies::SearchedCluster;
 use crate::tools::rehearse::next_second;
@@ -90,27 +91,11 @@ impl TestedRemedy {
 }
 
 impl SequenceFindings {
-    /// Gives the odds of their stories to the findings about stack files.
+    /// Copies each counterexample and its odds to the findings that violate its requirement.
     pub fn note_odds(&mut self) {
-        for finding in &self.requirements {
-            let Some(story) = finding
-                .counterexample
-                .as_ref()
-                .filter(|_| !finding.is_outline)
-            else {
-                continue;
-            };
-            // The text of a finding is that of the worst run, which may be another.
-            let steps = [
-                vec!["The shortest counterexample:".to_owned()],
-                story.lines(),
-            ]
-            .concat();
-            for review in self
-                .verdict
-                .reviews(&|it| finding.requirement.is_violated_by(it))
-            {
-                (review.odds, review.steps) = (story.odds, steps.clone());
+        for finding in self.requirements.iter().filter(|it| !it.is_outline) {
+            if let Some(counterexample) = &finding.counterexample {
+                FindingDetails::of(counterexample).attach(&mut self.verdict, &finding.requirement);
             }
         }
     }

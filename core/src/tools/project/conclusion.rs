@@ -1,22 +1,21 @@
-//! Concludes a search with the review that the program gives a scenario, so that both have the same findings.
+//! Concludes a search with the review that the program gives a scenario, so that the libraries have the same findings.
 
 use std::convert::Infallible;
 
-use swarmlab_core::explore::conclusion::{PlayedSearch, ReportRequest, ReviewedInput, conclude};
-use swarmlab_core::explore::sequences::GoOn;
-use swarmlab_core::project::{StackProject, StackReview};
-use swarmlab_core::report::verdict::Verdict;
-use swarmlab_core::scenario::ParsedScenario;
-use swarmlab_core::simulation::Budget;
+use super::{StackProject, StackReview};
+use crate::run::report::verdict::Verdict;
+use crate::run::scenario::ParsedScenario;
+use crate::tools::explore::conclusion::{PlayedSearch, ReportRequest, ReviewedInput, conclude};
+use crate::tools::explore::sequences::GoOn;
 
 /// Returns the findings of a search. Remedies are tested if `remedies` is given, until it returns false.
-pub(crate) fn conclude_reviewed<S: PlayedSearch>(
+pub fn conclude_reviewed<S: PlayedSearch>(
     search: &S,
     results: &[S::Run],
-    scenario: &ParsedScenario,
-    budget: Budget,
+
     remedies: Option<GoOn<'_>>,
 ) -> S::Findings {
+    let (scenario, budget) = search.subject();
     let no_stacks = StackProject::default();
     let request = ScenarioRequest {
         scenario,

@@ -1,0 +1,215 @@
+//! Turns a case of a check that breaks a requirement into a [`Counterexample`], with a scenario that repeats it.
+
+use std::cmp::Reverse;
+
+use super::check::{Case, Check, CheckPlayer, violations};
+use super::conclusion::leading_findings;
+use super::counterexample::{Counterexample, FindingDetails, StoryFault, StoryStep};
+use super::draws::choices_of;
+use super::findings::{Findings, Way};
+use super::reduction::{BranchFault, RecipeRunner, RunRecipe};
+use super::requirement::Requirement;
+use crate::run::scenario::ParsedScenario;
+use crate::run::simulation::Simulation;
+use crate::state::chance::{Choice, Tape};
+
+/// The short report names this many other kinds of failures below a counterexample.
+const OTHER_FAILURE_COUNT: usize = 2;
+
+/// Repeats the worst case of a way. A run only counts as broken if its effect is as bad as the report says.
+struct WayRunner<'c> {
+    check: &'c Check,
+    way: &'c Way,
+}
+
+fn case_of(recipe: &RunRecipe) -> Case {
+    Case {
+        seed: recipe.seed,
+        faults: recipe.faults.iter().map(|it| it.fault.clone()).collect(),
+    }
+}
+
+impl RecipeRunner for WayRunner<'_> {
+    fn breaks(&mut self, recipe: &RunRecipe, requirement: usize) -> bool {
+        let mut run = self.start(recipe);
+        self.check.finish(&mut run, &case_of(recipe));
+        self.is_shown_by(&run, requirement)
+    }
+}
+
+impl WayRunner<'_> {
+    fn start(&self, recipe: &RunRecipe) -> Simulation {
+        self.check.undisturbed(recipe.seed, None, |it, _| {
+            it.choices = recipe.choices_after(&it.choices);
+        })
+    }
+
+    fn is_shown_by(&self, run: &Simulation, requirement: usize) -> bool {
+        let Way { cost, worst, .. } = self.way;
+        violations(self.check, worst, run)
+            .iter()
+            .any(|(index, own)| {
+                *index == requirement && (own.size >= cost.size || own.message == cost.message)
+            })
+    }
+
+    /// Returns the failures and choices with which `swarmlab run` shows the effect.
+    fn recipe(&mut self, requirement: usize) -> RunRecipe {
+        let Case { seed, faults } = self.way.worst.clone();
+        let faults = faults.into_iter().map(|fault| BranchFault {
+            step: 0,
+            moment: None,
+            is_late: false,
+            fault,
+        });
+        let mut recipe = RunRecipe {
+            seed,
+            faults: faults.collect(),
+            ..RunRecipe::default()
+        };
+        if !self.breaks(&recipe, requirement) {
+            recipe.choices = self.searched_choices(requirement).unwrap_or_default();
+        }
+        recipe.reduced(self, requirement)
+    }
+
+    /// Searches the case again, and returns all choices of the first run that has the effect.
+    fn searched_choices(&self, requirement: usize) -> Option<Vec<Choice>> {
+        let (check, case) = (self.check, &self.way.worst);
+        let (draws, mut found) = (check.draws.as_ref()?, None);
+        CheckPlayer::default().each_draw(check, case, &mut |run, _, world| {
+            if self.is_shown_by(run, requirement)
+                && !draws.worlds[world].excused.contains(&requirement)
+            {
+                found = run.explorer().map(|it| (world, it.tape.script()));
+            }
+            found.is_none()
+        });
+        let (world, script) = found?;
+        let explorer = draws.explorer(Tape::new(draws.worlds[world].script.clone(), None));
+        let mut run = check.undisturbed(case.seed, Some(explorer), |_, it| it.notes_choices = true);
+        if let Some(first) = case.faults.first() {
+            run.run_up_to(first.at_ns);
+            let mut tape = Tape::new(script, None);
+            tape.decide(draws.worlds.len());
+            run.explorer()?.begin(tape);
+        }
+        check.finish(&mut run, case);
+        Some(choices_of(&run))
+    }
+
+    /// Returns the scenario of a recipe, with the requirement as its only expectation.
+    fn scenario(&self, recipe: &RunRecipe, requirement: usize) -> ParsedScenario {
+        let (case, judged) = (case_of(recipe), &self.check.promises[requirement]);
+        let failures: Vec<String> = case.faults.iter().map(|it| it.mishap.to_string()).collect();
+        let mut scenario = self.check.scenario(&case);
+        scenario.choices = recipe.choices_after(&scenario.choices);
+        scenario.expectations = judged.expectation.iter().cloned().collect();
+        scenario.title = (!failures.is_empty()).then(|| failures.join(", "));
+        // The search has run the scenario without its variants.
+        scenario.variants.clear();
+        scenario.description = Some(format!("What this breaks: {}", judged.promise.title()));
+        scenario
+    }
+
+    /// Returns the placement just before the first failure, if there is one, and at the end.
+    fn steps(&self, recipe: &RunRecipe) -> Vec<StoryStep> {
+        let (mut run, case, mut steps) = (self.start(recipe), case_of(recipe), Vec::new());
+        if let Some(first) = case.faults.first() {
+            run.run_up_to(first.at_ns);
+            steps.push(StoryStep::of(run.swarm(), None));
+        }
+        self.check.finish(&mut run, &case);
+        let faults = case.faults.into_iter().map(|it| StoryFault {
+            mishap: it.mishap,
+            after_ns: None,
+            at: Some(it.at_ns),
+        });
+        steps.push(StoryStep {
+            faults: faults.collect(),
+            ..StoryStep::of(run.swarm(), None)
+        });
+        steps
+    }
+}
+
+impl Findings {
+    /// Returns the run with the worst effect of a way as a scenario, with the requirement as its expectation. `promise` and `way`
+    /// are indexes.
+    pub fn kept(&self, promise: usize, way: usize) -> Option<ParsedScenario> {
+        let way = self.promises.get(promise)?.ways.get(way)?;
+        let mut runner = WayRunner {
+            check: &self.check,
+            way,
+        };
+        let recipe = runner.recipe(promise);
+        Some(runner.scenario(&recipe, promise))
+    }
+
+    /// Returns the way whose run the verdict describes. If it describes none, as for an expectation, this is the likeliest of
+    /// the ways with the fewest failures.
+    pub(super) fn reported_way(&self, requirement: usize) -> usize {
+        let finding = &self.promises[requirement];
+        let origin = self.origins.iter().find(|it| it.explains(&finding.promise));
+        let described = origin.and_then(|it| {
+            finding
+                .ways
+                .iter()
+                .position(|way| way.worst == self.check.cases[it.run])
+        });
+        let rank = |&way: &usize| {
+            let index = (requirement, way);
+            let broken_count = self.odds_of(index).map(|it| it.broken);
+            (
+                finding.ways[way].mishaps.len(),
+                self.unsure.contains_key(&index),
+                Reverse(broken_count),
+            )
+        };
+        described
+            .or_else(|| (0..finding.ways.len()).min_by_key(rank))
+            .unwrap_or(0)
+    }
+
+    /// Returns the indexes of the broken requirements whose findings the short report explains.
+    pub(super) fn leading_requirements(&self) -> Vec<usize> {
+        let leading = leading_findings(&self.verdict).into_iter();
+        leading.filter_map(|it| self.violated_by(it)).collect()
+    }
+
+    /// Gives the leading findings about expectations their counterexamples. Other findings name their failure and its causes.
+    pub(super) fn note_counterexamples(&mut self) {
+        for index in self.leading_requirements() {
+            let (finding, way) = (&self.promises[index], self.reported_way(index));
+            if !matches!(finding.promise, Requirement::Expected { .. }) {
+                continue;
+            }
+            let check = &self.check;
+            let mut runner = WayRunner {
+                check,
+                way: &finding.ways[way],
+            };
+            let recipe = runner.recipe(index);
+            let mut counterexample = Counterexample::replayed(
+                runner.steps(&recipe),
+                &check.promises[index],
+                &recipe.choices,
+                runner.scenario(&recipe, index),
+                check.options.budget,
+            );
+            counterexample.odds = self.odds_of((index, way));
+            let mut details = FindingDetails::of(&counterexample);
+            // What breaks without any failure is not the fault of one.
+            let others = finding
+                .rows()
+                .into_iter()
+                .filter(|it| it.way != way && !recipe.faults.is_empty());
+            details.lines.extend(
+                others
+                    .take(OTHER_FAILURE_COUNT)
+                    .map(|it| format!("It can also break if {} ({}).", it.what, it.cost)),
+            );
+            details.attach(&mut self.verdict, &finding.promise);
+        }
+    }
+}

@@ -1,0 +1,329 @@
+//! A run of either search that breaks a requirement, as a few lines and as a scenario.
+
+use std::fmt;
+
+use serde::Serialize;
+
+use super::fault::Mishap;
+use super::requirement::{Judged, Requirement};
+use crate::base::collections::{BTreeMap, CollectTree as _, StableSort as _};
+use crate::base::time::{SimTime, briefly, format_duration};
+use crate::run::report::cause::CauseChain;
+use crate::run::report::verdict::{Odds, Verdict};
+use crate::run::scenario::{Operation, ParsedScenario, Scenario, When};
+use crate::run::simulation::{Budget, Halt, RunLimit, RunOptions, Simulation};
+use crate::state::chance::Choice;
+use crate::state::message::Message;
+use crate::swarm::Swarm;
+
+/// A story shows this many services besides those that the requirement names.
+const OTHERS_SHOWN: usize = 3;
+
+/// Operations that break a requirement.
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct Counterexample {
+    /// The seed of the run.
+    pub seed: u64,
+    /// The start, and then each operation.
+    pub steps: Vec<StoryStep>,
+    /// What goes wrong during the last step, or after it.
+    pub effect: String,
+    /// The chain of causes of that effect, with the times of the kept scenario.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub cause: Option<CauseChain>,
+    /// How often these operations and failures break the requirement, if that depends on chance.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub odds: Option<Odds>,
+    /// The choices that it needs, as entries of the key `choices`.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub choices: Vec<String>,
+    /// The same run as a scenario, which [`ParsedScenario::to_yaml`] turns into a file.
+    #[serde(skip)]
+    pub kept: ParsedScenario,
+    /// The part of it that a [`Scenario`] holds.
+    #[serde(skip)]
+    #[deprecated(note = "use `kept`")]
+    pub scenario: Scenario,
+    /// The operations with the values that `steps` hide, to play them again.
+    #[serde(skip)]
+    pub(super) played: Vec<Operation>,
+    /// When each operation begins in that run.
+    #[serde(skip)]
+    pub(super) begins: Vec<SimTime>,
+    /// The effect as data.
+    #[serde(skip)]
+    pub(super) cost: Option<Message>,
+}
+
+/// An operation, and where the tasks are after it.
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct StoryStep {
+    /// The operation; none for the start.
+    #[cfg_attr(feature = "schema", schemars(with = "Option<String>"))]
+    pub operation: Option<Operation>,
+    /// The failures during it and after it.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub faults: Vec<StoryFault>,
+    /// By service, the node of each task that is to run; none while it waits for one.
+    pub placement: BTreeMap<String, Vec<Option<String>>>,
+}
+
+/// A failure in a story.
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct StoryFault {
+    /// Its kind and its target.
+    #[serde(flatten)]
+    pub mishap: Mishap,
+    /// How long after the beginning of its operation it strikes; none if that is over.
+    pub after_ns: Option<u64>,
+    /// When the failure strikes, if the counterexample has no operations to relate it to.
+    #[serde(skip)]
+    pub(super) at: Option<SimTime>,
+}
+
+impl StoryStep {
+    /// `update web, and 10s into it w2 loses power`
+    pub(super) fn what(&self) -> String {
+        let faults = self
+            .faults
+            .iter()
+            .map(|it| match (it.after_ns, &self.operation) {
+                (Some(after_ns), _) => format!(
+                    "{} into it {}",
+                    format_duration(briefly(after_ns)),
+                    it.mishap
+                ),
+                (None, Some(_)) => format!("after it {}", it.mishap),
+                (None, None) if let Some(at) = it.at => {
+                    format!("{} at {}", it.mishap, format_duration(at.0))
+                }
+                (None, None) => it.mishap.to_string(),
+            });
+        let all: Vec<String> = self
+            .operation
+            .iter()
+            .map(ToString::to_string)
+            .chain(faults)
+            .collect();
+        all.join(", and ")
+    }
+
+    pub(crate) fn of(swarm: &Swarm, operation: Option<&Operation>) -> Self {
+        let store = &swarm.kernel.store;
+        let placement = store.services().map(|service| {
+            let tasks = store
+                .tasks_of_service(service.id)
+                .filter(|it| it.is_wanted());
+            let mut nodes: Vec<_> = tasks
+                .map(|it| Some(store.node(it.node_id?)?.hostname().to_owned()))
+                .collect();
+            nodes.order();
+            (service.name().to_owned(), nodes)
+        });
+        Self {
+            operation: operation.map(|it| it.masked(&swarm.kernel.mask)),
+            faults: Vec::new(),
+            placement: placement.collect_tree(),
+        }
+    }
+}
+
+impl Counterexample {
+    /// Keeps the services that are named, and a few that have moved before the last operation.
+    #[expect(deprecated, reason = "programs of earlier releases read the field")]
+    pub(crate) fn new(
+        mut steps: Vec<StoryStep>,
+        named: &[&str],
+        effect: String,
+        scenario: ParsedScenario,
+    ) -> Self {
+        let before = &steps[..steps.len().saturating_sub(usize::from(!named.is_empty()))];
+        let has_moved = |name: &String| {
+            before
+                .windows(2)
+                .any(|it| it[0].placement.get(name) != it[1].placement.get(name))
+        };
+        let mut others: Vec<String> = steps
+            .last()
+            .into_iter()
+            .flat_map(|it| it.placement.keys())
+            .filter(|it| !named.contains(&it.as_str()) && (named.is_empty() || has_moved(it)))
+            .cloned()
+            .collect();
+        others.order_by_key(|it| !has_moved(it));
+        others.truncate(OTHERS_SHOWN);
+        for step in &mut steps {
+            step.placement
+                .retain(|name, _| named.contains(&name.as_str()) || others.contains(name));
+        }
+        Self {
+            seed: scenario.seed,
+            played: Vec::new(),
+            steps,
+            effect,
+            odds: None,
+            cause: None,
+            choices: Vec::new(),
+            scenario: scenario.clone().into(),
+            kept: scenario,
+            begins: Vec::new(),
+            cost: None,
+        }
+    }
+
+    /// Reads the effect and its causes from a run of the scenario that is kept, so that the report and the file cannot disagree.
+    pub(super) fn replayed(
+        mut steps: Vec<StoryStep>,
+        judged: &Judged,
+        choices: &[Choice],
+        scenario: ParsedScenario,
+        budget: Budget,
+    ) -> Self {
+        const LOST: &str = "the scenario of these steps does not show it again";
+        let Some((run, has_waited)) = replay(&scenario, judged, budget) else {
+            return Self::new(steps, &[], LOST.to_owned(), scenario);
+        };
+        let (named, cost) = (judged.main_services(run.swarm()), judged.cost(0, &run));
+        if !has_waited && !named.is_empty() {
+            // Other services only explain why a task found no node.
+            for step in &mut steps {
+                step.placement
+                    .retain(|name, _| named.contains(&name.as_str()));
+            }
+        }
+        let effect = match (&cost, steps.len() - 1, judged.when()) {
+            (None, ..) => LOST.to_owned(),
+            (Some(cost), 0, _) if !steps[0].faults.is_empty() => cost.text.clone(),
+            (Some(cost), 0, _) => format!("without any operation or failure: {}", cost.text),
+            (Some(cost), last, When::End) => format!("after step {last}: {}", cost.text),
+            (Some(cost), last, _) => format!("during step {last}: {}", cost.text),
+        };
+        Self {
+            cause: cost.as_ref().and_then(|_| judged.chain_in(&run)),
+            choices: choices.iter().map(ToString::to_string).collect(),
+            cost: cost.map(|it| it.message),
+            ..Self::new(steps, &named, effect, scenario)
+        }
+    }
+
+    /// The operations in their order.
+    pub fn operations(&self) -> impl Iterator<Item = &Operation> {
+        self.steps.iter().filter_map(|it| it.operation.as_ref())
+    }
+
+    pub(super) fn lines(&self) -> Vec<String> {
+        let lines = self.steps.iter().enumerate().map(|(number, step)| {
+            let services = step
+                .placement
+                .iter()
+                .map(|(name, nodes)| placement(name, nodes));
+            let what = match number {
+                0 if step.faults.is_empty() => "at first".to_owned(),
+                0 => format!("at first {}, then", step.what()),
+                _ => format!("{number}. {}, then", step.what()),
+            };
+            format!("{what} {}", services.collect::<Vec<_>>().join("; "))
+        });
+        let odds = self.odds.map(|odds| match &self.choices[..] {
+            [] => format!("by chance, {odds}"),
+            [one] => format!("by chance, {odds}; here with `{one}`"),
+            all => format!(
+                "by chance, {odds}; here with {} choices, which `--keep` writes down",
+                all.len()
+            ),
+        });
+        let cause = self.cause.iter().flat_map(|it| {
+            [format!("{}.", it.message)]
+                .into_iter()
+                .chain(it.part_lines())
+        });
+        lines
+            .chain([self.effect.clone()])
+            .chain(cause)
+            .chain(odds)
+            .collect()
+    }
+}
+
+/// `web on w1×2 w2, 1 pending`. The nodes are sorted.
+fn placement(service: &str, nodes: &[Option<String>]) -> String {
+    let (pending, placed) = nodes.split_at(nodes.partition_point(Option::is_none));
+    let groups = placed.chunk_by(|a, b| a == b).map(|same| {
+        let node = same[0].as_deref().unwrap_or_default();
+        if same.len() == 1 {
+            node.to_owned()
+        } else {
+            format!("{node}×{}", same.len())
+        }
+    });
+    let groups = groups.collect::<Vec<_>>().join(" ");
+    match (placed.len(), pending.len()) {
+        (0, 0) => format!("{service} has no task"),
+        (0, count) => format!("{service} has {count} pending"),
+        (_, 0) => format!("{service} on {groups}"),
+        (_, count) => format!("{service} on {groups}, {count} pending"),
+    }
+}
+
+impl fmt::Display for Counterexample {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.lines().join("\n"))
+    }
+}
+
+/// What a report says below the findings of a broken requirement.
+#[derive(Clone, Debug, Default)]
+pub(super) struct FindingDetails {
+    /// How often the requirement breaks, if that depends on chance.
+    pub(super) odds: Option<Odds>,
+    pub(super) lines: Vec<String>,
+}
+
+impl FindingDetails {
+    pub(super) fn of(counterexample: &Counterexample) -> Self {
+        // The text of a finding is that of the worst run, which may be a longer one.
+        let mut lines = vec!["The shortest counterexample:".to_owned()];
+        lines.extend(counterexample.lines());
+        Self {
+            odds: counterexample.odds,
+            lines,
+        }
+    }
+
+    /// Copies the details to each finding that violates a requirement.
+    pub(super) fn attach(&self, verdict: &mut Verdict, requirement: &Requirement) {
+        for review in verdict.reviews(&|it| requirement.is_violated_by(it)) {
+            review.odds = self.odds;
+            review.steps.clone_from(&self.lines);
+        }
+    }
+}
+
+/// Runs a scenario to its end. Also returns whether a task that the requirement is about has ever found no node.
+fn replay(
+    scenario: &ParsedScenario,
+    judged: &Judged,
+    budget: Budget,
+) -> Option<(Simulation, bool)> {
+    let options = RunOptions {
+        forget_past: true,
+        ..budget.into()
+    };
+    let mut run = Simulation::start(scenario, &options).ok()?;
+    let last_at = scenario.steps.last().map(|it| it.at).unwrap_or_default();
+    let halt = run.run_while(RunLimit::until(scenario.until.unwrap_or(last_at)), |run| {
+        let store = &run.swarm().kernel.store;
+        let named = judged.main_services(run.swarm());
+        let services = named.iter().filter_map(|name| store.service_by_name(name));
+        let mut tasks = services.flat_map(|service| store.tasks_of_service(service.id));
+        !tasks.any(|task| task.node_id.is_none() && !task.status.err.is_empty())
+    });
+    run.run_to_end();
+    Some((run, halt == Halt::Condition))
+}

@@ -1,0 +1,148 @@
+//! The report of either search: what it has found, what it has covered, its last line and its test cases.
+
+use super::proof;
+use super::requirement::Requirement;
+use crate::run::report::document::{Document, DocumentPart, FileLocation, Rating, TestCase};
+use crate::run::report::verdict::{CertaintyKind, Verdict};
+
+/// What a search has found out about one requirement.
+pub(super) struct RequirementResult<'r> {
+    pub(super) requirement: &'r Requirement,
+    pub(super) is_tested: bool,
+    /// For which choices the requirement holds; none if it is broken.
+    pub(super) certainty: Option<CertaintyKind>,
+    /// The index of the built-in requirement that says the same as this expectation.
+    pub(super) repeats: Option<usize>,
+    /// The line of the scenario that the requirement is about.
+    pub(super) line: Option<u32>,
+    /// The lines that say how the requirement breaks.
+    pub(super) details: Vec<String>,
+}
+
+/// The results of a search, in the form that both searches share.
+pub(super) struct SearchSummary<'r> {
+    pub(super) title: String,
+    pub(super) verdict: &'r Verdict,
+    pub(super) requirements: Vec<RequirementResult<'r>>,
+    pub(super) is_interrupted: bool,
+    /// What has broken, and what the search has tried.
+    pub(super) parts: Vec<DocumentPart>,
+}
+
+impl RequirementResult<'_> {
+    const fn is_broken(&self) -> bool {
+        self.certainty.is_none()
+    }
+}
+
+impl SearchSummary<'_> {
+    /// Returns the report. `file` is the path of the scenario.
+    pub(super) fn document(mut self, file: &str, has_details: bool) -> Document {
+        let certainties = self
+            .requirements
+            .iter()
+            .map(|it| (it.requirement, it.certainty));
+        let proved = proof::proved(self.verdict, certainties).filter(|_| has_details);
+        self.parts.extend(proved.map(DocumentPart::Paragraph));
+        self.verdict.append_to(Document {
+            headline: self.headline(),
+            cases: self.cases(file),
+            verdict: if self.verdict.has_notable_findings() {
+                Rating::Warning
+            } else {
+                Rating::Good
+            },
+            title: self.title,
+            parts: self.parts,
+        })
+    }
+
+    fn headline(&self) -> String {
+        let (results, verdict) = (&self.requirements, self.verdict);
+        let count = |is_meant: &dyn Fn(&RequirementResult<'_>) -> bool| {
+            results.iter().filter(|it| is_meant(it)).count()
+        };
+        // A broken expectation that repeats a built-in requirement is listed once, so it counts once.
+        let repeated = count(&|it| {
+            it.is_broken() && it.repeats.is_some_and(|other| results[other].is_broken())
+        });
+        let (broken, all) = (
+            count(&|it| it.is_broken()) - repeated,
+            results.len() - repeated,
+        );
+        let untested = count(&|it| !it.is_tested);
+        let decided = verdict
+            .certainty
+            .filter(|it| it.kind != CertaintyKind::NotDecided);
+        let mut line = if self.is_interrupted {
+            format!("Interrupted: so far, {broken} of {all} requirements break")
+        } else if untested == all {
+            "No requirement was tested".to_owned()
+        } else if broken > 0 {
+            format!("{broken} of {all} requirements break")
+        } else if untested > 0 && (verdict.passes || decided.is_none()) {
+            format!("{untested} of {all} requirements were not tested")
+        } else if let Some(certainty) = decided.filter(|_| verdict.passes) {
+            return if verdict.has_notable_findings() {
+                format!("There are other findings, but every requirement holds {certainty}")
+            } else {
+                format!("Every requirement holds {certainty}")
+            };
+        } else {
+            "The scenario has problems even without a failure or an operation".to_owned()
+        };
+        match decided {
+            None => line.push_str(": not decided"),
+            Some(certainty) if broken + untested < all && (broken > 0 || verdict.passes) => {
+                line = format!("{line}; the others hold {certainty}");
+            }
+            Some(_) => {}
+        }
+        line
+    }
+
+    /// Returns a case of a test report for each requirement, and for how far the search has come.
+    fn cases(&self, file: &str) -> Vec<TestCase> {
+        let case = |name: String, verdict, text: String| TestCase {
+            name,
+            verdict,
+            text,
+            place: None,
+        };
+        let all = self.requirements.iter().map(|it| {
+            let (rating, text) = match it.certainty {
+                None => (Rating::Bad, it.details.join("\n")),
+                _ if it.is_tested => (Rating::Good, String::new()),
+                _ if self.verdict.is_aborted() => (Rating::Bad, "not tested".to_owned()),
+                _ => (Rating::Warning, "not tested".to_owned()),
+            };
+            TestCase {
+                place: it.line.map(|line| FileLocation {
+                    file: file.to_owned(),
+                    line: Some(line),
+                }),
+                ..case(it.requirement.title().to_string(), rating, text)
+            }
+        });
+        let interrupted = self.is_interrupted.then(|| {
+            case(
+                "the search is complete".to_owned(),
+                Rating::Bad,
+                "it was interrupted".to_owned(),
+            )
+        });
+        let certainty = self.verdict.certainty.map(|it| match it.kind {
+            CertaintyKind::NotDecided => case(
+                "What holds is not decided".to_owned(),
+                Rating::Bad,
+                String::new(),
+            ),
+            _ => case(
+                format!("What holds does so {it}"),
+                Rating::Good,
+                String::new(),
+            ),
+        });
+        all.chain(interrupted).chain(certainty).collect()
+    }
+}

@@ -1,0 +1,356 @@
+//! Turns the draw that has broken a requirement into a recipe that `swarmlab run` repeats: as few operations, failures and
+//! choices as it needs. Also finds out how often it happens.
+
+use super::Counterexample;
+use super::branch::{FaultSource, SequenceBranch};
+use super::play::SequencePlayer;
+use super::space::SearchSpace;
+use super::tree::TreeRun;
+use crate::base::collections::{FlatMap, FlatSet};
+use crate::base::rng::Stream;
+use crate::run::report::verdict::Odds;
+use crate::state::chance::{DrawScript, Likeness, Tape};
+use crate::tools::explore::draws::choices_of;
+use crate::tools::explore::likeness::counterpart;
+use crate::tools::explore::odds::OddsQuestion;
+use crate::tools::explore::reduction::{BranchFault, RecipeRunner, RunRecipe};
+
+/// The runs that give the odds: for a small cluster, and for a large one.
+const ODDS_RUN_COUNTS: [usize; 2] = [100, 20];
+/// The same for the draws in which a shorter recipe has to fail.
+const RETRY_COUNTS: [u64; 2] = [24, 2];
+/// The same for the draws that look for a likelier recipe, and for the recipes that are compared.
+const RIVAL_DRAW_COUNTS: [usize; 2] = [200, 8];
+const RIVAL_COUNTS: [usize; 2] = [8, 2];
+/// The random runs by which those recipes are compared.
+const RIVAL_RUN_COUNT: usize = 12;
+
+/// The operations, the failures and the choices of a recipe.
+type RecipeKey = (Vec<usize>, Vec<BranchFault>, Vec<String>);
+
+/// Tells the stories of one search.
+pub(super) struct CounterexampleFinder<'s> {
+    space: &'s SearchSpace,
+    /// Whether the search has tried all that is shorter.
+    is_whole: bool,
+    player: SequencePlayer,
+    /// The start without further choices: by seed, and whether that breaks the ties.
+    starts: FlatMap<(u64, bool), SequenceBranch>,
+    /// The requirements that operations and failures break with one seed after the other.
+    broken: FlatMap<RecipeKey, Vec<Vec<usize>>>,
+    /// The requirements that a recipe breaks with its own seed and choices. Several counterexamples try the same recipes.
+    played: FlatMap<(u64, RecipeKey), Vec<usize>>,
+}
+
+impl RunRecipe {
+    /// Returns the recipe of a draw of a run, without its choices.
+    fn of(run: &TreeRun, faults: Vec<BranchFault>) -> Self {
+        Self {
+            seed: run.seed,
+            operations: run.operations(),
+            faults,
+            choices: Vec::new(),
+        }
+    }
+
+    fn key(&self) -> RecipeKey {
+        (
+            self.operations.clone(),
+            self.faults.clone(),
+            self.choices.iter().map(ToString::to_string).collect(),
+        )
+    }
+}
+
+impl<'s> CounterexampleFinder<'s> {
+    pub(super) fn new(space: &'s SearchSpace, is_whole: bool) -> Self {
+        Self {
+            space,
+            is_whole,
+            player: SequencePlayer::default(),
+            starts: FlatMap::new(),
+            broken: FlatMap::new(),
+            played: FlatMap::new(),
+        }
+    }
+
+    /// Tells how the first of some equally long runs breaks a requirement. If that is unlikely, it looks for a likelier way in all.
+    pub(super) fn story(&mut self, runs: &[&TreeRun], requirement: usize) -> Counterexample {
+        let (recipe, script) = self.first_breaking(runs[0], requirement);
+        let recipe = self.with_choices(runs[0], recipe, script, requirement);
+        let first = self.reduced(recipe, requirement);
+        let Some(odds) = first.odds.filter(|it| 2 * it.broken < it.runs) else {
+            return first;
+        };
+        let (mut best, mut best_count) = (None, odds.broken * RIVAL_RUN_COUNT / odds.runs);
+        for (run, recipe, script) in self.rivals(runs, &first, requirement) {
+            let recipe = self.with_choices(run, recipe, script, requirement);
+            let count = self
+                .odds(&recipe, requirement, RIVAL_RUN_COUNT)
+                .map_or(RIVAL_RUN_COUNT, |it| it.broken);
+            if count > best_count {
+                (best, best_count) = (Some(recipe), count);
+            }
+            if best_count == RIVAL_RUN_COUNT {
+                break;
+            }
+        }
+        let rival = best.map(|it| self.reduced(it, requirement));
+        rival
+            .filter(|it| it.odds.is_none_or(|own| own.broken > odds.broken))
+            .unwrap_or(first)
+    }
+
+    /// Names the operations and the failures with which a run breaks a requirement.
+    pub(super) fn outline(&mut self, run: &TreeRun, requirement: usize) -> Counterexample {
+        self.space
+            .outline(&match self.space.search.fault_count_max {
+                0 => RunRecipe::of(run, Vec::new()),
+                _ => self.first_breaking(run, requirement).0,
+            })
+    }
+
+    /// Returns the first draw of a run that breaks a requirement.
+    fn first_breaking(&mut self, run: &TreeRun, requirement: usize) -> (RunRecipe, DrawScript) {
+        let (space, mut faults, mut script) = (self.space, Vec::new(), DrawScript::default());
+        if space.has_draws() {
+            space.each_draw(&mut self.player, run, &mut |branch| {
+                (script, faults) = (branch.tape().script(), branch.faults.clone());
+                !space.broken(branch).contains(&requirement)
+            });
+        }
+        (RunRecipe::of(run, faults), script)
+    }
+
+    /// Returns draws that break a requirement with other operations or kinds of failures than a counterexample, and no more of them.
+    fn rivals<'r>(
+        &mut self,
+        runs: &[&'r TreeRun],
+        known: &Counterexample,
+        requirement: usize,
+    ) -> Vec<(&'r TreeRun, RunRecipe, DrawScript)> {
+        let (space, size) = (self.space, usize::from(self.space.is_large));
+        let kinds = |faults: &[BranchFault]| -> Vec<_> {
+            faults.iter().map(|it| it.fault.mishap.kind).collect()
+        };
+        let failures = known.steps.iter().flat_map(|it| &it.faults);
+        let failures: Vec<_> = failures.map(|it| it.mishap.kind).collect();
+        let mut seen = FlatSet::from_iter([(runs[0].operations(), failures.clone())]);
+        let (mut found, mut left) = (Vec::new(), RIVAL_DRAW_COUNTS[size]);
+        for &run in runs {
+            let operations = run.operations();
+            if left == 0 || operations.len() > known.played.len() {
+                break;
+            }
+            let is_done = |seen: &FlatSet<_>| seen.contains(&(operations.clone(), Vec::new()));
+            if is_done(&seen) {
+                continue;
+            }
+            space.each_draw(&mut self.player, run, &mut |branch| {
+                if branch.faults.len() <= failures.len()
+                    && space.broken(branch).contains(&requirement)
+                    && seen.insert((operations.clone(), kinds(&branch.faults)))
+                {
+                    found.push((
+                        run,
+                        RunRecipe::of(run, branch.faults.clone()),
+                        branch.tape().script(),
+                    ));
+                }
+                left = if found.len() < RIVAL_COUNTS[size] {
+                    left - 1
+                } else {
+                    0
+                };
+                left > 0 && !is_done(&seen)
+            });
+        }
+        found
+    }
+
+    /// Gives a recipe the choices of its draw, unless it breaks a requirement without them.
+    fn with_choices(
+        &mut self,
+        run: &TreeRun,
+        mut recipe: RunRecipe,
+        script: DrawScript,
+        requirement: usize,
+    ) -> RunRecipe {
+        let space = self.space;
+        if space.likeness.is_some() && !self.breaks(&recipe, requirement) {
+            let scripts = run.path.iter().map(|it| it.1.clone()).chain([script]);
+            let tapes = scripts.map(|it| Tape::new(it, None));
+            recipe.choices = choices_of(
+                &self
+                    .drawn(&recipe, tapes, FaultSource::Tape { has_marks: false })
+                    .run,
+            );
+        }
+        recipe
+    }
+
+    /// Drops all that a recipe does not need to break a requirement, and tells the rest.
+    fn reduced(&mut self, recipe: RunRecipe, requirement: usize) -> Counterexample {
+        let (space, recipe) = (self.space, recipe.reduced(self, requirement));
+        let start = self.start(&recipe);
+        let branches = self.branches(start, &recipe);
+        Counterexample {
+            odds: self.odds(
+                &recipe,
+                requirement,
+                ODDS_RUN_COUNTS[usize::from(space.is_large)],
+            ),
+            ..space.story(&recipe, &branches, requirement)
+        }
+    }
+
+    /// The end of a recipe whose choices come from a tape for the set-up and one for each operation, and are noted.
+    fn drawn(
+        &self,
+        recipe: &RunRecipe,
+        mut tapes: impl Iterator<Item = Tape>,
+        source: FaultSource<'_>,
+    ) -> SequenceBranch {
+        let mut branch =
+            self.space
+                .start_drawn(recipe.seed, tapes.next().unwrap_or_default(), true);
+        self.space.advance(&mut branch, None, source);
+        for (&operation, tape) in recipe.operations.iter().zip(tapes) {
+            branch.begin(tape);
+            self.space.advance(&mut branch, Some(operation), source);
+        }
+        branch
+    }
+
+    fn start(&mut self, recipe: &RunRecipe) -> SequenceBranch {
+        let (space, seed) = (self.space, recipe.seed);
+        if recipe.choices.is_empty() {
+            return self
+                .starts
+                .entry((seed, false))
+                .or_insert_with(|| space.start(seed))
+                .clone();
+        }
+        space.start_edited(seed, |it| it.choices = recipe.choices_after(&it.choices))
+    }
+
+    /// The cluster after the start and after each operation.
+    fn branches(&self, mut branch: SequenceBranch, recipe: &RunRecipe) -> Vec<SequenceBranch> {
+        let all = recipe.steps().map(|operation| {
+            self.space
+                .advance(&mut branch, operation, FaultSource::Told(&recipe.faults));
+            branch.clone()
+        });
+        all.collect()
+    }
+
+    /// What a recipe breaks from another start. Its operations and failures go to the nodes that have the same tasks as in
+    /// `models`: its own cluster before each step.
+    fn broken_from(
+        &self,
+        mut branch: SequenceBranch,
+        recipe: &RunRecipe,
+        models: &[SequenceBranch],
+        likeness: &Likeness,
+    ) -> Vec<usize> {
+        let (space, mut faults) = (self.space, recipe.faults.clone());
+
+        for (step, (mut operation, model)) in recipe.steps().zip(models).enumerate() {
+            let own =
+                |name: &str| counterpart(likeness, name, model.run.swarm(), branch.run.swarm());
+            if let Some(told) = operation
+                .map(|it| &space.operations[it])
+                .filter(|it| it.is_on_nodes())
+            {
+                let subject = own(&told.subject);
+                operation = space
+                    .operations
+                    .iter()
+                    .position(|it| it.kind == told.kind && it.subject == subject)
+                    .or(operation);
+            }
+            for fault in faults.iter_mut().filter(|it| it.step == step) {
+                fault.fault.mishap.subject = own(&fault.fault.mishap.subject);
+            }
+            space.advance(&mut branch, operation, FaultSource::Told(&faults));
+        }
+        space.broken(&branch)
+    }
+
+    /// How often a recipe breaks a requirement if seeds make its choices. None if it always does, or they are fixed.
+    fn odds(&mut self, recipe: &RunRecipe, requirement: usize, run_count: usize) -> Option<Odds> {
+        let likeness = self.space.likeness.as_ref()?;
+        let space = self.space;
+        let question = OddsQuestion {
+            run_count_max: run_count,
+            is_large: space.is_large,
+        };
+        let key = recipe.key();
+        let mut known = self.broken.remove(&key).unwrap_or_default();
+        let mut models = Vec::new();
+        let odds = question.count(&[!recipe.choices.is_empty()], &mut |run, _| {
+            if known.len() == run {
+                if models.is_empty() {
+                    models.push(self.start(recipe));
+                    models.extend(self.branches(models[0].clone(), recipe));
+                }
+                let seed = recipe.seed.wrapping_add(run as u64);
+                let start =
+                    || space.start_edited(seed, |it| it.set_tie_rule(it.tie_rule_for_odds()));
+                let start = self
+                    .starts
+                    .entry((seed, true))
+                    .or_insert_with(start)
+                    .clone();
+                known.push(self.broken_from(start, recipe, &models, likeness));
+            }
+            vec![known[run].contains(&requirement)]
+        });
+        self.broken.insert(key, known);
+        odds[0]
+    }
+}
+
+impl RecipeRunner for CounterexampleFinder<'_> {
+    fn breaks(&mut self, recipe: &RunRecipe, requirement: usize) -> bool {
+        let key = (recipe.seed, recipe.key());
+        if let Some(broken) = self.played.get(&key) {
+            return broken.contains(&requirement);
+        }
+        let mut branch = self.start(recipe);
+        for operation in recipe.steps() {
+            self.space
+                .advance(&mut branch, operation, FaultSource::Told(&recipe.faults));
+        }
+        self.played
+            .entry(key)
+            .or_insert(self.space.broken(&branch))
+            .contains(&requirement)
+    }
+
+    fn failing(&mut self, mut recipe: RunRecipe, requirement: usize) -> Option<RunRecipe> {
+        let (space, all) = (self.space, &recipe.operations);
+        if !(0..all.len()).all(|at| space.may_follow(&all[..at], all[at])) {
+            return None;
+        }
+        if self.breaks(&recipe, requirement) {
+            return Some(recipe);
+        }
+        // A sample may have missed the draw in which fewer operations are enough.
+        let is_open = space.likeness.is_some() && !self.is_whole && !all.is_empty();
+        let mut draws = (0..RETRY_COUNTS[usize::from(space.is_large)])
+            .filter(|_| is_open)
+            .map(|draw| {
+                let lots = |step| {
+                    (draw > 0)
+                        .then(|| Stream::new(recipe.seed, &format!("draw {draw} of step {step}")))
+                };
+                let tapes =
+                    (0..=all.len()).map(|step| Tape::new(DrawScript::default(), lots(step)));
+                self.drawn(&recipe, tapes, FaultSource::Told(&recipe.faults))
+            });
+        let branch = draws.find(|it| space.broken(it).contains(&requirement))?;
+        recipe.choices = choices_of(&branch.run);
+        Some(recipe)
+    }
+}
