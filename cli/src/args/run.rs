@@ -36,7 +36,7 @@ Examples:
       stream events as JSON lines
 
 Changes for --set and --vary:
-  managers=5  workers=+1  add-worker=NODE  remove-node=NODE
+  managers=5  workers=+1  add-worker=NODE  remove-node=NODE  node-label=NODE:KEY=VALUE
   traffic=10x  slow-image=30s  skip=TIME
   down=NODE  down=zone=a  down=leader  reboot=NODE  partition=NODE  drain=NODE
   update=SERVICE  'run=docker ...'  and any other step

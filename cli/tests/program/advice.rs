@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use proptest::prelude::*;
 use proptest::sample::select;
 use serde_json::{Value, json};
+use swarmlab_core::lab::Lab;
 
 use super::projects::Project;
 use super::run_in;
@@ -267,22 +268,48 @@ proptest! {
         later in select(&["docker service ls", "docker service update -d --force s_a", "docker service update -d --restart-condition none s_a"][..]),
         command in select(&["check --runs 8", "check --depth 1 --runs 12", "check --depth 2 --runs 20"][..]),
     ) {
-        follow_settings(&a, later, command);
+        follow_settings(&deploying(&a, later), command);
+    }
+
+    #[test]
+    fn a_fix_for_an_import_works_with_the_printed_settings(
+        a in service(81),
+        command in select(&["check --runs 20", "check --depth 1 --runs 12"][..]),
+    ) {
+        follow_settings(&imported(&a), command);
     }
 }
 
-/// Checks a scenario that deploys a service and then runs a command, and checks it again with the settings of each fix.
-/// Returns these settings.
-fn follow_settings(service: &str, later: &str, command: &str) -> Vec<String> {
+/// Returns a scenario `c.yaml` that deploys a service and then runs a command.
+fn deploying(service: &str, later: &str) -> Project {
     let stack = serde_yaml::to_string(&Owner::of(&format!("a: {service}")).stack).expect("YAML");
     let scenario = format!(
         "cluster: {{managers: 1, workers: 2}}\nsteps: [run: docker stack deploy -d -c s.yml s, {{at: 30s, run: {later}}}]"
     );
-    let project = Project::of(&[("s.yml", &stack), ("c.yaml", &scenario)]);
+    Project::of(&[("s.yml", &stack), ("c.yaml", &scenario)])
+}
+
+/// Returns the import `c.yaml` of what docker prints about a cluster with a service.
+fn imported(service: &str) -> Project {
+    let stack = serde_yaml::to_string(&Owner::of(&format!("a: {service}")).stack).expect("YAML");
+    let mut session = Lab::cluster(1, 2)
+        .file("s.yml", &stack)
+        .start()
+        .expect("a lab");
+    let lines = "docker stack deploy -d -c s.yml s > /dev/null; sleep 150; docker node inspect $(docker node ls -q); \
+        docker service inspect s_a; docker network inspect s_default ingress; docker inspect $(docker service ps -q s_a)";
+    let project = Project::of(&[("all.json", &session.docker(lines).expect("a snapshot"))]);
+    let (out, code) = project.run("import all.json -o c.yaml");
+    assert_eq!(code, Some(0), "{out}");
+    project
+}
+
+/// Checks `c.yaml`, and checks it again with the settings of each fix. Returns these settings.
+fn follow_settings(project: &Project, command: &str) -> Vec<String> {
     let ask = |flags: &str| {
         let line = format!("{command} c.yaml --report out.json {flags}");
         let (out, err, _) = run_in(project.0.path(), &super::what_if::words(&line), &[]);
-        (out, findings_in(&project, &err))
+        (out, findings_in(project, &err))
     };
     let (report, before) = ask("");
     let mut followed = Vec::new();
@@ -293,6 +320,8 @@ fn follow_settings(service: &str, later: &str, command: &str) -> Vec<String> {
             .map(str::trim)
             .find(|it| it.starts_with("--set "))
         else {
+            // No setting can repeat a command after each operation of a search.
+            assert!(one_line(fix).contains("after each maintenance"), "{report}");
             continue;
         };
         assert_cured(
@@ -309,11 +338,41 @@ fn follow_settings(service: &str, later: &str, command: &str) -> Vec<String> {
 #[test]
 fn a_fix_for_a_scenario_is_printed_as_settings() {
     let service = "{image: nginx, deploy: {replicas: 2, update_config: {parallelism: 0}}}";
-    let followed = follow_settings(service, "docker service ls", "check --depth 1 --runs 12");
+    let followed = follow_settings(
+        &deploying(service, "docker service ls"),
+        "check --depth 1 --runs 12",
+    );
     expect_test::expect![[r#"
         --set managers=+2
         --set s_a.update-parallelism=1 --set s_a.rollback-parallelism=1"#]]
     .assert_eq(&followed.join("\n"));
+}
+
+#[test]
+fn a_pin_and_a_repair_are_printed_as_settings() {
+    let mut followed = Vec::new();
+    for service in [
+        "{image: redis, volumes: ['data:/data']}",
+        "{image: nginx, deploy: {placement: {constraints: [node.platform.arch == amd64]}}}",
+    ] {
+        for project in [deploying(service, "docker service ls"), imported(service)] {
+            followed.extend(follow_settings(&project, "check --depth 1 --runs 12"));
+        }
+    }
+    expect_test::expect![[""]].assert_eq(&followed.join("\n"));
+}
+
+#[test]
+fn a_task_without_restarts_is_not_told_to_run_again() {
+    let project = imported("{image: shop/invoices, deploy: {restart_policy: {condition: none}}}");
+    let report = one_line(&project.run("check c.yaml --kind process").0);
+    assert!(
+        report.contains("unless the task is meant to end"),
+        "{report}"
+    );
+    for harmful in ["Fix, tested", "--force", "replicas: 2"] {
+        assert!(!report.contains(harmful), "{report}");
+    }
 }
 
 #[test]
@@ -355,10 +414,6 @@ fn a_pin_labels_the_node_of_the_user_that_has_the_data() {
         .map(str::trim)
         .find(|it| it.starts_with("docker node update"))
         .expect(&out);
-    assert!(
-        one_line(&out).contains("create the service with this change"),
-        "{out}"
-    );
     // The task has moved by the time that the owner types the command.
     let steps = format!(
         "- {{at: 5s, run: docker node update --availability drain manager1}}\n- {{at: 20s, run: {}}}\n- {{at: 40s, crash: worker1}}\n- {{at: 2m, recover: worker1}}\n",

@@ -28,7 +28,7 @@ steps:
 - {at: 10s, run: docker service update -d --force web}
 ";
 const CHANGES: &str = "managers=1 managers=5 workers=+2 workers=-1 workers=0 add-worker=w1 add-worker=w2@20s \
-    remove-node=w2 down=w1 down=zone=a@12s down=w2@update drain=w1 drain=zone=a update=web skip=10s slow-image=7s traffic=3x \
+    remove-node=w2 node-label=w1:zone=b down=w1 down=zone=a@12s down=w2@update drain=w1 drain=zone=a update=web skip=10s slow-image=7s traffic=3x \
     web.replicas=0 web.replicas=5 web.replicas=1@30s web.update-order=start-first web.health-check=on \
     web.health-check=off web.constraint=node.role!=manager web.max-per-node=1 web.spread=node.labels.zone \
     web.update-parallelism=0 web.update-failure-action=rollback web.update-failure-action=pause \

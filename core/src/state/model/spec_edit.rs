@@ -46,7 +46,7 @@ pub(crate) struct EditForms {
     pub(crate) words: String,
     /// The flags of `docker service update`.
     pub(crate) flags: String,
-    /// The name and the value of each flag in `flags`. Empty for a repair, whose flags may need a shell.
+    /// The name and the value of each flag in `flags`.
     pub(crate) options: Vec<(String, String)>,
     /// The keys in the service's entry of a stack file.
     pub(crate) keys: String,
@@ -296,11 +296,17 @@ impl SpecEdit {
                 )
             }
         };
+        EditForms::new(words, options, keys)
+    }
+}
+
+impl EditForms {
+    pub(super) fn new(words: String, options: Vec<(String, String)>, keys: String) -> Self {
         let flags = options
             .iter()
             .map(|(name, value)| format!("--{name} {}", quoted(value)));
         let flags = flags.collect::<Vec<_>>().join(" ");
-        EditForms {
+        Self {
             words,
             flags,
             options,
@@ -309,7 +315,7 @@ impl SpecEdit {
     }
 }
 
-fn option(name: &str, value: impl Display) -> (String, String) {
+pub(super) fn option(name: &str, value: impl Display) -> (String, String) {
     (name.to_owned(), value.to_string())
 }
 

@@ -1,12 +1,11 @@
-//! Changes that correct a mistake in a stack file. Unlike the other [`super::SpecEdit`]s, no scenario can name them.
+//! Changes that correct a mistake in a stack file.
 
 use serde_json::json;
 
-use super::spec_edit::EditForms;
+use super::spec_edit::{EditForms, option};
 use super::{Mount, MountType, RestartCondition, ServiceMode, TaskSpec};
 use crate::base::escape::flag_field;
 use crate::base::mask::ValueMask;
-use crate::shell::quoted;
 
 /// A correction of the spec of a service.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -105,10 +104,10 @@ impl SpecRepair {
     }
 
     pub(super) fn forms(&self, service: &str) -> EditForms {
-        let (words, flags, keys) = match self {
+        let (words, options, keys) = match self {
             Self::Variable(name) => (
                 format!("export {name} with a password of your own, and pass it to {service}"),
-                format!("--env-add \"{name}=${{{name}}}\""),
+                vec![option("env-add", format!("{name}=${{{name}}}"))],
                 format!("environment: {{{name}: \"${{{name}}}\"}}"),
             ),
             Self::Remount {
@@ -125,44 +124,38 @@ impl SpecRepair {
                 let fields = [("type", kind), ("source", source), ("target", target)];
                 let fields =
                     fields.map(|(key, it)| flag_field(&format!("{key}={it}")).into_owned());
-                let add = quoted(&fields.join(","));
+                let add = option("mount-add", fields.join(","));
                 // Docker removes mounts after it has added the new ones.
-                let remove = if old_target == target {
-                    String::new()
-                } else {
-                    format!("--mount-rm {} ", quoted(old_target))
-                };
+                let remove = (old_target != target).then(|| option("mount-rm", old_target));
                 (
                     format!("mount {source} at {target} in {service}"),
-                    format!("{remove}--mount-add {add}"),
+                    remove.into_iter().chain([add]).collect(),
                     format!("volumes: [{}]", json!(format!("{written}:{target}"))),
                 )
             }
             Self::HealthCommand(line) => (
                 format!("check {service} with a program that its image has"),
-                format!("--health-cmd {}", quoted(line)),
+                vec![option("health-cmd", line)],
                 format!("healthcheck: {{test: {}}}", json!(line.replace('$', "$$"))),
             ),
             Self::FewerReplicas(count) => (
                 format!("scale {service} down to {count}"),
-                format!("--replicas {count}"),
+                vec![option("replicas", count)],
                 format!("deploy: {{replicas: {count}}}"),
             ),
             Self::Constraint { old, new, others } => {
-                let (words, add) = match new {
-                    Some(new) => (
-                        format!("write `{new}` instead of `{old}` for {service}"),
-                        format!(" --constraint-add {}", quoted(new)),
-                    ),
-                    None => (
-                        format!("drop the constraint `{old}` of {service}"),
-                        String::new(),
-                    ),
+                let words = match new {
+                    Some(new) => format!("write `{new}` instead of `{old}` for {service}"),
+                    None => format!("drop the constraint `{old}` of {service}"),
                 };
+                let add = new.iter().map(|it| option("constraint-add", it));
                 let all: Vec<&String> = others.iter().chain(new).collect();
                 (
                     words,
-                    format!("--constraint-rm {}{add}", quoted(old)),
+                    [option("constraint-rm", old)]
+                        .into_iter()
+                        .chain(add)
+                        .collect(),
                     format!("deploy: {{placement: {{constraints: {}}}}}", json!(all)),
                 )
             }
@@ -182,22 +175,25 @@ impl SpecRepair {
                 };
                 (
                     format!("reserve {amount} for {service}"),
-                    format!("--reserve-memory {memory_mib}M --reserve-cpu {cpus}"),
+                    vec![
+                        option("reserve-memory", format!("{memory_mib}M")),
+                        option("reserve-cpu", cpus),
+                    ],
                     format!("deploy: {{resources: {{reservations: {{{keys}}}}}}}"),
                 )
             }
             Self::RestartOnFailure => (
                 format!("restart {service} only if it fails"),
-                "--restart-condition on-failure".to_owned(),
+                vec![option("restart-condition", "on-failure")],
                 "deploy: {restart_policy: {condition: on-failure}}".to_owned(),
             ),
         };
-        EditForms {
-            words,
-            flags,
-            options: Vec::new(),
-            keys,
+        let mut forms = EditForms::new(words, options, keys);
+        if let Self::Variable(name) = self {
+            // The user's shell has to expand this value.
+            forms.flags = format!("--env-add \"{name}=${{{name}}}\"");
         }
+        forms
     }
 
     /// What has to be true for it to be right, which the simulator cannot see.

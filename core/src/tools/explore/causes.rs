@@ -1,20 +1,9 @@
-//! The findings of `check` by what fails, the worst first, and whether a client is to blame.
+//! The findings of `check` by what fails, the worst first.
 
-use serde::Serialize;
-
-use super::check::Check;
 use super::fault::{Kind, Mishap, Target};
 use super::findings::{Findings, Way};
 use super::requirement::{Cost, Requirement};
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
-use crate::base::time::SECOND;
-use crate::base::units::Duration;
-use crate::node::traffic::TrafficTarget;
-use crate::run::simulation::RunOptions;
-
-/// What is tried for a client: the defaults of HAProxy.
-const CHECK_EVERY: Duration = Duration(2 * SECOND);
-const RETRY_COUNT: u32 = 3;
 
 /// What fails. The processes of all tasks are one cause: a restart is the same on every node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -127,68 +116,4 @@ pub(super) fn groups(findings: &Findings) -> Vec<EffectGroup<'_>> {
     let mut groups: Vec<EffectGroup<'_>> = groups.collect();
     groups.order_by(|a, b| b.harm().cmp(&a.harm()));
     groups
-}
-
-/// A change of a client with which none of its requests fails in the same check, and nothing else breaks.
-#[derive(Clone, Debug, Serialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-#[non_exhaustive]
-pub struct ClientRemedy {
-    /// The client.
-    pub client: String,
-    /// Whether most requests fail because it keeps calling a lost node: checking its nodes alone saves them.
-    pub calls_lost_nodes: bool,
-    /// How often it checks its nodes with the change, if it did not before.
-    pub check_every_ns: Option<u64>,
-    /// How often it retries with the change.
-    pub retries: u32,
-    /// The scenario with the change.
-    pub yaml: String,
-}
-
-impl Findings {
-    /// Checks again with a more careful client, if the requirement with this index is about one. None unless that helps.
-    pub fn client_remedy(&self, promise: usize) -> Option<ClientRemedy> {
-        let (finding, (given, search)) = (self.promises.get(promise)?, &self.check.given);
-        let Requirement::Answered { client } = &finding.promise else {
-            return None;
-        };
-        let index = given.traffic.iter().position(|it| it.name == *client)?;
-        let (setup, worst) = (&given.traffic[index], finding.ways.first()?);
-        let has_choice =
-            matches!(&setup.target, TrafficTarget::Port { nodes, .. } if nodes.len() != 1);
-        let check_every = (has_choice && setup.check_every.is_none()).then_some(CHECK_EVERY);
-        let checking =
-            given.edited(|it| it.traffic[index].check_every = setup.check_every.or(check_every));
-        let retries = setup.retries.max(RETRY_COUNT);
-        let careful = checking.edited(|it| it.traffic[index].retries = retries);
-
-        let options = RunOptions::from(self.check.options.budget);
-        let after = Check::prepare(&careful, &options, search).ok()?.run();
-        let was_broken = |promise: &Requirement| {
-            self.promises
-                .iter()
-                .any(|it| it.promise == *promise && !it.ways.is_empty())
-        };
-        let is_tested = after
-            .promises
-            .iter()
-            .any(|it| it.promise == finding.promise && it.is_tested);
-        let mut broken = after.promises.iter().filter(|it| !it.ways.is_empty());
-        if !is_tested || broken.any(|it| it.promise == finding.promise || !was_broken(&it.promise))
-        {
-            return None;
-        }
-        let check = Check::prepare(&checking, &options, search).ok()?;
-        let mut left = check.play(&worst.worst).into_iter();
-        let left = left.find(|it| check.promises[it.0].promise == finding.promise);
-        Some(ClientRemedy {
-            client: client.clone(),
-            calls_lost_nodes: check_every.is_some()
-                && left.map_or(0, |it| it.1.size) < worst.cost.size / 2,
-            check_every_ns: check_every.map(|it| it.0),
-            retries,
-            yaml: careful.to_yaml(),
-        })
-    }
 }

@@ -6,11 +6,14 @@ use super::causes::groups;
 use super::check::{Check, CheckPlayer};
 use super::findings::Findings;
 use super::remedies::SearchedCluster;
+use super::requirement::Requirement;
 use super::sequences::{Advice, GoOn};
 use crate::run::report::finding::{FindingKind, RatedFinding, trial_lines};
 use crate::run::report::verdict::{Certainty, Verdict};
 use crate::run::scenario::ParsedScenario;
-use crate::tools::remedy::{RemedyInput, RemedyNeed, ScenarioInput, TrialFailure, Trials};
+use crate::tools::remedy::{
+    RemedyChange, RemedyInput, RemedyNeed, ScenarioInput, TrialFailure, Trials,
+};
 
 /// Remedies are tested for this many of the worst findings.
 const FINDING_COUNT_MAX: usize = 3;
@@ -30,6 +33,23 @@ pub struct CheckRemedy {
     pub rejected: Vec<String>,
     /// The changes for which no run was left.
     pub untried: Vec<String>,
+}
+
+/// A change of a client with which none of its requests fails in the same check, and nothing else breaks.
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct ClientRemedy {
+    /// The client.
+    pub client: String,
+    /// Whether most requests fail because it keeps calling a lost node: checking its nodes alone saves them.
+    pub calls_lost_nodes: bool,
+    /// How often it checks its nodes with the change, if it did not before.
+    pub check_every_ns: Option<u64>,
+    /// How often it retries with the change.
+    pub retries: u32,
+    /// The scenario with the change.
+    pub yaml: String,
 }
 
 impl CheckRemedy {
@@ -56,8 +76,58 @@ impl Findings {
             );
         }
         for finding in &worst {
-            self.note_trials(finding, self.trials(&ScenarioInput, finding, go_on));
+            self.note_trials(
+                finding,
+                self.trials(&ScenarioInput, RemedyNeed::of(finding), go_on),
+            );
         }
+    }
+
+    /// Tests a more careful client, if the requirement with this index is about one. None unless that helps.
+    pub fn client_remedy(&self, promise: usize) -> Option<ClientRemedy> {
+        let (broken, (given, search)) = (self.promises.get(promise)?, &self.check.given);
+        let (Requirement::Answered { client }, Some(worst)) =
+            (&broken.promise, broken.ways.first())
+        else {
+            return None;
+        };
+        let finding = self
+            .verdict
+            .findings
+            .iter()
+            .find(|it| broken.promise.is_violated_by(it))?;
+        let need = RemedyNeed {
+            client: Some(client),
+            ..RemedyNeed::of(finding)
+        };
+        let found = self.trials(&ScenarioInput, need, &|_, _| true).found;
+        // A `ClientRemedy` cannot name a cost.
+        let (change, _) = found.filter(|(_, advice)| advice.adds.is_empty())?;
+        let RemedyChange::Client {
+            check_every,
+            retries,
+            ..
+        } = change
+        else {
+            return None;
+        };
+        // The worst case without the retries tells whether the client has kept calling a lost node.
+        let careful = change.set_in(given)?;
+        let mut checking = careful.clone();
+        for (own, before) in checking.traffic.iter_mut().zip(&given.traffic) {
+            own.retries = before.retries;
+        }
+        let check = Check::prepare(&checking, &self.check.options.budget.into(), search).ok()?;
+        let mut left = check.play(&worst.worst).into_iter();
+        let left = left.find(|(index, _)| check.promises[*index].promise == broken.promise);
+        Some(ClientRemedy {
+            client: client.clone(),
+            calls_lost_nodes: check_every.is_some()
+                && left.map_or(0, |(_, cost)| cost.size) < worst.cost.size / 2,
+            check_every_ns: check_every.map(|it| it.0),
+            retries,
+            yaml: careful.to_yaml(),
+        })
     }
 
     /// Returns the index of the broken requirement that a finding violates.
@@ -68,10 +138,10 @@ impl Findings {
     }
 
     /// Tests changes against a finding of its verdict.
-    pub(crate) fn trials(
-        &self,
+    pub(crate) fn trials<'n>(
+        &'n self,
         input: &dyn RemedyInput,
-        finding: &RatedFinding,
+        mut need: RemedyNeed<'n>,
         go_on: GoOn<'_>,
     ) -> Trials {
         let Some(cluster) =
@@ -80,7 +150,7 @@ impl Findings {
         else {
             return Trials::default();
         };
-        let (mut need, index) = (RemedyNeed::of(finding), self.violated_by(finding));
+        let (finding, index) = (need.finding, self.violated_by(need.finding));
         if let Some(index) = index {
             let ways = &self.promises[index].ways;
             // An expectation that fails in every run without a failure is a mistake in the scenario, which `run` explains.

@@ -16,7 +16,7 @@ use crate::run::report::problems::{Problem, ProblemSeverity};
 use crate::run::report::verdict::Verdict;
 use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::Budget;
-use crate::tools::remedy::{RemedyInput, ScenarioInput};
+use crate::tools::remedy::{RemedyInput, RemedyNeed, ScenarioInput};
 
 /// What a caller wants of a report, and what it adds to it.
 pub trait ReportRequest {
@@ -180,7 +180,7 @@ impl PlayedSearch for Check {
             };
             let worst = findings.verdict.curable();
             let all = request.each_remedy(worst.len(), &|index, go_on| {
-                findings.trials(input, &worst[index], go_on)
+                findings.trials(input, RemedyNeed::of(&worst[index]), go_on)
             });
             for (finding, trials) in worst.iter().zip(all) {
                 findings.note_trials(finding, trials);

@@ -48,6 +48,6 @@ mod undisturbed;
 mod unrelated;
 mod unrest;
 
-pub use causes::ClientRemedy;
+pub use check_remedy::ClientRemedy;
 
 pub use crate::compat::in_tools_explore::*;

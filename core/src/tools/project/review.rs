@@ -20,7 +20,7 @@ use crate::swarm::Entrance;
 use crate::swarm::local_data::has_local_data;
 use crate::tools::plan::{self, DeploymentPlan};
 use crate::tools::rehearse::{
-    SettledCluster, depends_on, is_one_off, may_run_twice, replicas, spec_findings,
+    SettledCluster, depends_on, is_one_off, may_be_one_off, may_run_twice, replicas, spec_findings,
 };
 use crate::tools::sizing::{self, Lose, ResizableCluster, Sizing};
 
@@ -218,6 +218,10 @@ impl<'p> StackReview<'p> {
                 if finding.remedy == Some(message::keep_with_data()) && replicas(service) > Some(1)
                 {
                     finding.remedy = Some(message::share_volume());
+                }
+                // The usual advice is a forced update, which would run such a task again.
+                if finding.kind == FindingKind::RestartsUsedUp && may_be_one_off(service) {
+                    finding.remedy = Some(message::restart_always());
                 }
                 self.excuse(finding, service);
                 self.restore_relative_paths(finding, service);

@@ -20,7 +20,7 @@ pub(crate) use domains::{
 };
 pub(crate) use loss::{Aftermath, Majority, lose};
 pub(crate) use operator::{NodeTurn, PATIENCE_NS, Patience, SwarmOperator, next_second};
-pub(crate) use purpose::{is_one_off, may_run_twice};
+pub(crate) use purpose::{is_one_off, may_be_one_off, may_run_twice};
 pub use risk::{Risk, RiskKind};
 pub use settle::SettledCluster;
 pub(crate) use settle::without_reads;

@@ -30,10 +30,6 @@ const NAME_WORDS: [&str; 14] = [
 /// Whether a service looks as if its task were meant to end. The simulator cannot run its program, so this is a guess.
 pub(crate) fn is_one_off(service: &Service) -> bool {
     let (task, container) = (&service.spec.task, &service.spec.task.container);
-    let image = WellKnownImage::of(container.origin());
-    let is_server = service.spec.endpoint.iter().any(|it| !it.ports.is_empty())
-        || replicas(service).is_some_and(|count| count > 1)
-        || image.is_some_and(|it| it.port.is_some() && it.starts_server(container));
     let stack = service.spec.annotations.labels.get(LABEL_NAMESPACE);
     let name = stack
         .and_then(|it| service.name().strip_prefix(it.as_str()))
@@ -41,7 +37,7 @@ pub(crate) fn is_one_off(service: &Service) -> bool {
     let is_named_so = name
         .split(['_', '-', '.'])
         .any(|it| NAME_WORDS.contains(&it));
-    !is_server
+    !is_server(service)
         && match task.restart.unwrap_or_default().condition {
             RestartCondition::None => {
                 is_named_so || container.command.len() + container.args.len() > 0
@@ -51,6 +47,21 @@ pub(crate) fn is_one_off(service: &Service) -> bool {
         }
 }
 
+/// Whether it could do harm to run the task of a service again. Unlike [`is_one_off`], this errs on the side of yes: the owner
+/// has turned restarts off, and the image may have a command that ends.
+pub(crate) fn may_be_one_off(service: &Service) -> bool {
+    let condition = service.spec.task.restart.unwrap_or_default().condition;
+    is_one_off(service) || condition == RestartCondition::None && !is_server(service)
+}
+
+fn is_server(service: &Service) -> bool {
+    let container = &service.spec.task.container;
+    let image = WellKnownImage::of(container.origin());
+    service.spec.endpoint.iter().any(|it| !it.ports.is_empty())
+        || replicas(service).is_some_and(|count| count > 1)
+        || image.is_some_and(|it| it.port.is_some() && it.starts_server(container))
+}
+
 /// Whether one more task of a service is likely to be harmless. A second database is not, even without a volume.
 pub(crate) fn may_run_twice(service: &Service) -> bool {
     let container = &service.spec.task.container;
@@ -58,7 +69,9 @@ pub(crate) fn may_run_twice(service: &Service) -> bool {
     let is_database = words.any(|word| STATEFUL_IMAGES.split(' ').any(|it| it == word));
     match replicas(service) {
         Some(1) => {
-            container.mounts.iter().all(|it| it.read_only) && !is_database && !is_one_off(service)
+            container.mounts.iter().all(|it| it.read_only)
+                && !is_database
+                && !may_be_one_off(service)
         }
         count => count > Some(1),
     }

@@ -2,7 +2,8 @@
 
 use super::{RemedyChange, TrialCluster, repairs};
 use crate::base::collections::StableSort as _;
-use crate::base::time::MINUTE;
+use crate::base::time::{MINUTE, SECOND};
+use crate::base::units::Duration;
 use crate::node::traffic::TrafficTarget;
 use crate::run::report::finding::{FindingKind, FindingSeverity, RatedFinding};
 use crate::run::scenario::{Claim, NodeSetup};
@@ -12,11 +13,15 @@ use crate::state::model::{
 };
 use crate::swarm::ServiceStatus;
 use crate::tools::rehearse::{
-    database_mount, is_meant, is_one_off, late_check_ns, may_run_twice, replicas, zone_keys,
+    database_mount, is_meant, late_check_ns, may_be_one_off, may_run_twice, replicas, zone_keys,
 };
 
 /// Changes are tried for this many services, and with this many kinds of new nodes.
 const SUBJECTS_MAX: usize = 3;
+
+/// What is tried for a client: the defaults of HAProxy.
+const CHECK_EVERY: Duration = Duration(2 * SECOND);
+const RETRY_COUNT: u32 = 3;
 
 /// A finding that needs a remedy, and what has led to it.
 pub(crate) struct RemedyNeed<'n> {
@@ -33,6 +38,8 @@ pub(crate) struct RemedyNeed<'n> {
     pub(crate) has_update: bool,
     /// Whether a command after each maintenance and outage could help.
     pub(crate) may_repeat: bool,
+    /// The client to change, instead of the swarm.
+    pub(crate) client: Option<&'n str>,
 }
 
 impl<'n> RemedyNeed<'n> {
@@ -46,6 +53,7 @@ impl<'n> RemedyNeed<'n> {
             has_failure: finding.cause.as_ref().is_some_and(|it| it.blames_node),
             has_update: finding.cause.as_ref().is_some_and(|it| it.blames_update),
             may_repeat: false,
+            client: None,
         }
     }
 }
@@ -54,6 +62,9 @@ impl TrialCluster<'_> {
     /// Returns the changes that may remove a finding, the smallest first.
     pub(super) fn candidates(&self, need: &RemedyNeed<'_>) -> Vec<RemedyChange> {
         use FindingKind as Kind;
+        if let Some(client) = need.client {
+            return Vec::from_iter(self.careful_client(client));
+        }
         let (store, kind) = (&self.swarm().kernel.store, need.finding.kind);
         let managers: Vec<_> = store
             .nodes()
@@ -80,7 +91,7 @@ impl TrialCluster<'_> {
             .enumerate()
         {
             all.extend(self.of_service(need, service));
-            if is_of_placement && need.may_repeat && !is_one_off(service) {
+            if is_of_placement && need.may_repeat && !may_be_one_off(service) {
                 all.push(RemedyChange::ForcedUpdate(service.name().to_owned()));
             }
             // A new node would not have the data of a volume.
@@ -102,6 +113,17 @@ impl TrialCluster<'_> {
         all.retain(|it| self.input.allows(it));
         all.order_by_key(RemedyChange::rank);
         all
+    }
+
+    fn careful_client(&self, name: &str) -> Option<RemedyChange> {
+        let client = self.scenario.traffic.iter().find(|it| it.name == name)?;
+        let has_choice =
+            matches!(&client.target, TrafficTarget::Port { nodes, .. } if nodes.len() != 1);
+        Some(RemedyChange::Client {
+            name: name.to_owned(),
+            check_every: (has_choice && client.check_every.is_none()).then_some(CHECK_EVERY),
+            retries: client.retries.max(RETRY_COUNT),
+        })
     }
 
     /// Returns the services that a finding is about, and then the others that have a part in it.
@@ -167,7 +189,7 @@ impl TrialCluster<'_> {
             Kind::TwoWriters | Kind::RunsTwice | Kind::UpdateStuck => each(stop_first),
             Kind::RestartsUsedUp => [of_image(), each(self.restarts(service))].concat(),
             Kind::NeverRestarts | Kind::EndsIfUnhealthy => each(restart_always),
-            Kind::NoRestartWindow | Kind::RestartWindow if !is_one_off(service) => each(
+            Kind::NoRestartWindow | Kind::RestartWindow if !may_be_one_off(service) => each(
                 repairs::restart_window(&service.spec.task.restart.unwrap_or_default()),
             ),
             Kind::Short if self.lacks_tasks(service) => [
@@ -246,7 +268,7 @@ impl TrialCluster<'_> {
     /// Returns the edits that let the restart policy replace more tasks.
     fn restarts(&self, service: &Service) -> Vec<SpecEdit> {
         let restart = service.spec.task.restart.unwrap_or_default();
-        if is_one_off(service)
+        if may_be_one_off(service)
             || service.spec.mode.is_job()
             || self.swarm().runs_now_and_then(service)
         {

@@ -1,7 +1,7 @@
 //! A change that may remove a finding: how it is made, and how a report says it.
 
 use crate::base::time::SimTime;
-use crate::base::units::Bytes;
+use crate::base::units::{Bytes, Duration};
 use crate::run::report::finding::Advice;
 use crate::run::scenario::{ParsedScenario, ScenarioEdit};
 use crate::shell::quoted;
@@ -27,6 +27,12 @@ pub(crate) enum RemedyChange {
     Worker(String),
     /// Adds managers.
     Managers { added: usize, total: usize },
+    /// Lets a client retry, and check its nodes if it has several and does not do that yet.
+    Client {
+        name: String,
+        check_every: Option<Duration>,
+        retries: u32,
+    },
 }
 
 impl RemedyChange {
@@ -57,66 +63,62 @@ impl RemedyChange {
         matches!(self, Self::Spec(_, edits) if edits.iter().any(SpecEdit::is_of_placement))
     }
 
-    /// Returns the values of `--set` that make it. Empty for a change that `--set` cannot make, such as a pin.
+    /// Returns the values of `--set` that make the change. A forced update has none, because it has to be repeated.
     pub(super) fn settings(&self) -> Vec<String> {
-        let Self::Spec(service, edits) = self else {
-            return Vec::from_iter(self.machine_setting());
-        };
-        let options: Vec<_> = edits.iter().map(|it| it.forms(service).options).collect();
-        if options.iter().any(Vec::is_empty) {
-            return Vec::new();
+        let mut all = self.node_settings();
+        for (service, edit) in self.spec_edits() {
+            let options = edit.forms(&service).options.into_iter();
+            all.extend(options.map(|(name, value)| format!("{service}.{name}={value}")));
         }
-        let options = options.into_iter().flatten();
-        options
-            .map(|(name, value)| format!("{service}.{name}={value}"))
-            .collect()
+        all
     }
 
     /// Returns a scenario as `--set` changes it, so that the settings which a report prints are what was tested.
     pub(crate) fn set_in(&self, scenario: &ParsedScenario) -> Option<ParsedScenario> {
-        let (settings, mut new) = (self.settings(), scenario.clone());
-        if settings.is_empty() {
-            return self.applied_to(scenario);
-        }
-        for setting in settings {
-            new.change(&ScenarioEdit::of_variant(&setting, &new).ok()?)
-                .ok()?;
-        }
+        let mut new = scenario.clone();
+        set_all(&mut new, &self.settings())?;
+        self.change_client(&mut new);
         Some(new)
     }
 
-    /// Returns the value of `--set` that adds its machines.
-    fn machine_setting(&self) -> Option<String> {
-        match self {
-            Self::Worker(model) => Some(format!("add-worker={model}")),
-            Self::Managers { added, .. } => Some(format!("managers=+{added}")),
-            _ => None,
-        }
+    /// Returns the values of `--set` that add the machines or the label of the change.
+    fn node_settings(&self) -> Vec<String> {
+        vec![match self {
+            Self::Worker(model) => format!("add-worker={model}"),
+            Self::Managers { added, .. } => format!("managers=+{added}"),
+            Self::Pin {
+                label,
+                node: Some(node),
+                ..
+            } => format!("node-label={node}:{label}=true"),
+            _ => return Vec::new(),
+        }]
     }
 
-    /// Adds its machines or its label to a cluster. None if the cluster cannot have them.
+    /// Adds the machines or the label of the change to a cluster. None if the cluster cannot have them.
     pub(crate) fn change_nodes(&self, scenario: &mut ParsedScenario) -> Option<()> {
-        if let Self::Pin {
-            label,
-            node: Some(node),
-            ..
+        set_all(scenario, &self.node_settings())
+    }
+
+    fn change_client(&self, scenario: &mut ParsedScenario) {
+        if let Self::Client {
+            name,
+            check_every,
+            retries,
         } = self
         {
-            let node = scenario.nodes.iter_mut().find(|it| it.name == *node)?;
-            node.labels.insert(label.clone(), "true".to_owned());
+            for client in scenario.traffic.iter_mut().filter(|it| it.name == *name) {
+                (client.check_every, client.retries) =
+                    (client.check_every.or(*check_every), *retries);
+            }
         }
-        if let Some(setting) = self.machine_setting() {
-            scenario
-                .change(&ScenarioEdit::of_variant(&setting, scenario).ok()?)
-                .ok()?;
-        }
-        Some(())
     }
 
     /// Returns a scenario that has had the change from its start.
     pub(crate) fn applied_to(&self, scenario: &ParsedScenario) -> Option<ParsedScenario> {
         let mut new = scenario.clone();
         self.change_nodes(&mut new)?;
+        self.change_client(&mut new);
         new.edits.extend(self.spec_edits());
         let imported = scenario
             .existing
@@ -215,6 +217,7 @@ impl RemedyChange {
                     vec![format!("all tasks of {service} are replaced each time")],
                 )
             }
+            Self::Client { name, .. } => (format!("let {name} retry its requests"), Vec::new()),
             Self::Worker(model) => (format!("add a worker like {model}"), vec![machines(1)]),
             Self::Managers { added, total } => {
                 (format!("run {total} managers"), vec![machines(*added)])
@@ -238,9 +241,17 @@ impl RemedyChange {
             Self::Worker(_) => 3,
             Self::Spec(_, edits) if matches!(edits[..], [SpecEdit::Replicas(..), ..]) => 2,
             Self::ForcedUpdate(_) => 1,
-            Self::Spec(..) | Self::Pin { .. } => 0,
+            Self::Spec(..) | Self::Pin { .. } | Self::Client { .. } => 0,
         }
     }
+}
+
+fn set_all(scenario: &mut ParsedScenario, settings: &[String]) -> Option<()> {
+    settings.iter().try_for_each(|it| {
+        scenario
+            .change(&ScenarioEdit::of_variant(it, scenario).ok()?)
+            .ok()
+    })
 }
 
 fn machines(count: usize) -> String {

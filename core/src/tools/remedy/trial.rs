@@ -122,11 +122,6 @@ impl TrialCluster<'_> {
                     advice.edits = self.input.stack_edits(&change, &shown);
                     if self.input.takes_settings() {
                         advice.settings = shown.settings();
-                        let mut imported = self.scenario.existing.services.iter();
-                        advice.is_part_of_creation = advice.settings.is_empty()
-                            && change
-                                .service()
-                                .is_some_and(|name| imported.all(|it| it.what.name != name));
                     }
                     trials.found = Some((
                         change,

@@ -35,9 +35,6 @@ pub struct Advice {
     /// The IDs of the findings that the change introduces or makes more severe. `costs` describes them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub adds: Vec<String>,
-    /// Whether the change was tested as a part of the step that creates the service. A failure can strike before a later step.
-    #[serde(skip)]
-    pub(crate) is_part_of_creation: bool,
     /// Whether a search has tested the change exhaustively or with a sample.
     #[serde(skip)]
     pub(crate) certainty: Option<Certainty>,
@@ -120,9 +117,6 @@ impl Advice {
             lines.push("To try it in the simulator, add:".to_owned());
             lines.push(verbatim(&flags.collect::<Vec<_>>().join(" ")));
         }
-        lines.extend(self.is_part_of_creation.then(|| {
-            "In the scenario, create the service with this change. A later step leaves the time before it unprotected.".to_owned()
-        }));
         lines.extend(self.costs.iter().map(|it| format!("Cost: {it}.")));
         lines.extend(
             self.assumes

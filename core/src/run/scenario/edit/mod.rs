@@ -24,11 +24,12 @@ use crate::state::model::NodeRole;
 const SLOW_IMAGE: &str = "slow-image";
 
 /// The names of the changes that are neither about one service nor a fault of a step.
-const NAMES: [&str; 12] = [
+const NAMES: [&str; 13] = [
     "managers",
     "workers",
     "add-worker",
     "remove-node",
+    "node-label",
     "down",
     "drain",
     "reboot",
@@ -76,6 +77,11 @@ enum EditKind {
     /// One like the node with this name.
     AddWorker(String),
     RemoveNode(String),
+    NodeLabel {
+        node: String,
+        key: String,
+        value: String,
+    },
     /// Any other setting of a variant.
     Path,
     Fault(Action),
@@ -182,6 +188,7 @@ impl ScenarioEdit {
             "workers" | "cluster.workers" => EditKind::Count(NodeRole::Worker, count(value)?),
             "add-worker" => EditKind::AddWorker(name()),
             "remove-node" => EditKind::RemoveNode(name()),
+            "node-label" => node_label(value)?,
             "reboot" => EditKind::Reboot(name()),
             "run" if value.is_empty() => {
                 return Err(EditError::value(
@@ -364,6 +371,17 @@ fn count(value: &str) -> Result<MachineCount, EditError> {
             "a number of nodes",
             "a total such as `5`, or `+1` or `-1`",
         )
+    })
+}
+
+fn node_label(text: &str) -> Result<EditKind, EditError> {
+    let edit = text.split_once(':').and_then(|(node, label)| {
+        let (key, value) = label.split_once('=').filter(|(key, _)| !key.is_empty())?;
+        let [node, key, value] = [node, key, value].map(str::to_owned);
+        Some(EditKind::NodeLabel { node, key, value })
+    });
+    edit.ok_or_else(|| {
+        EditError::value(text, "a node with a label", "`worker1:zone=a` or the like")
     })
 }
 

@@ -24,6 +24,12 @@ impl ParsedScenario {
                 }
             }
             EditKind::RemoveNode(name) => self.remove_machine(name)?,
+            EditKind::NodeLabel { node, key, value } => {
+                self.machine(node)?;
+                for own in self.nodes.iter_mut().filter(|it| it.name == *node) {
+                    own.labels.insert(key.clone(), value.clone());
+                }
+            }
             EditKind::Path => self.set_path(&edit.setting)?,
             EditKind::Fault(fault) => self.add_fault(fault, moment)?,
             EditKind::Run(line) => self.add_line(line, moment)?,
