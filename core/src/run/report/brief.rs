@@ -444,18 +444,9 @@ fn item_of(group: &[&RatedFinding], is_explained: bool, is_fix_shown: bool) -> L
         };
         format!(" The same was found for {names}.")
     });
-    let start = if one.kind == FindingKind::Expected {
-        "An expectation fails. "
-    } else {
-        ""
-    };
     let item = ListItem::judged(
         one.rating(),
-        format!(
-            "{start}{}.{note}{}",
-            one.placed_text(),
-            others.unwrap_or_default()
-        ),
+        format!("{}.{note}{}", one.placed_text(), others.unwrap_or_default()),
     );
     if !is_explained {
         return item.with(

@@ -12,10 +12,12 @@ messages! {
     about(subject: &str, what: Message) = "{subject}: {what}";
     /// The error of a task, in docker's words.
     task_error(error: &str) = "{error}";
+    /// The error of the task of a service that has failed last.
+    task_failed(error: &str) = "a task failed with \"{error}\"";
     /// An expectation does not hold.
-    unmet(claim: Message, seen: Message) = "expected {claim}; seen {seen}";
+    unmet(claim: Message, seen: Message) = "the expectation `{claim}` does not hold (the run has {seen})";
     /// A requirement is violated, and no more is known.
-    violated(requirement: Message, cost: Message) = "{requirement}: {cost}";
+    violated(requirement: Message, cost: Message) = "the requirement `{requirement}` does not hold (the run has {cost})";
     /// A finding of a check, with the failure in its worst run.
     after(what: Message, failure: Message) = "if {failure}, {what}";
     /// A finding of a search for sequences, with the operations of its worst run.

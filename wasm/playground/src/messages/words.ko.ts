@@ -624,6 +624,7 @@ export const ko: Wording = {
   "finding.export_value": ({ variable }) =>
     `파일이 셸에서 값을 가져오므로, 배포하는 셸에서 ${variable}의 값을 export하세요`,
   "finding.task_error": ({ error }) => error,
+  "finding.task_failed": ({ error }) => `태스크가 "${error}" 오류로 실패했습니다`,
   "finding.unmet": ({ claim, seen }) => `기대: ${say(claim)}; 실제: ${say(seen)}`,
   "finding.violated": ({ requirement, cost }) => `${say(requirement)}: ${say(cost)}`,
   "finding.after": ({ what, failure }) => `${say(failure)}. 그러면 ${say(what)}`,

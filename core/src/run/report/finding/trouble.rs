@@ -32,7 +32,7 @@ impl ServiceTrouble {
         let counts = || problem::tasks_missing(service, self.running, self.wanted);
         let message = match why {
             Some(why) if self.kind.is_shortage() => placement::reasons(counts(), why),
-            Some(why) => finding::about(service, why),
+            Some(why) => finding::within(service, why),
             None => counts(),
         };
         let mut finding = SwarmFinding::new(self.kind, service, message);
@@ -169,7 +169,7 @@ impl SwarmObserver<'_> {
         let last = failed.max_by_key(|it| it.status.timestamp)?;
         let mut mistakes = image_mistakes(service.name(), &last.spec.container);
         mistakes.retain(|_| uses_well_known(&context.settings));
-        let error = [finding::task_error(&last.shown_error(&context.mask))]
+        let error = [finding::task_failed(&last.shown_error(&context.mask))]
             .into_iter()
             .chain(mistakes);
         joined(
