@@ -128,3 +128,39 @@ expect: [{at: end, service: shop_web, serving: 1}]
     assert_eq!(code, Some(1));
     std::fs::remove_dir_all(&directory).expect("it is there");
 }
+
+#[test]
+fn a_small_cluster_gets_a_proof_unless_its_runs_are_limited() {
+    let scenario = "\
+cluster: {managers: 1, workers: 4}
+steps:
+- run: docker service create -d --name web --mode global nginx
+- run: docker service create -d --name api --replicas 2 nginx
+expect: [{always: {from: 1m}, service: web, serving: {at_least: 1}}]
+";
+    let certainty = |more: &[&str]| {
+        let line = ["check", "--only-expected", "--format", "json", "-"];
+        let (stdout, ..) = run(&[&line, more].concat(), scenario);
+        let findings: serde_json::Value = serde_json::from_str(&stdout).expect("JSON");
+        findings["verdict"]["certainty"].clone()
+    };
+    let (unlimited, limited) = (certainty(&[]), certainty(&["--runs", "1000"]));
+    assert_eq!(
+        [&unlimited["kind"], &limited["kind"]],
+        ["every-choice", "sample"]
+    );
+    assert!(limited["runs"].as_u64() <= Some(1000), "{limited}");
+    assert_eq!(certainty(&["--runs", "100000"]), unlimited);
+}
+
+#[test]
+fn the_format_does_not_change_the_exit_code() {
+    let stack = "services: {migrate: {image: app, deploy: {restart_policy: {condition: none}}}}";
+    let project = super::projects::Project::of(&[("s.yml", stack)]);
+    for search in ["--kind process", "--depth 1 --runs 20"] {
+        for format in ["text", "json", "jsonl"] {
+            let (out, code) = project.run(&format!("check s.yml {search} --format {format}"));
+            assert_eq!(code, Some(0), "{search} {format}: {out}");
+        }
+    }
+}

@@ -20,6 +20,7 @@ mod oracle;
 mod pages;
 mod placement;
 mod proofs;
+mod proved_clusters;
 mod proxies;
 mod queue;
 mod raft;
