@@ -1,4 +1,5 @@
-//! Plays a scenario exactly as `swarmlab run` does. A search changes it in many ways, and must not pass one that fails.
+//! Runs a scenario exactly as `swarmlab run` does. A search alters the scenario in many ways, and must not pass one
+//! that fails as written.
 
 use super::requirement::is_lasting;
 use crate::base::diagnostic::Diagnostics;
@@ -9,7 +10,8 @@ use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::{End, RunOptions};
 use crate::state::message::listed;
 
-/// Adds what fails the run to `problems`, and what the search leaves out of it to its verdict.
+/// Runs the scenario as written and adds its errors to `problems`. Notes in the verdict whether the run was aborted,
+/// and which expectations the search does not check under failures.
 pub(super) fn judge(
     scenario: &ParsedScenario,
     options: &RunOptions,

@@ -1,9 +1,9 @@
 //! Chooses the cases of a check: single faults, or a sample of them, and random combinations.
 
+use super::baseline;
 use super::batch::from_line;
 use super::check::{Case, Search};
 use super::fault::{Mishap, Target, TimedFault};
-use super::undisturbed;
 use super::unrelated::Unrelated;
 use crate::base::collections::{BTreeSet, FlatMap, FlatSet, StableSort as _};
 use crate::base::rng::Stream;
@@ -12,7 +12,7 @@ use crate::run::scenario::{Action, ParsedScenario, Scenario};
 use crate::state::message::listed;
 use crate::tools::rehearse::{FailureDomain, without_reads};
 
-/// After this many draws in a row without a new combination, all count as found.
+/// After this many random attempts in a row yield no new combination of faults, all combinations count as found.
 const MISS_COUNT_MAX: usize = 200_000;
 
 /// The time from the repair of a fault to the next one.
@@ -21,15 +21,15 @@ const PAUSE_NS: u64 = MINUTE;
 /// Which cases a check without `--depth` has. The lists of earlier versions serve only to finish their stored files.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum CaseList {
-    /// Those of 0.1.0: none for late periods, and none after a repair.
+    /// The cases of version 0.1.0, which added none for expectations that begin late, and no fault after a repair.
     FirstVersion,
-    /// Those of 0.2.0: steps that only read count, and so do only the labels that the cluster begins with.
+    /// The cases of version 0.2.0, which kept read-only steps and took zones only from the initial node labels.
     SecondVersion,
     Current,
 }
 
 impl CaseList {
-    /// That of a batch that begins with this record, which may be empty.
+    /// Returns the case list that a stored batch uses, given its first record. An empty record means a new batch.
     pub(super) fn continuing(first_record: &str) -> Self {
         match from_line::<serde_json::Value>(first_record) {
             Ok(it) if it.get("job").is_none() => Self::FirstVersion,
@@ -38,7 +38,7 @@ impl CaseList {
         }
     }
 
-    /// What a search plays of a scenario.
+    /// Returns the scenario that the search runs. The current version drops commands that only read.
     pub(super) fn scenario(self, scenario: &ParsedScenario) -> ParsedScenario {
         match self {
             Self::Current => without_reads(scenario),
@@ -47,10 +47,11 @@ impl CaseList {
     }
 }
 
-/// All single faults in order of time, and a line about those that commands rule out.
+/// Returns all single faults in order of time. Faults of a node that is about to receive a command are skipped, and the
+/// second value then says so for the verdict.
 pub(super) fn singles(
     scenario: &Scenario,
-    run: &undisturbed::Undisturbed,
+    run: &baseline::BaselineRun,
     search: &Search,
     list: CaseList,
 ) -> (Vec<TimedFault>, Option<String>) {
@@ -75,7 +76,7 @@ pub(super) fn singles(
         } else {
             &first
         };
-        // Of labels for the same nodes, only the first counts.
+        // If several labels select the same nodes, only the first label counts as a zone.
         let mut seen = FlatSet::new();
         let zones = domains
             .iter()
@@ -120,7 +121,7 @@ pub(super) fn singles(
     (faults, unknown)
 }
 
-/// About how many runs [`cases`] has, and from how many single faults it chooses.
+/// Estimates how many cases [`cases`] returns, and how many single-fault cases it has to list to choose them.
 pub(super) fn counts(singles: &[TimedFault], search: &Search) -> (u64, u64) {
     let most = search.run_count_max as u64;
     let seeds = search.seed_count.max(1).min(most);
@@ -200,7 +201,7 @@ pub(super) fn cases(
         let left = (search.run_count_max - cases.len()) / (search.fault_count_max + 1 - count);
         let mut known: BTreeSet<Case> = BTreeSet::new();
         let mut miss_count = 0;
-        // Some combinations are drawn twice.
+        // Allow twice as many attempts as needed, because some combinations come up more than once.
         for _ in 0..left.saturating_mul(2) {
             if known.len() >= left || miss_count >= MISS_COUNT_MAX {
                 break;
@@ -269,7 +270,8 @@ fn different_first(cases: Vec<(u64, &TimedFault)>) -> Vec<(u64, &TimedFault)> {
     rounds.into_iter().map(|(_, case)| case).collect()
 }
 
-/// Faults of different nodes and tasks that overlap in time. `by_subject` has indexes of `singles`.
+/// Picks `count` random faults that overlap in time and have different targets. `by_subject` maps each target to the
+/// indexes of its faults in `singles`.
 fn together(
     singles: &[TimedFault],
     by_subject: &FlatMap<&str, Vec<usize>>,

@@ -1,11 +1,11 @@
-//! The findings of `check` by what fails, the worst first.
+//! Groups the findings of `check` by the node, zone or process that fails, the worst first.
 
 use super::fault::{Kind, Mishap, Target};
 use super::findings::{Findings, Way};
 use super::requirement::{Cost, Requirement};
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 
-/// What fails. The processes of all tasks are one cause: a restart is the same on every node.
+/// The part of the cluster that fails. All task processes count as one part, since a restart is the same on every node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum FailingPart<'f> {
     Nothing,
@@ -13,7 +13,7 @@ pub(super) enum FailingPart<'f> {
     Zone(&'f str),
     Process,
     Several(&'f [Mishap]),
-    /// The second after the repair of the first.
+    /// Two failures, of which the second begins after the first was repaired.
     InARow(&'f Mishap, &'f Mishap),
 }
 
@@ -24,9 +24,9 @@ impl<'f> FailingPart<'f> {
                 Self::InARow(first, second)
             }
             [] => Self::Nothing,
-            [mishap] => match mishap.kind.target() {
-                Target::Node => Self::Node(&mishap.subject),
-                Target::Zone => Self::Zone(&mishap.subject),
+            [failure] => match failure.kind.target() {
+                Target::Node => Self::Node(&failure.subject),
+                Target::Zone => Self::Zone(&failure.subject),
                 Target::Task => Self::Process,
             },
             several => Self::Several(several),
@@ -36,8 +36,8 @@ impl<'f> FailingPart<'f> {
 
 /// What one cause does to one requirement.
 pub(super) struct FaultEffect<'f> {
-    pub(super) promise: &'f Requirement,
-    /// The indexes of the requirement and of its way with the worst case.
+    pub(super) requirement: &'f Requirement,
+    /// The index of the requirement, and the index of the [`Way`] that has the worst case.
     pub(super) worst: (usize, usize),
     pub(super) cost: &'f Cost,
     pub(super) kinds: FlatSet<Kind>,
@@ -59,9 +59,10 @@ pub(super) struct EffectGroup<'f> {
 }
 
 impl EffectGroup<'_> {
-    /// The greater, the worse: what does not end by itself counts first, then how long the rest lasts.
+    /// Returns a sort key that is greater for worse groups. Violations without any failure weigh most, then permanent
+    /// effects, then the total duration of the effects.
     fn harm(&self) -> (bool, usize, u64, usize) {
-        let is_lasting = |effect: &&FaultEffect<'_>| match effect.promise {
+        let is_lasting = |effect: &&FaultEffect<'_>| match effect.requirement {
             Requirement::Recovers { .. }
             | Requirement::Updated { .. }
             | Requirement::KeepsData { .. } => true,
@@ -72,10 +73,10 @@ impl EffectGroup<'_> {
         let durations = self
             .effects
             .iter()
-            .filter(|effect| !matches!(effect.promise, Requirement::Answered { .. }));
+            .filter(|effect| !matches!(effect.requirement, Requirement::Answered { .. }));
         let sum_ns = durations.map(|effect| effect.cost.size).sum();
-        let is_calm = self.cause == FailingPart::Nothing;
-        (is_calm, lasting, sum_ns, self.effects.len())
+        let is_baseline = self.cause == FailingPart::Nothing;
+        (is_baseline, lasting, sum_ns, self.effects.len())
     }
 }
 
@@ -83,13 +84,13 @@ impl EffectGroup<'_> {
 pub(super) fn groups(findings: &Findings) -> Vec<EffectGroup<'_>> {
     let mut groups: FlatMap<FailingPart<'_>, FlatMap<usize, FaultEffect<'_>>> = FlatMap::new();
     for (number, finding) in findings.promises.iter().enumerate() {
-        // What is violated without any failure is not the fault of one.
-        let is_calm = finding.ways.iter().any(|way| way.mishaps.is_empty());
+        // If the requirement is violated even without a failure, no failure is blamed for it.
+        let is_baseline = finding.ways.iter().any(|way| way.mishaps.is_empty());
         let ways = finding.ways.iter().enumerate();
-        for (index, way) in ways.filter(|(_, way)| !is_calm || way.mishaps.is_empty()) {
+        for (index, way) in ways.filter(|(_, way)| !is_baseline || way.mishaps.is_empty()) {
             let effects = groups.entry(FailingPart::of(way)).or_default();
             let effect = effects.entry(number).or_insert_with(|| FaultEffect {
-                promise: &finding.promise,
+                requirement: &finding.promise,
                 cost: &way.cost,
                 worst: (number, index),
                 kinds: FlatSet::new(),
@@ -108,7 +109,7 @@ pub(super) fn groups(findings: &Findings) -> Vec<EffectGroup<'_>> {
             .filter(|it| shown.contains(&it.worst.0));
         let mut effects: Vec<FaultEffect<'_>> = effects.collect();
         effects.order_by_key(|it| {
-            let keeps_data = matches!(it.promise, Requirement::KeepsData { .. });
+            let keeps_data = matches!(it.requirement, Requirement::KeepsData { .. });
             std::cmp::Reverse((keeps_data, it.cost.size))
         });
         EffectGroup { cause, effects }

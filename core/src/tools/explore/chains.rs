@@ -1,7 +1,8 @@
-//! Explains the worst findings of a search. Its runs keep no log of causes, so those that have had them are played again.
+//! Explains the worst findings of a search. Searches keep no log of causes, so the runs with those findings are
+//! repeated with a log.
 
 use super::rating;
-use super::requirement::{Judged, Requirement};
+use super::requirement::{MonitoredRequirement, Requirement};
 use crate::base::collections::FlatMap;
 use crate::run::report::cause::{self, CauseChain, EffectKind, explain_findings};
 use crate::run::report::finding::{FindingKind, RatedFinding, SwarmFinding};
@@ -16,7 +17,7 @@ const REPLAY_COUNT_MAX: usize = 8;
 /// The worst finding of one kind and subject in a search.
 #[derive(Clone, Debug)]
 pub(super) struct FindingOrigin {
-    /// The index of the first run that has had it.
+    /// The index of the first run that had the finding.
     pub(super) run: usize,
     /// The message that the finding has in that run.
     observed: Message,
@@ -25,7 +26,7 @@ pub(super) struct FindingOrigin {
 }
 
 impl FindingOrigin {
-    /// Whether its finding is the reason why a requirement is violated.
+    /// Whether this finding is the reason why the requirement is violated.
     pub(super) fn explains(&self, requirement: &Requirement) -> bool {
         requirement.kinds().1.contains(&self.reported.kind)
             && self.reported.subject.name == requirement.subject()
@@ -51,11 +52,11 @@ impl FindingOrigin {
     }
 }
 
-/// Takes the end of one draw of a run, with its findings. It returns whether it needs another draw.
+/// A callback that receives a finished simulation and its findings. It returns true to see the run again with other choices.
 pub(super) type DrawVisitor<'v> = &'v mut dyn FnMut(&Simulation, Vec<SwarmFinding>) -> bool;
 
-/// Gives the first findings of a verdict their chains. `replay` plays the draws of a run with a trace. A finding only gets
-/// the chain of a draw in which it occurs again.
+/// Attaches chains of causes to the worst findings of a verdict. `replay` repeats a run with a trace, once for each set
+/// of choices. A finding only gets a chain from a repetition in which it occurs again.
 pub(super) fn explain(
     verdict: &mut Verdict,
     origins: &[FindingOrigin],
@@ -97,11 +98,11 @@ pub(super) fn explain(
     }
 }
 
-impl Judged {
+impl MonitoredRequirement {
     /// Returns the chain of what has broken the requirement, in a traced run that has no other expectation.
     pub(super) fn chain_in(&self, run: &Simulation) -> Option<CauseChain> {
         let counts_tasks = |it: &Claim| matches!(it, Claim::Service(it) if it.serving.is_some());
-        let effects = match &self.promise {
+        let effects = match &self.requirement {
             Requirement::Expected { .. } if self.claim().is_some_and(counts_tasks) => {
                 EffectKind::of(FindingKind::Short)
             }

@@ -16,10 +16,12 @@ use super::document::Extent;
 use super::fault::{Kind, TimedFault};
 use super::findings::Findings;
 use super::moments::MomentLimits;
-use super::requirement::{Cost, Judged, Requirement, expectations, first_judged_at, requirements};
+use super::requirement::{
+    Cost, MonitoredRequirement, Requirement, expectations, first_monitored_at, requirements,
+};
+use super::restart_loops::RestartLoops;
 use super::unrelated::Unrelated;
-use super::unrest::Unrest;
-use super::{as_written, listing, rating, undisturbed};
+use super::{as_written, baseline, listing, rating};
 use crate::base::collections::StableSort as _;
 use crate::base::diagnostic::Diagnostics;
 use crate::base::time::{MINUTE, SimTime};
@@ -46,9 +48,9 @@ pub struct Search {
     pub lasting_ns: u64,
     /// The maximum number of moments at which each fault is tried.
     pub moment_count_max: usize,
-    /// The maximum number of runs. Those that the failures leave go to other choices.
+    /// The maximum number of runs. Once each case has run, the remaining runs try other placements and timings.
     pub run_count_max: usize,
-    /// The number of seeds. With more than one, they make the choices instead of the search.
+    /// The number of seeds. With more than one, the seeds decide ties and timing, and the search does not enumerate them.
     pub seed_count: u64,
     /// Whether only the scenario's own expectations count.
     pub only_expected: bool,
@@ -84,11 +86,13 @@ pub struct Check {
     /// The scenario, with the requirements as its expectations.
     pub(super) scenario: ParsedScenario,
     pub(super) options: RunOptions,
-    /// The scenario as it was given, and what was asked of it.
-    pub(super) given: (ParsedScenario, Search),
-    /// None if its seeds make the choices.
+    /// The user's scenario with the run options applied, before the check added clients and requirements.
+    pub(super) given: ParsedScenario,
+    /// The faults to try, and the limits of the search.
+    pub(super) search: Search,
+    /// The state for enumerating ties and timings. None if the seeds decide them instead.
     pub(super) draws: Option<CheckDraws>,
-    pub(super) promises: Vec<Judged>,
+    pub(super) requirements: Vec<MonitoredRequirement>,
     /// The problems of the scenario without any fault.
     pub(super) problems: Vec<Problem>,
     pub(super) cases: Vec<Case>,
@@ -100,17 +104,17 @@ pub struct Check {
     pub(super) shares: CaseShares,
     /// Whether the cluster is [small](is_small).
     pub(super) is_small: bool,
-    /// The version whose cases it has.
+    /// The version of swarmlab whose rules were used to list the cases.
     pub(super) list: CaseList,
     pub(super) lasting_ns: u64,
     pub(super) clients: ClientGroups,
-    pub(super) unrest: Option<Unrest>,
+    pub(super) restart_loops: Option<RestartLoops>,
     /// Whether failures were asked for.
     has_faults: bool,
     /// The verdict on the run without faults.
-    pub(super) calm: verdict::Verdict,
-    /// The findings of that run; none if only the scenario's expectations count.
-    pub(super) calm_findings: Option<Vec<SwarmFinding>>,
+    pub(super) baseline_verdict: verdict::Verdict,
+    /// The findings of the run without faults. None if only the scenario's expectations count.
+    pub(super) baseline_findings: Option<Vec<SwarmFinding>>,
 }
 
 /// The requirements that a run violates, by number, with the effect. For a run with several faults, only
@@ -121,32 +125,36 @@ pub type Violations = Vec<(usize, Cost)>;
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct CaseResult {
-    /// The requirements that they violate.
+    /// The requirements that the faults violate.
     pub broken: Violations,
-    /// What is wrong in the run, and not as wrong without them. None if the run was not observed.
+    /// The findings that are new or worse compared with the run without faults. None if the run was not observed.
     pub findings: Option<Vec<SwarmFinding>>,
-    /// How it was played, if the search has made the choices.
+    /// Which choices of ties and timing were tried. None if the seed decided them.
     pub draws: Option<CaseDraws>,
 }
 
-/// The choices under which a case was played.
+/// A summary of the runs of one case, each of which made different choices of ties and timing.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct CaseDraws {
-    /// How often it was simulated.
+    /// How many times the case was simulated.
     pub count: usize,
-    /// Whether these were all choices.
+    /// Whether the runs covered every possible choice.
     pub is_whole: bool,
-    /// The requirements that only some of them violate.
+    /// The indexes of the requirements that some runs of the case violate and others meet.
     pub by_chance: Vec<usize>,
     /// Whether a worker has lost its manager, and found another.
     pub has_bystander: bool,
     /// The requirements whose time limit was running during an election.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(super) in_election: Vec<usize>,
-    /// The violated requirements with the world of their worst draw, unless that is the first.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub(super) worst_worlds: Vec<(usize, usize)>,
+    /// Pairs of indexes: a violated requirement, and the initial state of its worst run. Initial state 0 is omitted.
+    #[serde(
+        default,
+        skip_serializing_if = "Vec::is_empty",
+        rename = "worst_worlds"
+    )]
+    pub(super) worst_initial_states: Vec<(usize, usize)>,
 }
 
 impl From<Violations> for CaseResult {
@@ -198,19 +206,19 @@ impl Check {
                 super::clients::add(&mut scenario, options, search, list)?;
             periods.extend(scenario.expectations.iter().cloned());
         }
-        // Otherwise the observer judges every failure.
+        // Failures can be skipped only with `--only-expected`. Without it, any failure may lead to a finding.
         let is_narrow = search.only_expected && list == CaseList::Current;
         let limits = MomentLimits {
             count_max: search.moment_count_max,
             from: if is_narrow {
-                first_judged_at(&scenario)
+                first_monitored_at(&scenario)
             } else {
                 SimTime::ZERO
             },
             lasting_ns: search.lasting_ns,
             is_current: list == CaseList::Current,
         };
-        let mut run = undisturbed::Undisturbed::play(&scenario, options, limits, &periods)?;
+        let mut run = baseline::BaselineRun::play(&scenario, options, limits, &periods)?;
         run.dropped_moments.retain(|_| search.fault_count_max > 0);
         let rounds = search.fault_count_max.clamp(1, 2) as u64;
         let longest = run.settled_at.map(|last| {
@@ -219,17 +227,19 @@ impl Check {
                 .saturating_add(RECOVERY_NS)
                 .saturating_mul(rounds)
         });
-        let promises = requirements(&scenario, &run, longest, options, search.only_expected)?;
+        let requirements = requirements(&scenario, &run, longest, options, search.only_expected)?;
         let mut problems = problems(&run, search.only_expected);
-        scenario.expectations = expectations(&promises);
+        scenario.expectations = expectations(&requirements);
         let seed = options.seed.unwrap_or(scenario.seed);
         let (singles, spared) = singles(&scenario, &run, search, list);
         let (run_count, listed_count) = counts(&singles, search);
         listing::admit(run_count, listed_count, options.budget)?;
-        let mut calm = run.outcome.verdict.without_failures();
-        calm.cut_short.extend(unknown.into_iter().chain(spared));
-        as_written::judge(written, options, &mut problems, &mut calm)?;
-        calm.note_engine_bugs(written);
+        let mut baseline_verdict = run.outcome.verdict.without_failures();
+        baseline_verdict
+            .cut_short
+            .extend(unknown.into_iter().chain(spared));
+        as_written::judge(written, options, &mut problems, &mut baseline_verdict)?;
+        baseline_verdict.note_engine_bugs(written);
         let seed_count = usize::try_from(search.seed_count.max(1)).unwrap_or(usize::MAX);
         let single_count = singles.len().saturating_mul(seed_count);
         let seeds = (0..seed_count.min(search.run_count_max))
@@ -247,12 +257,13 @@ impl Check {
             },
         };
         let unrelated = if is_narrow {
-            Unrelated::of(run.ended.swarm(), &promises)
+            Unrelated::of(run.ended.swarm(), &requirements)
         } else {
             Unrelated::default()
         };
         let mut check = Self {
-            given: (given, search.clone()),
+            given,
+            search: search.clone(),
             draws: None,
             cases: cases(&singles, &seeds, search, list, &unrelated),
             unrelated,
@@ -263,14 +274,14 @@ impl Check {
             has_faults: search.fault_count_max > 0,
             scenario,
             options,
-            promises,
+            requirements,
             problems,
             single_count,
             lasting_ns: search.lasting_ns,
-            calm,
+            baseline_verdict,
             clients,
-            unrest: run.unrest,
-            calm_findings: (!search.only_expected).then_some(run.findings),
+            restart_loops: run.restart_loops,
+            baseline_findings: (!search.only_expected).then_some(run.findings),
         };
         check.draws = explores.then(|| CheckDraws::of(&check, seed));
         check.share_runs();
@@ -307,15 +318,15 @@ impl Check {
     /// What the run without faults has assumed.
     #[must_use]
     pub fn assumed(&self) -> &[Assumption] {
-        &self.calm.assumed
+        &self.baseline_verdict.assumed
     }
 
     /// The requirements for which no case has a failure while they apply.
     pub fn untested(&self) -> impl Iterator<Item = &Requirement> {
-        self.promises
+        self.requirements
             .iter()
             .filter(|it| self.has_faults && !self.cases.iter().any(|case| it.is_tested_by(case)))
-            .map(|it| &it.promise)
+            .map(|it| &it.requirement)
     }
 
     /// The cases.
@@ -333,9 +344,9 @@ impl Check {
 
     /// The verdict on the scenario without any fault, with what the cases leave out.
     pub fn verdict(&self) -> verdict::Verdict {
-        let mut verdict = self.calm.clone();
-        let calm = self.calm_findings.as_deref().unwrap_or_default();
-        self.judge(&mut verdict, rating::rated(calm, &[], &[]));
+        let mut verdict = self.baseline_verdict.clone();
+        let baseline = self.baseline_findings.as_deref().unwrap_or_default();
+        self.judge(&mut verdict, rating::rated(baseline, &[], &[]));
         for requirement in self.untested() {
             rating::note_untested(&mut verdict, requirement);
         }
@@ -386,7 +397,7 @@ impl Check {
         self.findings_of_played(verdicts.into_iter().map(Some).collect())
     }
 
-    /// The same from the cases that have been played. The others count as missing.
+    /// Like [`Self::findings`], but a case without a result counts as missing.
     pub fn findings_of_played(self, verdicts: Vec<Option<Violations>>) -> Findings {
         self.conclude(
             verdicts
@@ -396,7 +407,7 @@ impl Check {
         )
     }
 
-    /// The findings from the results of the cases, in their order. Those without one count as missing.
+    /// Returns the findings for the results, which are in the order of the cases. A case without a result counts as missing.
     pub fn conclude(self, verdicts: Vec<Option<CaseResult>>) -> Findings {
         let mut findings = self.findings_without_odds(verdicts);
         findings.measure_odds(Extent::FULL);
@@ -435,14 +446,14 @@ impl Check {
         })
     }
 
-    /// The start of the run without faults, after some changes to its scenario and its options.
-    pub(super) fn undisturbed(
+    /// Starts the run without faults, after `edit` has adjusted its scenario and its options.
+    pub(super) fn start_baseline(
         &self,
         seed: u64,
         explorer: Option<Explorer>,
         edit: impl FnOnce(&mut ParsedScenario, &mut RunOptions),
     ) -> Simulation {
-        let calm = Case {
+        let baseline = Case {
             seed,
             faults: Vec::new(),
         };
@@ -454,13 +465,14 @@ impl Check {
             untraced: true,
             ..self.options.clone()
         };
-        let mut scenario = self.scenario(&calm);
+        let mut scenario = self.scenario(&baseline);
         edit(&mut scenario, &mut options);
         let run = Simulation::explored(&scenario, &Prepared::new(&scenario), &options, explorer);
         run.expect("the scenario has been played")
     }
 
-    /// Plays a case in a fork that is just before its first fault. The clients that it does not affect send no requests.
+    /// Runs a case on a simulation from `fork`, which must be just before the first fault. Clients that the faults
+    /// should not affect are stopped. If their services change after all, the case is repeated with all clients.
     pub(super) fn finish_fork(
         &self,
         case: &Case,
@@ -476,16 +488,16 @@ impl Check {
         (run, end)
     }
 
-    /// Plays the faults of a case in a run that is not past the first of them, and the rest of the run.
+    /// Injects the faults of a case and runs to the end. `run` must not be past the first fault.
     pub(super) fn finish(&self, run: &mut Simulation, case: &Case) -> End {
         let mut steps: Vec<Step> = case.faults.iter().flat_map(TimedFault::steps).collect();
         steps.order_by_key(|step| step.at);
         let until = self.until(case);
         run.add_steps(steps, until);
-        if let Some(unrest) = &self.unrest {
-            return unrest.end(run, RECOVERY_NS);
+        if let Some(restart_loops) = &self.restart_loops {
+            return restart_loops.end(run, RECOVERY_NS);
         }
-        // Clients that rest do not keep it going.
+        // Stopped clients queue no events, so advance to the time at which their traffic would have ended.
         if until.is_none() && run.swarm().traffic.has_resting_clients() {
             run.run_until(run.swarm().traffic.ends_at().max(run.moment().time));
         }
@@ -495,19 +507,20 @@ impl Check {
 
 /// The requirements that the run of a case violates.
 pub(super) fn violations(check: &Check, case: &Case, run: &Simulation) -> Violations {
-    let promises = check.promises.iter().enumerate();
-    let promises = promises.filter(|(_, judged)| judged.is_about(case));
+    let requirements = check.requirements.iter().enumerate();
+    let requirements = requirements.filter(|(_, monitored)| monitored.is_about(case));
     // A run that was stopped has not shown that anything holds.
     let stopped = || run.excess().map(|limit| Cost::new(0, limit, None));
-    promises
-        .filter_map(|(number, judged)| {
-            Some((number, stopped().or_else(|| judged.cost(number, run))?))
+    requirements
+        .filter_map(|(number, monitored)| {
+            Some((number, stopped().or_else(|| monitored.cost(number, run))?))
         })
         .collect()
 }
 
-/// The problems without any fault: those of steps, and missing tasks that the observer does not take for intended.
-pub(super) fn problems(run: &undisturbed::Undisturbed, only_expected: bool) -> Vec<Problem> {
+/// Returns the problems of the run without faults: failed steps, and missing tasks unless the observer considers them
+/// intended.
+pub(super) fn problems(run: &baseline::BaselineRun, only_expected: bool) -> Vec<Problem> {
     let is_found = |service: &String| {
         let mut findings = run.findings.iter();
         !only_expected && findings.any(|it| it.kind.is_shortage() && it.subject.name == *service)

@@ -24,7 +24,7 @@ pub struct CaseBatch {
     check: Check,
     /// The index of the case of each run.
     order: Vec<usize>,
-    /// A record that is read back may have passed through it.
+    /// The mask that hides sensitive values. Stored records may be masked, so comparisons have to allow for it.
     mask: ValueMask,
 }
 
@@ -32,7 +32,7 @@ pub struct CaseBatch {
 struct CheckRecord<'c> {
     #[serde(flatten)]
     header: Header,
-    /// `batch` without the version of swarmlab.
+    /// The ID of the batch, computed without the version of swarmlab.
     job: &'c str,
     #[serde(flatten)]
     case: &'c Case,
@@ -42,33 +42,34 @@ struct CheckRecord<'c> {
     draws: &'c Option<CaseDraws>,
 }
 
-/// What is read of a record. Another version may derive other cases and requirements from a scenario, so
-/// both are compared.
+/// The fields that are read from a stored record. Another version may derive different cases and requirements from a
+/// scenario, so both are compared with the current ones.
 #[derive(Deserialize)]
 struct StoredCheckRun {
     batch: String,
     run: usize,
     faults: Value,
     broken: Vec<StoredViolation<Value, Message>>,
-    /// Versions before 0.3 have none.
+    /// The findings of the run. Records from versions before 0.3 have none.
     findings: Option<Vec<SwarmFinding>>,
     draws: Option<CaseDraws>,
 }
 
-/// A violated requirement: written from references, read as values.
+/// A violated requirement in a record. It is generic so that writing can borrow the fields that reading has to own.
 #[derive(Serialize, Deserialize)]
 struct StoredViolation<R, M> {
     /// The index in [`Findings::promises`].
     index: usize,
-    promise: R,
+    #[serde(rename = "promise")]
+    requirement: R,
     size: u64,
     message: M,
     remedy: Option<M>,
 }
 
 impl CaseBatch {
-    /// Lists the runs, each with this budget. `scenario` is the parsed `input`. `first_record` is empty, or what
-    /// the batch that is resumed begins with: an earlier version had other runs.
+    /// Lists the runs, each of which gets `budget`. `scenario` is the parsed `input`. To resume a batch, pass its first
+    /// record as `first_record`, because earlier versions listed different runs. Otherwise pass an empty string.
     pub fn prepare(
         input: &BatchInput,
         scenario: &ParsedScenario,
@@ -115,13 +116,13 @@ impl CaseBatch {
                 index,
                 format!(
                     "{} ({faults})",
-                    self.check.promises[index].promise.violation()
+                    self.check.requirements[index].requirement.violation()
                 ),
             )
         })
     }
 
-    /// The findings from the verdicts on the first runs. They do not hold unless these are all runs.
+    /// Returns the findings for the results of the first runs. The check cannot pass while results are missing.
     pub fn findings(&self, verdicts: Vec<CaseResult>) -> Findings {
         self.check.clone().conclude(self.by_case(verdicts))
     }
@@ -167,7 +168,7 @@ impl Batch for CaseBatch {
         if let Some(records) = records {
             let broken = verdict.broken.iter().map(|(index, cost)| StoredViolation {
                 index: *index,
-                promise: &self.check.promises[*index].promise,
+                requirement: &self.check.requirements[*index].requirement,
                 size: cost.size,
                 message: &cost.message,
                 remedy: cost.remedy.as_ref(),
@@ -194,7 +195,7 @@ impl Batch for CaseBatch {
             batch,
         } = from_line(record)?;
         if let Some(draws) = &mut draws {
-            // Another version has had other rules for a proof.
+            // A record from another version cannot count towards a proof, because its rules for a proof may differ.
             draws.is_whole &= batch == self.id();
         }
         let case = self.order.get(run).map(|&case| &self.check.cases[case]);
@@ -204,10 +205,12 @@ impl Batch for CaseBatch {
             ));
         }
         let broken = broken.into_iter().map(|one| {
-            // An earlier version had fewer requirements.
-            let index = (one.index..self.check.promises.len()).find(|&index| {
-                self.mask
-                    .matches(&json!(self.check.promises[index].promise), &one.promise)
+            // Earlier versions had fewer requirements, so the stored index may be too low.
+            let index = (one.index..self.check.requirements.len()).find(|&index| {
+                self.mask.matches(
+                    &json!(self.check.requirements[index].requirement),
+                    &one.requirement,
+                )
             });
             Ok((
                 index.ok_or_else(|| format!("there is no requirement {}", one.index))?,

@@ -16,7 +16,7 @@ use crate::state::chance::{Choice, Tape};
 /// The short report names this many other kinds of failures below a counterexample.
 const OTHER_FAILURE_COUNT: usize = 2;
 
-/// Repeats the worst case of a way. A run only counts as broken if its effect is as bad as the report says.
+/// Repeats the worst case of a [`Way`]. A run only counts as a violation if its effect is as bad as the report says.
 struct WayRunner<'c> {
     check: &'c Check,
     way: &'c Way,
@@ -39,7 +39,7 @@ impl RecipeRunner for WayRunner<'_> {
 
 impl WayRunner<'_> {
     fn start(&self, recipe: &RunRecipe) -> Simulation {
-        self.check.undisturbed(recipe.seed, None, |it, _| {
+        self.check.start_baseline(recipe.seed, None, |it, _| {
             it.choices = recipe.choices_after(&it.choices);
         })
     }
@@ -77,21 +77,27 @@ impl WayRunner<'_> {
     fn searched_choices(&self, requirement: usize) -> Option<Vec<Choice>> {
         let (check, case) = (self.check, &self.way.worst);
         let (draws, mut found) = (check.draws.as_ref()?, None);
-        CheckPlayer::default().each_draw(check, case, &mut |run, _, world| {
+        CheckPlayer::default().each_draw(check, case, &mut |run, _, initial_state| {
             if self.is_shown_by(run, requirement)
-                && !draws.worlds[world].excused.contains(&requirement)
+                && !draws.initial_states[initial_state]
+                    .excused
+                    .contains(&requirement)
             {
-                found = run.explorer().map(|it| (world, it.tape.script()));
+                found = run.explorer().map(|it| (initial_state, it.tape.script()));
             }
             found.is_none()
         });
-        let (world, script) = found?;
-        let explorer = draws.explorer(Tape::new(draws.worlds[world].script.clone(), None));
-        let mut run = check.undisturbed(case.seed, Some(explorer), |_, it| it.notes_choices = true);
+        let (initial_state, script) = found?;
+        let explorer = draws.explorer(Tape::new(
+            draws.initial_states[initial_state].script.clone(),
+            None,
+        ));
+        let mut run =
+            check.start_baseline(case.seed, Some(explorer), |_, it| it.notes_choices = true);
         if let Some(first) = case.faults.first() {
             run.run_up_to(first.at_ns);
             let mut tape = Tape::new(script, None);
-            tape.decide(draws.worlds.len());
+            tape.decide(draws.initial_states.len());
             run.explorer()?.begin(tape);
         }
         check.finish(&mut run, case);
@@ -100,15 +106,18 @@ impl WayRunner<'_> {
 
     /// Returns the scenario of a recipe, with the requirement as its only expectation.
     fn scenario(&self, recipe: &RunRecipe, requirement: usize) -> ParsedScenario {
-        let (case, judged) = (case_of(recipe), &self.check.promises[requirement]);
+        let (case, monitored) = (case_of(recipe), &self.check.requirements[requirement]);
         let failures: Vec<String> = case.faults.iter().map(|it| it.mishap.to_string()).collect();
         let mut scenario = self.check.scenario(&case);
         scenario.choices = recipe.choices_after(&scenario.choices);
-        scenario.expectations = judged.expectation.iter().cloned().collect();
+        scenario.expectations = monitored.expectation.iter().cloned().collect();
         scenario.title = (!failures.is_empty()).then(|| failures.join(", "));
         // The search has run the scenario without its variants.
         scenario.variants.clear();
-        scenario.description = Some(format!("What this breaks: {}", judged.promise.title()));
+        scenario.description = Some(format!(
+            "What this breaks: {}",
+            monitored.requirement.title()
+        ));
         scenario
     }
 
@@ -134,20 +143,20 @@ impl WayRunner<'_> {
 }
 
 impl Findings {
-    /// Returns the run with the worst effect of a way as a scenario, with the requirement as its expectation. `promise` and `way`
-    /// are indexes.
-    pub fn kept(&self, promise: usize, way: usize) -> Option<ParsedScenario> {
-        let way = self.promises.get(promise)?.ways.get(way)?;
+    /// Returns a scenario that repeats the worst run of `self.promises[requirement].ways[way]`, with the requirement as its
+    /// expectation.
+    pub fn kept(&self, requirement: usize, way: usize) -> Option<ParsedScenario> {
+        let way = self.promises.get(requirement)?.ways.get(way)?;
         let mut runner = WayRunner {
             check: &self.check,
             way,
         };
-        let recipe = runner.recipe(promise);
-        Some(runner.scenario(&recipe, promise))
+        let recipe = runner.recipe(requirement);
+        Some(runner.scenario(&recipe, requirement))
     }
 
-    /// Returns the way whose run the verdict describes. If it describes none, as for an expectation, this is the likeliest of
-    /// the ways with the fewest failures.
+    /// Returns the index of the [`Way`] whose run the verdict describes. If the verdict describes no run, as for an
+    /// expectation, this is the likeliest of the ways with the fewest failures.
     pub(super) fn reported_way(&self, requirement: usize) -> usize {
         let finding = &self.promises[requirement];
         let origin = self.origins.iter().find(|it| it.explains(&finding.promise));
@@ -177,7 +186,8 @@ impl Findings {
         leading.filter_map(|it| self.violated_by(it)).collect()
     }
 
-    /// Gives the leading findings about expectations their counterexamples. Other findings name their failure and its causes.
+    /// Attaches counterexamples to the violated expectations that the short report explains. Other findings already
+    /// name their failure and its causes.
     pub(super) fn note_counterexamples(&mut self) {
         for index in self.leading_requirements() {
             let (finding, way) = (&self.promises[index], self.reported_way(index));
@@ -192,14 +202,14 @@ impl Findings {
             let recipe = runner.recipe(index);
             let mut counterexample = Counterexample::replayed(
                 runner.steps(&recipe),
-                &check.promises[index],
+                &check.requirements[index],
                 &recipe.choices,
                 runner.scenario(&recipe, index),
                 check.options.budget,
             );
             counterexample.odds = self.odds_of((index, way));
             let mut details = FindingDetails::of(&counterexample);
-            // What breaks without any failure is not the fault of one.
+            // If the requirement is violated even without a failure, no other failures are listed.
             let others = finding
                 .rows()
                 .into_iter()

@@ -1,5 +1,7 @@
-//! Chance in a check. A *world* is one draw of the scenario without faults. Each case is played in each world, and with each
-//! choice after its first fault, as far as its share of the runs goes.
+//! Enumerates the choices of ties and timing in a check.
+//!
+//! An *initial state* is one outcome of the scenario without faults, such as one placement of its tasks. Each case runs
+//! from each initial state, and with each choice after its first fault, as far as its share of the runs allows.
 
 use std::sync::Arc;
 
@@ -16,33 +18,34 @@ use crate::run::scenario::{Claim, When};
 
 use crate::state::chance::{DrawScript, Explorer, Likeness, Tape};
 
-/// The worlds take at most this part of the runs.
-const WORLD_SHARE: usize = 10;
-/// The worlds of a sample, unless `--runs` is raised for more.
-const WORLD_SAMPLE_COUNT: usize = 32;
-/// The most that a thread keeps a run of: of a small cluster, and of a large one.
-const WORLD_COUNTS_MAX: [usize; 2] = [256, 4];
+/// In a check with faults, finding the initial states takes at most one in this many runs.
+const INITIAL_STATE_SHARE: usize = 10;
+/// The number of initial states to sample if not all can be tried. A high `--runs` raises it.
+const INITIAL_STATE_SAMPLE_COUNT: usize = 32;
+/// The limits on initial states for a small and for a large cluster. Each thread keeps a simulation of every state.
+const INITIAL_STATE_COUNTS_MAX: [usize; 2] = [256, 4];
 
-/// How a check makes its choices.
+/// The initial states and the interchangeable nodes with which a check enumerates ties and timings.
 #[derive(Clone, Debug)]
 pub(super) struct CheckDraws {
     pub(super) likeness: Arc<Likeness>,
-    pub(super) worlds: Vec<CheckWorld>,
-    /// Whether there are no others.
+    pub(super) initial_states: Vec<InitialState>,
+    /// Whether every possible initial state was found, and none of them is excused from a requirement.
     is_whole: bool,
     pub(super) is_large: bool,
     awaits_fault: bool,
 }
 
-/// One draw of the scenario without faults.
+/// One outcome of the scenario without faults, identified by the choices of ties and timing that lead to it.
 #[derive(Clone, Debug)]
-pub(super) struct CheckWorld {
+pub(super) struct InitialState {
     pub(super) script: DrawScript,
-    /// The requirements that it violates only because they were derived from another draw.
+    /// The indexes of the requirements that this state violates only because they were derived from a run with other
+    /// choices.
     pub(super) excused: Vec<usize>,
 }
 
-/// The draws of the cases that have been played.
+/// Counts the runs of finished cases, and notes whether any case was only sampled.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct DrawTally {
     count: usize,
@@ -60,20 +63,23 @@ impl DrawTally {
     }
 }
 
-impl CheckWorld {
-    /// Whether a finding is about a requirement that is excused.
+impl InitialState {
+    /// Whether a finding is about a requirement that does not count in this initial state.
     pub(super) fn excuses(&self, check: &Check, finding: &SwarmFinding) -> bool {
-        let mut promises = self.excused.iter().map(|&it| &check.promises[it].promise);
-        promises
+        let mut requirements = self
+            .excused
+            .iter()
+            .map(|&it| &check.requirements[it].requirement);
+        requirements
             .any(|it| it.kinds().1.contains(&finding.kind) && finding.subject.name == it.subject())
     }
 }
 
 impl CheckDraws {
-    /// Draws the worlds.
+    /// Finds the initial states by running the scenario without faults under different choices.
     pub(super) fn of(check: &Check, seed: u64) -> Self {
-        let (run_count, calm) = (
-            check.given.1.run_count_max,
+        let (run_count, baseline) = (
+            check.search.run_count_max,
             Case {
                 seed,
                 faults: Vec::new(),
@@ -85,8 +91,8 @@ impl CheckDraws {
             check.lasting_ns,
             &check.unrelated,
         );
-        if check.given.1.fault_count_max > 1 {
-            // Combinations are drawn by name, so one node does not stand for another.
+        if check.search.fault_count_max > 1 {
+            // Combinations of faults are sampled by node name, so no two nodes are interchangeable.
             let own = Arc::make_mut(&mut likeness);
             own.kinds
                 .values_mut()
@@ -95,16 +101,16 @@ impl CheckDraws {
         }
         let mut draws = Self {
             likeness,
-            worlds: Vec::new(),
+            initial_states: Vec::new(),
             is_whole: true,
             is_large: false,
             awaits_fault: check.cases.len() > 1,
         };
         let most = run_count
             .saturating_sub(check.cases.len())
-            .max(run_count / WORLD_SHARE);
+            .max(run_count / INITIAL_STATE_SHARE);
         let most = if check.cases.len() > 1 {
-            most.min(run_count / WORLD_SHARE)
+            most.min(run_count / INITIAL_STATE_SHARE)
         } else {
             most
         }
@@ -112,21 +118,21 @@ impl CheckDraws {
         let (mut seen, mut count) = (BTreeSet::new(), 0);
         let limits = DrawLimits {
             most,
-            sample: most.min(WORLD_SAMPLE_COUNT.max(most / WORLD_SHARE)),
+            sample: most.min(INITIAL_STATE_SAMPLE_COUNT.max(most / INITIAL_STATE_SHARE)),
         };
         let played = limits.each((seed, "worlds"), false, &mut |tape| {
             let explorer = draws.explorer(tape);
-            let mut run = check.undisturbed(seed, Some(explorer), |_, _| {});
-            check.finish(&mut run, &calm);
+            let mut run = check.start_baseline(seed, Some(explorer), |_, _| {});
+            check.finish(&mut run, &baseline);
             (count, draws.is_large) = (count + 1, is_large(&run));
             let tape = std::mem::take(&mut run.explorer()?.tape);
             if seen.insert(tape.effect()) {
                 let excused = check
-                    .promises
+                    .requirements
                     .iter()
                     .enumerate()
                     .filter(|(index, it)| it.is_of_other_draw(*index, &run));
-                draws.worlds.push(CheckWorld {
+                draws.initial_states.push(InitialState {
                     script: tape.script(),
                     excused: excused.map(|it| it.0).collect(),
                 });
@@ -134,11 +140,12 @@ impl CheckDraws {
             let kept_count = if draws.is_large {
                 count
             } else {
-                draws.worlds.len()
+                draws.initial_states.len()
             };
-            (kept_count <= WORLD_COUNTS_MAX[usize::from(draws.is_large)]).then_some(tape)
+            (kept_count <= INITIAL_STATE_COUNTS_MAX[usize::from(draws.is_large)]).then_some(tape)
         });
-        draws.is_whole = played.is_whole && draws.worlds.iter().all(|it| it.excused.is_empty());
+        draws.is_whole =
+            played.is_whole && draws.initial_states.iter().all(|it| it.excused.is_empty());
         draws
     }
 
@@ -162,7 +169,7 @@ impl Check {
                     && self
                         .cases
                         .iter()
-                        .all(|case| self.limits(case).most >= it.worlds.len()) =>
+                        .all(|case| self.limits(case).most >= it.initial_states.len()) =>
             {
                 "with every choice, unless they turn out to take more than --runs"
             }
@@ -171,22 +178,22 @@ impl Check {
         format!("trying {} cases {what}", self.cases.len())
     }
 
-    /// Whether only the draws of its cases can still make it a sample.
+    /// Whether the search will be exhaustive, provided that each case gets to try all of its choices.
     pub(super) fn may_be_whole(&self) -> bool {
         self.has_all_cases()
             && self.dropped_moments.is_empty()
             && !likeness::has_unlisted_chance(&self.scenario)
     }
 
-    /// Whether it has all worlds, and all failures at its moments.
+    /// Whether the check covers every initial state, and every failure at the chosen moments.
     fn has_all_cases(&self) -> bool {
         let singles = self.cases.iter().filter(|it| it.faults.len() == 1).count();
         self.draws.as_ref().is_some_and(|it| it.is_whole)
-            && (self.given.1.fault_count_max == 0
-                || self.given.1.fault_count_max == 1 && singles == self.single_count)
+            && (self.search.fault_count_max == 0
+                || self.search.fault_count_max == 1 && singles == self.single_count)
     }
 
-    /// For which choices the results of its cases are known.
+    /// Returns whether the results hold for every choice of ties and timing, or only for a sample.
     pub fn certainty(&self, tally: DrawTally) -> Certainty {
         let seeds = self
             .cases
@@ -197,40 +204,43 @@ impl Check {
         Certainty::new(
             self.may_be_whole()
                 && !tally.is_sample
-                && !(0..self.promises.len()).any(|it| self.has_later_step(it)),
+                && !(0..self.requirements.len()).any(|it| self.has_later_step(it)),
             tally.count,
             self.draws.is_none().then_some(seeds),
         )
     }
 
     /// Whether a step comes after a failure while the time limit of a requirement applies.
-    fn has_later_step(&self, promise: usize) -> bool {
-        let judged = &self.promises[promise];
-        self.given.1.fault_count_max > 0
-            && matches!(judged.claim(), Some(Claim::Tolerant(_)))
+    fn has_later_step(&self, requirement: usize) -> bool {
+        let monitored = &self.requirements[requirement];
+        self.search.fault_count_max > 0
+            && matches!(monitored.claim(), Some(Claim::Tolerant(_)))
             && self
                 .scenario
                 .steps
                 .iter()
-                .any(|it| it.at > judged.from && self.applies_at(promise, it.at))
+                .any(|it| it.at > monitored.from && self.applies_at(requirement, it.at))
     }
 
-    fn applies_at(&self, promise: usize, at: SimTime) -> bool {
-        let judged = &self.promises[promise];
-        judged.from <= at && !matches!(judged.when(), When::Always { to: Some(to), .. } if to < at)
+    fn applies_at(&self, requirement: usize, at: SimTime) -> bool {
+        let monitored = &self.requirements[requirement];
+        monitored.from <= at
+            && !matches!(monitored.when(), When::Always { to: Some(to), .. } if to < at)
     }
 
     /// Returns what the results of all cases show of a requirement that none of them violates.
-    pub(super) fn evidence(&self, promise: usize, results: &[CaseResult]) -> SearchEvidence {
-        let judged = &self.promises[promise];
+    pub(super) fn evidence(&self, requirement: usize, results: &[CaseResult]) -> SearchEvidence {
+        let monitored = &self.requirements[requirement];
         let own = self
             .cases
             .iter()
             .zip(results)
-            .filter(|it| judged.is_about(it.0));
+            .filter(|it| monitored.is_about(it.0));
         let draws = own.map(|it| it.1.draws.as_ref());
         let is_whole = self.has_all_cases()
-            && !judged.claim().is_some_and(likeness::sees_unlisted_chance)
+            && !monitored
+                .claim()
+                .is_some_and(likeness::sees_unlisted_chance)
             && draws.clone().all(|it| it.is_some_and(|it| it.is_whole));
         SearchEvidence::holds(&[
             (ProofGap::Choices, !is_whole),
@@ -238,13 +248,15 @@ impl Check {
                 ProofGap::Moments,
                 self.dropped_moments
                     .iter()
-                    .any(|&at| self.applies_at(promise, at)),
+                    .any(|&at| self.applies_at(requirement, at)),
             ),
             (
                 ProofGap::SplitVotes,
-                draws.flatten().any(|it| it.in_election.contains(&promise)),
+                draws
+                    .flatten()
+                    .any(|it| it.in_election.contains(&requirement)),
             ),
-            (ProofGap::LaterStep, self.has_later_step(promise)),
+            (ProofGap::LaterStep, self.has_later_step(requirement)),
         ])
     }
 }

@@ -15,10 +15,11 @@ use crate::base::time::SimTime;
 use crate::run::report::verdict::Odds;
 use crate::run::simulation::Simulation;
 
-/// The fewest and the most runs that give the odds of a case, if all cases together stay within half of `--runs`.
+/// The minimum and maximum number of runs that measure the odds of a case. Within these bounds, all cases share half of
+/// `--runs`.
 const ODDS_RUN_COUNTS: (usize, usize) = (20, 100);
 
-/// The indexes of a requirement and of one of its ways.
+/// An index into [`Findings::promises`], and an index into the [`Finding::ways`] of that requirement.
 pub(super) type WayIndex = (usize, usize);
 
 /// How often some faults violate a requirement.
@@ -30,21 +31,21 @@ pub struct WayOdds {
     pub promise: usize,
     /// The index of the way, whose worst case was repeated.
     pub way: usize,
-    /// With how many seeds.
+    /// How many seeds were tried, and how many of them violated the requirement.
     #[serde(flatten)]
     pub odds: Odds,
 }
 
-/// A way whose worst case violates its requirement, or may violate it, only by chance.
+/// A set of failures whose worst case violates a requirement, or may violate it, only under some ties and timings.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct UnsureWay {
-    /// The world of its worst draw.
-    world: usize,
-    /// Whether another draw has met the requirement.
+    /// The index of the initial state of the worst run.
+    initial_state: usize,
+    /// Whether the same case met the requirement under other choices.
     is_by_chance: bool,
 }
 
-/// Returns the ways that have odds to be measured.
+/// Returns the violations that may depend on ties and timing, and whose odds therefore have to be measured.
 pub(super) fn unsure_ways(
     check: &Check,
     results: &[CaseResult],
@@ -59,24 +60,24 @@ pub(super) fn unsure_ways(
         .filter_map(|(case, it)| Some((case, it.draws.as_ref()?)))
         .collect();
     let mut all = FlatMap::new();
-    for (promise, finding) in findings.iter().enumerate() {
+    for (requirement, finding) in findings.iter().enumerate() {
         for (index, way) in finding.ways.iter().enumerate() {
             let Some(draws) = draws.get(&&way.worst) else {
                 continue;
             };
-            let is_by_chance = draws.by_chance.contains(&promise);
+            let is_by_chance = draws.by_chance.contains(&requirement);
             if is_by_chance || draws.count == 1 && !draws.is_whole {
-                // A stored run of another version may name a world that this one lacks.
-                let world_count = check.draws.as_ref().map_or(0, |it| it.worlds.len());
-                let world = draws
-                    .worst_worlds
+                // A record from another version may name an initial state that this check lacks.
+                let state_count = check.draws.as_ref().map_or(0, |it| it.initial_states.len());
+                let initial_state = draws
+                    .worst_initial_states
                     .iter()
-                    .find(|it| it.0 == promise && it.1 < world_count)
+                    .find(|it| it.0 == requirement && it.1 < state_count)
                     .map_or(0, |it| it.1);
                 all.insert(
-                    (promise, index),
+                    (requirement, index),
                     UnsureWay {
-                        world,
+                        initial_state,
                         is_by_chance,
                     },
                 );
@@ -87,7 +88,7 @@ pub(super) fn unsure_ways(
 }
 
 impl Findings {
-    /// Copies their odds to the findings that are rare, whichever node fails.
+    /// Attaches the measured odds to the findings that are rare no matter which node fails.
     pub fn note_odds(&mut self) {
         let effects = self.effects(usize::MAX);
         for (index, finding) in self.promises.iter().enumerate() {
@@ -111,13 +112,14 @@ impl Findings {
         worst.flat_map(|it| it.effects).map(|it| it.worst).collect()
     }
 
-    /// Returns the measured odds of a way. None if it was not measured, or if every random run has shown it.
+    /// Returns the measured odds of a violation. None if they were not measured, or if every random run had the violation.
     pub(super) fn odds_of(&self, way: WayIndex) -> Option<Odds> {
         let own = self.odds.iter().find(|it| (it.promise, it.way) == way);
         own.map(|it| it.odds)
     }
 
-    /// Returns the odds of the effects on a requirement, apart from the `open` ones. None if they show that it breaks often.
+    /// Returns the odds of the effects on a requirement, skipping the unmeasured ones in `open`. None if the
+    /// requirement breaks often.
     fn rare_odds(
         &self,
         requirement: usize,
@@ -168,24 +170,25 @@ impl Findings {
         }
     }
 
-    /// Returns the worst case of a way, and the world in which it was worst.
+    /// Returns the worst case of a violation, and the index of the initial state in which it was worst.
     fn start_of(&self, way: WayIndex) -> (&Case, usize) {
         (
             &self.promises[way.0].ways[way.1].worst,
-            self.unsure.get(&way).map_or(0, |it| it.world),
+            self.unsure.get(&way).map_or(0, |it| it.initial_state),
         )
     }
 
-    /// Returns the odds of those ways that some random run does not show. `case_count` cases share the runs.
+    /// Repeats the violations with random seeds, and returns the odds of those that do not occur every time.
+    /// `case_count` cases share the runs.
     fn repeat(&self, mut ways: Vec<WayIndex>, case_count: usize) -> Vec<WayOdds> {
         let check = &self.check;
         let Some(draws) = &check.draws else {
             return Vec::new();
         };
-        let ((least, most), allowed) = (ODDS_RUN_COUNTS, check.given.1.run_count_max);
+        let ((least, most), allowed) = (ODDS_RUN_COUNTS, check.search.run_count_max);
         let runs = (allowed / 2 / case_count).clamp(least, most);
         let runs = if draws.is_large { least / 2 } else { runs }.min(allowed);
-        // The run without failures can only go forward.
+        // Sort by time, because all cases fork from one run without failures, which cannot go back.
         ways.order_by_key(|&it| first_at(self.start_of(it).0));
         let is_by_chance = |way| self.unsure.get(way).is_some_and(|it| it.is_by_chance);
         let is_by_chance: Vec<bool> = ways.iter().map(is_by_chance).collect();
@@ -196,30 +199,32 @@ impl Findings {
         };
         let odds = question.count(&is_by_chance, &mut |number, open| {
             let seed = self.start_of(ways[0]).0.seed.wrapping_add(number as u64);
-            let mut calm =
-                check.undisturbed(seed, None, |it, _| it.set_tie_rule(it.tie_rule_for_odds()));
-            // Cases of different worlds often strike the same node of this run.
+            let mut baseline =
+                check.start_baseline(seed, None, |it, _| it.set_tie_rule(it.tie_rule_for_odds()));
+            // Cases from different initial states often map to the same node of this run, so cache their results.
             let (mut counterparts, mut played) = (FlatMap::new(), FlatMap::new());
             let all = open.iter().map(|&index| {
-                let (case, world) = self.start_of(ways[index]);
-                let own = counterparts.entry((case, world)).or_insert_with(|| {
-                    let model = models
-                        .entry((first_at(case), world))
-                        .or_insert_with(|| player.before(check, case, world).fork());
-                    calm.run_up_to(first_at(case));
-                    let mut own = case.clone();
-                    for subject in own.faults.iter_mut().map(|it| &mut it.mishap.subject) {
-                        *subject = likeness::counterpart(
-                            &draws.likeness,
-                            subject,
-                            model.swarm(),
-                            calm.swarm(),
-                        );
-                    }
-                    own
-                });
+                let (case, initial_state) = self.start_of(ways[index]);
+                let own = counterparts
+                    .entry((case, initial_state))
+                    .or_insert_with(|| {
+                        let model = models
+                            .entry((first_at(case), initial_state))
+                            .or_insert_with(|| player.before(check, case, initial_state).fork());
+                        baseline.run_up_to(first_at(case));
+                        let mut own = case.clone();
+                        for subject in own.faults.iter_mut().map(|it| &mut it.mishap.subject) {
+                            *subject = likeness::counterpart(
+                                &draws.likeness,
+                                subject,
+                                model.swarm(),
+                                baseline.swarm(),
+                            );
+                        }
+                        own
+                    });
                 let broken = played.entry(own.clone()).or_insert_with(|| {
-                    violations(check, own, &check.finish_fork(own, &|| calm.fork()).0)
+                    violations(check, own, &check.finish_fork(own, &|| baseline.fork()).0)
                 });
                 broken.iter().any(|it| it.0 == ways[index].0)
             });
@@ -228,9 +233,9 @@ impl Findings {
         let all = ways
             .into_iter()
             .zip(odds)
-            .filter_map(|((promise, way), odds)| {
+            .filter_map(|((requirement, way), odds)| {
                 Some(WayOdds {
-                    promise,
+                    promise: requirement,
                     way,
                     odds: odds.filter(|it| it.broken < it.runs)?,
                 })

@@ -12,18 +12,19 @@ use crate::state::chance::{DrawPriority, Tape};
 
 /// Runs cases one after the other.
 ///
-/// Up to its first fault a case equals the run without faults, so it continues from a copy of that. The
-/// next case is fast if it has the same seed and its first fault is not earlier.
+/// Up to its first fault a case equals the run without faults, so it continues from a copy of that run. The next case
+/// is fast if it has the same seed and its first fault is not earlier.
 #[derive(Clone, Debug, Default)]
 pub struct CheckPlayer {
-    /// By world.
-    undisturbed: FlatMap<usize, BranchPoint>,
-    /// The requirements that parts of combinations violate. Many combinations share a part.
+    /// The run without faults for each initial state, by index.
+    baseline: FlatMap<usize, BranchPoint>,
+    /// Caches the requirements that a combination of faults violates with one fault removed. Many combinations share
+    /// such a subset.
     parts: FlatMap<Case, Vec<usize>>,
     is_traced: bool,
 }
 
-/// The run without faults, just before a moment.
+/// The run without faults, paused just before the time `before`.
 #[derive(Clone, Debug)]
 struct BranchPoint {
     seed: u64,
@@ -45,7 +46,7 @@ impl CheckPlayer {
         self.observe(check, case).broken
     }
 
-    /// The same, with all that is wrong in the run.
+    /// Runs a case like [`Self::play`], and also returns the findings of the run.
     pub fn observe(&mut self, check: &Check, case: &Case) -> CaseResult {
         if let Some(known) = check.shares.results.get(case) {
             return known.clone();
@@ -58,9 +59,9 @@ impl CheckPlayer {
             let mut fewer = case.clone();
             fewer.faults.remove(without);
             let known = self.parts.remove(&fewer).unwrap_or_else(|| {
-                // A part may begin later, and the next case as early as this one.
+                // Use a copy: the subset may begin later than this case, and the next case may need the earlier state.
                 let mut own = Self {
-                    undisturbed: self.undisturbed.clone(),
+                    baseline: self.baseline.clone(),
                     ..Self::default()
                 };
                 own.draw(check, &fewer, false)
@@ -71,37 +72,41 @@ impl CheckPlayer {
             });
             result
                 .broken
-                .retain(|(promise, _)| !known.contains(promise));
+                .retain(|(requirement, _)| !known.contains(requirement));
             self.parts.insert(fewer, known);
         }
         result
     }
 
-    /// The worst of the draws of a case.
+    /// Runs a case under each set of choices, and keeps the worst effect on each requirement.
     fn draw(&mut self, check: &Check, case: &Case, observes: bool) -> CaseResult {
         let (mut worst, mut findings) = (FlatMap::<usize, (Cost, usize)>::new(), Vec::new());
-        let (mut draws, mut worlds) = (CaseDraws::default(), FlatMap::new());
+        let (mut draws, mut initial_states) = (CaseDraws::default(), FlatMap::new());
         let played = self.each_draw(check, case, &mut |run, end, index| {
-            let world = check.draws.as_ref().map(|it| &it.worlds[index]);
-            for (promise, cost) in violations(check, case, run) {
-                if world.is_none_or(|it| !it.excused.contains(&promise)) {
-                    let known = worst.entry(promise).or_insert_with(|| (cost.clone(), 0));
+            let initial_state = check.draws.as_ref().map(|it| &it.initial_states[index]);
+            for (requirement, cost) in violations(check, case, run) {
+                if initial_state.is_none_or(|it| !it.excused.contains(&requirement)) {
+                    let known = worst
+                        .entry(requirement)
+                        .or_insert_with(|| (cost.clone(), 0));
                     known.1 += 1;
                     if known.1 == 1 || cost.size > known.0.size {
-                        worlds.insert(promise, index);
+                        initial_states.insert(requirement, index);
                         known.0 = cost;
                     }
                 }
             }
-            if let Some(calm) = check.calm_findings.as_ref().filter(|_| observes) {
+            if let Some(baseline) = check.baseline_findings.as_ref().filter(|_| observes) {
                 let observer = SwarmObserver::of(run).after_waiting(end == End::Overtime);
-                let mut seen = rating::beyond(calm, observer.findings());
-                seen.retain(|it| world.is_none_or(|world| !world.excuses(check, it)));
+                let mut seen = rating::beyond(baseline, observer.findings());
+                seen.retain(|it| {
+                    initial_state.is_none_or(|initial_state| !initial_state.excuses(check, it))
+                });
                 seen.retain(|it| {
                     !check
-                        .unrest
+                        .restart_loops
                         .as_ref()
-                        .is_some_and(|unrest| unrest.explains(it))
+                        .is_some_and(|restart_loops| restart_loops.explains(it))
                 });
                 findings = rating::worst_of(findings.iter().chain(&seen));
             }
@@ -110,7 +115,7 @@ impl CheckPlayer {
             true
         });
         (draws.count, draws.is_whole) = (played.count, played.is_whole);
-        draws.worst_worlds = worlds.into_iter().filter(|it| it.1 > 0).collect();
+        draws.worst_initial_states = initial_states.into_iter().filter(|it| it.1 > 0).collect();
         draws.by_chance = worst
             .iter()
             .filter(|it| it.1.1 < played.count)
@@ -119,21 +124,25 @@ impl CheckPlayer {
         CaseResult {
             broken: worst
                 .into_iter()
-                .map(|(promise, it)| (promise, it.0))
+                .map(|(requirement, it)| (requirement, it.0))
                 .collect(),
             findings: Some(findings),
             draws: check.draws.as_ref().map(|_| draws),
         }
     }
 
-    /// Shows the end of each draw of a case to `see`, with the index of its world, until that returns false.
+    /// Runs a case once for each set of choices, until `see` returns false. `see` receives the finished simulation and
+    /// the index of its initial state.
     pub(super) fn each_draw(
         &mut self,
         check: &Check,
         case: &Case,
         see: &mut dyn FnMut(&mut Simulation, End, usize) -> bool,
     ) -> DrawCount {
-        let worlds = check.draws.as_ref().map_or(&[][..], |it| &it.worlds);
+        let initial_states = check
+            .draws
+            .as_ref()
+            .map_or(&[][..], |it| &it.initial_states);
         let limits = check.limits(case);
         let faults = case.faults.iter().map(|it| {
             format!(
@@ -147,15 +156,16 @@ impl CheckPlayer {
             (case.seed, &faults.collect::<String>()),
             false,
             &mut |mut tape| {
-                let index = tape.with_priority(DrawPriority::First, |it| it.decide(worlds.len()));
+                let index =
+                    tape.with_priority(DrawPriority::First, |it| it.decide(initial_states.len()));
                 let before = self.before(check, case, index);
-                // Without a fault, a world goes on as it was drawn.
+                // A case without faults keeps the choices of its initial state to the end.
                 let is_drawn = !case.faults.is_empty();
                 let (mut run, end) = check.finish_fork(case, &|| {
                     let mut run = before.fork();
                     if let Some(explorer) = run.explorer().filter(|_| is_drawn) {
                         let mut own = tape.clone();
-                        // Worlds that part only later are still one.
+                        // Initial states that diverge only after this point count as one.
                         own.note_rest(explorer.tape.effect());
                         explorer.begin(own);
                     }
@@ -171,29 +181,38 @@ impl CheckPlayer {
         )
     }
 
-    /// The run without faults of a world, just before the first fault of a case.
-    pub(super) fn before(&mut self, check: &Check, case: &Case, world: usize) -> &Simulation {
+    /// Returns the run without faults for an initial state, paused just before the first fault of a case.
+    pub(super) fn before(
+        &mut self,
+        check: &Check,
+        case: &Case,
+        initial_state: usize,
+    ) -> &Simulation {
         let first = case
             .faults
             .first()
             .map_or(SimTime::ZERO, |fault| fault.at_ns);
-        let known = self.undisturbed.remove(&world);
+        let known = self.baseline.remove(&initial_state);
         if known.as_ref().is_some_and(|known| known.seed != case.seed) {
             self.parts = FlatMap::new();
         }
         let known = known.filter(|known| known.seed == case.seed && known.before <= first);
         let start = || {
-            let explorer = check
-                .draws
-                .as_ref()
-                .map(|it| it.explorer(Tape::new(it.worlds[world].script.clone(), None)));
-            Box::new(check.undisturbed(case.seed, explorer, |_, it| it.untraced = !self.is_traced))
+            let explorer = check.draws.as_ref().map(|it| {
+                it.explorer(Tape::new(
+                    it.initial_states[initial_state].script.clone(),
+                    None,
+                ))
+            });
+            Box::new(
+                check.start_baseline(case.seed, explorer, |_, it| it.untraced = !self.is_traced),
+            )
         };
         let mut run = known.map_or_else(start, |known| known.run);
         run.run_up_to(first);
         &self
-            .undisturbed
-            .entry(world)
+            .baseline
+            .entry(initial_state)
             .or_insert(BranchPoint {
                 seed: case.seed,
                 before: first,

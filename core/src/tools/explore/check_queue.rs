@@ -1,5 +1,6 @@
-//! Spends the runs of a check. All cases draw on them together if that gives a proof. Otherwise they are served in the order of
-//! [`QUEUE`]. The result depends on the scenario and the search alone, so all shards and threads agree on it.
+//! Divides the runs of a check among its cases. The cases share one pool of runs if that is enough for a proof.
+//! Otherwise they are served in the order of [`QUEUE`]. The result depends only on the scenario and the search options,
+//! so all shards and threads agree on it.
 
 use std::sync::Arc;
 
@@ -11,11 +12,11 @@ use crate::base::time::SimTime;
 use crate::state::model::NodeRole;
 use crate::swarm::Swarm;
 
-/// The draws of a case in a sample, unless it has more placements or `--runs` is raised for more.
+/// The number of runs of a sampled case, unless there are more initial states or a high `--runs` allows more.
 const SAMPLE_COUNT: usize = 8;
 /// The attempt at a proof takes one thread, and each shard repeats it. So it ends after this many runs.
 const POOLED_RUN_COUNT_MAX: usize = 20_000;
-/// Below this many runs per case and world, a complete search is unlikely.
+/// Below this many runs per case and initial state, a complete search is unlikely.
 const POOLED_SHARE_MIN: usize = 4;
 
 /// A cluster is small if it has one manager, and at most this many workers and services.
@@ -24,7 +25,8 @@ const SMALL_SERVICE_COUNT: usize = 2;
 /// The runs that one case of a small cluster may take for a proof. Most cases need fewer than a hundred. But if the manager is
 /// cut off, each worker is marked down and comes back early or late, and these choices multiply.
 const SMALL_CASE_RUN_COUNT: usize = 25_000;
-/// From this value of `--runs` on, the cases of a small cluster get that many runs, as they do by default.
+/// From this value of `--runs` on, each case of a small cluster may take [`SMALL_CASE_RUN_COUNT`] runs, as it may
+/// without `--runs`.
 pub(super) const SMALL_RUN_COUNT: usize = 4 * SMALL_CASE_RUN_COUNT;
 
 /// Whether all choices of a swarm can usually be tried within seconds.
@@ -36,17 +38,18 @@ pub(super) fn is_small(swarm: &Swarm) -> bool {
         && store.service_count() <= SMALL_SERVICE_COUNT
 }
 
-/// How much other draws of a case can tell.
+/// How useful it is to repeat a case with other choices, the most useful first.
 #[derive(Clone, Copy, Debug)]
 enum CaseRank {
-    /// A zone or a node of the idle cluster is lost, which shows most cheaply what a placement is worth.
+    /// A zone or a node of the idle cluster is lost. This is the cheapest test of a placement.
     Loss,
     Related,
-    /// Its failures have no visible bearing on a requirement.
+    /// The failures of the case have no visible bearing on a requirement.
     Unrelated,
 }
 
-/// After one draw of every case, the cases up to each rank get so many draws in each world.
+/// The order in which runs are granted once every case has one. Each entry gives the cases up to its rank that many
+/// runs per initial state.
 const QUEUE: [(CaseRank, usize); 4] = [
     (CaseRank::Loss, 1),
     (CaseRank::Related, 1),
@@ -57,9 +60,9 @@ const QUEUE: [(CaseRank, usize); 4] = [
 /// The runs that the cases of a check get.
 #[derive(Clone, Debug, Default)]
 pub(super) struct CaseShares {
-    /// The draws of a case beyond its first, by rank.
+    /// The number of runs that a case gets beyond its first, indexed by [`CaseRank`].
     further: [usize; 3],
-    /// The last moment of a single failure.
+    /// The time of the latest single failure, at which the cluster is taken to be idle.
     idle_at: Option<SimTime>,
     /// The most runs that a case may take to try all of its choices, if that exceeds its share.
     for_proof: Option<usize>,
@@ -83,13 +86,13 @@ impl Check {
         }
     }
 
-    /// Returns how many draws a case gets.
+    /// Returns how many runs a case may spend on different choices.
     pub(super) fn limits(&self, case: &Case) -> DrawLimits {
         let Some(draws) = &self.draws else {
             return DrawLimits::ONE;
         };
         if case.faults.is_empty() {
-            return DrawLimits::sample(draws.worlds.len());
+            return DrawLimits::sample(draws.initial_states.len());
         }
         let most = 1 + self.shares.further[self.rank(case) as usize];
         DrawLimits {
@@ -97,14 +100,14 @@ impl Check {
             sample: most.min(
                 SAMPLE_COUNT
                     .max(most / SAMPLE_COUNT)
-                    .max(draws.worlds.len()),
+                    .max(draws.initial_states.len()),
             ),
         }
     }
 
-    /// Serves the queue until no run is left.
+    /// Grants runs to the cases in the order of [`QUEUE`], until none are left.
     pub(super) fn share_runs(&mut self) {
-        let Some(world_count) = self.draws.as_ref().map(|it| it.worlds.len()) else {
+        let Some(state_count) = self.draws.as_ref().map(|it| it.initial_states.len()) else {
             return;
         };
         let singles = self.cases.iter().filter(|it| it.faults.len() == 1);
@@ -114,13 +117,12 @@ impl Check {
             counts[self.rank(case) as usize] += 1;
         }
         let mut left = self
-            .given
-            .1
+            .search
             .run_count_max
-            .saturating_sub(world_count + counts.iter().sum::<usize>());
+            .saturating_sub(state_count + counts.iter().sum::<usize>());
         let further = &mut self.shares.further;
         for (rank, factor) in QUEUE {
-            let wanted = world_count.saturating_mul(factor).saturating_sub(1);
+            let wanted = state_count.saturating_mul(factor).saturating_sub(1);
             let waiting: Vec<usize> = (0..=rank as usize)
                 .filter(|&it| further[it] < wanted)
                 .collect();
@@ -143,23 +145,23 @@ impl Check {
         self.shares.allows_proof = true;
         if self.is_small && self.may_be_whole() {
             self.shares.for_proof.get_or_insert(
-                SMALL_CASE_RUN_COUNT.max(self.given.1.run_count_max / POOLED_SHARE_MIN),
+                SMALL_CASE_RUN_COUNT.max(self.search.run_count_max / POOLED_SHARE_MIN),
             );
         }
     }
 
     /// Lets each case take the runs that it needs, and keeps the results if that covers all choices of all cases.
     pub(super) fn pool_runs(&mut self) {
-        let allowed = self.given.1.run_count_max.min(POOLED_RUN_COUNT_MAX);
-        let Some(world_count) = self
+        let allowed = self.search.run_count_max.min(POOLED_RUN_COUNT_MAX);
+        let Some(state_count) = self
             .draws
             .as_ref()
             .filter(|it| !it.is_large)
-            .map(|it| it.worlds.len())
+            .map(|it| it.initial_states.len())
         else {
             return;
         };
-        let least = world_count.saturating_mul(self.cases.len());
+        let least = state_count.saturating_mul(self.cases.len());
         if self.shares.for_proof.is_some()
             || !self.may_be_whole()
             || allowed / POOLED_SHARE_MIN < least
@@ -169,7 +171,7 @@ impl Check {
         let (mut player, mut results) = (CheckPlayer::default(), BTreeMap::new());
         let mut spare = allowed - least;
         for number in self.play_order() {
-            let (case, most) = (&self.cases[number], world_count + spare);
+            let (case, most) = (&self.cases[number], state_count + spare);
             self.shares.for_proof = Some(most);
             let result = player.observe(self, case);
             let Some(draws) = result.draws.as_ref().filter(|it| it.is_whole) else {

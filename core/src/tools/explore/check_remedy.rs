@@ -27,9 +27,9 @@ pub struct CheckRemedy {
     pub promise: usize,
     /// The smallest change that removes the finding.
     pub found: Option<Advice>,
-    /// For which choices it does.
+    /// For which choices of ties and timing that change removes the finding.
     pub certainty: Option<Certainty>,
-    /// The changes that do not.
+    /// The changes that were tested and rejected.
     pub rejected: Vec<String>,
     /// The changes for which no run was left.
     pub untried: Vec<String>,
@@ -42,11 +42,12 @@ pub struct CheckRemedy {
 pub struct ClientRemedy {
     /// The client.
     pub client: String,
-    /// Whether most requests fail because it keeps calling a lost node: checking its nodes alone saves them.
+    /// Whether most requests fail because the client keeps calling a lost node, so that checking its nodes saves them
+    /// without retries.
     pub calls_lost_nodes: bool,
-    /// How often it checks its nodes with the change, if it did not before.
+    /// How often the changed client checks its nodes, if it did not check them before.
     pub check_every_ns: Option<u64>,
-    /// How often it retries with the change.
+    /// How many times the changed client retries a request.
     pub retries: u32,
     /// The scenario with the change.
     pub yaml: String,
@@ -68,7 +69,7 @@ impl Findings {
                 .verdict
                 .findings
                 .iter()
-                .find(|it| effect.promise.is_violated_by(it));
+                .find(|it| effect.requirement.is_violated_by(it));
             worst.extend(
                 finding
                     .filter(|it| worst.len() < FINDING_COUNT_MAX && !worst.contains(it))
@@ -83,9 +84,11 @@ impl Findings {
         }
     }
 
-    /// Tests a more careful client, if the requirement with this index is about one. None unless that helps.
-    pub fn client_remedy(&self, promise: usize) -> Option<ClientRemedy> {
-        let (broken, (given, search)) = (self.promises.get(promise)?, &self.check.given);
+    /// Tests whether retries and node checks fix the requirement with this index. None if they do not, or if the
+    /// requirement is not about a client.
+    pub fn client_remedy(&self, requirement: usize) -> Option<ClientRemedy> {
+        let broken = self.promises.get(requirement)?;
+        let Check { given, search, .. } = &self.check;
         let (Requirement::Answered { client }, Some(worst)) =
             (&broken.promise, broken.ways.first())
         else {
@@ -101,7 +104,7 @@ impl Findings {
             ..RemedyNeed::of(finding)
         };
         let found = self.trials(&ScenarioInput, need, &|_, _| true).found;
-        // A `ClientRemedy` cannot name a cost.
+        // A `ClientRemedy` has no field for side effects, so reject a change that adds findings.
         let (change, _) = found.filter(|(_, advice)| advice.adds.is_empty())?;
         let RemedyChange::Client {
             check_every,
@@ -119,7 +122,7 @@ impl Findings {
         }
         let check = Check::prepare(&checking, &self.check.options.budget.into(), search).ok()?;
         let mut left = check.play(&worst.worst).into_iter();
-        let left = left.find(|(index, _)| check.promises[*index].promise == broken.promise);
+        let left = left.find(|(index, _)| check.requirements[*index].requirement == broken.promise);
         Some(ClientRemedy {
             client: client.clone(),
             calls_lost_nodes: check_every.is_some()
@@ -137,7 +140,7 @@ impl Findings {
             .position(|it| !it.ways.is_empty() && it.promise.is_violated_by(finding))
     }
 
-    /// Tests changes against a finding of its verdict.
+    /// Tests changes that may remove one finding of the verdict.
     pub(crate) fn trials<'n>(
         &'n self,
         input: &dyn RemedyInput,
@@ -145,7 +148,7 @@ impl Findings {
         go_on: GoOn<'_>,
     ) -> Trials {
         let Some(cluster) =
-            SearchedCluster::new(input, &self.check.given.0, self.check.options.budget)
+            SearchedCluster::new(input, &self.check.given, self.check.options.budget)
                 .filter(|_| self.missing == 0)
         else {
             return Trials::default();
@@ -160,7 +163,7 @@ impl Findings {
             {
                 return Trials::default();
             }
-            need.claim = self.check.promises[index].claim();
+            need.claim = self.check.requirements[index].claim();
             need.lost = ways
                 .iter()
                 .flat_map(|it| &it.mishaps)
@@ -183,7 +186,7 @@ impl Findings {
         })
     }
 
-    /// Checks another scenario in the same way. It gives up once the requirement with an index is violated.
+    /// Repeats the check on a changed scenario. Stops as soon as the requirement at `index` is violated.
     fn check_again(
         &self,
         scenario: &ParsedScenario,
@@ -193,7 +196,7 @@ impl Findings {
         let mut check = Check::prepare(
             scenario,
             &self.check.options.budget.into(),
-            &self.check.given.1,
+            &self.check.search,
         )
         .or(Err(TrialFailure::Rejected))?;
         if self.check.shares.allows_proof {
@@ -201,9 +204,9 @@ impl Findings {
         }
         let index = index.and_then(|index| {
             check
-                .promises
+                .requirements
                 .iter()
-                .position(|it| it.promise == self.promises[index].promise)
+                .position(|it| it.requirement == self.promises[index].promise)
         });
         let (mut player, mut results) = (CheckPlayer::default(), vec![None; check.cases.len()]);
         for number in check.play_order() {
@@ -232,13 +235,13 @@ impl Findings {
         let found = found.map(|(_, advice)| advice);
         self.verdict
             .note_trial(&|it| it.id == finding.id, found.as_ref(), &rejected);
-        if let Some(promise) = self
+        if let Some(requirement) = self
             .violated_by(finding)
             .filter(|_| found.is_some() || !rejected.is_empty() || !untried.is_empty())
         {
             let certainty = found.as_ref().and_then(|it| it.certainty);
             self.remedies.push(CheckRemedy {
-                promise,
+                promise: requirement,
                 found,
                 certainty,
                 rejected,

@@ -1,7 +1,7 @@
-//! Which of the clients that a check has added a failure cannot concern. They rest, so that a run costs what it changes.
+//! Stops the generated clients of a check that a failure cannot affect, so that a run only pays for what changes.
 //!
-//! Clients that share a service also share its turns and queues. So they rest only together, and the others get exactly the
-//! answers that they would get beside them.
+//! Clients that share a service also share its load balancing and queues. They are therefore only stopped together, and
+//! the remaining clients get exactly the answers that they would get otherwise.
 
 use super::check::Case;
 use super::fault::{Mishap, Target};
@@ -13,27 +13,27 @@ use crate::state::store::{Stamp, Store};
 use crate::swarm::{Entrance, Swarm};
 use crate::tools::rehearse::is_meant;
 
-/// The added clients, of which no two groups share a service or a port.
+/// The clients that a check has generated, grouped so that no two groups share a service or a port.
 #[derive(Clone, Debug, Default)]
 pub(super) struct ClientGroups(Vec<ClientGroup>);
 
 #[derive(Clone, Debug)]
 struct ClientGroup {
-    /// Their indexes in the scenario.
+    /// The indexes of the group's clients in the scenario.
     clients: Vec<usize>,
-    /// The names of the services that their requests reach.
+    /// The names of the services that the group's requests reach.
     services: FlatSet<String>,
     ports: FlatSet<u32>,
-    /// Whether any node may receive their requests.
+    /// Whether a client uses the routing mesh, so that any node may receive its requests.
     uses_mesh: bool,
 }
 
-/// The services of the resting clients, with the stamps of their tasks.
+/// The services of the stopped clients, each with a stamp that reveals later changes to its tasks.
 #[derive(Debug, Default)]
 pub(super) struct RestingClients(Vec<(ServiceId, Stamp)>);
 
 impl ClientGroups {
-    /// Adds the client with an index. `swarm` is at rest.
+    /// Adds the client with this index, and merges the groups that share a service or a port with it. `swarm` must be idle.
     pub(super) fn add(&mut self, client: usize, entrance: &Entrance, swarm: &Swarm) {
         let port = entrance.port.published_port;
         let behind = swarm.services_behind(entrance);
@@ -60,7 +60,7 @@ impl ClientGroups {
         self.0.push(new);
     }
 
-    /// Stops the clients that the failures of a case do not touch, in a run that is just before the first of them.
+    /// Stops the clients that the failures of a case do not affect. `run` must be just before the first failure.
     pub(super) fn rest(&self, run: &mut Simulation, case: &Case) -> RestingClients {
         if self.0.is_empty() || case.faults.is_empty() || !run.is_settled() {
             return RestingClients::default();
@@ -98,7 +98,8 @@ impl ClientGroups {
 }
 
 impl RestingClients {
-    /// Whether one of their services has changed after all, as by a health check that asks another. The run is then void.
+    /// Whether a service of a stopped client has changed after all, for example because its health check calls a failed
+    /// service. The run then has to be repeated.
     pub(super) fn have_missed(&self, run: &Simulation) -> bool {
         let store = &run.swarm().kernel.store;
         self.0
@@ -107,18 +108,19 @@ impl RestingClients {
     }
 }
 
-/// The services with a task that fails. None if a manager fails, which can change any service without a trace in the store.
-fn touched(store: &Store, mishap: &Mishap) -> Option<FlatSet<ServiceId>> {
+/// Returns the services that have a task which the failure hits. None if a manager fails, since that can affect any
+/// service without a change in the store.
+fn touched(store: &Store, failure: &Mishap) -> Option<FlatSet<ServiceId>> {
     let mut services = FlatSet::new();
-    if mishap.kind.target() == Target::Task {
+    if failure.kind.target() == Target::Task {
         services.insert(
             store
-                .service_by_name(TaskName::parse(&mishap.subject).service)?
+                .service_by_name(TaskName::parse(&failure.subject).service)?
                 .id,
         );
         return Some(services);
     }
-    for node in store.nodes().filter(|it| is_meant(it, &mishap.subject)) {
+    for node in store.nodes().filter(|it| is_meant(it, &failure.subject)) {
         if node.role == NodeRole::Manager {
             return None;
         }

@@ -1,11 +1,12 @@
-//! The clients of a check whose scenario has none: one for each route of a proxy and each port in host mode.
+//! Generates clients for a check whose scenario has none: one for each route of a proxy and each port in host mode.
 //!
-//! Whether these work does not follow from the number of tasks that serve, as it does for the routing mesh.
+//! For the routing mesh, the number of available tasks shows whether requests succeed. For these routes and ports it
+//! does not.
 
 use super::cases::CaseList;
 use super::check::Search;
 use super::client_groups::ClientGroups;
-use super::unrest::Unrest;
+use super::restart_loops::RestartLoops;
 use crate::base::diagnostic::{Diagnostics, Span};
 use crate::base::time::{MINUTE, SECOND};
 use crate::base::yaml::ScalarPlace;
@@ -15,12 +16,13 @@ use crate::run::scenario::{
 use crate::run::simulation::{RunOptions, Simulation};
 use crate::tools::rehearse::{ClientHabit, complete_entrances, open_entrances, proxy_wait_ns};
 
-/// How often the run is looked at to find out since when an entrance works.
+/// The maximum number of polls to find out when a published port or route starts to work.
 const LOOK_COUNT_MAX: u64 = 1_000;
-/// The most that version 0.2 added.
+/// The maximum number of clients that version 0.2 generated.
 const CLIENT_COUNT_EARLIER: usize = 64;
 
-/// Adds these clients. Returns their groups, a period in which a fault has to be tried, and what is left out.
+/// Adds generated clients to a scenario that has none. Returns their groups, a period in which a fault has to be tried,
+/// and notes on the ports and routes that got no client.
 pub(super) fn add(
     scenario: &mut ParsedScenario,
     options: &RunOptions,
@@ -38,9 +40,10 @@ pub(super) fn add(
     let mut run = Simulation::start(scenario, &options)?;
     let mut ended = run.fork();
     let end = ended.run_to_end();
-    let unrest = Unrest::of(scenario, &ended, end).filter(|_| list == CaseList::Current);
+    let restart_loops =
+        RestartLoops::of(scenario, &ended, end).filter(|_| list == CaseList::Current);
     let (rests_at, mut groups) = (
-        unrest.map_or(ended.moment().time, |it| it.rests_at),
+        restart_loops.map_or(ended.moment().time, |it| it.rests_at),
         ClientGroups::default(),
     );
     let (mut wanted, mut unknown) = open_entrances(ended.swarm(), true);
@@ -62,7 +65,7 @@ pub(super) fn add(
             .saturating_add(2 * MINUTE)
             .saturating_mul(rounds);
     let step_ns = (last.0 / LOOK_COUNT_MAX).max(1).next_multiple_of(SECOND);
-    // Proxies have to know their routes to tell what is behind them.
+    // Wait until the proxies have discovered their routes, which show the services behind them.
     let mut at_rest = ended;
     at_rest.run_until(last.max(at_rest.moment().time));
     let mut now = run.moment().time;

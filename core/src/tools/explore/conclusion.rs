@@ -1,4 +1,5 @@
-//! The one way from the results of either search to its report, for the program, the page, Rust and Python.
+//! Turns the results of `check`, with or without `--depth`, into a report. The program, the playground and the Rust and
+//! Python libraries all use this path.
 
 use std::convert::Infallible;
 
@@ -18,7 +19,7 @@ use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::Budget;
 use crate::tools::remedy::{RemedyInput, RemedyNeed, ScenarioInput};
 
-/// What a caller wants of a report, and what it adds to it.
+/// The caller's options for a report, and hooks with which the caller adds to the report.
 pub trait ReportRequest {
     /// Why [`Self::review`] can fail.
     type Error;
@@ -36,10 +37,11 @@ pub trait ReportRequest {
     /// Whether remedies are tested.
     fn tries_remedies(&self) -> bool;
 
-    /// Is called before each run for a remedy, as a [`GoOn`] is.
+    /// Called before each run that tests a remedy, with the numbers of finished and known runs. False stops the test.
     fn goes_on(&self, done: usize, known: usize) -> bool;
 
-    /// Adds to the verdict what decides which findings come first, such as the review of stack files and a gate.
+    /// Lets the caller amend the verdict before the worst findings are chosen, for example with a review of the stack
+    /// files or with accepted findings.
     fn review(&self, _verdict: &mut Verdict) -> Result<(), Self::Error> {
         Ok(())
     }
@@ -64,7 +66,7 @@ pub type RemedyJob<'j, T> = &'j (dyn Fn(usize, GoOn<'_>) -> T + Sync);
 #[derive(Clone, Copy)]
 pub struct ReviewedInput<'i>(pub(crate) &'i dyn RemedyInput);
 
-/// The findings of either search.
+/// The findings of `check`, with or without `--depth`.
 pub trait SearchReport: Serialize {
     /// Returns whether the search passes, and what that rests on.
     fn verdict(&self) -> &Verdict;
@@ -83,7 +85,7 @@ pub trait SearchReport: Serialize {
 pub trait PlayedSearch {
     /// The result of one run.
     type Run;
-    /// The result of all.
+    /// The combined result of all runs.
     type Findings: SearchReport;
 
     #[doc(hidden)]
@@ -115,7 +117,7 @@ pub fn conclude<S: PlayedSearch, R: ReportRequest>(
     Ok(findings)
 }
 
-/// Calls [`conclude`] for a library, which keeps everything. Remedies are tested if `remedies` is given, until it returns false.
+/// Calls [`conclude`] for a report with all details. Remedies are tested if `remedies` is given, until it returns false.
 pub fn conclude_in_full<S: PlayedSearch>(
     search: &S,
     results: &[S::Run],
@@ -157,7 +159,7 @@ impl PlayedSearch for Check {
     type Findings = Findings;
 
     fn subject(&self) -> (&ParsedScenario, Budget) {
-        (&self.given.0, self.options.budget)
+        (&self.given, self.options.budget)
     }
 
     fn evaluate(&self, results: &[Self::Run], _: Extent) -> Findings {
@@ -273,7 +275,7 @@ impl SearchReport for Findings {
         let proved = proof::proved(&self.verdict, all)
             .map(|it| it + " ")
             .unwrap_or_default();
-        // The verdict has the failed steps without their hints, and lacks those that only the cluster refuses.
+        // List failed steps here: the verdict omits their hints, and omits the steps that only the cluster refuses.
         let steps = self
             .problems
             .iter()

@@ -1,11 +1,11 @@
-//! A run of either search that breaks a requirement, as a few lines and as a scenario.
+//! Presents a run that breaks a requirement, as a few lines of text and as a scenario that repeats the run.
 
 use std::fmt;
 
 use serde::Serialize;
 
 use super::fault::Mishap;
-use super::requirement::{Judged, Requirement};
+use super::requirement::{MonitoredRequirement, Requirement};
 use crate::base::collections::{BTreeMap, CollectTree as _, StableSort as _};
 use crate::base::time::{SimTime, briefly, format_duration};
 use crate::run::report::cause::CauseChain;
@@ -16,7 +16,7 @@ use crate::state::chance::Choice;
 use crate::state::message::Message;
 use crate::swarm::Swarm;
 
-/// A story shows this many services besides those that the requirement names.
+/// A counterexample shows at most this many services besides those that the requirement names.
 const OTHERS_SHOWN: usize = 3;
 
 /// Operations that break a requirement.
@@ -36,20 +36,20 @@ pub struct Counterexample {
     /// How often these operations and failures break the requirement, if that depends on chance.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub odds: Option<Odds>,
-    /// The choices that it needs, as entries of the key `choices`.
+    /// The choices of ties and timing that the counterexample needs, as entries of the scenario key `choices`.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub choices: Vec<String>,
     /// The same run as a scenario, which [`ParsedScenario::to_yaml`] turns into a file.
     #[serde(skip)]
     pub kept: ParsedScenario,
-    /// The part of it that a [`Scenario`] holds.
+    /// The part of `kept` that a [`Scenario`] can hold.
     #[serde(skip)]
     #[deprecated(note = "use `kept`")]
     pub scenario: Scenario,
-    /// The operations with the values that `steps` hide, to play them again.
+    /// The operations with their sensitive values, which are masked in `steps`.
     #[serde(skip)]
     pub(super) played: Vec<Operation>,
-    /// When each operation begins in that run.
+    /// The time at which each operation begins in the `kept` scenario.
     #[serde(skip)]
     pub(super) begins: Vec<SimTime>,
     /// The effect as data.
@@ -65,22 +65,22 @@ pub struct StoryStep {
     /// The operation; none for the start.
     #[cfg_attr(feature = "schema", schemars(with = "Option<String>"))]
     pub operation: Option<Operation>,
-    /// The failures during it and after it.
+    /// The failures during and after the operation.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub faults: Vec<StoryFault>,
     /// By service, the node of each task that is to run; none while it waits for one.
     pub placement: BTreeMap<String, Vec<Option<String>>>,
 }
 
-/// A failure in a story.
+/// A failure in a counterexample.
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct StoryFault {
-    /// Its kind and its target.
+    /// The kind and the target of the failure.
     #[serde(flatten)]
     pub mishap: Mishap,
-    /// How long after the beginning of its operation it strikes; none if that is over.
+    /// The time from the start of the operation to the failure; none if the failure is not during an operation.
     pub after_ns: Option<u64>,
     /// When the failure strikes, if the counterexample has no operations to relate it to.
     #[serde(skip)]
@@ -88,7 +88,7 @@ pub struct StoryFault {
 }
 
 impl StoryStep {
-    /// `update web, and 10s into it w2 loses power`
+    /// Describes the step, as in `update web, and 10s into it w2 loses power`.
     pub(super) fn what(&self) -> String {
         let faults = self
             .faults
@@ -135,7 +135,8 @@ impl StoryStep {
 }
 
 impl Counterexample {
-    /// Keeps the services that are named, and a few that have moved before the last operation.
+    /// Creates a counterexample that shows the placement of the `named` services, and of a few others that moved before
+    /// the last operation.
     #[expect(deprecated, reason = "programs of earlier releases read the field")]
     pub(crate) fn new(
         mut steps: Vec<StoryStep>,
@@ -180,16 +181,19 @@ impl Counterexample {
     /// Reads the effect and its causes from a run of the scenario that is kept, so that the report and the file cannot disagree.
     pub(super) fn replayed(
         mut steps: Vec<StoryStep>,
-        judged: &Judged,
+        monitored: &MonitoredRequirement,
         choices: &[Choice],
         scenario: ParsedScenario,
         budget: Budget,
     ) -> Self {
         const LOST: &str = "the scenario of these steps does not show it again";
-        let Some((run, has_waited)) = replay(&scenario, judged, budget) else {
+        let Some((run, has_waited)) = replay(&scenario, monitored, budget) else {
             return Self::new(steps, &[], LOST.to_owned(), scenario);
         };
-        let (named, cost) = (judged.main_services(run.swarm()), judged.cost(0, &run));
+        let (named, cost) = (
+            monitored.main_services(run.swarm()),
+            monitored.cost(0, &run),
+        );
         if !has_waited && !named.is_empty() {
             // Other services only explain why a task found no node.
             for step in &mut steps {
@@ -197,7 +201,7 @@ impl Counterexample {
                     .retain(|name, _| named.contains(&name.as_str()));
             }
         }
-        let effect = match (&cost, steps.len() - 1, judged.when()) {
+        let effect = match (&cost, steps.len() - 1, monitored.when()) {
             (None, ..) => LOST.to_owned(),
             (Some(cost), 0, _) if !steps[0].faults.is_empty() => cost.text.clone(),
             (Some(cost), 0, _) => format!("without any operation or failure: {}", cost.text),
@@ -205,7 +209,7 @@ impl Counterexample {
             (Some(cost), last, _) => format!("during step {last}: {}", cost.text),
         };
         Self {
-            cause: cost.as_ref().and_then(|_| judged.chain_in(&run)),
+            cause: cost.as_ref().and_then(|_| monitored.chain_in(&run)),
             choices: choices.iter().map(ToString::to_string).collect(),
             cost: cost.map(|it| it.message),
             ..Self::new(steps, &named, effect, scenario)
@@ -251,7 +255,7 @@ impl Counterexample {
     }
 }
 
-/// `web on w1×2 w2, 1 pending`. The nodes are sorted.
+/// Describes a placement, as in `web on w1×2 w2, 1 pending`. `nodes` must be sorted.
 fn placement(service: &str, nodes: &[Option<String>]) -> String {
     let (pending, placed) = nodes.split_at(nodes.partition_point(Option::is_none));
     let groups = placed.chunk_by(|a, b| a == b).map(|same| {
@@ -287,7 +291,7 @@ pub(super) struct FindingDetails {
 
 impl FindingDetails {
     pub(super) fn of(counterexample: &Counterexample) -> Self {
-        // The text of a finding is that of the worst run, which may be a longer one.
+        // The heading is needed because the finding itself describes the worst run, which may be longer.
         let mut lines = vec!["The shortest counterexample:".to_owned()];
         lines.extend(counterexample.lines());
         Self {
@@ -308,7 +312,7 @@ impl FindingDetails {
 /// Runs a scenario to its end. Also returns whether a task that the requirement is about has ever found no node.
 fn replay(
     scenario: &ParsedScenario,
-    judged: &Judged,
+    monitored: &MonitoredRequirement,
     budget: Budget,
 ) -> Option<(Simulation, bool)> {
     let options = RunOptions {
@@ -319,7 +323,7 @@ fn replay(
     let last_at = scenario.steps.last().map(|it| it.at).unwrap_or_default();
     let halt = run.run_while(RunLimit::until(scenario.until.unwrap_or(last_at)), |run| {
         let store = &run.swarm().kernel.store;
-        let named = judged.main_services(run.swarm());
+        let named = monitored.main_services(run.swarm());
         let services = named.iter().filter_map(|name| store.service_by_name(name));
         let mut tasks = services.flat_map(|service| store.tasks_of_service(service.id));
         !tasks.any(|task| task.node_id.is_none() && !task.status.err.is_empty())

@@ -51,19 +51,19 @@ impl FailingPart<'_> {
             Self::Zone(label) => format!("If all nodes with {label} fail"),
             Self::Process => "If the process of a task ends".to_owned(),
             Self::InARow(first, second) => format!("If {first}, and after its repair {second}"),
-            Self::Several(mishaps) => {
-                let mishaps: Vec<String> = mishaps.iter().map(Mishap::to_string).collect();
-                format!("If {}", mishaps.join(" and "))
+            Self::Several(failures) => {
+                let failures: Vec<String> = failures.iter().map(Mishap::to_string).collect();
+                format!("If {}", failures.join(" and "))
             }
         }
     }
 }
 
 impl FaultEffect<'_> {
-    /// The effect within a list of effects of the same kind.
+    /// Describes the effect as an item in a list of effects of the same kind.
     fn text(&self) -> String {
         let lasting = || format_duration(briefly(self.cost.size));
-        match self.promise {
+        match self.requirement {
             Requirement::Served { service } | Requirement::Alone { service } => {
                 format!("{service} for {}", lasting())
             }
@@ -77,8 +77,8 @@ impl FaultEffect<'_> {
 }
 
 /// What a requirement of this kind is called when it is violated.
-fn heading(promise: &Requirement) -> String {
-    match promise {
+fn heading(requirement: &Requirement) -> String {
+    match requirement {
         Requirement::Served { .. } => "no task serves".to_owned(),
         Requirement::Alone { .. } => "runs twice".to_owned(),
         Requirement::Recovers { .. } => "does not recover".to_owned(),
@@ -95,7 +95,7 @@ impl EffectGroup<'_> {
         let mut lines = Vec::new();
         let mut kinds_of_effects: Vec<String> = Vec::new();
         for effect in &self.effects {
-            let heading = heading(effect.promise);
+            let heading = heading(effect.requirement);
             if !kinds_of_effects.contains(&heading) {
                 kinds_of_effects.push(heading);
             }
@@ -104,7 +104,7 @@ impl EffectGroup<'_> {
             let alike = self
                 .effects
                 .iter()
-                .filter(|effect| heading(effect.promise) == kind);
+                .filter(|effect| heading(effect.requirement) == kind);
             let texts: Vec<String> = alike
                 .clone()
                 .map(|effect| {
@@ -127,7 +127,8 @@ impl EffectGroup<'_> {
     }
 }
 
-/// Removes the effects that no random run has shown from the failures of a short report, and returns them in words.
+/// In a short report, removes from `groups` the effects that no random run reproduced. Returns the titles of their
+/// requirements.
 fn take_rare(
     groups: &mut Vec<EffectGroup<'_>>,
     findings: &Findings,
@@ -139,13 +140,13 @@ fn take_rare(
             .is_some_and(|it| it.broken == 0)
     };
     let mut rare = Vec::new();
-    // If nothing else was found, they are the result.
+    // Keep the rare effects if nothing else was found.
     if extent != Extent::SHORT || groups.iter().flat_map(|it| &it.effects).all(is_rare) {
         return rare;
     }
     for group in &mut *groups {
         for effect in group.effects.extract_if(.., |it| is_rare(it)) {
-            let title = format!("`{}`", effect.promise.title());
+            let title = format!("`{}`", effect.requirement.title());
             if !rare.contains(&title) {
                 rare.push(title);
             }
@@ -180,7 +181,7 @@ pub(super) fn named_effects(findings: &Findings, extent: Extent) -> FlatSet<WayI
     for group in groups {
         let mut counts = FlatMap::<String, usize>::new();
         for effect in group.effects {
-            let count = counts.entry(heading(effect.promise)).or_default();
+            let count = counts.entry(heading(effect.requirement)).or_default();
             *count += 1;
             named.extend((*count <= NAME_COUNT_MAX).then_some(effect.worst));
         }
@@ -219,16 +220,20 @@ pub fn document(findings: &Findings, file: &str, extent: Extent) -> Document {
     if !items.is_empty() {
         parts.push(DocumentPart::List(items));
     }
-    let is_told = |it: &RatedFinding| {
+    let is_reported = |it: &RatedFinding| {
         let mut broken = findings.promises.iter().filter(|it| !it.ways.is_empty());
-        // The others that fail are among the problems.
+        // Other failing findings, except lost data, are already listed among the problems.
         broken.any(|one| one.promise.is_violated_by(it))
             || it.fails && it.kind != FindingKind::DataLeftBehind
     };
     if extent.has_details {
-        parts.extend(chains(findings, &is_told, extent));
+        parts.extend(chains(findings, &is_reported, extent));
     }
-    parts.extend(findings.verdict.other_findings(is_told, extent.has_details));
+    parts.extend(
+        findings
+            .verdict
+            .other_findings(is_reported, extent.has_details),
+    );
 
     if extent.has_details {
         let remedies: Vec<ListItem> = remedies(findings);
@@ -330,7 +335,8 @@ fn tried(findings: &Findings) -> String {
     }
 }
 
-/// What helps: the changes that were tested, and then each general advice once, with the kind of violation that it is for.
+/// Lists the remedies: the changes that were tested, and each piece of general advice once, with the kind of violation
+/// that it is for.
 fn remedies(findings: &Findings) -> Vec<ListItem> {
     let mut items: Vec<ListItem> = Vec::new();
     for (index, finding) in findings
@@ -349,7 +355,7 @@ fn remedies(findings: &Findings) -> Vec<ListItem> {
         {
             let item = ListItem::new(match &finding.promise {
                 Requirement::Expected { .. } => remedy.to_string(),
-                promise => format!("{} (not tested): {remedy}", heading(promise)),
+                requirement => format!("{} (not tested): {remedy}", heading(requirement)),
             });
             if !items.contains(&item) {
                 items.push(item);

@@ -1,54 +1,55 @@
-//! Plays something once for each way in which chance can decide it, or for a sample of them.
+//! Repeats a run for every combination of random choices, or for a sample of the combinations.
 //!
-//! Each draw tells which decisions it has met. Their other options become the scripts of further draws, by their
-//! priority and then those with the fewest departures first.
-//! When none is left, every way has been played exactly once, or has joined one that was.
+//! A *draw* is one such repetition. Its [`Tape`] dictates the first decisions from a *script*, and records every
+//! decision that the run meets. The options that were not taken become the scripts of further draws, ordered by
+//! priority and then by the fewest departures from the first draw. When no script is left, every combination has run
+//! exactly once, or has reached the same state as one that has.
 
 use crate::base::collections::{BTreeSet, FlatMap};
 use crate::base::rng::Stream;
 use crate::run::simulation::Simulation;
 use crate::state::chance::{Choice, ChoiceOptions, ChoiceValue, DrawPriority, DrawScript, Tape};
 
-/// From this many tasks on, a run is slow enough to make do with fewer.
+/// From this many tasks on, a cluster counts as large: its runs are slow, so searches make fewer of them.
 const LARGE_TASK_COUNT: usize = 200;
-/// Equal effects save more than a guess knows, so it may exceed a limit by this factor.
+/// An estimated number of runs may exceed a limit by this factor, since it ignores that many choices have equal effects.
 pub(super) const GUESS_SLACK: u64 = 8;
-/// How many draws are played.
+/// Limits on how many times a run is repeated with different choices.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct DrawLimits {
-    /// If all draws are no more than this.
+    /// Every combination of choices is tried if that takes at most this many runs.
     pub(super) most: usize,
-    /// Otherwise.
+    /// The number of runs to sample if trying every combination would take more than `most`.
     pub(super) sample: usize,
 }
 
-/// How many were played.
+/// How many runs were made, and whether they covered every combination of choices.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct DrawCount {
     pub(super) count: usize,
     pub(super) is_whole: bool,
 }
 
-/// The script that takes another option at one decision of a draw.
+/// A pending run that repeats the decisions in `from` up to `position`, and takes `option` there.
 struct Departure {
     from: DrawScript,
     position: usize,
     option: u32,
 }
 
-/// The place of a draw in the queue: the lowest priority among its departures, and their number.
+/// The sort key of a pending run: the lowest priority among the decisions that it changes, and their number.
 type DrawRank = (DrawPriority, usize);
 
-/// The draws that are still to be played.
+/// The combinations of choices that have yet to run.
 #[derive(Default)]
 struct DrawQueue {
     open: FlatMap<DrawRank, Vec<Departure>>,
-    /// The effects that draws have had.
+    /// Hashes of the effects that the choices of earlier runs have had.
     seen: BTreeSet<u64>,
 }
 
 impl DrawQueue {
-    /// Returns the number of draws that have this priority or a higher one.
+    /// Returns the number of pending runs with this priority or a higher one.
     fn count(&self, lowest: DrawPriority) -> usize {
         self.open
             .iter()
@@ -57,9 +58,9 @@ impl DrawQueue {
             .sum()
     }
 
-    /// Adds the other options of the decisions that a draw has met after its script, down to a priority.
+    /// Queues the options that a finished run did not take, from decision `first_new` on and down to priority `lowest`.
     fn add(&mut self, played: &Tape, (rank, first_new): (DrawRank, usize), lowest: DrawPriority) {
-        // What follows a known effect is left to the draw that had it first.
+        // Stop at an effect that an earlier run had too. That run covers the decisions after it.
         let mut marks = played.marks.iter().filter(|it| it.position >= first_new);
         let known = marks.find(|it| !self.seen.insert(it.effect));
         let from = played.script();
@@ -82,7 +83,7 @@ impl DrawQueue {
         }
     }
 
-    /// Removes a random one of the draws with the best rank.
+    /// Removes a random pending run among those with the best rank, and returns its rank and its decisions.
     fn take(&mut self, lots: &mut Stream) -> Option<(DrawRank, DrawScript)> {
         let (&rank, all) = self.open.iter_mut().find(|it| !it.1.is_empty())?;
         let index = usize::try_from(lots.below(all.len() as u64)).unwrap_or(0);
@@ -101,7 +102,7 @@ impl DrawQueue {
 impl DrawLimits {
     pub(super) const ONE: Self = Self::sample(1);
 
-    /// So many, whether or not these are all.
+    /// Returns limits that allow `count` runs, whether or not these cover every choice.
     pub(super) const fn sample(count: usize) -> Self {
         Self {
             most: count,
@@ -109,8 +110,11 @@ impl DrawLimits {
         }
     }
 
-    /// Plays the draws. The first takes the first option of every decision. `play` gives the tape back, or none to stop.
-    /// `purpose` and the seed choose the sample. With `is_scripted`, some decisions are only taken by a script.
+    /// Calls `play` once for each combination of choices, within the limits. The first call takes the first option of
+    /// every decision. `play` returns the tape with the decisions that it met, or `None` to stop.
+    ///
+    /// `seed` and `purpose` determine the sample. `is_scripted` says that some options are never taken at random, so
+    /// the sample has to come from the queue.
     pub(super) fn each(
         self,
         (seed, purpose): (u64, &str),
@@ -119,7 +123,7 @@ impl DrawLimits {
     ) -> DrawCount {
         let mut lots: Option<Stream> = None;
         let (mut tape, mut queue) = (Tape::default(), DrawQueue::default());
-        // The rank of the present draw and the length of its script, unless it is a random one.
+        // The rank of the current run and the number of its prescribed decisions. None for a fully random run.
         let mut origin = Some(((DrawPriority::First, 0), 0));
         let (mut count, mut least_guess, mut is_hopeless) = (0, u64::MAX, false);
         loop {
@@ -158,7 +162,8 @@ impl DrawLimits {
                 };
             }
             let lots = lots.get_or_insert_with(|| Stream::new(seed, purpose));
-            // A sample of departures alone would keep to the beginning of the first draw, unless it has room for all that matter.
+            // Queued runs all begin like the first run. So a sample alternates them with fully random runs, unless it
+            // has room for all queued runs that matter.
             let is_urgent = queue.count(DrawPriority::First) > 0
                 || (1..=self.sample.saturating_sub(count))
                     .contains(&queue.count(DrawPriority::Usual));
@@ -171,7 +176,7 @@ impl DrawLimits {
     }
 }
 
-/// The number of draws if all had as many options as this one (Knuth's estimate).
+/// Estimates how many runs cover every choice, assuming that all meet as many options as this one (Knuth's estimate).
 pub(super) fn guess(tape: &Tape) -> u64 {
     let rests = tape
         .marks
@@ -187,12 +192,12 @@ pub(super) fn guess(tape: &Tape) -> u64 {
     parts.fold(0, u64::saturating_add)
 }
 
-/// Whether a run costs so much that there should be fewer.
+/// Whether the cluster has so many tasks that a search should make fewer runs.
 pub(super) fn is_large(run: &Simulation) -> bool {
     run.swarm().kernel.store.task_count() >= LARGE_TASK_COUNT
 }
 
-/// The choices of a run that has noted them, with words for the ends of a range.
+/// Returns the choices that a run has recorded. A delay at either end of its range becomes `Earliest` or `Latest`.
 pub(super) fn choices_of(run: &Simulation) -> Vec<Choice> {
     let made = run.choices_made().iter().map(|made| {
         let mut choice = made.choice.clone();

@@ -17,11 +17,11 @@ use crate::state::message::{AnyOf, Message};
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schema", schemars(rename = "Fault"))]
 pub struct TimedFault {
-    /// When it is injected.
+    /// When the fault is injected.
     pub at_ns: SimTime,
-    /// When it is reverted.
+    /// When the fault is reverted.
     pub until_ns: SimTime,
-    /// Its kind and its target.
+    /// The kind and the target of the fault.
     #[serde(flatten)]
     pub mishap: Mishap,
 }

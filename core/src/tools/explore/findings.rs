@@ -55,7 +55,7 @@ pub struct Findings {
     /// The changes that were tested against the worst findings: see [`Self::try_remedies`].
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub remedies: Vec<CheckRemedy>,
-    /// Whether it passes, and what that rests on.
+    /// Whether the check passes, with its findings and assumptions.
     pub verdict: Verdict,
     /// The search that was made.
     #[serde(skip)]
@@ -72,15 +72,15 @@ pub struct Findings {
 pub struct Finding {
     /// The requirement.
     pub promise: Requirement,
-    /// The number of runs that violated it.
+    /// The number of runs that violated the requirement.
     pub broken: usize,
-    /// The faults of these runs: single faults first, then by effect, the worst first.
+    /// The faults that violated the requirement: single faults first, then by effect, the worst first.
     pub ways: Vec<Way>,
-    /// Whether a run has put it to the test. If not, it does not count as holding.
+    /// Whether any run has tested the requirement. An untested requirement does not count as holding.
     pub is_tested: bool,
 }
 
-/// The same faults, injected at different moments.
+/// One set of faults that violates a requirement, summarized over all moments at which it was injected.
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Way {
@@ -124,10 +124,10 @@ fn runs_by_fault_count(check: &Check) -> Vec<usize> {
 /// For each requirement, the ways in which the cases have broken it.
 fn by_requirement(check: &Check, verdicts: &[CaseResult]) -> Vec<Finding> {
     let mut broken: Vec<FlatMap<Vec<&Mishap>, Broken>> = Vec::new();
-    broken.resize_with(check.promises.len(), FlatMap::new);
+    broken.resize_with(check.requirements.len(), FlatMap::new);
     for (case, verdict) in check.cases.iter().zip(verdicts) {
-        for (promise, cost) in &verdict.broken {
-            let ways = broken[*promise].entry(mishaps(case));
+        for (requirement, cost) in &verdict.broken {
+            let ways = broken[*requirement].entry(failures(case));
             let way = ways.or_insert_with(|| Broken {
                 count: 0,
                 cost: cost.clone(),
@@ -141,30 +141,30 @@ fn by_requirement(check: &Check, verdicts: &[CaseResult]) -> Vec<Finding> {
     }
     let mut tried: FlatMap<Vec<&Mishap>, Vec<&Case>> = FlatMap::new();
     for case in &check.cases {
-        tried.entry(mishaps(case)).or_default().push(case);
+        tried.entry(failures(case)).or_default().push(case);
     }
     let untested: Vec<&Requirement> = check.untested().collect();
-    let findings = check.promises.iter().zip(broken);
-    let findings = findings.map(|(judged, ways)| {
-        let ways = ways.into_iter().map(|(mishaps, way)| Way {
+    let findings = check.requirements.iter().zip(broken);
+    let findings = findings.map(|(monitored, ways)| {
+        let ways = ways.into_iter().map(|(failures, way)| Way {
             broken: way.count,
             of: tried
-                .get(&mishaps)
+                .get(&failures)
                 .into_iter()
                 .flatten()
-                .filter(|case| judged.is_about(case))
+                .filter(|case| monitored.is_about(case))
                 .count(),
             cost: way.cost,
             worst: way.worst.clone(),
-            mishaps: mishaps.into_iter().cloned().collect(),
+            mishaps: failures.into_iter().cloned().collect(),
         });
         let mut ways: Vec<Way> = ways.collect();
         ways.order_by(|a, b| {
             (a.mishaps.len().cmp(&b.mishaps.len())).then(b.cost.size.cmp(&a.cost.size))
         });
         Finding {
-            promise: judged.promise.clone(),
-            is_tested: !ways.is_empty() || !untested.contains(&&judged.promise),
+            promise: monitored.requirement.clone(),
+            is_tested: !ways.is_empty() || !untested.contains(&&monitored.requirement),
             broken: ways.iter().map(|way| way.broken).sum(),
             ways,
         }
@@ -185,36 +185,37 @@ impl Findings {
             .iter()
             .flat_map(|it| &it.draws)
             .any(|it| it.has_bystander);
-        let promises = by_requirement(&check, verdicts);
-        let mut verdict = check.calm.clone();
-        let violated = check
-            .promises
-            .iter()
-            .zip(&promises)
-            .filter_map(|(judged, it)| {
-                let costs = it.ways.iter().map(|way| &way.cost);
-                Some((judged, costs.max_by_key(|cost| cost.size)?.clone()))
-            });
+        let requirements = by_requirement(&check, verdicts);
+        let mut verdict = check.baseline_verdict.clone();
+        let violated =
+            check
+                .requirements
+                .iter()
+                .zip(&requirements)
+                .filter_map(|(monitored, it)| {
+                    let costs = it.ways.iter().map(|way| &way.cost);
+                    Some((monitored, costs.max_by_key(|cost| cost.size)?.clone()))
+                });
         let violated: Vec<_> = violated.collect();
-        let calm = check.calm_findings.as_deref();
-        let rated = rating::rated(calm.unwrap_or_default(), &worst, &violated);
+        let baseline = check.baseline_findings.as_deref();
+        let rated = rating::rated(baseline.unwrap_or_default(), &worst, &violated);
         check.judge(&mut verdict, rated);
-        rating::note_unobserved(&mut verdict, calm.map_or(0, |_| unobserved));
-        // The run without any fault has told of these.
-        let is_told = |problem: &Problem| {
-            promises.iter().any(|it| {
+        rating::note_unobserved(&mut verdict, baseline.map_or(0, |_| unobserved));
+        // An expectation that fails without any fault is already reported as a violated requirement.
+        let is_reported = |problem: &Problem| {
+            requirements.iter().any(|it| {
                 matches!((&it.promise, problem),
                     (Requirement::Expected { line, .. }, Problem::Expectation(failed))
                     if *line == failed.line)
                     && it.ways.iter().any(|way| way.mishaps.is_empty())
             })
         };
-        let problems = check.problems.iter().filter(|it| !is_told(it));
+        let problems = check.problems.iter().filter(|it| !is_reported(it));
         let problems = problems.cloned().collect();
-        for finding in promises.iter().filter(|it| !it.is_tested) {
+        for finding in requirements.iter().filter(|it| !it.is_tested) {
             rating::note_untested(&mut verdict, &finding.promise);
         }
-        if promises.is_empty() {
+        if requirements.is_empty() {
             verdict.cut_short.push("what a failure would break: there is no requirement, which takes a running service or an expectation with `always` or `at: end`".to_owned());
         }
         let runs = runs_by_fault_count(&check);
@@ -232,7 +233,7 @@ impl Findings {
                 "the search was interrupted with {missing} runs left"
             ));
         }
-        let evidence = promises
+        let evidence = requirements
             .iter()
             .enumerate()
             .map(|(index, it)| match it.broken {
@@ -244,16 +245,16 @@ impl Findings {
         proof::certify(
             &mut verdict,
             certainty,
-            promises.iter().map(|it| &it.promise).zip(&evidence),
+            requirements.iter().map(|it| &it.promise).zip(&evidence),
         );
         Self {
             certainties: evidence.iter().map(SearchEvidence::certainty).collect(),
-            unsure: unsure_ways(&check, verdicts, &promises),
+            unsure: unsure_ways(&check, verdicts, &requirements),
             odds: Vec::new(),
             remedies: Vec::new(),
             verdict,
             schema_version: SCHEMA_VERSION,
-            promises,
+            promises: requirements,
             problems,
             runs,
             missing,
@@ -291,10 +292,10 @@ impl Findings {
     }
 
     /// The index of the built-in requirement that an expectation repeats.
-    pub(super) fn repeated_by(&self, promise: usize) -> Option<usize> {
-        let all = &self.check.promises;
-        let is_own = matches!(all[promise].promise, Requirement::Expected { .. });
-        is_own.then(|| all.iter().position(|other| all[promise].repeats(other)))?
+    pub(super) fn repeated_by(&self, requirement: usize) -> Option<usize> {
+        let all = &self.check.requirements;
+        let is_own = matches!(all[requirement].requirement, Requirement::Expected { .. });
+        is_own.then(|| all.iter().position(|other| all[requirement].repeats(other)))?
     }
 
     /// The title of the scenario.
@@ -329,7 +330,7 @@ struct Broken<'c> {
     worst: &'c Case,
 }
 
-fn mishaps(case: &Case) -> Vec<&Mishap> {
+fn failures(case: &Case) -> Vec<&Mishap> {
     case.faults.iter().map(|one| &one.mishap).collect()
 }
 
@@ -378,7 +379,7 @@ impl Finding {
     pub fn remedy(&self) -> Option<Message> {
         let mut of_ways = self.ways.iter().filter_map(|way| way.cost.remedy.clone());
         match self.promise {
-            // What helps here depends on what the service or the client has already.
+            // The remedy depends on how the service or the client is configured, so general advice would not fit.
             Requirement::Served { .. } | Requirement::Answered { .. } => of_ways.next(),
             _ => self.promise.remedy().or_else(|| of_ways.next()),
         }
@@ -421,14 +422,14 @@ impl Finding {
 
 /// The common description of similar faults.
 fn what(ways: &[&Way]) -> Message {
-    if let [mishap] = &ways[0].mishaps[..] {
+    if let [failure] = &ways[0].mishaps[..] {
         let subjects = ways.iter().flat_map(|way| &way.mishaps);
         let mut subjects: Vec<&str> = subjects.map(|one| &*one.subject).collect();
         subjects.order();
-        return mishap.kind.happens_to(AnyOf::names(&subjects));
+        return failure.kind.happens_to(AnyOf::names(&subjects));
     }
-    let mishaps = ways[0].mishaps.iter().map(Mishap::message);
-    joined(mishaps, message::failures).unwrap_or_else(message::nothing)
+    let failures = ways[0].mishaps.iter().map(Mishap::message);
+    joined(failures, message::failures).unwrap_or_else(message::nothing)
 }
 
 /// When the faults were injected: `at 44.000s`, `worker1 at 44.000s`. Without faults, the seed of the

@@ -1,6 +1,8 @@
-//! Finds the nodes and the slots that nothing in a scenario tells apart, so that a search can exchange them.
+//! Finds the nodes and task slots that are interchangeable in a scenario, so that a search only has to try one of them.
+//! The result is a [`Likeness`].
 //!
-//! It errs on the side of telling them apart: a name that occurs anywhere counts, and so does a command that may compute one.
+//! When in doubt, nodes count as different: a name that occurs anywhere sets a node apart, and so does a command that
+//! may compute a name.
 
 use std::sync::Arc;
 
@@ -15,13 +17,14 @@ use crate::state::model::{Availability, Node, NodeRole};
 use crate::swarm::Swarm;
 use crate::tools::rehearse::live_nodes;
 
-/// Whether a search makes the choices. Otherwise its seeds do.
+/// Whether the search enumerates ties and timings. Otherwise its seeds decide them.
 pub(super) fn explores(scenario: &ParsedScenario, options: &RunOptions, seed_count: u64) -> bool {
     let is_fixed = scenario.fixes_ties || scenario.ties == Ties::Seeded || options.ties.is_some();
     !is_fixed && seed_count <= 1
 }
 
-/// Whether something is drawn that is no choice, and matters: when requests are sent, and how fast gossip spreads.
+/// Whether an expectation depends on randomness that a search cannot enumerate: when requests are sent, and how fast
+/// gossip spreads.
 pub(super) fn has_unlisted_chance(scenario: &ParsedScenario) -> bool {
     scenario
         .expectations
@@ -29,12 +32,12 @@ pub(super) fn has_unlisted_chance(scenario: &ParsedScenario) -> bool {
         .any(|it| sees_unlisted_chance(&it.claim))
 }
 
-/// Whether that matters to a claim.
+/// Whether a claim depends on the timing of requests or gossip, which a search cannot enumerate.
 pub(super) fn sees_unlisted_chance(claim: &Claim) -> bool {
     matches!(claim.strict(), Claim::Traffic(_) | Claim::Page(_))
 }
 
-/// Texts with the values of the scenario's variables in them. A variable that they may also set stays as it is.
+/// Substitutes the scenario's variables in the texts. A variable that the texts may also assign is left as it is.
 fn expanded<'t>(texts: impl Iterator<Item = &'t str>, scenario: &ParsedScenario) -> Vec<String> {
     let mut all: Vec<String> = texts.map(str::to_owned).collect();
     let goes_on = |it: &str| it.starts_with(|c: char| c.is_alphanumeric() || c == '_');
@@ -66,7 +69,8 @@ fn edit_flags(scenario: &ParsedScenario) -> impl Iterator<Item = String> {
     remedies.map(|it| it.flags).chain(what_ifs)
 }
 
-/// What a scenario cannot tell apart. `scaled` are the services whose slots matter to its operations.
+/// Finds the interchangeable nodes and slots of a scenario. `scaled` names the services whose slot numbers matter to
+/// scaling operations.
 pub(super) fn of(
     scenario: &ParsedScenario,
     scaled: FlatSet<String>,
@@ -132,7 +136,7 @@ pub(super) fn of(
     let texts = texts.iter().chain(&lines);
     let words = texts.flat_map(|it| it.split(|c: char| !c.is_alphanumeric() && !"._-".contains(c)));
     let words: FlatSet<String> = words.map(str::to_lowercase).collect();
-    // Scaling down goes by the numbers of slots.
+    // Slot numbers matter if a service may be scaled down, because they decide which tasks are removed.
     let deploy_count = lines
         .iter()
         .map(|it| it.matches("deploy").count())
@@ -155,7 +159,7 @@ pub(super) fn of(
         .zip(&kinds)
         .filter(|(it, _)| it.role == NodeRole::Manager);
     let managers: Vec<(&NodeSetup, usize)> = managers.map(|(it, kind)| (it, kind.1)).collect();
-    // Commands name the first manager, which leads.
+    // Skip the first manager: it is the leader and receives the commands, so it differs anyway.
     let followers = managers.get(1..).unwrap_or_default();
     Arc::new(Likeness {
         managers_differ: !followers.is_empty()
@@ -183,7 +187,8 @@ fn placements(scenario: &ParsedScenario) -> impl Iterator<Item = &PlacementClaim
         })
 }
 
-/// The nodes by name, with the same number for those that can be exchanged. One that is named is like no other.
+/// Returns each node's name with a number that interchangeable nodes share. A node that the scenario mentions gets a
+/// number of its own.
 fn kinds(scenario: &ParsedScenario, is_named: &dyn Fn(&NodeSetup) -> bool) -> Vec<(String, usize)> {
     let mut firsts: Vec<&NodeSetup> = Vec::new();
     let kinds = scenario.nodes.iter().enumerate().map(|(index, node)| {
@@ -207,8 +212,8 @@ fn kinds(scenario: &ParsedScenario, is_named: &dyn Fn(&NodeSetup) -> bool) -> Ve
     kinds.collect()
 }
 
-/// The node of `to` that has the part which a node has in `from`: an equal one with tasks of the same services. Another
-/// draw may have given these to another node. It is the node itself if there is none.
+/// Maps the node `name` in `from` to an equivalent node in `to` that runs tasks of the same services. The two runs may
+/// have placed these tasks differently. Returns `name` if there is no such node.
 pub(super) fn counterpart(likeness: &Likeness, name: &str, from: &Swarm, to: &Swarm) -> String {
     let part = |swarm: &Swarm, node: &Node| {
         let tasks = swarm

@@ -7,7 +7,7 @@ use crate::run::simulation::Budget;
 /// The cases that a search may list with the usual budget of a run.
 const LISTED_COUNT_MAX: u64 = 20_000_000;
 
-/// The cases that it may list with this one.
+/// Returns how many cases a search may list with this budget.
 pub(super) fn listed_count_max(budget: Budget) -> u64 {
     let factor = budget.memory_bytes() / Budget::RUN.memory_bytes();
     LISTED_COUNT_MAX.saturating_mul(factor.max(1))

@@ -1,15 +1,19 @@
-//! Many runs of one scenario: under failures, with other parameters, or compared with another one.
+//! Many runs of one scenario: under failures, with other parameters, or compared with another scenario.
 //!
-//! The modules list the runs and evaluate their outcomes
-//! ([`Outcome`](crate::run::report::outcome::Outcome)). Each run depends on its scenario only, so callers can
-//! run them in parallel; the core has no threads.
+//! The modules list the runs and evaluate their outcomes ([`Outcome`](crate::run::report::outcome::Outcome)). Each run
+//! depends on its scenario only, so callers can run them in parallel; the core has no threads.
 //!
-//! `check` injects faults, `sequences` tries operations in a row,
-//! `sweep` varies parameters, `compare` finds where two runs diverge. `batch`
-//! numbers the runs, writes and reads their records, and merges shards. Both searches try the `draws` of chance,
-//! of which `likeness` saves many. They share what counts as a `proof`, and the `conclusion` that leads to a report.
+//! There are two searches: `check` injects faults, and `sequences` tries operations in a row. `sweep` varies
+//! parameters, and `compare` finds where two runs diverge. `batch` numbers the runs, writes and reads their records,
+//! and merges shards.
+//!
+//! Both searches start from the run without failures in `baseline`. `draws` repeats a run with each choice of ties and
+//! timing, `likeness` finds interchangeable nodes to save runs, and `proof` decides what was proved. For a violated
+//! requirement, `reduction` shrinks the `RunRecipe`, `odds` answers an `OddsQuestion`, and `counterexample` presents
+//! the run. `conclusion` drives these steps, and `report` turns a `SearchSummary` into a document.
 
 mod as_written;
+mod baseline;
 pub mod batch;
 mod cases;
 mod causes;
@@ -41,12 +45,11 @@ mod reduction;
 mod remedies;
 mod report;
 pub mod requirement;
+mod restart_loops;
 pub mod sequences;
 pub mod summary;
 pub mod sweep;
-mod undisturbed;
 mod unrelated;
-mod unrest;
 
 pub use check_remedy::ClientRemedy;
 

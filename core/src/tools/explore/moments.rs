@@ -8,15 +8,16 @@ use crate::run::simulation::Simulation;
 /// Changes within this time are one moment.
 pub(super) const GRID_NS: u64 = 100 * MILLISECOND;
 
-/// The moments that a search asks for. By default, there are none.
+/// Limits on the moments at which failures are injected. The default allows no moments.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct MomentLimits {
     pub(super) count_max: usize,
-    /// No requirement judges a failure before this moment.
+    /// Failures before this time count for no requirement.
     pub(super) from: SimTime,
     /// How long a failure lasts.
     pub(super) lasting_ns: u64,
-    /// Whether they are for the current list of cases. Earlier lists have a moment after every change, and none before one.
+    /// Whether the current version's rules apply. Earlier versions inject a failure after every change, and never
+    /// before one.
     pub(super) is_current: bool,
 }
 
@@ -31,7 +32,8 @@ pub(super) const fn just_before(change: SimTime) -> SimTime {
 }
 
 impl MomentLimits {
-    /// Returns the moments that do not follow a change. `ended` is the run without failures, after its last warm-up.
+    /// Returns further moments for failures: before steps, before changes of availability, and at the start of bounded
+    /// `always` periods. `ended` is the run without failures, after its last warm-up.
     pub(super) fn between(
         self,
         scenario: &Scenario,
@@ -62,8 +64,8 @@ impl MomentLimits {
         changes.chain(steps).chain(periods).collect()
     }
 
-    /// Returns the chosen moments and the dropped ones. Those `after` changes are preferred to those `between` them. The period
-    /// of an expectation that has none of them gets one more.
+    /// Returns the chosen moments and the dropped ones. Moments `after` changes are preferred to moments `between`
+    /// changes. If the period of an `always` expectation contains no chosen moment, its start is added.
     pub(super) fn choose(
         self,
         after: &[SimTime],
@@ -73,8 +75,8 @@ impl MomentLimits {
         let is_inside = |at: &SimTime| {
             after.first().is_some_and(|it| it < at) && after.last().is_some_and(|it| at < it)
         };
-        let judged = &after[after.partition_point(|&at| at < self.from)..];
-        let mut all: FlatSet<SimTime> = judged.iter().copied().collect();
+        let relevant = &after[after.partition_point(|&at| at < self.from)..];
+        let mut all: FlatSet<SimTime> = relevant.iter().copied().collect();
         let mut others = Vec::new();
         for at in between
             .into_iter()
@@ -89,7 +91,7 @@ impl MomentLimits {
                 others.push(at);
             }
         }
-        let mut chosen: FlatSet<SimTime> = spread(judged, self.count_max).collect();
+        let mut chosen: FlatSet<SimTime> = spread(relevant, self.count_max).collect();
         chosen.extend(spread(&others, self.count_max - chosen.len()));
         let added = expectations.iter().filter_map(|it| {
             let When::Always { from, to } = it.when else {

@@ -1,8 +1,8 @@
-//! Counts how often a counterexample of either search breaks its requirement when seeds make the choices.
+//! Measures how often a counterexample breaks its requirement when ties and timing are random. See [`OddsQuestion`].
 
 use crate::run::report::verdict::Odds;
 
-/// After so many runs, an effect that all of them have had counts as certain: on a small cluster, and on a large one.
+/// A violation counts as certain once it has occurred in all of this many runs, for a small and for a large cluster.
 const CERTAIN_COUNTS: [usize; 2] = [30, 4];
 
 /// How many random runs may be spent on the odds of each counterexample.

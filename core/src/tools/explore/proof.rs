@@ -10,9 +10,9 @@ use crate::state::message::listed;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum SearchEvidence {
     Broken,
-    /// No run has tested it, or the search was interrupted.
+    /// No run has tested the requirement, or the search was interrupted.
     Undecided,
-    /// No run has broken it. That is a proof if there is no gap.
+    /// No run has broken the requirement. That is a proof if the list of gaps is empty.
     Holds(Vec<ProofGap>),
 }
 
@@ -46,7 +46,8 @@ impl SearchEvidence {
     }
 }
 
-/// Gives a verdict the certainty of its weakest unbroken requirement, and names the gaps. `of_runs` counts if none is unbroken.
+/// Gives a verdict the certainty of its least certain unbroken requirement, and notes what prevented a proof. If no
+/// requirement holds, `of_runs` is used unchanged.
 pub(super) fn certify<'r>(
     verdict: &mut Verdict,
     mut of_runs: Certainty,

@@ -2,7 +2,7 @@
 //! violate.
 
 use super::chains::FindingOrigin;
-use super::requirement::{Cost, Judged, Requirement};
+use super::requirement::{Cost, MonitoredRequirement, Requirement};
 use crate::base::collections::FlatMap;
 use crate::run::report::finding::{
     FindingKind, FindingSeverity, RatedFinding, SwarmFinding, worst_first,
@@ -10,11 +10,11 @@ use crate::run::report::finding::{
 use crate::run::report::verdict::Verdict;
 use crate::state::message::finding;
 
-/// What a run has that the one without failures and operations has not, or not as badly.
-pub(super) fn beyond(calm: &[SwarmFinding], mut seen: Vec<SwarmFinding>) -> Vec<SwarmFinding> {
+/// Returns the findings in `seen` that are new or worse compared with the run without failures and operations.
+pub(super) fn beyond(baseline: &[SwarmFinding], mut seen: Vec<SwarmFinding>) -> Vec<SwarmFinding> {
     seen.retain(|it| {
-        let mut known = calm.iter().filter(|known| known.is_like(it));
-        // The number of failed requests is only in its words.
+        let mut known = baseline.iter().filter(|known| known.is_like(it));
+        // Only the message has the number of failed requests, so compare the messages too.
         known.all(|known| {
             known.harm() < it.harm()
                 || it.kind == FindingKind::Requests && known.message != it.message
@@ -35,24 +35,27 @@ pub(super) fn worst_of<'f>(seen: impl Iterator<Item = &'f SwarmFinding>) -> Vec<
     worst_first(worst.into_values().cloned().collect())
 }
 
-/// The findings of a search. `calm` are those without any failure, `worst` those of the other runs. What violates a
-/// requirement fails, and so do missing tasks and lost data without any failure.
+/// Rates the findings of a search. `baseline` has the findings of the run without failures, and `worst` those of the
+/// other runs. A finding fails the search if it violates a requirement, reports lost data, or reports missing tasks in
+/// the baseline.
 pub(super) fn rated(
-    calm: &[SwarmFinding],
+    baseline: &[SwarmFinding],
     worst: &[FindingOrigin],
-    violated: &[(&Judged, Cost)],
+    violated: &[(&MonitoredRequirement, Cost)],
 ) -> Vec<RatedFinding> {
-    let all = worst_of(worst.iter().map(|it| &it.reported).chain(calm));
-    let of_requirement = |judged: &Judged, cost: &Cost| {
-        let (promise, (word, kinds)) = (&judged.promise, judged.promise.kinds());
-        let is_own =
-            |it: &&SwarmFinding| kinds.contains(&it.kind) && it.subject.name == promise.subject();
-        let former = former_severity(promise, cost);
+    let all = worst_of(worst.iter().map(|it| &it.reported).chain(baseline));
+    let of_requirement = |monitored: &MonitoredRequirement, cost: &Cost| {
+        let (requirement, (word, kinds)) = (&monitored.requirement, monitored.requirement.kinds());
+        let is_own = |it: &&SwarmFinding| {
+            kinds.contains(&it.kind) && it.subject.name == requirement.subject()
+        };
+        let former = former_severity(requirement, cost);
         let mut own: Vec<SwarmFinding> = all.iter().filter(is_own).cloned().collect();
         if own.is_empty() {
-            // The observer knows no expectations, and a run may have been stopped or come from an earlier version.
-            let message = finding::violated(promise.title(), cost.message.clone());
-            let mut one = SwarmFinding::new(kinds[0], promise.subject(), message).rated(former);
+            // Create a finding, since the observer has none. It does not evaluate expectations, and a run may have been
+            // stopped or stored by an earlier version.
+            let message = finding::violated(requirement.title(), cost.message.clone());
+            let mut one = SwarmFinding::new(kinds[0], requirement.subject(), message).rated(former);
             one.remedy.clone_from(&cost.remedy);
             own.push(one);
         }
@@ -63,14 +66,14 @@ pub(super) fn rated(
         own.map(|it| it.formerly(word, former)).collect::<Vec<_>>()
     };
     let mut found: Vec<RatedFinding> = Vec::new();
-    for (judged, cost) in violated {
-        let twin = violated.iter().find(|(other, _)| judged.repeats(other));
+    for (monitored, cost) in violated {
+        let twin = violated.iter().find(|(other, _)| monitored.repeats(other));
         let twin = twin.and_then(|(other, cost)| of_requirement(other, cost).into_iter().next());
-        let mut own = of_requirement(judged, cost);
+        let mut own = of_requirement(monitored, cost);
         own[0].repeats = twin.map(|it| (it.kind, it.subject));
         found.append(&mut own);
     }
-    for one in calm.iter().filter(|it| it.kind.is_shortage()) {
+    for one in baseline.iter().filter(|it| it.kind.is_shortage()) {
         let (word, former) = match one.kind {
             FindingKind::Loop => ("loop", FindingSeverity::High),
             _ => ("short", one.severity),
@@ -79,10 +82,10 @@ pub(super) fn rated(
         found.push(one.formerly(word, former).failing(true));
     }
     for one in all {
-        let is_told = |it: &RatedFinding| {
+        let is_reported = |it: &RatedFinding| {
             (it.kind, &it.subject) == (one.kind, &one.subject) && it.severity >= one.severity
         };
-        if !found.iter().any(is_told) {
+        if !found.iter().any(is_reported) {
             let fails = one.kind == FindingKind::DataLeftBehind;
             found.push(RatedFinding::from(one).failing(fails));
         }
@@ -91,8 +94,8 @@ pub(super) fn rated(
 }
 
 /// How version 0.2 rated a violation.
-const fn former_severity(promise: &Requirement, cost: &Cost) -> FindingSeverity {
-    match promise {
+const fn former_severity(requirement: &Requirement, cost: &Cost) -> FindingSeverity {
+    match requirement {
         Requirement::Expected { .. } => FindingSeverity::High,
         Requirement::Served { .. } => FindingSeverity::of_outage(cost.size),
         Requirement::Recovers { .. } | Requirement::KeepsData { .. } => FindingSeverity::Critical,
@@ -102,7 +105,7 @@ const fn former_severity(promise: &Requirement, cost: &Cost) -> FindingSeverity 
     }
 }
 
-/// Says that some runs of a resumed search have no findings.
+/// Notes in the verdict that `count` runs were only checked against the requirements, as in a resumed older search.
 pub(super) fn note_unobserved(verdict: &mut Verdict, count: usize) {
     verdict.cut_short.extend((count > 0).then(|| {
         format!("what else goes wrong in {count} of the runs, such as lost data: they were only asked for their requirements")

@@ -1,12 +1,12 @@
-//! Reduces a counterexample of either search to the operations, failures and choices that it needs.
+//! Reduces the [`RunRecipe`] of a counterexample to the operations, failures and choices that the violation needs.
 
 use super::fault::TimedFault;
 use crate::base::collections::FlatSet;
 use crate::state::chance::{Choice, ChoiceKind, ChoiceList, ChoiceValue};
 
-/// Up to this many choices of a story are dropped one by one.
+/// Choices are dropped one at a time only if a counterexample has at most this many.
 const SINGLY_DROPPED_MAX: usize = 40;
-/// The longest beginning of an order that is tried in place of all of it.
+/// The longest prefix that is tried in place of a choice that orders a whole list of names.
 const ORDER_LENGTH_MAX: usize = 4;
 
 /// All that is needed to repeat a run of a search.
@@ -19,14 +19,14 @@ pub(super) struct RunRecipe {
     pub(super) choices: Vec<Choice>,
 }
 
-/// A failure in a sequence.
+/// A failure, with its position in a sequence of operations.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct BranchFault {
-    /// The number of operations that have begun.
+    /// The number of operations that began before the failure.
     pub(super) step: usize,
-    /// The number of moments of that operation before it; none if the operation is over.
+    /// The index of the failure's moment among those of the current operation. None if no operation is in progress.
     pub(super) moment: Option<usize>,
-    /// Whether it strikes just before the next change, instead of just after that moment.
+    /// Whether the failure is delayed from `moment` until just before the next change.
     pub(super) is_late: bool,
     pub(super) fault: TimedFault,
 }
@@ -36,7 +36,8 @@ pub(super) trait RecipeRunner {
     /// Whether the run of a recipe breaks the requirement with this index.
     fn breaks(&mut self, recipe: &RunRecipe, requirement: usize) -> bool;
 
-    /// Returns a shortened recipe if it still breaks the requirement. It may get other choices for that.
+    /// Returns the shortened recipe if it still breaks the requirement. An implementation may replace its choices to
+    /// that end.
     fn failing(&mut self, recipe: RunRecipe, requirement: usize) -> Option<RunRecipe> {
         self.breaks(&recipe, requirement).then_some(recipe)
     }
@@ -64,19 +65,19 @@ impl RunRecipe {
         self
     }
 
-    /// Its choices after those that a scenario has.
+    /// Returns the scenario's `own` choices, followed by the choices of the recipe.
     pub(super) fn choices_after(&self, own: &ChoiceList) -> ChoiceList {
         own.entries().iter().chain(&self.choices).cloned().collect()
     }
 
-    /// Returns none for the start, and then each operation.
+    /// Yields `None` for the set-up, and then the index of each operation.
     pub(super) fn steps(&self) -> impl Iterator<Item = Option<usize>> {
         [None]
             .into_iter()
             .chain(self.operations.iter().copied().map(Some))
     }
 
-    /// Those with one failure or one operation less.
+    /// Returns every recipe that results from removing one failure or one operation.
     fn shorter(&self) -> impl Iterator<Item = Self> {
         let without_fault = (0..self.faults.len()).map(|index| {
             let mut recipe = self.clone();
@@ -95,7 +96,7 @@ impl RunRecipe {
     }
 }
 
-/// Drops the choices that a failure does not need: whole kinds first, then single ones.
+/// Drops the choices without which `fails` stays true: whole kinds first, then single choices.
 fn needed(mut choices: Vec<Choice>, fails: &mut dyn FnMut(&[Choice]) -> bool) -> Vec<Choice> {
     let mut try_without = |choices: &mut Vec<Choice>,
                            is_dropped: &dyn Fn(usize, &Choice) -> bool| {
@@ -118,7 +119,7 @@ fn needed(mut choices: Vec<Choice>, fails: &mut dyn FnMut(&[Choice]) -> bool) ->
             try_without(&mut choices, &|index, _| index == dropped);
         }
     }
-    // Of an order, mostly the first few names count.
+    // If a choice orders names, usually only the first few matter.
     for index in 0..choices.len().min(SINGLY_DROPPED_MAX) {
         let ChoiceValue::Order(names) = choices[index].is.clone() else {
             continue;

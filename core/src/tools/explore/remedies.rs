@@ -1,4 +1,4 @@
-//! What both searches do to test a remedy: they replay its counterexample, and then search again.
+//! Tests a remedy for a finding of a search: replays the counterexample with the change, and then searches again.
 
 use crate::run::report::finding::{FindingKind, RatedFinding, SwarmObserver};
 use crate::run::report::verdict::Verdict;
@@ -13,7 +13,7 @@ use crate::tools::remedy::{
 type SearchAgain<'a> =
     &'a mut dyn FnMut(&ParsedScenario, &RemedyChange) -> Result<Verdict, TrialFailure>;
 
-/// The input of a search, settled.
+/// The input of a search, with its cluster after all steps have run and the swarm has settled.
 pub(super) struct SearchedCluster<'s> {
     input: &'s dyn RemedyInput,
     scenario: &'s ParsedScenario,
@@ -33,7 +33,8 @@ impl<'s> SearchedCluster<'s> {
             ..budget.into()
         };
         let settled = SettledCluster::of(scenario, &options).ok()?.simulation;
-        // No search of such a cluster decides anything, and each trial would use the whole budget in every run.
+        // A search decides nothing if the set-up alone exceeds the budget, and every run of a trial would use the whole
+        // budget.
         if settled.is_over_budget() {
             return None;
         }
@@ -67,7 +68,7 @@ impl<'s> SearchedCluster<'s> {
             verdict,
         };
         cluster.try_changes(need, &mut |change, probe| {
-            // A repeated command is an operation of the search, and cannot be written into a counterexample.
+            // A forced update is repeated by the search after its operations, so it cannot be written into a counterexample.
             let replay = kept
                 .filter(|_| !matches!(change, RemedyChange::ForcedUpdate(_)))
                 .and_then(|it| change.applied_to(it));
@@ -95,7 +96,7 @@ impl<'s> SearchedCluster<'s> {
             return true;
         };
         let end = run.run_to_end();
-        // The expectation of a built-in requirement has the counts and times of the unchanged service.
+        // Only the user's expectations can be reused. Built-in ones have the counts and times of the unchanged service.
         if finding.kind == FindingKind::Expected {
             return run
                 .judgements()

@@ -1,4 +1,5 @@
-//! The report of either search: what it has found, what it has covered, its last line and its test cases.
+//! Turns a [`SearchSummary`] into the report of `check`, with or without `--depth`: findings, coverage, headline and
+//! test cases.
 
 use super::proof;
 use super::requirement::Requirement;

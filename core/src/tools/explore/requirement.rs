@@ -1,16 +1,17 @@
 //! The requirements that have to hold under failures.
 //!
-//! Some come from the scenario: its expectations for `always` and `end`. Those for a certain moment
-//! belong to the run without failures. The others apply to any swarm: services are available, recover,
-//! finish their updates, answer requests and keep their data. Each but the last is an expectation, so a run judges it
-//! like any other, and a scenario that violates it fails. What is wrong in such a run is for the observer to say.
+//! The scenario's expectations with `always` or `at: end` are requirements. Expectations about a particular moment only
+//! apply to the run without failures. Built-in requirements apply to any swarm: services are available, recover, finish
+//! their updates, answer requests and keep their data. All but the last are expressed as expectations, so a run
+//! evaluates them like any other, and a scenario that violates one fails. [`SwarmObserver`] says what is wrong in such
+//! a run.
 
 use std::fmt;
 
 use serde::Serialize;
 
+use super::baseline::{BaselineRun, running_since};
 use super::check::Case;
-use super::undisturbed::{Undisturbed, running_since};
 use crate::base::collections::StableSort as _;
 use crate::base::diagnostic::{Diagnostics, Span};
 use crate::base::time::{SimTime, briefly};
@@ -33,7 +34,7 @@ use crate::swarm::Swarm;
 pub enum Requirement {
     /// An expectation of the scenario.
     Expected {
-        /// Its line in the scenario.
+        /// The line of the expectation in the scenario.
         line: u32,
         /// The expectation in words.
         claim: String,
@@ -73,11 +74,11 @@ pub enum Requirement {
     },
 }
 
-/// A requirement with the expectation that judges it.
+/// A requirement, with the expectation that monitors it during a run and the time from which it applies.
 #[derive(Clone, Debug)]
-pub(super) struct Judged {
-    pub(super) promise: Requirement,
-    /// None if no expectation can say it. Those come last.
+pub(super) struct MonitoredRequirement {
+    pub(super) requirement: Requirement,
+    /// None if no expectation can express the requirement. Such requirements come last in every list.
     pub(super) expectation: Option<Expectation>,
     /// Failures before this moment do not count.
     pub(super) from: SimTime,
@@ -89,7 +90,7 @@ pub(super) struct Judged {
 pub struct Cost {
     /// A duration or a number; greater is worse.
     pub size: u64,
-    /// In words.
+    /// The effect in words.
     pub text: String,
     /// `text` as data.
     pub message: Message,
@@ -110,20 +111,24 @@ impl Cost {
     }
 }
 
-/// The requirements for a scenario: the general ones, then its own. Runs with failures last up to
-/// `longest`; a general requirement that fails within that time without any failure is left out.
+/// Returns the built-in requirements and the scenario's own. Runs with failures last up to `longest`. A built-in
+/// requirement that is violated within that time even without a failure is left out.
 pub(super) fn requirements(
     scenario: &ParsedScenario,
-    run: &Undisturbed,
+    run: &BaselineRun,
     longest: Option<SimTime>,
     options: &RunOptions,
     only_expected: bool,
-) -> Result<Vec<Judged>, Diagnostics> {
+) -> Result<Vec<MonitoredRequirement>, Diagnostics> {
     let own = own(scenario);
-    let mut promises = Vec::new();
+    let mut requirements = Vec::new();
     if !only_expected {
         let mut implied = implied(run);
-        implied.retain(|one| !run.unrest.as_ref().is_some_and(|it| it.is_accident(one)));
+        implied.retain(|one| {
+            !run.restart_loops
+                .as_ref()
+                .is_some_and(|it| it.is_accident(one))
+        });
         let mut prolonged = scenario.clone();
         prolonged.until = scenario.until.max(longest);
         prolonged.expectations = expectations(&implied);
@@ -137,17 +142,18 @@ pub(super) fn requirements(
         run.run_to_end();
         let both = implied.into_iter().enumerate();
 
-        let holding = both.filter(|(number, judged)| judged.cost(*number, &run).is_none());
-        promises.extend(holding.map(|(_, judged)| judged));
+        let holding = both.filter(|(number, monitored)| monitored.cost(*number, &run).is_none());
+        requirements.extend(holding.map(|(_, monitored)| monitored));
     }
-    promises.extend(own);
-    // They come last, so that the others have the same indexes in the records of all versions.
-    promises.order_by_key(|it| it.expectation.is_none());
-    Ok(promises)
+    requirements.extend(own);
+    // Requirements without an expectation come last, so that the others have the same indexes in the records of all
+    // versions.
+    requirements.order_by_key(|it| it.expectation.is_none());
+    Ok(requirements)
 }
 
-/// The expectations that judge some requirements, with the same indexes.
-pub(super) fn expectations(all: &[Judged]) -> Vec<Expectation> {
+/// Returns the expectations of the requirements. Each has the same index as its requirement.
+pub(super) fn expectations(all: &[MonitoredRequirement]) -> Vec<Expectation> {
     all.iter().filter_map(|it| it.expectation.clone()).collect()
 }
 
@@ -157,7 +163,7 @@ pub(super) const fn is_lasting(expectation: &Expectation) -> bool {
 }
 
 /// Returns the first moment at which a failure counts for an expectation of the scenario.
-pub(super) fn first_judged_at(scenario: &ParsedScenario) -> SimTime {
+pub(super) fn first_monitored_at(scenario: &ParsedScenario) -> SimTime {
     own(scenario)
         .iter()
         .map(|it| it.from)
@@ -165,12 +171,12 @@ pub(super) fn first_judged_at(scenario: &ParsedScenario) -> SimTime {
         .unwrap_or_default()
 }
 
-/// The expectations of the scenario.
-fn own(scenario: &ParsedScenario) -> Vec<Judged> {
+/// Returns the scenario's `always` and `at: end` expectations as requirements.
+fn own(scenario: &ParsedScenario) -> Vec<MonitoredRequirement> {
     let own = scenario.expectations.iter().filter(|it| is_lasting(it));
     let own = own.map(|it| (it, it.claim.message().masked(&scenario.mask)));
-    own.map(|(expectation, message)| Judged {
-        promise: Requirement::Expected {
+    own.map(|(expectation, message)| MonitoredRequirement {
+        requirement: Requirement::Expected {
             line: expectation.span.line,
             claim: message.to_string(),
             message,
@@ -184,13 +190,14 @@ fn own(scenario: &ParsedScenario) -> Vec<Judged> {
     .collect()
 }
 
-/// The general requirements.
-fn implied(run: &Undisturbed) -> Vec<Judged> {
+/// Derives the built-in requirements from the run without failures.
+fn implied(run: &BaselineRun) -> Vec<MonitoredRequirement> {
     let services = run.outcome.services.iter();
-    let mut promises: Vec<Judged> = services.flat_map(|it| of_service(it, run)).collect();
+    let mut requirements: Vec<MonitoredRequirement> =
+        services.flat_map(|it| of_service(it, run)).collect();
     for update in &run.outcome.updates {
         if update.took_ns.is_some() {
-            promises.push(update_ends(&update.service, update.state));
+            requirements.push(update_ends(&update.service, update.state));
         }
     }
     for client in &run.outcome.traffic {
@@ -203,23 +210,24 @@ fn implied(run: &Undisturbed) -> Vec<Judged> {
             failed: Some(most),
             ..TrafficClaim::default()
         };
-        let promise = Requirement::Answered {
+        let requirement = Requirement::Answered {
             client: client.client.clone(),
         };
-        promises.push(judged(promise, When::End, Claim::Traffic(claim)));
+        requirements.push(monitored(requirement, When::End, Claim::Traffic(claim)));
     }
-    promises.extend(run.stateful.iter().map(|service| Judged {
-        promise: Requirement::KeepsData {
+    requirements.extend(run.stateful.iter().map(|service| MonitoredRequirement {
+        requirement: Requirement::KeepsData {
             service: service.clone(),
         },
         expectation: None,
         from: SimTime::ZERO,
     }));
-    promises
+    requirements
 }
 
-/// A service that exists at the end stays available and recovers; a single task stays single.
-fn of_service(service: &Availability, run: &Undisturbed) -> Vec<Judged> {
+/// Returns the built-in requirements of a service that runs at the end: it stays available, it recovers, and a single
+/// replica never runs twice.
+fn of_service(service: &Availability, run: &BaselineRun) -> Vec<MonitoredRequirement> {
     let (Some(from), Some(last)) = (running_since(service), service.series.last()) else {
         return Vec::new();
     };
@@ -237,60 +245,61 @@ fn of_service(service: &Availability, run: &Undisturbed) -> Vec<Judged> {
     )
 }
 
-/// The requirements of a service that runs from one moment on, is available from another, and ends with so many tasks.
+/// Returns the requirements that a service is available from `available_from` on and ends with `last` available tasks.
+/// With `is_single`, it also must not run twice from `runs_from` on.
 pub(super) fn of_serving(
     service: &str,
     [runs_from, available_from]: [SimTime; 2],
     last: Count,
     is_single: bool,
-) -> Vec<Judged> {
+) -> Vec<MonitoredRequirement> {
     let name = || service.to_owned();
-    let serving = |when, promise, count| {
+    let serving = |when, requirement, count| {
         let claim = ServiceClaim {
             service: name(),
             serving: Some(count),
             ..ServiceClaim::default()
         };
-        judged(promise, when, Claim::Service(claim))
+        monitored(requirement, when, Claim::Service(claim))
     };
     let between = |at_least, at_most| Count::Between { at_least, at_most };
     let always = |from| When::Always { from, to: None };
     let served = Requirement::Served { service: name() };
     let recovers = Requirement::Recovers { service: name() };
-    let mut promises = vec![
+    let mut requirements = vec![
         serving(always(available_from), served, between(Some(1), None)),
         serving(When::End, recovers, last),
     ];
     if is_single {
         let alone = Requirement::Alone { service: name() };
-        promises.push(serving(always(runs_from), alone, between(None, Some(1))));
+        requirements.push(serving(always(runs_from), alone, between(None, Some(1))));
     }
-    promises
+    requirements
 }
 
-/// An update that ends without failures also ends with them, in the same state.
-pub(super) fn update_ends(service: &str, state: UpdateState) -> Judged {
+/// Returns the requirement that the update of a service ends in `state`.
+pub(super) fn update_ends(service: &str, state: UpdateState) -> MonitoredRequirement {
     let claim = ServiceClaim {
         service: service.to_owned(),
         update: Some(state),
         ..ServiceClaim::default()
     };
-    let promise = Requirement::Updated {
+    let requirement = Requirement::Updated {
         service: service.to_owned(),
     };
-    judged(promise, When::End, Claim::Service(claim))
+    monitored(requirement, When::End, Claim::Service(claim))
 }
 
 /// Returns the requirement that no update of a service pauses, hangs or is rolled back by the swarm. The state in which it has
 /// to end depends on the operations, so the observer judges it.
-pub(super) fn updates_finish(service: &str) -> Judged {
-    Judged {
+pub(super) fn updates_finish(service: &str) -> MonitoredRequirement {
+    MonitoredRequirement {
         expectation: None,
         ..update_ends(service, UpdateState::Completed)
     }
 }
 
-fn judged(promise: Requirement, when: When, claim: Claim) -> Judged {
+fn monitored(requirement: Requirement, when: When, claim: Claim) -> MonitoredRequirement {
     let from = match when {
         When::Always { from, .. } => from,
         _ => SimTime::ZERO,
@@ -298,25 +307,25 @@ fn judged(promise: Requirement, when: When, claim: Claim) -> Judged {
     let expectation = Expectation {
         when,
         claim,
-        why: Some(promise.to_string()),
+        why: Some(requirement.to_string()),
         goal: Translated::default(),
         translations: Translated::default(),
         span: Span::default(),
         place: ScalarPlace::default(),
     };
-    Judged {
-        promise,
+    MonitoredRequirement {
+        requirement,
         expectation: Some(expectation),
         from,
     }
 }
 
-impl Judged {
+impl MonitoredRequirement {
     pub(super) fn claim(&self) -> Option<&Claim> {
         self.expectation.as_ref().map(|it| &it.claim)
     }
 
-    /// When it applies.
+    /// Returns when the requirement applies.
     pub(super) fn when(&self) -> When {
         let always = When::Always {
             from: self.from,
@@ -325,15 +334,15 @@ impl Judged {
         self.expectation.as_ref().map_or(always, |it| it.when)
     }
 
-    /// The services that it is about.
+    /// Returns the services that the requirement names.
     pub(super) fn services(&self) -> Vec<&str> {
         match self.claim() {
             Some(claim) => claim.services(),
-            None => vec![self.promise.subject()],
+            None => vec![self.requirement.subject()],
         }
     }
 
-    /// Returns these services, and those that a pattern or a label singles out in a swarm.
+    /// Returns the services that the requirement names, or singles out in this swarm by a pattern or a label.
     pub(super) fn main_services<'s>(&'s self, swarm: &'s Swarm) -> Vec<&'s str> {
         (self.claim()).map_or_else(
             || self.services(),
@@ -341,12 +350,12 @@ impl Judged {
         )
     }
 
-    /// Whether it is an expectation of the scenario that says the same as a built-in requirement.
+    /// Whether `self` is an expectation of the scenario that says the same as the built-in requirement `other`.
     pub(super) fn repeats(&self, other: &Self) -> bool {
-        let is_own = |it: &Self| matches!(it.promise, Requirement::Expected { .. });
+        let is_own = |it: &Self| matches!(it.requirement, Requirement::Expected { .. });
         let is_at_end = |it: &Self| it.when() == When::End;
         let is_same = match (self.claim(), other.claim()) {
-            // Failed requests add up, so it is the same whenever it is judged.
+            // The count of failed requests only grows, so `always` and `at: end` are equivalent.
             (Some(Claim::Traffic(own)), Some(Claim::Traffic(other))) => {
                 let at_most = |at_most| Count::Between {
                     at_least: None,
@@ -380,11 +389,12 @@ impl Judged {
                 .is_some_and(|fault| !is_over(fault.at_ns))
     }
 
-    /// Whether a run without failures violates it only because it was derived from another draw: there, a service has
-    /// started a little sooner, or fewer requests have failed. `number` is that of the expectation.
+    /// Whether a run without failures violates the requirement only because it was derived from a run with other
+    /// choices, in which a service started a little sooner or fewer requests failed. `number` is the index of the
+    /// expectation.
     pub(super) fn is_of_other_draw(&self, number: usize, run: &Simulation) -> bool {
         let judgement = || &run.judgements()[number];
-        match (&self.promise, self.claim()) {
+        match (&self.requirement, self.claim()) {
             (Requirement::Served { service }, _) => {
                 let store = &run.swarm().kernel.store;
                 let tasks = store
@@ -410,26 +420,26 @@ impl Judged {
         }
     }
 
-    /// Whether the failures of a run count.
+    /// Whether a case counts for this requirement, which it does unless a failure comes before the requirement applies.
     pub(super) fn is_about(&self, case: &Case) -> bool {
         let first = case.faults.first();
         first.is_none_or(|fault| self.from <= fault.at_ns)
     }
 
-    /// The effect of a violation in a run, if there was one. `number` is that of the expectation.
+    /// Returns the effect of the violation, if the run violates the requirement. `number` is the index of the expectation.
     pub(super) fn cost(&self, number: usize, run: &Simulation) -> Option<Cost> {
-        if let Requirement::KeepsData { service } = &self.promise {
+        if let Requirement::KeepsData { service } = &self.requirement {
             let mut left = run.swarm().kernel.incidents.left_data(self.from);
             let message = left.find(|it| it.service == *service)?.message();
-            return Some(Cost::new(0, message, self.promise.remedy()));
+            return Some(Cost::new(0, message, self.requirement.remedy()));
         }
-        if let (Requirement::Updated { service }, None) = (&self.promise, &self.expectation) {
+        if let (Requirement::Updated { service }, None) = (&self.requirement, &self.expectation) {
             let service = run.swarm().kernel.store.service_by_name(service)?;
             let state = service.update_status.as_ref()?.state;
             let troubles = SwarmObserver::of(run).after_waiting(true).troubles(service);
             let is_broken = troubles
                 .iter()
-                .any(|it| self.promise.kinds().1.contains(&it.kind));
+                .any(|it| self.requirement.kinds().1.contains(&it.kind));
             return is_broken
                 .then(|| Cost::new(0, message::update_state(&state.to_string()), None));
         }
@@ -440,7 +450,7 @@ impl Judged {
         let seen = judgement.observed.masked(run.mask());
         let failing_ns = judgement.failing_ns;
         let lasting = Duration(briefly(failing_ns));
-        let (size, message) = match &self.promise {
+        let (size, message) = match &self.requirement {
             Requirement::Served { .. } => (failing_ns, message::nobody_serves(lasting)),
             Requirement::Expected { .. } | Requirement::Alone { .. } if failing_ns > 0 => {
                 (failing_ns, message::seen_for(seen, lasting))
@@ -463,10 +473,10 @@ impl Judged {
         Some(Cost::new(size, message, self.remedy(run)))
     }
 
-    /// What would have helped in a run, and is not so already.
+    /// Returns advice for a violation in this run, unless the service or the client already follows it.
     fn remedy(&self, run: &Simulation) -> Option<Message> {
         let swarm = run.swarm();
-        match &self.promise {
+        match &self.requirement {
             Requirement::Served { service } => {
                 outage_remedy(swarm, swarm.kernel.store.service_by_name(service)?)
             }
@@ -480,7 +490,7 @@ impl Judged {
         }
     }
 
-    /// Whether it expects a number of running tasks, and some of those are on nodes that are down.
+    /// Whether the requirement counts the running tasks of a service, and some of these tasks are on nodes that are down.
     fn counts_lost_tasks(&self, run: &Simulation) -> bool {
         let store = &run.swarm().kernel.store;
         let service = match self.claim() {
@@ -511,7 +521,7 @@ impl Requirement {
     /// The requirement in words.
     pub fn message(&self) -> Message {
         match self {
-            // It is not from a file.
+            // Line 0 means that the expectation does not come from a file.
             Self::Expected {
                 line: 0, message, ..
             } => message.clone(),
@@ -548,7 +558,7 @@ impl Requirement {
         }
     }
 
-    /// Its service, its client or its claim.
+    /// Returns the name of the requirement's service or client, or the text of its expectation.
     pub(super) fn subject(&self) -> &str {
         match self {
             Self::Served { service }
@@ -561,7 +571,7 @@ impl Requirement {
         }
     }
 
-    /// The word for it in the ID of a finding, and the kinds of findings that violate it.
+    /// Returns the word that stands for the requirement in finding IDs, and the kinds of findings that violate it.
     pub(super) const fn kinds(&self) -> (&'static str, &'static [FindingKind]) {
         use FindingKind as Kind;
         match self {
@@ -586,7 +596,7 @@ impl Requirement {
         }
     }
 
-    /// Whether a finding is the reason why it is violated.
+    /// Whether a finding is the reason why the requirement is violated.
     pub(super) fn is_violated_by(&self, finding: &RatedFinding) -> bool {
         self.kinds().1.contains(&finding.kind) && finding.subject.name == self.subject()
     }

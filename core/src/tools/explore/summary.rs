@@ -23,7 +23,7 @@ pub struct Sheet {
     pub problem_messages: Vec<Message>,
     /// The requirements, with the faults that violate them.
     pub promises: Vec<PromiseView>,
-    /// Whether it passes, and what that rests on.
+    /// Whether the check passes, with its findings and assumptions.
     pub verdict: Verdict,
 }
 
@@ -35,9 +35,9 @@ pub struct PromiseView {
     pub promise: String,
     /// `promise` as data.
     pub message: Message,
-    /// The faults that violate it; empty if none does.
+    /// The faults that violate the requirement; empty if none does.
     pub rows: Vec<FindingRow>,
-    /// Whether a run has put it to the test.
+    /// Whether any run has tested the requirement.
     pub is_tested: bool,
     /// What helps, if known.
     pub way_out: Option<String>,
@@ -48,7 +48,7 @@ pub struct PromiseView {
 impl Sheet {
     /// The findings as the playground shows them.
     pub fn of(findings: &Findings) -> Self {
-        let promises = findings.promises.iter().map(|finding| {
+        let requirements = findings.promises.iter().map(|finding| {
             let (message, remedy) = (finding.promise.title(), finding.remedy());
             PromiseView {
                 promise: message.to_string(),
@@ -67,7 +67,7 @@ impl Sheet {
             verdict: findings.verdict.clone(),
             problems: problems.clone().map(ToString::to_string).collect(),
             problem_messages: problems.map(Problem::message).collect(),
-            promises: promises.collect(),
+            promises: requirements.collect(),
         }
     }
 }
@@ -79,7 +79,7 @@ impl Sheet {
 pub struct CauseView {
     /// What fails: a node, a zone or a process.
     pub what: Message,
-    /// What it breaks, the worst first.
+    /// The effects of the failure, the worst first.
     pub effects: Vec<EffectView>,
 }
 
@@ -90,9 +90,9 @@ pub struct CauseView {
 pub struct EffectView {
     /// The index of the requirement in the [`Sheet`].
     pub promise: usize,
-    /// The index of its way with that case.
+    /// The index of the set of faults with the worst effect, among the `ways` of the requirement.
     pub way: usize,
-    /// The failure in that case.
+    /// The failure with the worst effect.
     pub fault: Message,
     /// The effect.
     pub cost: Message,
@@ -101,9 +101,10 @@ pub struct EffectView {
 impl CauseView {
     /// The causes in the order of `swarmlab check`: the worst first.
     pub fn ranked(findings: &Findings) -> Vec<Self> {
-        let fault = |(promise, way): (usize, usize)| {
-            let mishaps = findings.promises[promise].ways[way].mishaps.iter();
-            joined(mishaps.map(Mishap::message), message::failures).unwrap_or_else(message::nothing)
+        let fault = |(requirement, way): (usize, usize)| {
+            let failures = findings.promises[requirement].ways[way].mishaps.iter();
+            joined(failures.map(Mishap::message), message::failures)
+                .unwrap_or_else(message::nothing)
         };
         let causes = groups(findings).into_iter().map(|group| {
             let effects = group.effects.iter().map(|it| EffectView {

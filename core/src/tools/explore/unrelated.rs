@@ -3,7 +3,7 @@
 //! A sample spends its runs on the others first. A proof still has to try everything.
 
 use super::fault::{Mishap, Target};
-use super::requirement::Judged;
+use super::requirement::MonitoredRequirement;
 use crate::base::collections::FlatSet;
 use crate::base::ids::NodeId;
 use crate::manager::orchestrator::task::{node_meets, parse_constraints};
@@ -12,7 +12,8 @@ use crate::state::model::{Availability, Node, NodeRole, Service, TaskName};
 use crate::swarm::Swarm;
 use crate::tools::rehearse::live_nodes;
 
-/// The services that share no node with those of the requirements, even through others, and the workers that only they can use.
+/// The services that cannot share a node with a service of a requirement, even indirectly, and the workers that only
+/// these unrelated services can use.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Unrelated {
     pub(super) services: FlatSet<String>,
@@ -29,10 +30,14 @@ pub(super) fn eligible_nodes<'s>(swarm: &'s Swarm, service: &Service) -> Vec<&'s
 }
 
 impl Unrelated {
-    /// Nothing is unrelated if a requirement is about anything but services of this swarm.
-    pub(super) fn of(swarm: &Swarm, requirements: &[Judged]) -> Self {
+    /// Finds the unrelated services and workers. There are none if a requirement is about anything but services of this
+    /// swarm.
+    pub(super) fn of(swarm: &Swarm, requirements: &[MonitoredRequirement]) -> Self {
         let store = &swarm.kernel.store;
-        let named: FlatSet<&str> = requirements.iter().flat_map(Judged::services).collect();
+        let named: FlatSet<&str> = requirements
+            .iter()
+            .flat_map(MonitoredRequirement::services)
+            .collect();
         if named.is_empty()
             || requirements.iter().any(|it| it.services().is_empty())
             || named.iter().any(|it| store.service_by_name(it).is_none())

@@ -1,4 +1,4 @@
-//! Asks the question of each command again with a remedy, as the user would after changing the stack files.
+//! Tests remedies for stack files by repeating each command, as the user would after editing the files.
 
 use super::StackReview;
 use crate::run::report::finding::{
@@ -59,7 +59,7 @@ impl RemedyInput for StackReview<'_> {
 }
 
 impl StackReview<'_> {
-    /// Returns it as the input that the remedies of a search change.
+    /// Returns the reviewed files as the input to which a search applies its remedies.
     pub fn as_input(&self) -> ReviewedInput<'_> {
         ReviewedInput(self)
     }
@@ -161,7 +161,7 @@ impl StackReview<'_> {
                 advice.costs.extend(cost.clone());
             }
         }
-        // The search for the size has tried this one.
+        // The sizing search has already tested this number of workers.
         let grown = needed.map(|count| Advice {
             what: format!("run {count} workers"),
             ..Advice::default()
@@ -181,7 +181,7 @@ impl StackReview<'_> {
             .collect()
     }
 
-    /// What is wrong once the stacks are deployed.
+    /// Returns the verdict on the deployed stacks while nothing fails.
     fn at_rest(&self, scenario: &ParsedScenario) -> Verdict {
         let mut verdict = Verdict::empty();
         let found = SwarmObserver::of(&self.simulation)
@@ -192,8 +192,8 @@ impl StackReview<'_> {
         verdict
     }
 
-    /// Tests changes for a command that is no search. `ask` returns its verdict and its cluster with a change. Returns the IDs
-    /// of the findings that have a remedy, each with its change.
+    /// Tests remedies for a command other than `check`. `ask` repeats the command with a change, and returns the
+    /// verdict and the cluster. Returns the IDs of the findings that have a remedy, each with its change.
     pub(super) fn test(
         &self,
         verdict: &mut Verdict,

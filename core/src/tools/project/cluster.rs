@@ -1,5 +1,5 @@
-//! Makes up a cluster for stack files. A sound one has no weakness of its own: three managers, a worker to spare, and
-//! all that the files ask of nodes.
+//! Generates a cluster for stack files. By default the cluster is *sound*, meaning that it has no weakness of its own:
+//! it has three managers, a spare worker, and everything that the files ask of nodes.
 
 use super::StackProject;
 use crate::base::collections::{FlatMap, FlatSet};
@@ -27,7 +27,8 @@ const USUAL_CPU_NANO: i64 = 32_000_000_000;
 const USUAL_MEMORY_BYTES: i64 = 64 << 30;
 
 impl StackProject {
-    /// Makes up a cluster that has its files: with so many managers and workers of the default size, or else a sound one.
+    /// Generates a cluster that has the project's files. `nodes` gives the numbers of managers and workers, which then
+    /// have the default size. Without it, the cluster is sized to fit the stacks with a worker to spare.
     pub fn make_up(&mut self, nodes: Option<(u32, u32)>) -> Result<ParsedScenario, Diagnostics> {
         let mut cluster = plain(nodes.unwrap_or((MANAGER_COUNT, 0)))?;
         cluster.join_order = Some(JoinOrder::Unknown);
@@ -46,7 +47,7 @@ impl StackProject {
         Ok(cluster)
     }
 
-    /// Returns the nodes for its files with some edits, and what is assumed of them.
+    /// Generates nodes for the project's services with `edits` applied. Also returns what is assumed of the nodes.
     fn generate_nodes(
         &self,
         counts: Option<(u32, u32)>,
@@ -73,7 +74,8 @@ impl StackProject {
         Ok((nodes, assumed))
     }
 
-    /// Returns the nodes that its files would get with some edits. None unless a scenario has the generated nodes.
+    /// Generates the nodes again for the services with `edits` applied. None unless `scenario` still has the generated
+    /// nodes.
     pub(super) fn regenerated(
         &self,
         scenario: &ParsedScenario,
@@ -136,7 +138,7 @@ fn spread(spec: &ServiceSpec) -> (u64, u64) {
     }
 }
 
-/// Each group of nodes has one more than any service needs.
+/// Returns how many workers to generate, so that each group of nodes has one more than any service needs.
 fn worker_count(specs: &[ServiceSpec], wishes: &NodeWishes) -> u32 {
     let needed = specs.iter().map(|it| spread(it).1).fold(1, u64::max);
     let grouped = needed
@@ -216,7 +218,7 @@ fn equip(nodes: &mut [NodeSetup], specs: &[ServiceSpec]) -> Vec<String> {
         .collect()
 }
 
-/// `3 managers and 2 workers, each with 4 CPUs and 8GiB; db=true on worker1`
+/// Describes the nodes, as in `3 managers and 2 workers, each with 4 CPUs and 8GiB; db=true on worker1`.
 fn described(nodes: &[NodeSetup]) -> String {
     let counted = |role: NodeRole| match nodes.iter().filter(|it| it.role == role).count() {
         1 => format!("1 {role}"),

@@ -1,4 +1,5 @@
-//! Concludes a search with the review that the program gives a scenario, so that the libraries have the same findings.
+//! [`conclude_reviewed`] reviews the results of a search as the program does, so that the libraries report the same
+//! findings.
 
 use std::convert::Infallible;
 

@@ -1,4 +1,5 @@
-//! Sorts stack files into stacks: which overrides which, which of a folder count, and what each stack is called.
+//! Groups stack files into stacks. It decides which file overrides which, which files of a folder are used, and what
+//! each stack is called.
 
 use super::StackProject;
 use crate::base::collections::{FlatSet, StableSort as _};
@@ -6,11 +7,11 @@ use crate::docker::compose::StackOutline;
 use crate::shell::{absolute, directory};
 use crate::tools::plan::{Deployment, valid_name};
 
-/// The names that say nothing about a stack. Of several in a folder, the first is for a swarm.
+/// Generic file names, which do not name a stack. If a folder has several, the earliest in this list is preferred.
 const PLAIN_NAMES: [&str; 4] = ["docker-stack", "stack", "compose", "docker-compose"];
-/// From this index on, they are the names of Compose, in its order.
+/// The index in [`PLAIN_NAMES`] at which the names of Docker Compose begin, in its order of preference.
 const FIRST_COMPOSE_NAME: usize = 2;
-/// The words by which a version of a file says that it is for a swarm.
+/// The suffixes that mark a variant of a file as meant for a swarm, as in `compose.prod.yml`.
 const SWARM_WORDS: [&str; 4] = ["swarm", "stack", "prod", "production"];
 /// The longest name of a service or a network.
 const NAME_BYTES_MAX: usize = 63;
@@ -18,7 +19,7 @@ const NAME_BYTES_MAX: usize = 63;
 /// A path, absolute or relative to the current directory, and the text of that file.
 pub type ProjectFile = (String, String);
 
-/// Whether a text is a stack file or a scenario. None if it has the keys of neither.
+/// Returns true for a stack file and false for a scenario. None if the text has the keys of neither.
 pub fn is_stack_file(text: &str) -> Option<bool> {
     StackOutline::is_stack_file(text)
 }
@@ -28,8 +29,8 @@ pub fn is_stack_candidate(path: &str, text: &str) -> bool {
     is_stack_file(text).unwrap_or_else(|| resembles_stack(path, text))
 }
 
-/// Whether a file without the keys of a stack file may be a broken one: it has the name of one, or it has an image and
-/// a line that begins as those of a stack file do.
+/// Whether a file that was not recognized may be a broken stack file: it has a usual name, or it mentions `image` and
+/// has a top-level `services` or `version`.
 fn resembles_stack(path: &str, text: &str) -> bool {
     let has = |wanted: &str| {
         text.lines()
@@ -44,7 +45,7 @@ fn resembles_stack(path: &str, text: &str) -> bool {
 }
 
 impl StackProject {
-    /// Adds a stack, whose later files override earlier ones. Without a name, it gets that of its first file.
+    /// Adds a stack, whose later files override earlier ones. Without `name`, the stack is named after its first file.
     pub fn add_stack(&mut self, name: Option<&str>, files: Vec<ProjectFile>) {
         let files: Vec<String> = files.into_iter().map(|it| self.keep(it)).collect();
         let stack = Deployment {
@@ -58,7 +59,7 @@ impl StackProject {
         }
     }
 
-    /// Names its only stack. The error is the number of stacks.
+    /// Names the project's only stack. If there is not exactly one, the error is the number of stacks.
     pub fn call_only_stack(&mut self, name: &str) -> Result<(), usize> {
         let [stack] = &mut self.stacks[..] else {
             return Err(self.stacks.len());
@@ -84,7 +85,7 @@ impl StackProject {
         });
         let mut files: Vec<(StackOutline, ProjectFile)> = files.collect();
         let paths: Vec<String> = files.iter().map(|it| it.1.0.clone()).collect();
-        // `*.yml` lists `shop.prod.yml` first.
+        // Move overrides behind their base files, since `*.yml` lists `shop.prod.yml` before `shop.yml`.
         files.order_by_key(|(_, (path, _))| {
             paths
                 .iter()
@@ -177,7 +178,7 @@ impl StackProject {
         }
     }
 
-    /// Gives each stack without a name one that docker takes and no other has.
+    /// Gives each unnamed stack a unique name that docker accepts.
     pub(super) fn name_stacks(&mut self) {
         let mut taken: FlatSet<String> = self.stacks.iter().map(|it| it.stack.clone()).collect();
         let nameless = self.stacks.iter().filter(|it| it.stack.is_empty());
@@ -232,7 +233,8 @@ fn is_version_of(path: &str, base: &str) -> bool {
             .is_some_and(|it| it.starts_with('.'))
 }
 
-/// Which of the plain names a file has, perhaps with a suffix: `docker-compose.dev.yml`, `docker-compose-prod.yml`.
+/// Returns the index of a file's name in [`PLAIN_NAMES`]. A suffix is allowed, as in `docker-compose.dev.yml` or
+/// `docker-compose-prod.yml`.
 fn plain_rank(path: &str) -> Option<usize> {
     let is_suffix = |rest: &str| {
         rest.is_empty()
@@ -246,7 +248,7 @@ fn plain_rank(path: &str) -> Option<usize> {
         .position(|it| stem(path).strip_prefix(it).is_some_and(is_suffix))
 }
 
-/// Whether a file has a name of Compose, without a word for a swarm.
+/// Whether a file name contains `compose`, but not the word `swarm` or `stack`.
 pub(super) fn is_named_for_compose(path: &str) -> bool {
     stem(path).contains("compose")
         && !stem(path)
@@ -254,7 +256,7 @@ pub(super) fn is_named_for_compose(path: &str) -> bool {
             .any(|it| matches!(it, "swarm" | "stack"))
 }
 
-/// Orders the versions of a stack. The first one counts.
+/// Returns the sort key for the variants of a stack file. The first variant is the base file.
 fn precedence(path: &str) -> impl Ord + use<> {
     let (rank, stem) = (plain_rank(path), stem(path));
     let has_suffix = !PLAIN_NAMES.contains(&stem);
@@ -269,7 +271,7 @@ fn precedence(path: &str) -> impl Ord + use<> {
     )
 }
 
-/// What the versions of a stack in a folder have in common; empty for the plain names.
+/// Returns the part of a file name that its variants share, such as `shop` for `shop.prod.yml`. Empty for generic names.
 fn family(path: &str) -> &str {
     match plain_rank(path) {
         Some(_) => "",

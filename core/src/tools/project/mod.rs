@@ -1,8 +1,9 @@
 //! A user's stack files as the input of `plan`, `check`, `maintain`, `size` and `sweep`.
 //!
-//! `files` sorts them into stacks, `refusals` deals with those that docker refuses, and `cluster` makes up a swarm.
-//! `review` says what each finding means for the files, `changes` asks a question again with a remedy, and `stack_edits`
-//! writes that as YAML. `plans` plans several stacks.
+//! `files` groups the files into stacks, `refusals` handles stacks that docker refuses, and `cluster` generates a
+//! swarm. `review` relates each finding to the files, `changes` repeats a command with a remedy, and `stack_edits`
+//! writes the remedy as YAML. `plans` plans several stacks. `conclusion` has [`conclude_reviewed`], which gives a
+//! library's search the same review.
 
 mod changes;
 mod cluster;
@@ -32,7 +33,7 @@ use crate::shell::{HostShells, absolute, directory, quoted};
 use crate::state::message::listed;
 use crate::tools::plan::{self, Deployment, PlanOptions, SettledCluster};
 
-/// What a secret has whose file is missing.
+/// The placeholder content of a secret whose file is missing.
 const STAND_IN: &str = "stand-in-for-a-missing-file\n";
 
 /// Stacks with their files and the caller's variables. Add the files, call [`Self::read_further`], and then choose the
@@ -41,7 +42,7 @@ const STAND_IN: &str = "stand-in-for-a-missing-file\n";
 pub struct StackProject {
     /// The current directory, to which reports are relative.
     folder: String,
-    /// It has the variables and the files.
+    /// The simulated docker client, which holds the variables and the files.
     client: HostShells,
     files: BTreeMap<String, String>,
     stacks: Vec<Deployment>,
@@ -49,9 +50,9 @@ pub struct StackProject {
     found: FlatSet<String>,
     /// The stack files in folders that are not deployed.
     left_out: Vec<String>,
-    /// The files of folders that are only meant for Compose.
+    /// The files that were found in folders and skipped because they are only meant for Compose.
     for_compose: Vec<String>,
-    /// The stacks of folders that docker refuses, and why.
+    /// The stacks that were found in folders and that docker refuses, each with the reason.
     refused: Vec<(Deployment, refusals::StackRefusal)>,
     /// An error for each file of a folder that cannot be read.
     unreadable: FlatSet<String>,
@@ -59,18 +60,18 @@ pub struct StackProject {
     unsearched: Vec<String>,
     makes_up_variables: bool,
     made_up_variables: Vec<String>,
-    /// The named files that do not exist, and those of them that have a stand-in.
+    /// The files that the stacks refer to but that do not exist. `stand_ins` has those that got a placeholder.
     missing: Vec<(String, FileUse)>,
     stand_ins: Vec<(String, FileUse)>,
     /// A `.env` beside a stack file.
     dot_env: Option<String>,
     /// The variables that the cluster, or the command line, sets.
     set_elsewhere: FlatSet<String>,
-    /// The cluster in a line, if it is made up.
+    /// A one-line description of the cluster, if it was generated.
     made_up: Option<String>,
-    /// The nodes of that cluster.
+    /// The nodes of the generated cluster.
     generated_nodes: Vec<NodeSetup>,
-    /// Whether not even the number of its nodes is the user's.
+    /// Whether the cluster was generated to fit the stacks, without node counts from the user.
     is_sound: bool,
 }
 
@@ -87,19 +88,19 @@ impl StackProject {
         project
     }
 
-    /// Its stacks, with those that are left out because docker refuses them.
+    /// Returns all stacks of the project, including those that are left out because docker refuses them.
     pub fn all_stacks(&self) -> impl Iterator<Item = &Deployment> {
         self.stacks
             .iter()
             .chain(self.refused.iter().map(|it| &it.0))
     }
 
-    /// A docker client with its files and variables.
+    /// Returns a docker client that has the project's files and variables.
     pub const fn client(&self) -> &HostShells {
         &self.client
     }
 
-    /// Adds the values of its files to those that reports hide. A made-up value is no secret.
+    /// Adds the values in the project's files to those that reports mask. Generated placeholder values stay visible.
     pub fn add_values_to(&self, values: &mut KnownValues) {
         for it in self.all_stacks() {
             values.add_stack(&self.client, &it.files, &it.stack);
@@ -113,7 +114,7 @@ impl StackProject {
         }
     }
 
-    /// Whether its cluster is made up.
+    /// Whether the project's cluster was generated.
     pub const fn is_made_up(&self) -> bool {
         self.made_up.is_some()
     }
@@ -158,11 +159,11 @@ impl StackProject {
         Ok(())
     }
 
-    /// Gives its files and variables to the user's own cluster.
+    /// Adds the project's files and variables to a cluster that the user supplied.
     pub fn place_on(&mut self, cluster: &mut ParsedScenario) {
         self.set_elsewhere
             .extend(cluster.environment.keys().cloned());
-        // An empty env file would show as a change of the services.
+        // Only secrets get placeholders. An empty env file would show as a change of the running services.
         self.add_stand_ins(cluster, &[FileUse::Secret]);
         self.share_with(cluster);
         for stack in &mut self.stacks {
@@ -170,7 +171,8 @@ impl StackProject {
         }
     }
 
-    /// The same for the cluster of a search for its size, which makes up the rest itself.
+    /// Like [`Self::place_on`], but for a cluster that the caller generates, as `size` does. Missing env files also get
+    /// placeholders, and so do unset variables if that is allowed.
     pub fn place_on_new(&mut self, cluster: &mut ParsedScenario) {
         self.add_stand_ins(cluster, &[FileUse::Secret, FileUse::Variables]);
         if self.makes_up_variables {
@@ -179,7 +181,7 @@ impl StackProject {
         self.share_with(cluster);
     }
 
-    /// Missing files with these uses get stand-ins.
+    /// Creates placeholders for the missing files that have one of these uses.
     fn add_stand_ins(&mut self, cluster: &ParsedScenario, uses: &[FileUse]) {
         for (path, usage) in std::mem::take(&mut self.missing)
             .into_iter()
@@ -247,7 +249,7 @@ impl StackProject {
         at: SimTime,
     ) -> ParsedScenario {
         let mut scenario = plan::rehearsal_of(&self.stacks, cluster, options, at, &self.folder);
-        // Of the caller's variables only those stay that are used, but of the file's all.
+        // The rehearsal keeps only the variables that are used. Restore all that the cluster's own file sets.
         let own = cluster
             .environment
             .iter()
@@ -275,7 +277,7 @@ impl StackProject {
         Ok(())
     }
 
-    /// What any answer about these files takes for granted.
+    /// Returns the assumptions that apply to every report on this project.
     pub fn assumed(&self) -> Vec<Assumption> {
         let mut verdict = Verdict::empty();
         verdict.assume(AssumptionKind::Cluster, self.made_up.clone());

@@ -1,4 +1,4 @@
-//! Plans the stacks of a project, each on the cluster that those before it leave.
+//! Plans the stacks of a project in order, each on the cluster that results from deploying the earlier ones.
 
 use super::review::OF_CLUSTER;
 use super::{StackProject, StackReview};
@@ -32,7 +32,8 @@ impl StackProject {
         }
     }
 
-    /// Plans its stacks on a cluster that has its files. With [`RunOptions::until`], they are deployed at that moment.
+    /// Plans the stacks on a cluster that has the project's files. With [`RunOptions::until`], they are deployed at
+    /// that time.
     pub fn plan(
         &self,
         mut cluster: ParsedScenario,
@@ -120,7 +121,8 @@ impl<'p> ProjectPlans<'p> {
             .rehearsal(&self.cluster, &self.options, self.start.moment().time)
     }
 
-    /// One plan for all stacks; none if there is no stack. With `tests_changes`, its worst findings get tested changes.
+    /// Merges the plans of all stacks. None if there is no stack. With `tests_changes`, remedies are tested for the
+    /// worst findings.
     pub fn joined(self, tests_changes: bool) -> Option<(DeploymentPlan, StackReview<'p>)> {
         let mut plan = self.plans.into_iter().reduce(DeploymentPlan::followed_by)?;
         if tests_changes && plan.refusal.is_none() {
@@ -130,7 +132,7 @@ impl<'p> ProjectPlans<'p> {
                 given,
                 self.start.swarm(),
                 &mut |change| {
-                    // The version that runs already does not have the change.
+                    // Apply the spec edits only to the new deployment, not to the services that are already running.
                     let mut cluster = given.clone();
                     cluster.nodes = self.review.changed(given, change)?.scenario.nodes;
                     let start = project

@@ -1,5 +1,5 @@
-//! Stacks that docker refuses: an unset variable can get a stand-in, and one stack of a folder does not keep the others
-//! from their answer.
+//! Handles stacks that docker refuses. An unset variable can get a placeholder, and one refused stack in a folder does
+//! not prevent a report on the others.
 
 use super::StackProject;
 use super::files::is_named_for_compose;
@@ -12,7 +12,7 @@ use crate::run::simulation::{RunLimit, RunOptions, Simulation};
 use crate::shell::HostShells;
 use crate::tools::plan::{self, Deployment, PlanOptions};
 
-/// Variables in ports get the numbers from here on.
+/// The first port number that is used as a placeholder for an unset variable.
 const FIRST_PORT: usize = 18_000;
 
 /// Why a stack is left out.
@@ -32,8 +32,8 @@ impl StackProject {
         }
     }
 
-    /// On a made-up cluster, gives values to the unset variables of a stack that docker refuses without them. That is for
-    /// questions about the running stack: a plan has to show the refusal.
+    /// Allows placeholders for unset variables on a generated cluster, if docker refuses a stack without them. This is
+    /// for commands that examine the running stack. A plan has to show the refusal instead.
     pub const fn allow_made_up_variables(&mut self) {
         self.makes_up_variables = true;
     }
@@ -101,7 +101,7 @@ impl StackProject {
         let refusal = |stack: &Deployment| {
             let is_optional = self.stacks.len() > 1 && self.found.contains(&stack.files[0]);
             let why = is_optional.then(|| self.refusal(stack, &self.client))??;
-            // Before its last clause, such an error repeats the whole template.
+            // An error about an unsupported template quotes the whole template, so keep only its last clause.
             let (because, error) = match why.rsplit_once(": ").filter(|_| is_unsupported(&why)) {
                 Some((_, what)) => ("a template in it is not simulated", what),
                 None => ("docker refuses it", why.as_str()),
@@ -152,7 +152,7 @@ impl StackProject {
     }
 }
 
-/// A value that is valid where a variable is used.
+/// Returns a placeholder for an unset variable that is valid where the stack files use it.
 fn stand_in(name: &str, texts: &[StackText], number: usize) -> String {
     let word = name
         .trim_matches('_')

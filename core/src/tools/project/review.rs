@@ -1,4 +1,4 @@
-//! Relates the findings of any command to the stack files: their lines, and which of them the owner knows anyway.
+//! Relates the findings of any command to lines of the stack files, and marks the findings that are obvious or intended.
 
 use super::StackProject;
 use super::cluster::large_machine;
@@ -24,7 +24,7 @@ use crate::tools::rehearse::{
 };
 use crate::tools::sizing::{self, Lose, ResizableCluster, Sizing};
 
-/// What a sound cluster has only because it is made up.
+/// The kinds of findings that are about the cluster itself. They are dropped if the cluster was generated to fit the stacks.
 pub(super) const OF_CLUSTER: [FindingKind; 5] = [
     FindingKind::BusyManagers,
     FindingKind::NodeLoss,
@@ -33,15 +33,15 @@ pub(super) const OF_CLUSTER: [FindingKind; 5] = [
     FindingKind::SingleManager,
 ];
 
-/// What a report is about. That decides what stays of it when it is folded.
+/// The result that a report is about, which decides what the short form of the report keeps.
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
 pub enum ReportSubject<'r> {
-    /// The changes stay.
+    /// A deployment plan. The short report keeps its changes.
     Plan(&'r DeploymentPlan),
-    /// The nodes stay, and what fails with fewer.
+    /// A cluster size. The short report keeps the nodes, and what fails with fewer.
     Size(&'r Sizing),
-    /// A search or a maintenance, of which a sentence stays.
+    /// The verdict of a search or a maintenance, with a sentence for the short report.
     Other(&'r Verdict, &'r str),
 }
 
@@ -51,16 +51,16 @@ pub struct StackReview<'p> {
     pub(super) project: &'p StackProject,
     pub(super) simulation: Simulation,
     entrances: Vec<Entrance>,
-    /// What the project takes for granted. Finding that out parses all its files.
+    /// The assumptions of the project, cached because computing them parses all its files.
     assumed: Vec<Assumption>,
     pub(super) outlines: FlatMap<&'p str, StackOutline>,
-    /// By their names in the swarm.
+    /// The services of the stack files, keyed by their names in the swarm.
     pub(super) services: FlatMap<String, WrittenService<'p>>,
-    /// Whether the question is what the deployment itself does.
+    /// Whether the review is for `plan`, which examines the deployment itself.
     pub(super) is_of_deployment: bool,
 }
 
-/// A service as its files have it.
+/// A service's name in its stack files, and the stack that it belongs to.
 #[derive(Clone, Debug)]
 pub(super) struct WrittenService<'p> {
     pub(super) name: String,
@@ -68,7 +68,7 @@ pub(super) struct WrittenService<'p> {
 }
 
 impl StackProject {
-    /// [`sizing::size`] for its stacks, with marked findings.
+    /// Runs [`sizing::size`] for the project's stacks, and relates the findings to the stack files.
     pub fn size(
         &self,
         cluster: &ResizableCluster,
@@ -159,7 +159,8 @@ impl<'p> StackReview<'p> {
             verdict.add_findings(risks.map(|it| it.finding(&it.subject).into()).collect());
         }
         self.mark(verdict);
-        // A scenario with a single replica was written to show what becomes of it.
+        // No finding is dismissed as obvious in a plain scenario: if it has a single replica, it was written to show
+        // that risk.
         if self.project.stacks.is_empty() && scenario.existing.services.is_empty() {
             verdict
                 .reviews(&|_| true)
@@ -180,7 +181,7 @@ impl<'p> StackReview<'p> {
             .collect()
     }
 
-    /// Gives each finding its line, drops those about a made-up cluster, and adds the assumptions of the project.
+    /// Gives each finding its line, drops findings about a generated cluster, and adds the assumptions of the project.
     pub(super) fn mark(&self, verdict: &mut Verdict) {
         let project = self.project;
         verdict.findings.retain(|it| {
@@ -188,7 +189,7 @@ impl<'p> StackReview<'p> {
                 || !(project.is_sound && OF_CLUSTER.contains(&it.kind)
                     || it.kind == FindingKind::Exits && self.lacks_env_file(&it.subject.name))
         });
-        // Its tasks end here only because the simulator stops them, which the verdict says.
+        // Drop outages of services whose tasks only end because they cannot be simulated. The verdict already says so.
         let gaps = self.simulation.swarm().kernel.gaps.iter();
         let stopped: Vec<&str> = gaps
             .filter(|it| it.0 == GapKind::NotSimulated)
@@ -281,7 +282,7 @@ impl<'p> StackReview<'p> {
         keys.flat_map(|it| it.items).collect()
     }
 
-    /// Marks a finding that the files ask for.
+    /// Marks a finding as intended if the stack files ask for the behaviour, as with a one-off task.
     fn excuse(&self, finding: &mut RatedFinding, service: &Service) {
         use FindingKind as Kind;
         let has_trouble = || {
@@ -378,7 +379,8 @@ impl<'p> StackReview<'p> {
             || self.simulation.swarm().eligible_nodes(service).count() == 1
     }
 
-    /// Whether any service on one node has a finding. What a deployment does to it while all nodes are up is news.
+    /// Whether a finding is to be expected of any service that runs on a single node. Harm that a deployment does while
+    /// all nodes are up is not.
     fn follows_from_one_node(&self, finding: &RatedFinding, service: &Service) -> bool {
         match finding.kind {
             FindingKind::OneTask | FindingKind::Loss => true,
@@ -389,8 +391,8 @@ impl<'p> StackReview<'p> {
                     || finding.severity == FindingSeverity::Low
             }
             FindingKind::Requests | FindingKind::RunsTwice => !self.is_of_deployment,
-            // A node that comes back starts the new task while it stops the old one. The overlap of a start-first update has a
-            // finding of its own, which has no time, but only for stack files.
+            // A node that comes back starts the new task while it stops the old one. The overlap of a start-first
+            // update is a separate finding without a duration, but that one is only reported for stack files.
             FindingKind::TwoWriters => {
                 !self.is_of_deployment
                     && has_local_data(&service.spec.task)
@@ -402,7 +404,7 @@ impl<'p> StackReview<'p> {
         }
     }
 
-    /// The last file that has most of some keys of a service.
+    /// Returns the file and line that match the path `keys` under a service most deeply. On a tie, the last file wins.
     fn place(&self, service: &str, keys: &[&str]) -> Option<FileLocation> {
         let WrittenService { name, stack } = self.services.get(service)?;
         let lines = stack.files.iter().filter_map(|file| {
@@ -416,7 +418,7 @@ impl<'p> StackReview<'p> {
         })
     }
 
-    /// A command's document with the worst findings first, and then the same with the rest folded.
+    /// Returns the full report, with the worst findings first, and the short report, which summarizes the other findings.
     pub fn reports(
         &self,
         mut document: Document,

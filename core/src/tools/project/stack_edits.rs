@@ -8,8 +8,8 @@ use crate::run::report::finding::StackEdit;
 use crate::state::model::{MountType, SpecEdit, SpecRepair};
 
 impl StackReview<'_> {
-    /// Returns what to type for an edit of a service. `shown` is the edit without hidden values. None if the files do not
-    /// have the service, or the item that has to be replaced.
+    /// Returns the stack file edits for a change to a service. `shown` is `edit` with sensitive values masked. None if
+    /// the files lack the service, or the item that has to be replaced.
     pub(super) fn write_edit(
         &self,
         service: &str,
@@ -80,7 +80,8 @@ impl StackReview<'_> {
         Some(writer.edits)
     }
 
-    /// Raises the `version` of the files of a service, if it does not have some keys yet. Docker wants the same in each.
+    /// Returns edits that raise the `version` of a service's stack files, if it is too old for `keys`. Docker requires
+    /// the same version in all files of a stack.
     pub(super) fn write_version(&self, service: &str, keys: &str) -> Vec<StackEdit> {
         let files = self
             .services

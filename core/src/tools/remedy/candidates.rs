@@ -1,4 +1,4 @@
-//! The table of the changes that follow from a finding and its cause.
+//! Lists the changes that may remove a finding, by the kind of the finding and its cause.
 
 use super::{RemedyChange, TrialCluster, repairs};
 use crate::base::collections::StableSort as _;
@@ -19,22 +19,22 @@ use crate::tools::rehearse::{
 /// Changes are tried for this many services, and with this many kinds of new nodes.
 const SUBJECTS_MAX: usize = 3;
 
-/// What is tried for a client: the defaults of HAProxy.
+/// The check interval and the number of retries to try for a client. Both are the defaults of HAProxy.
 const CHECK_EVERY: Duration = Duration(2 * SECOND);
 const RETRY_COUNT: u32 = 3;
 
 /// A finding that needs a remedy, and what has led to it.
 pub(crate) struct RemedyNeed<'n> {
     pub(crate) finding: &'n RatedFinding,
-    /// The claim of the requirement that it violates.
+    /// The claim of the requirement that the finding violates.
     pub(crate) claim: Option<&'n Claim>,
-    /// Other services that have a part in it.
+    /// Other services that contribute to the finding.
     pub(crate) others: Vec<&'n str>,
     /// The nodes and zones that fail.
     pub(crate) lost: Vec<&'n str>,
-    /// Whether a node or a task fails or is drained on the way to it.
+    /// Whether a failure of a node or a task, or a drain, leads to the finding.
     pub(crate) has_failure: bool,
-    /// Whether a service is updated on the way to it.
+    /// Whether an update of a service leads to the finding.
     pub(crate) has_update: bool,
     /// Whether a command after each maintenance and outage could help.
     pub(crate) may_repeat: bool,
@@ -43,7 +43,7 @@ pub(crate) struct RemedyNeed<'n> {
 }
 
 impl<'n> RemedyNeed<'n> {
-    /// Returns the need of a finding of which only its chain of causes is known, if it has one.
+    /// Describes what led to a finding, using only its chain of causes, if it has one.
     pub(crate) fn of(finding: &'n RatedFinding) -> Self {
         Self {
             finding,
@@ -183,7 +183,7 @@ impl TrialCluster<'_> {
             Kind::DataLeftBehind | Kind::LocalVolume | Kind::HostData => {
                 return Vec::from_iter(repairs::pin(service, [self.before, swarm]));
             }
-            // The spec asks for this overlap, and the other order would only bring a gap instead.
+            // The spec asks for old and new tasks to overlap, and `stop-first` would only trade that for downtime.
             Kind::RunsTwice if need.finding.severity == FindingSeverity::Low => Vec::new(),
             Kind::RunsTwice if !need.has_update => Vec::new(),
             Kind::TwoWriters | Kind::RunsTwice | Kind::UpdateStuck => each(stop_first),
@@ -235,7 +235,7 @@ impl TrialCluster<'_> {
                     .map(|check| [check].into_iter().chain(restart_always).collect()),
             ),
             Kind::Loss | Kind::NoNode => each(repairs::loosened(swarm, service)),
-            // Going on is only right if the new version is not to blame.
+            // Continuing a failed update is only right if the new version is not to blame.
             Kind::RolledBack | Kind::UpdatePaused if need.has_failure => {
                 each([SpecEdit::ContinueOnFailure])
             }
@@ -282,7 +282,8 @@ impl TrialCluster<'_> {
         all.into_iter().flatten().collect()
     }
 
-    /// Returns the limits per node to try for a number of replicas. The first leaves room for all while a node is down.
+    /// Returns the values of `--replicas-max-per-node` to try for `count` replicas. A limit that leaves room for all
+    /// replicas while a node is down comes first.
     fn limits(&self, service: &Service, count: u64) -> Vec<u64> {
         let node_count = self.swarm().eligible_nodes(service).count().max(1) as u64;
         let mut limits = vec![
@@ -342,7 +343,8 @@ impl TrialCluster<'_> {
         all
     }
 
-    /// Only an update to another image can fail where the present spec does not.
+    /// Proposes rolling back failed updates, if the scenario has an image that may fail. Only an update to another
+    /// image can fail where the current spec does not.
     fn rollback(&self, service: &Service) -> Option<SpecEdit> {
         let mut images = self.scenario.images.values();
         let may_be_bad = images

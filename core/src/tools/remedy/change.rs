@@ -36,7 +36,7 @@ pub(crate) enum RemedyChange {
 }
 
 impl RemedyChange {
-    /// Returns the service whose spec it changes.
+    /// Returns the service whose spec is changed, if any.
     pub(crate) fn service(&self) -> Option<&str> {
         match self {
             Self::Spec(service, _) | Self::Pin { service, .. } => Some(service),
@@ -44,7 +44,7 @@ impl RemedyChange {
         }
     }
 
-    /// Returns the edits of that spec, each with the name of the service.
+    /// Returns the edits that the change makes to a service spec, each with the name of the service.
     pub(crate) fn spec_edits(&self) -> Vec<(String, SpecEdit)> {
         match self {
             Self::Spec(service, edits) => edits
@@ -135,7 +135,8 @@ impl RemedyChange {
         Some(new)
     }
 
-    /// Adds its machines to a scenario, or its command as a step. None if the command has to be repeated.
+    /// Adds the change to a scenario, as new machines or as a command at the time `at`. None if the command has to be
+    /// repeated.
     pub(crate) fn make(&self, scenario: &mut ParsedScenario, at: SimTime) -> Option<()> {
         match self.command() {
             Some(line) => self.service().map(|_| scenario.add_command(at, None, line)),
@@ -143,7 +144,8 @@ impl RemedyChange {
         }
     }
 
-    /// Returns the command that labels a node. It asks the user's swarm for that node: the simulated one may be another.
+    /// Returns the command that labels the node of a pinned service. The command looks the node up, because the real
+    /// swarm may run the task on a different node than the simulation does.
     fn preparation(&self) -> Option<String> {
         let Self::Pin {
             service,
@@ -181,7 +183,7 @@ impl RemedyChange {
         ))
     }
 
-    /// Returns the change without the values that reports hide. It is then only good for a report.
+    /// Returns the change with sensitive values masked. The result is for display, and must not be applied.
     pub(super) fn masked(&self, swarm: &Swarm) -> Self {
         let mut masked = self.clone();
         if let Self::Spec(_, edits) = &mut masked {
@@ -273,7 +275,7 @@ fn may_repeat(service: &str) -> String {
     format!("{service} may start again and again, unlike a migration")
 }
 
-/// Returns what an edit takes even while nothing fails.
+/// Describes what an edit costs even while nothing fails.
 fn price(swarm: &Swarm, name: &str, edit: &SpecEdit) -> Option<String> {
     let reserved = &swarm
         .kernel
@@ -294,7 +296,7 @@ fn price(swarm: &Swarm, name: &str, edit: &SpecEdit) -> Option<String> {
     }
 }
 
-/// Returns what has to be true of the program, which the simulator cannot see.
+/// Returns what an edit assumes about the service's program, which the simulator cannot verify.
 fn assumption(swarm: &Swarm, name: &str, edit: &SpecEdit) -> Option<String> {
     match edit {
         SpecEdit::Repair(repair) => repair.assumes(name),

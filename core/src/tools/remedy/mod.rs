@@ -1,7 +1,8 @@
 //! Chooses and tests the remedies of all commands.
 //!
-//! `candidates` is the table from a finding and its cause to each `change` that may remove it, with the `repairs` of plain
-//! mistakes. `trial` tests them in turn: a `probe` updates and drains the service, and the command asks its question again.
+//! `candidates` maps a finding and its cause to the changes that may remove it. `change` applies and describes a
+//! change, and `repairs` builds the fixes for plain mistakes. `trial` tests the candidates in turn: `probe` updates the
+//! changed service and drains its nodes, and then the user's command is repeated.
 
 mod candidates;
 mod change;

@@ -1,4 +1,5 @@
-//! Updates and drains a service on a copy of its cluster. A remedy has to bear both, whatever the user has asked.
+//! Updates a service and drains its nodes on a copy of the cluster. Both must still work with a remedy, whichever
+//! command proposed it.
 
 use crate::base::time::SimTime;
 use crate::run::report::finding::{FindingKind, SwarmFinding, SwarmObserver};
@@ -13,7 +14,7 @@ const DRAIN_COUNT_MAX: usize = 6;
 
 /// What an update of a service and drains of its nodes have led to.
 pub(super) struct ServiceProbe {
-    /// Whether each has come to its end, and left the service with its tasks.
+    /// Whether the update and every drain finished, and left the service with its tasks.
     pub(super) ends: bool,
     /// The most tasks that have waited for a node during a drain.
     pub(super) waiting_count: usize,
@@ -66,7 +67,7 @@ impl ServiceProbe {
     }
 }
 
-/// Whether a running cluster takes a command, and has room for what follows.
+/// Whether a command succeeds on the running cluster without leaving more tasks waiting for a node.
 pub(super) fn takes(start: &Simulation, command: String) -> bool {
     trouble_count(&after(start, command)) <= trouble_count(start)
 }

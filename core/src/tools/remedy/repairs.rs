@@ -63,7 +63,7 @@ pub(super) fn health_check(swarm: &Swarm, service: &Service) -> Option<SpecEdit>
     Some(SpecEdit::HealthCheck(line))
 }
 
-/// Returns all that a well-known image needs in order to keep running.
+/// Returns the edits that a service with a well-known image needs in order to keep running.
 pub(super) fn of_image(service: &Service) -> Vec<SpecEdit> {
     let container = &service.spec.task.container;
     let Some(image) = WellKnownImage::of(container.origin()) else {
@@ -98,7 +98,8 @@ pub(super) fn of_image(service: &Service) -> Vec<SpecEdit> {
         .collect()
 }
 
-/// Pins a single replica to its node in the first of some swarms that runs it.
+/// Returns a change that pins a single replica to its node. `swarms` has the swarm before and after the deployment, and
+/// the first that runs the task decides the node.
 pub(super) fn pin(service: &Service, swarms: [&Swarm; 2]) -> Option<RemedyChange> {
     // The command labels the node that runs the task, which is the wrong one once the task has left its data.
     if swarms[0]
@@ -158,7 +159,7 @@ pub(super) fn former_volume(service: &Service, before: &Swarm) -> Option<SpecRep
 
 /// Gives a database a volume of its own.
 pub(super) fn own_volume(service: &Service) -> Option<SpecRepair> {
-    // A driver's options may name the same place under any name.
+    // With a volume driver, the options may point to the same storage whatever the volume is called.
     let shared = database_mount(service).filter(|it| it.volume_driver.is_empty())?;
     let source = format!(
         "{}-{}",
@@ -193,7 +194,7 @@ fn remount(service: &Service, old: &Mount, new: Mount) -> Option<SpecRepair> {
     })
 }
 
-/// Returns the request of a health check with a program that the image has.
+/// Rewrites an HTTP health check to use `curl` or `wget`, whichever the image has.
 fn other_fetcher(container: &ContainerSpec) -> Option<SpecRepair> {
     let words = container
         .healthcheck
@@ -257,7 +258,7 @@ pub(super) fn loosened(swarm: &Swarm, service: &Service) -> Vec<SpecEdit> {
             others,
         })
     };
-    // A task that leaves its nodes would leave its data, or the socket of a manager.
+    // Keep the constraints of a service with mounts: on another node it would lack its data, or a manager's Docker socket.
     let dropped = constraints
         .iter()
         .filter(|_| task.container.mounts.is_empty())

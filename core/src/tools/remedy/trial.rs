@@ -1,4 +1,5 @@
-//! The one meaning of "tested": the user's own question, asked again with a change, no longer has the finding.
+//! Tests remedies. For every command, "tested" means that the user's command was repeated with the change, and no
+//! longer reported the finding.
 
 use super::probe::{self, ServiceProbe};
 use super::{RemedyChange, RemedyNeed};
@@ -8,9 +9,9 @@ use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::Simulation;
 use crate::swarm::Swarm;
 
-/// What a command was given. The defaults are those of a scenario.
+/// The input of a command, to which remedies are applied. The default methods suit a scenario file.
 pub(crate) trait RemedyInput: Sync {
-    /// Whether the user can ask again with `--set`, and so with more machines.
+    /// Whether the user can apply a change with `--set`, which can also add machines.
     fn takes_settings(&self) -> bool {
         true
     }
@@ -25,10 +26,10 @@ pub(crate) trait RemedyInput: Sync {
         change.set_in(scenario)
     }
 
-    /// Completes a verdict on such a scenario as the command does. `settled` is its cluster after its steps.
+    /// Adds to the verdict on a changed scenario whatever the command would add. `settled` is the cluster after all steps.
     fn complete(&self, _verdict: &mut Verdict, _scenario: &ParsedScenario, _settled: &Simulation) {}
 
-    /// Returns what to type into stack files. `shown` is the change without hidden values.
+    /// Returns the edits that make a change in the stack files. `shown` is the change with sensitive values masked.
     fn stack_edits(&self, _change: &RemedyChange, _shown: &RemedyChange) -> Vec<StackEdit> {
         Vec::new()
     }
@@ -46,7 +47,7 @@ pub(crate) enum TrialFailure {
     Rejected,
     /// The change fails for a reason that the report gives.
     RejectedFor(String),
-    /// The question was not asked to its end.
+    /// The test of the change was stopped before it finished.
     Untried,
 }
 
@@ -58,20 +59,20 @@ pub(crate) struct Trials {
     pub(crate) untried: Vec<String>,
 }
 
-/// Asks the question of a command with a change. It has to pass the changed, settled cluster to its second argument, and
-/// does that before any long search.
+/// Repeats the user's command with a change. The callback must pass the changed, settled cluster to its second argument
+/// before it starts any long search.
 type AskAgain<'a> = &'a mut dyn FnMut(
     &RemedyChange,
     &mut dyn FnMut(&Simulation) -> Result<(), TrialFailure>,
 ) -> Result<Verdict, TrialFailure>;
 
-/// A cluster without any change, and the answer to the user's question about it.
+/// The unchanged cluster and the command's verdict on it, against which remedies are compared.
 pub(crate) struct TrialCluster<'c> {
     pub(crate) input: &'c dyn RemedyInput,
     pub(crate) scenario: &'c ParsedScenario,
     /// The cluster after its steps and deployments.
     pub(crate) settled: &'c Simulation,
-    /// The swarm that has the data. For a plan, that is the one before the deployment.
+    /// The swarm that shows where the volumes' data is. For a plan, this is the swarm before the deployment.
     pub(crate) before: &'c Swarm,
     pub(crate) verdict: &'c Verdict,
 }
@@ -94,7 +95,7 @@ impl TrialCluster<'_> {
                 Ok(())
             });
             let answer = answer.and_then(|after| {
-                // A finding that is missing from an unfinished answer need not be gone.
+                // An aborted test may simply not have reached the finding.
                 if after.is_aborted() {
                     let why = "its test did not reach an answer";
                     return Err(TrialFailure::RejectedFor(why.to_owned()));
@@ -142,7 +143,8 @@ impl TrialCluster<'_> {
         trials
     }
 
-    /// Returns what is worse in an update and a drain with a change, unless that rules the change out.
+    /// Updates the changed service and drains its nodes. Returns the side effects of the change, or an error if they
+    /// rule it out.
     fn probe(
         &self,
         finding: &RatedFinding,
@@ -173,7 +175,7 @@ impl TrialCluster<'_> {
             ));
         }
         let old = ServiceProbe::of(self.settled, service);
-        // The other costs name this node, which need not be the one of the finding.
+        // Name the labelled node: other side effects mention it, and it may differ from the node in the finding.
         let pinned = settled
             .swarm()
             .kernel
@@ -228,7 +230,7 @@ impl TrialCluster<'_> {
         let service = change
             .service()
             .and_then(|it| self.swarm().kernel.store.service_by_name(it));
-        // The other faults of a service show only once it runs.
+        // A service's other problems only show once it runs, so they are not blamed on the change that starts it.
         let was_down = service.is_some_and(|it| self.lacks_tasks(it));
         let is_worse = |it: &&RatedFinding| match it.kind {
             Kind::Expected | Kind::Short | Kind::Loop | Kind::UpdateStuck => true,

@@ -29,7 +29,7 @@ pub struct SequenceBatch {
     ids: BatchIds,
     pub(super) space: SearchSpace,
     pub(super) tree: SequenceTree,
-    /// A record that is read back may have passed through it.
+    /// The mask that hides sensitive values. Stored records may be masked, so comparisons have to allow for it.
     mask: ValueMask,
 }
 
@@ -57,7 +57,8 @@ impl SequenceBatch {
         Ok(Self::begin(input, scenario, search, first_record)?.listed(go_on))
     }
 
-    /// The same without playing anything, for a caller with threads: it plays each [`level`](Self::level) itself.
+    /// Like [`Self::prepare`], but runs no sequence, so that a caller with threads can run each [`level`](Self::level)
+    /// itself.
     pub fn begin(
         input: &BatchInput,
         scenario: &ParsedScenario,
@@ -73,17 +74,17 @@ impl SequenceBatch {
         self.tree.level()
     }
 
-    /// Plays one of them.
+    /// Simulates one run of the current [`level`](Self::level).
     pub fn play_level(&self, player: &mut SequencePlayer, number: usize) -> LevelRun {
         self.tree.play(&self.space, player, number)
     }
 
-    /// Takes the runs of the level in their order, and lists the next. Too few of them interrupt the search.
+    /// Takes the results of the current level in order, and lists the next level. Missing results interrupt the search.
     pub fn add_level(&mut self, played: Vec<LevelRun>) {
         self.tree.add_level(&self.space, played);
     }
 
-    /// Whether these first runs of the level have broken everything, so that the others need no playing.
+    /// Whether every requirement is broken after these first runs of the level, so that the remaining runs can be skipped.
     pub fn is_level_decided(&self, played: &[LevelRun]) -> bool {
         let results = self
             .tree
@@ -94,7 +95,7 @@ impl SequenceBatch {
             && self.space.deciding_count(results).is_some()
     }
 
-    /// The same for the results of the first runs of the batch.
+    /// Whether these first runs of the batch have broken every requirement, so that the remaining runs can be skipped.
     pub fn is_decided(&self, results: &[SequenceResult]) -> bool {
         results.last().is_some_and(|it| !it.broken.is_empty())
             && self.space.deciding_count(results.iter()).is_some()
@@ -105,7 +106,7 @@ impl SequenceBatch {
         self.tree.depth
     }
 
-    /// The number of sequences, or the most runs if that is less.
+    /// Returns the number of sequences, capped at the maximum number of runs.
     pub fn size(&self) -> usize {
         let sequences = sequence_count(&self.space.operations, self.space.search.depth);
         usize::try_from(sequences)
@@ -149,7 +150,7 @@ impl SequenceBatch {
                 index,
                 format!(
                     "{} ({operations})",
-                    self.space.requirements[index].promise.violation()
+                    self.space.requirements[index].requirement.violation()
                 ),
             )
         })
@@ -176,7 +177,7 @@ impl SequenceBatch {
         Ok((batch, results))
     }
 
-    /// [`findings`](Self::findings) with their [causes](Self::explain), and then the [`remedy`](Self::remedy) of each.
+    /// Returns the [`findings`](Self::findings), each with its [causes](Self::explain) and its [`remedy`](Self::remedy).
     pub fn findings_with_remedies(
         &self,
         results: &[SequenceResult],
@@ -210,14 +211,14 @@ impl SequenceBatch {
         self
     }
 
-    /// Whether it was stopped before all runs were listed. Then it only gives the findings so far.
+    /// Whether the search was stopped before all runs were listed. Its findings are then incomplete.
     pub const fn is_interrupted(&self) -> bool {
         self.tree.is_interrupted
     }
 
     /// The verdict on the scenario without operations.
     pub const fn verdict(&self) -> &Verdict {
-        &self.space.calm
+        &self.space.baseline_verdict
     }
 
     pub(super) fn result(&self, player: &mut SequencePlayer, number: usize) -> SequenceResult {
@@ -277,7 +278,7 @@ impl Batch for SequenceBatch {
             mut result,
             ..
         } = from_line(record)?;
-        // Another version has had other rules for a proof.
+        // A record from another version cannot count towards a proof, because its rules for a proof may differ.
         result.is_whole &= header.batch == self.id();
         if !self
             .mask

@@ -1,5 +1,7 @@
-//! The built-in requirements ask for what a service has after the set-up. If services compete for room, that depends on
-//! chance, and the one that loses the default draw would be asked for less. So each is held to its best draw.
+//! Bases the built-in requirements of each service on its best outcome of the set-up.
+//!
+//! These requirements ask for as many tasks as a service has after the set-up. If services compete for room, that
+//! number depends on chance, and too little would be required of the service that loses under the default choices.
 
 use super::branch::SequenceBranch;
 use super::operations::replicas;
@@ -11,7 +13,7 @@ use crate::state::model::Service;
 use crate::swarm::{ServiceStatus, Swarm};
 use crate::tools::explore::requirement::{Requirement, of_serving};
 
-/// How a service fares in a draw; greater is better.
+/// How well a service is running after one run of the set-up. Greater is better.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct StartShare {
     serving: u64,
@@ -35,7 +37,7 @@ impl StartShare {
 }
 
 impl SearchSpace {
-    /// Raises the requirements of the services that lack tasks at `start`, and have more in another draw.
+    /// Raises the requirements of the services that lack tasks at `start`, but get more under other choices.
     pub(super) fn require_best_start(&mut self, start: &SequenceBranch) {
         let swarm = start.run.swarm();
         let services = swarm.kernel.store.services();
@@ -44,7 +46,7 @@ impl SearchSpace {
             .map(|it| (it, StartShare::of(swarm, it)))
             .filter(|(it, own)| own.serving < ServiceStatus::of(swarm, it).wanted)
             .collect();
-        // Tasks that come and go have no number to compare.
+        // If the cluster has not settled, its task counts keep changing and cannot be compared.
         if short.is_empty() || !start.has_settled {
             return;
         }
@@ -76,17 +78,17 @@ impl SearchSpace {
         };
         let (all, is_single) = (&mut self.requirements, replicas(service) == Some(1));
         for mut new in of_serving(service.name(), [self.begins_at; 2], count, is_single) {
-            let is_count = matches!(new.promise, Requirement::Recovers { .. });
+            let is_count = matches!(new.requirement, Requirement::Recovers { .. });
             if is_count
                 && let Some(Claim::Service(claim)) =
                     new.expectation.as_mut().map(|it| &mut it.claim)
             {
                 claim.pending = share.is_placed.then_some(Count::Exactly(0));
             }
-            match all.iter().position(|it| it.promise == new.promise) {
+            match all.iter().position(|it| it.requirement == new.requirement) {
                 Some(index) if is_count => all[index] = new,
                 Some(_) => {}
-                // Those without an expectation stay last.
+                // Requirements without an expectation have to stay last.
                 None => all.insert(all.partition_point(|it| it.expectation.is_some()), new),
             }
         }

@@ -22,24 +22,26 @@ use crate::tools::rehearse::{
 pub(super) struct SequenceBranch {
     pub(super) run: Simulation,
     pub(super) steps: Vec<Step>,
-    /// The indexes of its operations.
+    /// The indexes of the operations performed so far.
     pub(super) done: Vec<usize>,
     pub(super) faults: Vec<BranchFault>,
-    /// The requirements that its set-up violates only because they were derived from another draw.
+    /// The indexes of the requirements that the set-up violates only because they were derived from a run with other
+    /// choices.
     pub(super) excused: Vec<usize>,
     pub(super) has_settled: bool,
     pub(super) is_refused: bool,
-    /// It decides about failures if the run has no explorer.
+    /// The decisions on which failures to inject, used if the simulation has no explorer to hold them.
     own_tape: Tape,
 }
 
 /// Where the failures of an operation come from.
 #[derive(Clone, Copy)]
 pub(super) enum FaultSource<'f> {
-    /// The tape. With `has_marks`, it also learns in which states the cluster rests.
+    /// The branch's tape of decisions chooses the failures. With `has_marks`, the tape also records the idle states of
+    /// the cluster.
     Tape { has_marks: bool },
-    /// These, at the same moments as they once struck.
-    Told(&'f [BranchFault]),
+    /// The failures of an earlier run are injected again at the same moments.
+    Replayed(&'f [BranchFault]),
 }
 
 /// A branch during an operation.
@@ -48,10 +50,10 @@ struct BusyBranch<'b> {
     branch: &'b mut SequenceBranch,
     operation: Option<&'b Operation>,
     source: FaultSource<'b>,
-    /// The moments and the rests so far.
+    /// The numbers of possible failure moments and of idle points that the operation has passed.
     moment_count: usize,
     rest_count: usize,
-    /// Stands for the nodes and the tasks at the last moment.
+    /// A hash of the nodes and tasks at the last possible failure moment.
     seen: u64,
     /// The nodes that have failed, and when the last is repaired.
     struck: Vec<NodeId>,
@@ -78,7 +80,7 @@ impl SequenceBranch {
             .map_or(&mut self.own_tape, |it| &mut it.tape)
     }
 
-    /// Gives it the tape for its next operation.
+    /// Sets the tape that makes the decisions of the next operation.
     pub(super) fn begin(&mut self, tape: Tape) {
         match self.run.explorer() {
             Some(explorer) => explorer.begin(tape),
@@ -99,7 +101,7 @@ impl SearchSpace {
         self.perform(branch, index.map(|it| &self.operations[it]), source);
     }
 
-    /// The same for any operation.
+    /// Like [`Self::advance`], but for an operation that need not be in the search's list.
     pub(super) fn perform(
         &self,
         branch: &mut SequenceBranch,
@@ -149,7 +151,8 @@ impl SearchSpace {
 }
 
 impl BusyBranch<'_> {
-    /// Waits for repairs, and offers the moment of rest to failures. False if the cluster does not come to rest.
+    /// Waits until failed nodes are repaired, and lets further failures strike the idle cluster. Returns false if the
+    /// cluster does not settle.
     fn end(&mut self) -> bool {
         let mut has_settled = true;
         loop {
@@ -175,8 +178,8 @@ impl BusyBranch<'_> {
     }
 
     /// The next failure to replay, if it is due by this operation.
-    fn told(&self) -> Option<&BranchFault> {
-        let FaultSource::Told(all) = self.source else {
+    fn next_replayed(&self) -> Option<&BranchFault> {
+        let FaultSource::Replayed(all) = self.source else {
             return None;
         };
         all.get(self.branch.faults.len())
@@ -188,18 +191,19 @@ impl BusyBranch<'_> {
             FaultSource::Tape { .. } => {
                 self.branch.faults.len() < self.space.search.fault_count_max
             }
-            FaultSource::Told(_) => self.told().is_some(),
+            FaultSource::Replayed(_) => self.next_replayed().is_some(),
         }
     }
 
-    /// Tells the tape the state, if the cluster is at rest. On a large one, that costs as much as the operation.
+    /// Records a hash of the idle cluster on the tape, so that equal states are searched once. On a large cluster,
+    /// hashing costs as much as the operation.
     fn mark(&mut self) {
         self.rest_count += 1;
         if matches!(self.source, FaultSource::Tape { has_marks: true })
             && self.branch.tape().wants_rest()
         {
             let state = self.space.digest(self.branch);
-            // The second half of an operation is about its own nodes.
+            // The rest of the operation acts on particular nodes, so their state is hashed separately.
             let subject = self.operation.filter(|it| it.is_on_nodes());
             let nodes = subject
                 .into_iter()
@@ -212,7 +216,7 @@ impl BusyBranch<'_> {
         }
     }
 
-    /// Offers a moment just after this one to failures, if a node or a task has changed in a way that matters.
+    /// Lets a failure strike just after `at`, if a node or a task has changed in a way that matters.
     fn look(&mut self, at: SimTime) {
         let seen = outline(&self.branch.run);
         if std::mem::replace(&mut self.seen, seen) != seen {
@@ -221,15 +225,17 @@ impl BusyBranch<'_> {
         }
     }
 
-    /// Whether a failure strikes at a moment.
+    /// Decides whether a failure strikes at this moment, and schedules it. Returns true if one does.
     fn offer(&mut self, at: SimTime, moment: Option<usize>) -> bool {
-        let mishap = if matches!(self.source, FaultSource::Told(_)) {
+        let failure = if matches!(self.source, FaultSource::Replayed(_)) {
             let is_due =
                 |it: &&BranchFault| moment.is_none() || it.moment.is_some() && it.moment <= moment;
-            self.told().filter(is_due).map(|it| it.fault.mishap.clone())
+            self.next_replayed()
+                .filter(is_due)
+                .map(|it| it.fault.mishap.clone())
         } else {
             let (unrelated, related) = self
-                .mishaps()
+                .failures()
                 .into_iter()
                 .partition(|it| self.space.unrelated.has_failure(it));
             let mut take = |priority, mut all: Vec<Mishap>| {
@@ -241,11 +247,11 @@ impl BusyBranch<'_> {
             };
             take(DrawPriority::Usual, related).or_else(|| take(DrawPriority::Last, unrelated))
         };
-        let Some(mishap) = mishap else { return false };
+        let Some(failure) = failure else { return false };
         let late_at = moment.and_then(|_| self.late_moment(at));
         let at = late_at.unwrap_or(at);
-        let is_of_task = mishap.kind.target() == Target::Task;
-        let nodes = nodes_named(self.branch.run.swarm(), &mishap.subject).filter(|_| !is_of_task);
+        let is_of_task = failure.kind.target() == Target::Task;
+        let nodes = nodes_named(self.branch.run.swarm(), &failure.subject).filter(|_| !is_of_task);
         self.struck.extend(nodes.map(|it| it.id));
         let fault = TimedFault {
             at_ns: at,
@@ -254,7 +260,7 @@ impl BusyBranch<'_> {
             } else {
                 at + self.space.search.lasting_ns
             },
-            mishap,
+            mishap: failure,
         };
         self.repaired_at = self.repaired_at.max(Some(fault.until_ns));
         self.branch.steps.extend(fault.steps());
@@ -275,10 +281,10 @@ impl BusyBranch<'_> {
 
     /// Returns the moment just before the next change, if the failure that is due is to wait for it.
     fn late_moment(&mut self, at: SimTime) -> Option<SimTime> {
-        let is_late = if let Some(told) = self.told() {
-            told.is_late
+        let is_late = if let Some(replayed) = self.next_replayed() {
+            replayed.is_late
         } else {
-            // Whether there is a decision must not depend on the decisions after it.
+            // Look ahead with default choices: whether this decision exists must not depend on later decisions.
             let mut ahead = self.branch.run.fork();
             if let Some(explorer) = ahead.explorer() {
                 explorer.tape = Tape::default();
@@ -291,8 +297,8 @@ impl BusyBranch<'_> {
             .flatten()
     }
 
-    /// The failures that can strike now. Of equal nodes and tasks, only the first gets them.
-    fn mishaps(&self) -> Vec<Mishap> {
+    /// Returns the failures that can strike now. Among interchangeable nodes or tasks, only the first is a target.
+    fn failures(&self) -> Vec<Mishap> {
         let (swarm, mut seen) = (self.branch.run.swarm(), FlatSet::new());
         let (store, explorer) = (&swarm.kernel.store, swarm.kernel.chance.explored_by());
         let node_kind =
@@ -334,7 +340,7 @@ impl BusyBranch<'_> {
     }
 }
 
-/// Stands for all that tells one moment for a failure from another.
+/// Hashes the state of the nodes and tasks. Each change of the hash is a new moment at which to try a failure.
 fn outline(run: &Simulation) -> u64 {
     let swarm = run.swarm();
     let (store, mut tasks) = (&swarm.kernel.store, Vec::new());
@@ -368,7 +374,7 @@ fn version(run: &Simulation) -> impl Copy + PartialEq + use<> {
     )
 }
 
-/// Returns the moment just before the next change of a run, unless that is too close to `at` to be another one.
+/// Returns the moment just before the next change of a run, unless that is too close to `at` to count separately.
 fn before_next_change(mut run: Simulation, at: SimTime) -> Option<SimTime> {
     let seen = outline(&run);
     // A task becomes healthy before the store says so.

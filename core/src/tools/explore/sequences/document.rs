@@ -19,23 +19,25 @@ use crate::tools::explore::requirement::Requirement;
 impl SequenceFindings {
     /// The report. `file` is the path of the scenario.
     pub fn document(&self, file: &str, extent: Extent) -> Document {
-        let is_story = |it: &RatedFinding| {
-            let mut stories = self
+        let has_counterexample = |it: &RatedFinding| {
+            let mut counterexamples = self
                 .requirements
                 .iter()
                 .filter(|it| it.counterexample.is_some());
-            stories.any(|story| story.requirement.is_violated_by(it))
+            counterexamples.any(|counterexample| counterexample.requirement.is_violated_by(it))
         };
         let verdict = &self.verdict;
         let others = verdict
             .findings
             .iter()
-            .filter(|it| it.fails && !is_story(it));
+            .filter(|it| it.fails && !has_counterexample(it));
         let mut items = verdict.error_items();
         items.extend(others.map(|it| ListItem::judged(Rating::Bad, &it.text)));
-        items.extend(self.stories(extent));
+        items.extend(self.counterexamples(extent));
         let mut parts = Vec::from_iter((!items.is_empty()).then_some(DocumentPart::List(items)));
-        parts.extend(verdict.other_findings(|it| it.fails || is_story(it), extent.has_details));
+        parts.extend(
+            verdict.other_findings(|it| it.fails || has_counterexample(it), extent.has_details),
+        );
         parts.push(DocumentPart::Paragraph(if extent.has_details {
             self.tried()
         } else {
@@ -66,22 +68,22 @@ impl SequenceFindings {
     }
 
     /// Lists the broken requirements. A short report has one line for the built-in ones that no random run has broken.
-    fn stories(&self, extent: Extent) -> Vec<ListItem> {
+    fn counterexamples(&self, extent: Extent) -> Vec<ListItem> {
         let broken = self.ranked();
-        let is_rare = |finding: &SequenceFinding, story: &Counterexample| {
-            story.odds.is_some_and(|it| it.broken == 0)
+        let is_rare = |finding: &SequenceFinding, counterexample: &Counterexample| {
+            counterexample.odds.is_some_and(|it| it.broken == 0)
                 && !matches!(finding.requirement, Requirement::Expected { .. })
         };
-        // If nothing else was found, they are the result.
+        // Show the rare violations in full if nothing else was found.
         let folds = extent == Extent::SHORT
             && !broken
                 .iter()
                 .take(extent.failure_count_max)
                 .all(|it| is_rare(it.1, it.2));
         let (mut items, mut rare) = (Vec::new(), Vec::new());
-        for (place, (_, finding, story)) in broken.into_iter().enumerate() {
+        for (place, (_, finding, counterexample)) in broken.into_iter().enumerate() {
             if !extent.has_details || place >= extent.failure_count_max {
-                let title = story
+                let title = counterexample
                     .kept
                     .title
                     .as_deref()
@@ -90,7 +92,7 @@ impl SequenceFindings {
                     Rating::Bad,
                     format!("{} ({title})", finding.requirement.violation()),
                 ));
-            } else if folds && is_rare(finding, story) {
+            } else if folds && is_rare(finding, counterexample) {
                 rare.push(format!("`{}`", finding.text));
             } else {
                 items.push(

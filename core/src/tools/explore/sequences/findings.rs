@@ -40,11 +40,11 @@ pub struct SequenceFindings {
     /// The operations that were combined.
     #[cfg_attr(feature = "schema", schemars(with = "Vec<String>"))]
     pub operations: Vec<Operation>,
-    /// How long a node was away.
+    /// How long a node was drained or down.
     pub lasting_ns: u64,
     /// The maximum number of failures in a sequence.
     pub fault_count_max: usize,
-    /// The kinds of these.
+    /// The kinds of failures that were injected.
     #[cfg_attr(feature = "schema", schemars(with = "Vec<String>"))]
     pub kinds: Vec<FaultKind>,
     /// How the scheduler broke ties, unless the search did: see `verdict.certainty`.
@@ -57,7 +57,7 @@ pub struct SequenceFindings {
     pub is_interrupted: bool,
     /// All requirements, those that were not tested last.
     pub requirements: Vec<SequenceFinding>,
-    /// Whether it passes, and what that rests on.
+    /// Whether the search passes, with its findings and assumptions.
     pub verdict: Verdict,
     #[serde(skip)]
     origins: Vec<FindingOrigin>,
@@ -70,11 +70,11 @@ pub struct SequenceFindings {
 pub struct Coverage {
     /// The greatest number of operations. A search ends early once every requirement is broken.
     pub depth: usize,
-    /// The number of sequences up to that length, for all seeds.
+    /// The number of sequences of up to `depth` operations, for all seeds.
     pub sequences: u64,
-    /// How many of them were played, or equal one that was.
+    /// The number of sequences that were simulated, or are equivalent to one that was.
     pub covered: u64,
-    /// The number of runs: one draw of an operation each, or of the set-up.
+    /// The number of runs. Each simulates one operation, or the set-up, with one set of choices.
     pub runs: usize,
 }
 
@@ -85,20 +85,20 @@ pub struct Coverage {
 pub struct SequenceFinding {
     /// The requirement.
     pub requirement: Requirement,
-    /// The same in words.
+    /// The requirement in words.
     pub text: String,
-    /// Whether an operation has put it to the test. If not, it does not count as holding.
+    /// Whether any operation has tested the requirement. An untested requirement does not count as holding.
     pub is_tested: bool,
-    /// For which choices it holds; none if it is broken.
+    /// For which choices of ties and timing the requirement holds; none if it is broken.
     pub certainty: Option<CertaintyKind>,
-    /// What breaks it, if anything does.
+    /// The sequence that breaks the requirement, if there is one.
     pub counterexample: Option<Counterexample>,
     /// What helps, if remedies were tried.
     pub remedy: Option<RemedyTrial>,
-    /// The index of the built-in requirement that says the same.
+    /// The index of the built-in requirement that this expectation duplicates.
     #[serde(skip)]
     pub(super) repeats: Option<usize>,
-    /// Whether its counterexample only names its operations, because the report shows no more of it.
+    /// Whether the counterexample only names its operations and failures, because the report shows no more than that.
     #[serde(skip)]
     pub(in crate::tools::explore) is_outline: bool,
 }
@@ -118,11 +118,11 @@ impl SequenceFindings {
         // An expectation that repeats a built-in requirement is shown once, as the user's.
         let repeated: Vec<usize> = broken.iter().filter_map(|(_, it, _)| it.repeats).collect();
         broken.retain(|(index, ..)| !repeated.contains(index));
-        // What one operation breaks is the least surprising.
-        broken.order_by_key(|(_, it, story)| {
+        // The user's expectations come first. Violations by a single operation are the least surprising, so they come last.
+        broken.order_by_key(|(_, it, counterexample)| {
             (
                 !matches!(it.requirement, Requirement::Expected { .. }),
-                story.operations().count() == 1,
+                counterexample.operations().count() == 1,
             )
         });
         broken
@@ -152,12 +152,14 @@ impl fmt::Display for Coverage {
 }
 
 impl SequenceBatch {
-    /// The findings from the results of the first runs, without remedies. They do not hold unless these are all.
+    /// Returns the findings for the results of the first runs, without remedies. The search cannot pass while results
+    /// are missing.
     pub fn findings(&self, results: &[SequenceResult]) -> SequenceFindings {
         self.findings_for(results, Extent::FULL)
     }
 
-    /// Returns the results that count: those of the levels at least, and none after everything is broken.
+    /// Returns the results to report on. They include the levels that have already run, and end once every requirement
+    /// is broken.
     fn counted<'r>(&'r self, results: &'r [SequenceResult]) -> &'r [SequenceResult] {
         let results = if results.len() < self.tree.results.len() {
             &self.tree.results
@@ -201,7 +203,8 @@ impl SequenceBatch {
             .collect()
     }
 
-    /// Replaces the outlines that a report of this extent shows in full. Each can change which others it shows.
+    /// Computes the full counterexamples that a report of this extent shows. They are done one at a time, because the
+    /// odds of one can change which others are shown.
     pub(in crate::tools::explore) fn complete_shown(
         &self,
         findings: &mut SequenceFindings,
@@ -212,9 +215,10 @@ impl SequenceBatch {
         let mut finder = CounterexampleFinder::new(&self.space, self.has_every_choice(results));
         loop {
             findings.note_odds();
-            let (all, news) = (&findings.requirements, leading_findings(&findings.verdict));
+            let (all, worst) = (&findings.requirements, leading_findings(&findings.verdict));
             let leading = (0..all.len()).filter(|&index| {
-                news.iter()
+                worst
+                    .iter()
                     .any(|it| all[index].requirement.is_violated_by(it))
             });
             let listed = findings
@@ -230,12 +234,13 @@ impl SequenceBatch {
                 return;
             };
             let finding = &mut findings.requirements[index];
-            finding.counterexample = Some(finder.story(&self.shortest_runs(results, index), index));
+            finding.counterexample =
+                Some(finder.counterexample(&self.shortest_runs(results, index), index));
             finding.is_outline = false;
         }
     }
 
-    /// Gives each requirement its certainty, and the verdict that of all.
+    /// Sets the certainty of each requirement, and the overall certainty of the verdict.
     fn certify(&self, findings: &mut SequenceFindings, results: &[SequenceResult]) {
         let (coverage, seeds) = (
             findings.coverage,
@@ -269,7 +274,7 @@ impl SequenceBatch {
         );
     }
 
-    /// Returns the findings. Unless everything is to be shown, most counterexamples are only outlines.
+    /// Returns the findings. Unless `extent` is full, most counterexamples only name their operations and failures.
     pub(in crate::tools::explore) fn findings_for(
         &self,
         results: &[SequenceResult],
@@ -280,32 +285,32 @@ impl SequenceBatch {
         let (coverage, origins) = (tree.coverage(space, results), self.worst_findings(results));
         let mut finder = CounterexampleFinder::new(space, self.has_every_choice(results));
         let mut requirements = Vec::new();
-        for (index, judged) in space.requirements.iter().chain(&space.untested).enumerate() {
+        for (index, monitored) in space.requirements.iter().chain(&space.untested).enumerate() {
             let runs = self.shortest_runs(results, index);
             // The verdict quotes the effect of a counterexample where the observer has no finding.
             let is_outline = extent != Extent::FULL
                 && !runs.is_empty()
-                && origins.iter().any(|it| it.explains(&judged.promise));
-            let story = runs.first().map(|first| {
+                && origins.iter().any(|it| it.explains(&monitored.requirement));
+            let counterexample = runs.first().map(|first| {
                 if is_outline {
                     finder.outline(first, index)
                 } else {
-                    finder.story(&runs, index)
+                    finder.counterexample(&runs, index)
                 }
             });
             requirements.push(SequenceFinding {
-                requirement: judged.promise.clone(),
-                text: judged.promise.title().to_string(),
-                is_tested: story.is_some()
+                requirement: monitored.requirement.clone(),
+                text: monitored.requirement.title().to_string(),
+                is_tested: counterexample.is_some()
                     || index < space.requirements.len() && coverage.covered > 0,
-                counterexample: story,
+                counterexample,
                 remedy: None,
                 certainty: None,
                 is_outline,
                 repeats: space
                     .requirements
                     .iter()
-                    .position(|other| judged.repeats(other)),
+                    .position(|other| monitored.repeats(other)),
             });
         }
         let starts = tree.runs.iter().take_while(|run| run.operation.is_none());
@@ -332,7 +337,7 @@ impl SequenceBatch {
             is_interrupted: tree.is_interrupted
                 || deciding_count.is_none() && results.len() < tree.runs.len(),
             requirements,
-            verdict: space.calm.clone(),
+            verdict: space.baseline_verdict.clone(),
             origins,
         };
         self.judge(&mut findings, results);
@@ -391,7 +396,7 @@ impl SequenceBatch {
         })
     }
 
-    /// Adds what breaks, what was left out and what the stories assume to the verdict.
+    /// Adds to the verdict the violations, the gaps of the search and the assumptions of the counterexamples.
     fn judge(&self, findings: &mut SequenceFindings, results: &[SequenceResult]) {
         let SequenceFindings {
             verdict,
@@ -402,24 +407,24 @@ impl SequenceBatch {
         } = findings;
         let space = &self.space;
         let violated = space.requirements.iter().zip(&*requirements);
-        let violated = violated.filter_map(|(judged, it)| {
+        let violated = violated.filter_map(|(monitored, it)| {
             let effect = it.counterexample.as_ref()?.cost.clone();
-            // Version 0.2 took each outage of a story for a long one.
+            // Version 0.2 rated every outage in a counterexample as a long one, hence the maximal size.
             Some((
-                judged,
+                monitored,
                 Cost::new(u64::MAX, effect.unwrap_or_else(check::nothing), None),
             ))
         });
         let violated: Vec<_> = violated.collect();
-        let calm = space.calm_findings.as_deref();
-        let rated = rating::rated(calm.unwrap_or_default(), origins, &violated);
+        let baseline = space.baseline_findings.as_deref();
+        let rated = rating::rated(baseline.unwrap_or_default(), origins, &violated);
         verdict.find("sequences", rated.into_iter().chain(space.unmet.clone()));
         let unobserved = results.iter().filter(|it| it.findings.is_none());
-        rating::note_unobserved(verdict, calm.map_or(0, |_| unobserved.count()));
-        for judged in &self.space.untested {
+        rating::note_unobserved(verdict, baseline.map_or(0, |_| unobserved.count()));
+        for monitored in &self.space.untested {
             verdict.cut_short.push(format!(
                 "{}: it applies only before the first operation",
-                judged.promise
+                monitored.requirement
             ));
         }
         if findings.is_interrupted {
@@ -434,15 +439,16 @@ impl SequenceBatch {
                     .to_owned(),
             );
         }
-        let stories = requirements
+        let counterexamples = requirements
             .iter()
             .filter_map(|it| it.counterexample.as_ref());
-        let told = stories
+        let subjects = counterexamples
             .flat_map(Counterexample::operations)
             .map(|it| &it.subject);
         verdict.assume(
             AssumptionKind::NewNode,
-            told.filter(|&name| self.space.spare.as_ref() == Some(name))
+            subjects
+                .filter(|&name| self.space.spare.as_ref() == Some(name))
                 .cloned(),
         );
     }

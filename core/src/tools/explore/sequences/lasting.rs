@@ -9,13 +9,14 @@ use crate::base::collections::FlatSet;
 use crate::run::scenario::{Claim, Count, Operation, OperationKind, Scenario};
 use crate::state::model::{Node, PublishMode, Service};
 use crate::swarm::{ServiceStatus, Swarm};
-use crate::tools::explore::requirement::{Judged, Requirement, is_lasting};
+use crate::tools::explore::requirement::{MonitoredRequirement, Requirement, is_lasting};
 use crate::tools::explore::unrelated::eligible_nodes;
 
-/// A drain leaves each service this many nodes. With fewer, it is no news that the next outage stops it.
+/// A drain must leave each service this many nodes. With fewer, the next outage would obviously stop the service.
 const NODE_COUNT_MIN: u64 = 2;
 
-/// Returns the lasting forms of the operations `scale` and `maintain`, except those that contradict a spec or an expectation.
+/// Returns `grow` and `drain`, the permanent forms of `scale` and `maintain`, wherever they contradict no spec or
+/// expectation.
 pub(super) fn derive(swarm: &Swarm, scenario: &Scenario, usual: &[Operation]) -> Vec<Operation> {
     let lasting = scenario.expectations.iter().filter(|it| is_lasting(it));
     let claims: Vec<&Claim> = lasting.map(|it| it.claim.strict()).collect();
@@ -109,25 +110,25 @@ fn allows(claim: &Claim, service: &str, tasks: u64, nodes: u64) -> bool {
 }
 
 impl SearchSpace {
-    /// Returns the lasting operation of a sequence, which has one at most.
+    /// Returns the `grow` or `drain` operation of a sequence, which has at most one.
     pub(super) fn lasting_operation(&self, path: &[usize]) -> Option<&Operation> {
         path.iter()
             .map(|&it| &self.operations[it])
             .find(|it| it.is_lasting())
     }
 
-    /// Returns a requirement with the number of tasks that the operator of a branch has asked for.
+    /// Returns the requirement with its number of tasks adjusted for a `grow` or `drain` in the branch.
     pub(super) fn as_asked<'j>(
         &self,
-        judged: &'j Judged,
+        monitored: &'j MonitoredRequirement,
         branch: &SequenceBranch,
-    ) -> Cow<'j, Judged> {
+    ) -> Cow<'j, MonitoredRequirement> {
         let (Requirement::Recovers { service }, Some(operation)) =
-            (&judged.promise, self.lasting_operation(&branch.done))
+            (&monitored.requirement, self.lasting_operation(&branch.done))
         else {
-            return Cow::Borrowed(judged);
+            return Cow::Borrowed(monitored);
         };
-        let (swarm, mut asked) = (branch.run.swarm(), judged.clone());
+        let (swarm, mut asked) = (branch.run.swarm(), monitored.clone());
         if let Some(Claim::Service(claim)) = asked.expectation.as_mut().map(|it| &mut it.claim)
             && let Some(Count::Between {
                 at_least: Some(least),

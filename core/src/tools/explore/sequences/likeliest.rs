@@ -1,5 +1,7 @@
-//! Turns the draw that has broken a requirement into a recipe that `swarmlab run` repeats: as few operations, failures and
-//! choices as it needs. Also finds out how often it happens.
+//! Finds the likeliest of the shortest counterexamples to a requirement.
+//!
+//! [`CounterexampleFinder`] turns a violating run into a [`RunRecipe`] that `swarmlab run` can repeat, reduces the
+//! recipe, and measures its odds. If the violation is rare, the finder compares it with equally short ones.
 
 use super::Counterexample;
 use super::branch::{FaultSource, SequenceBranch};
@@ -15,35 +17,35 @@ use crate::tools::explore::likeness::counterpart;
 use crate::tools::explore::odds::OddsQuestion;
 use crate::tools::explore::reduction::{BranchFault, RecipeRunner, RunRecipe};
 
-/// The runs that give the odds: for a small cluster, and for a large one.
+/// The number of random runs that measure the odds, for a small and for a large cluster.
 const ODDS_RUN_COUNTS: [usize; 2] = [100, 20];
-/// The same for the draws in which a shorter recipe has to fail.
+/// How many sets of choices are tried to make a shortened recipe fail, for a small and for a large cluster.
 const RETRY_COUNTS: [u64; 2] = [24, 2];
-/// The same for the draws that look for a likelier recipe, and for the recipes that are compared.
+/// How many runs look for a likelier recipe, and how many recipes are compared, for a small and for a large cluster.
 const RIVAL_DRAW_COUNTS: [usize; 2] = [200, 8];
 const RIVAL_COUNTS: [usize; 2] = [8, 2];
-/// The random runs by which those recipes are compared.
+/// The number of random runs with which each alternative recipe is rated.
 const RIVAL_RUN_COUNT: usize = 12;
 
 /// The operations, the failures and the choices of a recipe.
 type RecipeKey = (Vec<usize>, Vec<BranchFault>, Vec<String>);
 
-/// Tells the stories of one search.
+/// Builds the counterexamples of one search, and caches the runs that they share.
 pub(super) struct CounterexampleFinder<'s> {
     space: &'s SearchSpace,
-    /// Whether the search has tried all that is shorter.
+    /// Whether the search has tried every choice, and so cannot have missed a shorter counterexample.
     is_whole: bool,
     player: SequencePlayer,
-    /// The start without further choices: by seed, and whether that breaks the ties.
+    /// Caches the cluster after the set-up. The key is the seed, and whether ties are broken at random to measure odds.
     starts: FlatMap<(u64, bool), SequenceBranch>,
-    /// The requirements that operations and failures break with one seed after the other.
+    /// Caches, for each recipe, the requirements that it breaks with each successive seed.
     broken: FlatMap<RecipeKey, Vec<Vec<usize>>>,
     /// The requirements that a recipe breaks with its own seed and choices. Several counterexamples try the same recipes.
     played: FlatMap<(u64, RecipeKey), Vec<usize>>,
 }
 
 impl RunRecipe {
-    /// Returns the recipe of a draw of a run, without its choices.
+    /// Returns the recipe with the operations of a run and these failures, but without choices.
     fn of(run: &TreeRun, faults: Vec<BranchFault>) -> Self {
         Self {
             seed: run.seed,
@@ -74,8 +76,13 @@ impl<'s> CounterexampleFinder<'s> {
         }
     }
 
-    /// Tells how the first of some equally long runs breaks a requirement. If that is unlikely, it looks for a likelier way in all.
-    pub(super) fn story(&mut self, runs: &[&TreeRun], requirement: usize) -> Counterexample {
+    /// Returns the counterexample for the first of some equally long runs. If fewer than half of the random runs repeat
+    /// it, all of `runs` are searched for a likelier one.
+    pub(super) fn counterexample(
+        &mut self,
+        runs: &[&TreeRun],
+        requirement: usize,
+    ) -> Counterexample {
         let (recipe, script) = self.first_breaking(runs[0], requirement);
         let recipe = self.with_choices(runs[0], recipe, script, requirement);
         let first = self.reduced(recipe, requirement);
@@ -110,7 +117,7 @@ impl<'s> CounterexampleFinder<'s> {
             })
     }
 
-    /// Returns the first draw of a run that breaks a requirement.
+    /// Returns the first failures and decisions with which a run breaks a requirement.
     fn first_breaking(&mut self, run: &TreeRun, requirement: usize) -> (RunRecipe, DrawScript) {
         let (space, mut faults, mut script) = (self.space, Vec::new(), DrawScript::default());
         if space.has_draws() {
@@ -122,7 +129,8 @@ impl<'s> CounterexampleFinder<'s> {
         (RunRecipe::of(run, faults), script)
     }
 
-    /// Returns draws that break a requirement with other operations or kinds of failures than a counterexample, and no more of them.
+    /// Returns alternatives to the `known` counterexample. Each breaks the requirement with other operations or kinds
+    /// of failures, and is no longer than `known`.
     fn rivals<'r>(
         &mut self,
         runs: &[&'r TreeRun],
@@ -168,7 +176,7 @@ impl<'s> CounterexampleFinder<'s> {
         found
     }
 
-    /// Gives a recipe the choices of its draw, unless it breaks a requirement without them.
+    /// Adds the choices that `script` makes to a recipe, unless the recipe breaks the requirement without them.
     fn with_choices(
         &mut self,
         run: &TreeRun,
@@ -189,7 +197,7 @@ impl<'s> CounterexampleFinder<'s> {
         recipe
     }
 
-    /// Drops all that a recipe does not need to break a requirement, and tells the rest.
+    /// Reduces a recipe to what it needs to break a requirement, and returns it as a counterexample with odds.
     fn reduced(&mut self, recipe: RunRecipe, requirement: usize) -> Counterexample {
         let (space, recipe) = (self.space, recipe.reduced(self, requirement));
         let start = self.start(&recipe);
@@ -200,11 +208,12 @@ impl<'s> CounterexampleFinder<'s> {
                 requirement,
                 ODDS_RUN_COUNTS[usize::from(space.is_large)],
             ),
-            ..space.story(&recipe, &branches, requirement)
+            ..space.counterexample(&recipe, &branches, requirement)
         }
     }
 
-    /// The end of a recipe whose choices come from a tape for the set-up and one for each operation, and are noted.
+    /// Runs a recipe to its end and records its choices. `tapes` has the decisions for the set-up, and then for each
+    /// operation.
     fn drawn(
         &self,
         recipe: &RunRecipe,
@@ -237,15 +246,19 @@ impl<'s> CounterexampleFinder<'s> {
     /// The cluster after the start and after each operation.
     fn branches(&self, mut branch: SequenceBranch, recipe: &RunRecipe) -> Vec<SequenceBranch> {
         let all = recipe.steps().map(|operation| {
-            self.space
-                .advance(&mut branch, operation, FaultSource::Told(&recipe.faults));
+            self.space.advance(
+                &mut branch,
+                operation,
+                FaultSource::Replayed(&recipe.faults),
+            );
             branch.clone()
         });
         all.collect()
     }
 
-    /// What a recipe breaks from another start. Its operations and failures go to the nodes that have the same tasks as in
-    /// `models`: its own cluster before each step.
+    /// Returns the requirements that a recipe breaks from another initial state. `models` has the recipe's original
+    /// cluster before each step. Operations and failures are redirected to the nodes that run the same tasks as their
+    /// targets do there.
     fn broken_from(
         &self,
         mut branch: SequenceBranch,
@@ -258,26 +271,27 @@ impl<'s> CounterexampleFinder<'s> {
         for (step, (mut operation, model)) in recipe.steps().zip(models).enumerate() {
             let own =
                 |name: &str| counterpart(likeness, name, model.run.swarm(), branch.run.swarm());
-            if let Some(told) = operation
+            if let Some(original) = operation
                 .map(|it| &space.operations[it])
                 .filter(|it| it.is_on_nodes())
             {
-                let subject = own(&told.subject);
+                let subject = own(&original.subject);
                 operation = space
                     .operations
                     .iter()
-                    .position(|it| it.kind == told.kind && it.subject == subject)
+                    .position(|it| it.kind == original.kind && it.subject == subject)
                     .or(operation);
             }
             for fault in faults.iter_mut().filter(|it| it.step == step) {
                 fault.fault.mishap.subject = own(&fault.fault.mishap.subject);
             }
-            space.advance(&mut branch, operation, FaultSource::Told(&faults));
+            space.advance(&mut branch, operation, FaultSource::Replayed(&faults));
         }
         space.broken(&branch)
     }
 
-    /// How often a recipe breaks a requirement if seeds make its choices. None if it always does, or they are fixed.
+    /// Measures how often a recipe breaks a requirement under random choices. None if it always does, or if the search
+    /// does not vary the choices.
     fn odds(&mut self, recipe: &RunRecipe, requirement: usize, run_count: usize) -> Option<Odds> {
         let likeness = self.space.likeness.as_ref()?;
         let space = self.space;
@@ -319,8 +333,11 @@ impl RecipeRunner for CounterexampleFinder<'_> {
         }
         let mut branch = self.start(recipe);
         for operation in recipe.steps() {
-            self.space
-                .advance(&mut branch, operation, FaultSource::Told(&recipe.faults));
+            self.space.advance(
+                &mut branch,
+                operation,
+                FaultSource::Replayed(&recipe.faults),
+            );
         }
         self.played
             .entry(key)
@@ -336,7 +353,7 @@ impl RecipeRunner for CounterexampleFinder<'_> {
         if self.breaks(&recipe, requirement) {
             return Some(recipe);
         }
-        // A sample may have missed the draw in which fewer operations are enough.
+        // A sample may have missed the choices under which fewer operations are enough.
         let is_open = space.likeness.is_some() && !self.is_whole && !all.is_empty();
         let mut draws = (0..RETRY_COUNTS[usize::from(space.is_large)])
             .filter(|_| is_open)
@@ -347,7 +364,7 @@ impl RecipeRunner for CounterexampleFinder<'_> {
                 };
                 let tapes =
                     (0..=all.len()).map(|step| Tape::new(DrawScript::default(), lots(step)));
-                self.drawn(&recipe, tapes, FaultSource::Told(&recipe.faults))
+                self.drawn(&recipe, tapes, FaultSource::Replayed(&recipe.faults))
             });
         let branch = draws.find(|it| space.broken(it).contains(&requirement))?;
         recipe.choices = choices_of(&branch.run);

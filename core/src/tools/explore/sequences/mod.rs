@@ -2,16 +2,17 @@
 //!
 //! Swarm never moves a task back, so a cluster that survives every failure today may not after a maintenance.
 
-// `operations` derives what can be done, and `perform` does it to a `branch`. A `space` has the requirements and the
-// start, where they ask for the `best_start`.
-// The `tree` lists the runs, shortest first, and skips each `state` that it has seen.
-// `play` plays one under each choice, and `batch` all. `findings` has a `story` for what breaks, with its `plot`, and a
-// `remedy`.
+// `operations` and `lasting` derive the possible operations, and `perform` applies one to a `branch`, which is a copy
+// of the cluster. `space` holds the initial cluster and the requirements, which `best_start` tightens. `tree` lists the
+// runs, shortest first, and uses `state` to skip known states. `play` simulates one run under each choice, and `batch`
+// drives all runs. `findings` collects the violations, `likeliest` chooses a recipe for each, `counterexample` writes
+// the recipe as a scenario, and `remedy` tests fixes.
 mod batch;
 mod best_start;
 mod branch;
 mod document;
 
+mod counterexample;
 mod findings;
 mod lasting;
 mod likeliest;
@@ -21,7 +22,6 @@ mod play;
 mod remedy;
 mod space;
 mod state;
-mod story;
 mod tree;
 mod view;
 
@@ -45,11 +45,11 @@ pub use view::{RemedyView, StoriesView, StorySearch, StoryStepView, StoryView};
 pub struct SequenceSearch {
     /// The maximum number of operations in a sequence, up to [`Self::DEPTH_MAX`].
     pub depth: usize,
-    /// How long a node is away.
+    /// How long a node stays drained or down.
     pub lasting_ns: u64,
     /// The maximum number of operations to simulate. Beyond it, choices are sampled, and then sequences.
     pub run_count_max: usize,
-    /// The number of seeds. With more than one, they make the choices instead of the search.
+    /// The number of seeds. With more than one, the seeds decide ties and timing, and the search does not enumerate them.
     pub seed_count: u64,
     /// Whether only the scenario's own expectations count.
     pub only_expected: bool,
@@ -59,13 +59,13 @@ pub struct SequenceSearch {
     // The ID of a batch without failures has to stay that of earlier versions.
     #[serde(skip_serializing_if = "is_zero")]
     pub fault_count_max: usize,
-    /// Their kinds; [`FaultKind::DEFAULT`] if there are none.
+    /// The kinds of failures to inject. An empty list means [`FaultKind::DEFAULT`].
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub kinds: Vec<FaultKind>,
     /// Whether remedies are tried. That does not change the runs of a batch.
     #[serde(skip)]
     pub tries_remedies: bool,
-    /// What each sequence may use.
+    /// The limits on the work and memory of each sequence.
     #[serde(skip)]
     pub budget: Budget,
 }
@@ -114,5 +114,5 @@ const fn is_zero(count: &usize) -> bool {
     *count == 0
 }
 
-/// Is called before each run with the numbers of finished and of known runs. False stops the search.
+/// A progress callback, called before each run with the numbers of finished and known runs. False stops the search.
 pub type GoOn<'f> = &'f dyn Fn(usize, usize) -> bool;

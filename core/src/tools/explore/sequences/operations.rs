@@ -14,7 +14,7 @@ pub(crate) fn derive(
     swarm: &Swarm,
     scenario: &ParsedScenario,
 ) -> Result<Vec<Operation>, Diagnostics> {
-    // Sessions and strategies get lasting operations only if `only` names them.
+    // Sessions and strategies get `grow` and `drain` only if the scenario lists them under `only`.
     derive_for(swarm, scenario, scenario.operations.has_only())
 }
 
@@ -164,7 +164,7 @@ fn outsiders<'s>(swarm: &'s Swarm, scenario: &'s Scenario) -> impl Iterator<Item
     })
 }
 
-/// The failure domains that are not taken for a zone, and that the scenario does not name.
+/// Returns the shared node labels that do not count as zones, and for which `all` has no outage.
 pub(super) fn other_labels(swarm: &Swarm, scenario: &Scenario, all: &[Operation]) -> Vec<String> {
     let others = FailureDomain::of(swarm).into_iter().filter(|it| {
         it.is_part

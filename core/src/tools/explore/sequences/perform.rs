@@ -63,7 +63,7 @@ pub(crate) fn perform(
         OperationKind::Run => operator.type_at(at, subject),
     }
     let are_back = |run: &Simulation| lost.iter().all(|&node| is_back(run.swarm(), node));
-    // With autolock, a manager stays locked.
+    // Waiting does not guarantee that the nodes are back: with autolock, a restarted manager stays locked.
     patience.settle(operator, &|run| !run.has_lapse() && are_back(run))
         && has_settled
         && are_back(operator.simulation())

@@ -14,7 +14,7 @@ use crate::state::message::{check, finding, joined};
 use crate::tools::explore::draws::DrawCount;
 use crate::tools::explore::{proof, rating};
 
-/// An operation by its index, or else the set-up, with what chance has decided in it.
+/// The index of an operation, or `None` for the set-up, with the decisions that were made during it.
 pub(super) type SequenceMove = (Option<usize>, DrawScript);
 
 /// What a sequence of operations has led to.
@@ -22,18 +22,18 @@ pub(super) type SequenceMove = (Option<usize>, DrawScript);
 #[non_exhaustive]
 #[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub struct SequenceResult {
-    /// The indexes of the requirements that it breaks.
+    /// The indexes of the requirements that the sequence breaks.
     pub broken: Vec<usize>,
     /// Whether the last operation did not end: the cluster stayed busy, or a node did not come back.
     pub is_cut_short: bool,
     /// Whether docker refused a command of the last operation.
     pub is_refused: bool,
-    /// What is wrong in the run, and not as wrong without its operations. Versions before 0.3 have not looked.
+    /// The findings that are new or worse compared with the run without operations. None in records from before version 0.3.
     pub findings: Option<Vec<SwarmFinding>>,
     /// How often the last operation was simulated, each time with other choices or failures.
     #[serde(default = "one")]
     pub draws: usize,
-    /// Whether these were all that there are.
+    /// Whether every choice and failure of the last operation was tried.
     #[serde(default)]
     pub is_whole: bool,
     /// Whether a worker has lost its manager, and found another.
@@ -48,11 +48,11 @@ const fn one() -> usize {
     1
 }
 
-/// A run whose states have further runs.
+/// The result of a run, with the end states from which longer sequences continue.
 #[derive(Clone, Debug)]
 pub struct LevelRun {
     pub(super) result: SequenceResult,
-    /// The states that it leads to, that of its first draw first.
+    /// The distinct end states of the run. The first is the one under the default choices.
     pub(super) ends: Vec<RunEnd>,
 }
 
@@ -60,14 +60,14 @@ pub struct LevelRun {
 #[derive(Clone, Debug)]
 pub(super) struct RunEnd {
     pub(super) script: DrawScript,
-    /// Equal for states with the same future.
+    /// A hash that is equal for states which behave alike from here on. None if the state must not be merged with another.
     pub(super) key: Option<u64>,
     /// For each operation, the index of the first one that has the same effect in this state.
     pub(super) operations: Vec<u32>,
 }
 
 impl LevelRun {
-    /// What it has led to.
+    /// Returns the result of the run.
     pub const fn result(&self) -> &SequenceResult {
         &self.result
     }
@@ -82,7 +82,7 @@ pub struct SequencePlayer {
 }
 
 impl SequencePlayer {
-    /// The cluster after some moves; none without any.
+    /// Returns the cluster after the moves in `path`, reusing the prefix shared with the last call. None if `path` is empty.
     pub(super) fn reach(
         &mut self,
         space: &SearchSpace,
@@ -110,7 +110,7 @@ impl SequencePlayer {
 }
 
 impl SearchSpace {
-    /// One draw of an operation after a branch, or else of the set-up.
+    /// Performs an operation on a copy of `from`, with the decisions of `tape`. Without `from`, it runs the set-up.
     pub(super) fn step(
         &self,
         (seed, from): (u64, Option<&SequenceBranch>),
@@ -130,7 +130,7 @@ impl SearchSpace {
         branch
     }
 
-    /// Shows each draw of a run to `see`, until that returns false.
+    /// Simulates a run once for each set of choices, and passes the resulting cluster to `see` until that returns false.
     pub(super) fn each_draw(
         &self,
         player: &mut SequencePlayer,
@@ -185,7 +185,7 @@ impl SearchSpace {
                     );
                 }
             }
-            // Once everything is broken, another draw adds nothing.
+            // Once every requirement is broken, trying further choices adds nothing.
             self.requirements.is_empty() || result.broken.len() < self.requirements.len()
         });
         (result.draws, result.is_whole) = (draws.count, draws.is_whole && is_whole);
@@ -204,11 +204,12 @@ impl SearchSpace {
         }
     }
 
-    /// What is wrong in a branch, and not as wrong without its operations. None if only expectations count.
+    /// Returns the findings of a branch that are new or worse compared with the run without operations. None if only
+    /// the scenario's expectations count.
     pub(super) fn findings(&self, branch: &SequenceBranch) -> Option<Vec<SwarmFinding>> {
-        let calm = self.calm_findings.as_ref()?;
+        let baseline = self.baseline_findings.as_ref()?;
         let mut all = rating::beyond(
-            calm,
+            baseline,
             SwarmObserver::of(&branch.run)
                 .after_waiting(true)
                 .findings(),

@@ -22,7 +22,7 @@ use crate::tools::explore::remedies::SearchedCluster;
 use crate::tools::rehearse::next_second;
 use crate::tools::remedy::{RemedyChange, RemedyInput, RemedyNeed, ScenarioInput, TrialFailure};
 
-/// This many of the first findings get remedies. More do if as many searches fit into the runs.
+/// Remedies are tested for at least this many findings, and for more if `--runs` has room for a search for each.
 const FINDING_COUNT_MIN: usize = 3;
 
 /// The changes that were tried against a finding.
@@ -32,7 +32,7 @@ const FINDING_COUNT_MIN: usize = 3;
 pub struct RemedyTrial {
     /// The smallest change that removes the finding.
     pub found: Option<TestedRemedy>,
-    /// The changes that do not.
+    /// The changes that were tested and rejected.
     pub rejected: Vec<String>,
     /// The changes for which no run was left.
     pub untried: Vec<String>,
@@ -45,19 +45,19 @@ pub struct RemedyTrial {
 pub struct TestedRemedy {
     /// The change in words.
     pub what: String,
-    /// The command that makes it; none for new nodes.
+    /// The command that makes the change; none for new nodes.
     pub command: Option<String>,
-    /// The same in the service's entry of a stack file.
+    /// The change as keys for the service's entry in a stack file.
     pub stack_line: Option<String>,
-    /// What it takes, and what is worse with it.
+    /// The resources that the change needs, and its side effects.
     pub costs: Vec<String>,
-    /// What has to be true of the program for it to be safe.
+    /// What has to be true of the service's program for the change to be safe.
     pub assumes: Option<String>,
-    /// What was searched with it.
+    /// How many sequences were searched with the change.
     pub coverage: Coverage,
-    /// For which choices it holds.
+    /// For which choices of ties and timing the requirement holds with the change.
     pub certainty: Certainty,
-    /// The change, and when the cluster is idle to make it.
+    /// The change, and a time at which the cluster is idle so that it can be made.
     #[serde(skip)]
     change: (RemedyChange, SimTime),
     #[serde(skip)]
@@ -82,7 +82,7 @@ impl TestedRemedy {
         scenario: &ParsedScenario,
     ) -> Option<(ParsedScenario, SimTime)> {
         let (change, at) = (&self.change.0, self.change.1);
-        // The search has left out what comes after the end.
+        // Drop the steps after the end of the scenario, as the search did.
         let mut scenario = scenario.edited(|it| it.steps.retain(|step| step.at < at));
         change.make(&mut scenario, at)?;
         scenario.until = scenario.until.map(|until| until.max(at + MINUTE));
@@ -171,15 +171,16 @@ impl SequenceBatch {
         go_on: GoOn<'_>,
     ) -> Option<RemedyTrial> {
         let (space, index) = (&self.space, findings.violated_by(finding));
-        let story = index.and_then(|it| findings.requirements[it].counterexample.as_ref());
+        let counterexample = index.and_then(|it| findings.requirements[it].counterexample.as_ref());
         // What fails in every run of the set-up is a mistake in the scenario, which `run` explains.
-        let is_of_setup = story.is_some_and(|it| {
+        let is_of_setup = counterexample.is_some_and(|it| {
             it.steps.len() == 1 && it.steps[0].faults.is_empty() && it.odds.is_none()
         });
         if is_of_setup || findings.is_interrupted || !space.search.tries_remedies {
             return None;
         }
-        let mut need = story.map_or_else(|| RemedyNeed::of(finding), |it| need_of(finding, it));
+        let mut need =
+            counterexample.map_or_else(|| RemedyNeed::of(finding), |it| need_of(finding, it));
         need.claim = index.and_then(|it| space.requirements[it].claim());
         let (cluster, mut coverage) = (
             SearchedCluster::new(input, &space.given, space.search.budget)?,
@@ -188,7 +189,7 @@ impl SequenceBatch {
         let trials = cluster.try_changes(
             &findings.verdict,
             &need,
-            story.map(|it| &it.kept),
+            counterexample.map(|it| &it.kept),
             &mut |changed, change| {
                 let again = self.search_again(changed, change, index, go_on)?;
                 coverage = again.coverage;
@@ -225,7 +226,7 @@ impl SequenceBatch {
         })
     }
 
-    /// Searches another scenario in the same way. It gives up once the requirement with an index is violated.
+    /// Repeats the search on a changed scenario. Stops as soon as the requirement at `index` is violated.
     fn search_again(
         &self,
         scenario: &ParsedScenario,
@@ -242,7 +243,7 @@ impl SequenceBatch {
             space
                 .requirements
                 .iter()
-                .position(|it| it.promise == self.space.requirements[index].promise)
+                .position(|it| it.requirement == self.space.requirements[index].requirement)
         });
         let judge = |batch: &Self, result: &SequenceResult, number: usize| match index {
             Some(index) if result.broken.contains(&index) => {
@@ -279,13 +280,13 @@ impl SequenceBatch {
     }
 }
 
-fn need_of<'n>(finding: &'n RatedFinding, story: &'n Counterexample) -> RemedyNeed<'n> {
-    let faults = story
+fn need_of<'n>(finding: &'n RatedFinding, counterexample: &'n Counterexample) -> RemedyNeed<'n> {
+    let faults = counterexample
         .steps
         .iter()
         .flat_map(|it| &it.faults)
         .map(|it| it.mishap.subject.as_str());
-    let outages = story
+    let outages = counterexample
         .played
         .iter()
         .filter(|it| it.kind == OperationKind::Outage);
@@ -293,15 +294,15 @@ fn need_of<'n>(finding: &'n RatedFinding, story: &'n Counterexample) -> RemedyNe
         .map(|it| it.subject.as_str())
         .chain(faults)
         .collect();
-    let may_repeat = story.operations().any(Operation::is_on_nodes);
+    let may_repeat = counterexample.operations().any(Operation::is_on_nodes);
     RemedyNeed {
-        others: story.steps[0]
+        others: counterexample.steps[0]
             .placement
             .keys()
             .map(String::as_str)
             .collect(),
         has_failure: may_repeat || !lost.is_empty(),
-        has_update: story.operations().any(|it| {
+        has_update: counterexample.operations().any(|it| {
             matches!(
                 it.kind,
                 OperationKind::Update | OperationKind::Rollback | OperationKind::Run

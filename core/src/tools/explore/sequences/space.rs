@@ -1,4 +1,4 @@
-//! What a search plays on: the cluster at its start, the operations and the requirements.
+//! The inputs of a search for sequences: the initial cluster, the operations and the requirements.
 
 use std::sync::Arc;
 
@@ -18,60 +18,61 @@ use crate::state::chance::{Explorer, Likeness, Tape};
 use crate::state::context::Ties;
 use crate::state::model::Availability;
 
+use crate::tools::explore::baseline::BaselineRun;
 use crate::tools::explore::moments::MomentLimits;
 use crate::tools::explore::requirement::{
-    Judged, Requirement, expectations, requirements, updates_finish,
+    MonitoredRequirement, Requirement, expectations, requirements, updates_finish,
 };
-use crate::tools::explore::undisturbed::Undisturbed;
 use crate::tools::explore::unrelated::Unrelated;
 use crate::tools::explore::{as_written, check, draws, likeness, listing, rating};
 use crate::tools::rehearse::{
     FailureDomain, PATIENCE_NS, Patience, is_zone_key, open_entrances, without_reads,
 };
 
-/// How long clients go on: longer than any sequence.
+/// How long clients keep sending requests. This is longer than any sequence.
 const TRAFFIC_NS: u64 = 365 * DAY;
 
-/// By then, the containers of an import have had their first health check, which no operation has to repeat.
+/// By this time, imported containers have had their first health check. Operations start no earlier, so that not every
+/// run repeats it.
 const FIRST_PROBES_AT: SimTime = SimTime::from_secs(2);
 
-/// From this many replicas on, scaling down can tell which slot is on which node.
+/// From this many replicas on, the result of scaling down can depend on which slot is on which node.
 const NUMBERED_REPLICA_COUNT: u64 = 4;
 
 #[derive(Clone, Debug)]
 pub(super) struct SearchSpace {
-    /// The scenario, with clients that go on and a machine that can join.
+    /// The scenario, with clients that keep sending requests and a spare machine that can join.
     pub(super) scenario: ParsedScenario,
-    /// The name of that machine, if the user's scenario has none.
+    /// The name of the generated machine that can join, if one had to be added.
     pub(super) spare: Option<String>,
     pub(super) search: SequenceSearch,
     /// The scenario as it was given, with its options.
     pub(super) given: ParsedScenario,
-    /// What it cannot tell apart. None if its seeds make the choices.
+    /// The interchangeable nodes and slots. None if the seeds decide ties and timing.
     pub(super) likeness: Option<Arc<Likeness>>,
-    /// The scenario of its runs, which has the requirements as its expectations and no end.
+    /// The scenario that is simulated. It has the requirements as its expectations, and no fixed end.
     played: ParsedScenario,
     prepared: Arc<Prepared>,
     pub(super) is_large: bool,
-    /// Whether a draw of the set-up that was not tried may call for stricter requirements.
+    /// Whether untried choices in the set-up might give a service more tasks, and so call for stricter requirements.
     pub(super) may_start_better: bool,
-    /// Whether its runs log their causes.
+    /// Whether the runs keep a log of causes.
     pub(super) is_traced: bool,
     /// The labels whose nodes can fail together.
     pub(super) zones: Vec<String>,
     pub(super) unrelated: Unrelated,
 
     pub(super) operations: Vec<Operation>,
-    pub(super) requirements: Vec<Judged>,
+    pub(super) requirements: Vec<MonitoredRequirement>,
     /// Expectations whose period is over before the first operation.
-    pub(super) untested: Vec<Judged>,
+    pub(super) untested: Vec<MonitoredRequirement>,
     pub(super) begins_at: SimTime,
     /// What a remedy does after each maintenance and outage.
     pub(super) afterwards: Option<Operation>,
     /// The verdict on the scenario without operations.
-    pub(super) calm: Verdict,
+    pub(super) baseline_verdict: Verdict,
     /// What is wrong without any operation; none if only the scenario's expectations count.
-    pub(super) calm_findings: Option<Vec<SwarmFinding>>,
+    pub(super) baseline_findings: Option<Vec<SwarmFinding>>,
     /// The expectations that fail the scenario as it is written.
     pub(super) unmet: Vec<RatedFinding>,
     pub(super) patience: Patience,
@@ -92,16 +93,16 @@ impl SearchSpace {
             scenario.ties = Ties::Seeded;
         }
         let options = &search.budget.into();
-        let run = Undisturbed::play(&scenario, options, MomentLimits::default(), &[])?;
+        let run = BaselineRun::play(&scenario, options, MomentLimits::default(), &[])?;
         let mut all = requirements(&scenario, &run, None, options, search.only_expected)?;
         // Operations start updates of their own, so `require_updates` replaces these.
-        all.retain(|it| !matches!(it.promise, Requirement::Updated { .. }));
+        all.retain(|it| !matches!(it.requirement, Requirement::Updated { .. }));
 
-        let mut calm = run.outcome.verdict.without_failures();
+        let mut baseline_verdict = run.outcome.verdict.without_failures();
         let mut problems = check::problems(&run, search.only_expected);
-        as_written::judge(&as_given, options, &mut problems, &mut calm)?;
-        calm.note_engine_bugs(&as_given);
-        calm.add_problems(
+        as_written::judge(&as_given, options, &mut problems, &mut baseline_verdict)?;
+        baseline_verdict.note_engine_bugs(&as_given);
+        baseline_verdict.add_problems(
             problems
                 .iter()
                 .filter(|it| matches!(it, Problem::Line(_) | Problem::Fault(_))),
@@ -143,8 +144,8 @@ impl SearchSpace {
             untested: Vec::new(),
             begins_at,
             afterwards: None,
-            calm,
-            calm_findings: (!search.only_expected).then_some(run.findings),
+            baseline_verdict,
+            baseline_findings: (!search.only_expected).then_some(run.findings),
             unmet: problems.iter().filter_map(Problem::unmet).collect(),
             patience: Patience::default(),
         };
@@ -163,10 +164,10 @@ impl SearchSpace {
         space.look_at(&start, explores);
         space.require_updates(&start);
         space.note_assumptions(&start, has_clients);
-        let calm = space.calm_findings.as_deref().unwrap_or_default();
-        let findings = rating::rated(calm, &[], &[]).into_iter();
+        let baseline = space.baseline_findings.as_deref().unwrap_or_default();
+        let findings = rating::rated(baseline, &[], &[]).into_iter();
         space
-            .calm
+            .baseline_verdict
             .find("sequences", findings.chain(space.unmet.clone()));
         Ok(space)
     }
@@ -176,7 +177,7 @@ impl SearchSpace {
         if self.scenario.operations.allows(&Operation::outage("")) {
             let labels =
                 operations::other_labels(start.run.swarm(), &self.scenario, &self.operations);
-            self.calm.assume(AssumptionKind::Zone, labels);
+            self.baseline_verdict.assume(AssumptionKind::Zone, labels);
         }
         if !has_clients && !self.search.only_expected {
             let (open, _) = open_entrances(start.run.swarm(), true);
@@ -184,7 +185,8 @@ impl SearchSpace {
                 .into_iter()
                 .filter(|it| !it.is_plain())
                 .map(|it| it.name);
-            self.calm.assume(AssumptionKind::Entrances, names);
+            self.baseline_verdict
+                .assume(AssumptionKind::Entrances, names);
         }
     }
 
@@ -201,18 +203,28 @@ impl SearchSpace {
                     kind => kind == OperationKind::Run,
                 })
         };
-        let all = self.requirements.iter().filter_map(|it| match &it.promise {
-            Requirement::Recovers { service } if is_updated(service) => {
-                Some(updates_finish(service))
-            }
-            _ => None,
-        });
-        let holding: Vec<Judged> = all.filter(|it| it.cost(0, &start.run).is_none()).collect();
+        let all = self
+            .requirements
+            .iter()
+            .filter_map(|it| match &it.requirement {
+                Requirement::Recovers { service } if is_updated(service) => {
+                    Some(updates_finish(service))
+                }
+                _ => None,
+            });
+        let holding: Vec<MonitoredRequirement> =
+            all.filter(|it| it.cost(0, &start.run).is_none()).collect();
         self.requirements.extend(holding);
     }
 
-    /// What holds as written, but not beyond its own period, is about the set-up.
-    fn set_aside_untested(&mut self, all: Vec<Judged>, written: &Outcome, start: &SequenceBranch) {
+    /// Moves to `untested` the expectations that only describe the set-up. They hold as written, but end before the
+    /// last step or fail once their period is extended.
+    fn set_aside_untested(
+        &mut self,
+        all: Vec<MonitoredRequirement>,
+        written: &Outcome,
+        start: &SequenceBranch,
+    ) {
         let last_step_at = self
             .scenario
             .steps
@@ -220,14 +232,14 @@ impl SearchSpace {
             .map(|it| it.at)
             .unwrap_or_default();
         let broken = self.broken(start);
-        for (index, judged) in all.into_iter().enumerate().rev() {
+        for (index, monitored) in all.into_iter().enumerate().rev() {
             let holds = (written.expectations.get(index))
                 .is_some_and(|it| it.judgement.outcome == ExpectationOutcome::Holds);
             let is_over =
-                matches!(judged.when(), When::Always { to: Some(to), .. } if to < last_step_at);
+                matches!(monitored.when(), When::Always { to: Some(to), .. } if to < last_step_at);
             if holds && (is_over || broken.contains(&index)) {
                 self.requirements.remove(index);
-                self.untested.insert(0, judged);
+                self.untested.insert(0, monitored);
             }
         }
     }
@@ -239,14 +251,15 @@ impl SearchSpace {
             .edited(|it| (it.until, it.expectations) = (None, expectations));
     }
 
-    /// Notes what the cluster at its start means for choices, failures and requirements.
+    /// Derives from the initial cluster its size, its zones, its interchangeable nodes and any stricter requirements.
     fn look_at(&mut self, start: &SequenceBranch, explores: bool) {
         let swarm = start.run.swarm();
         self.is_large = draws::is_large(&start.run);
         let zones = FailureDomain::of(swarm).into_iter();
         let zones = zones.filter(|it| it.is_part && is_zone_key(swarm, &self.scenario, &it.key));
         self.zones = zones.map(|it| it.label).collect();
-        // Scaling down keeps the lowest slot on each node. It takes a longer past, or more tasks, for the others to matter.
+        // Scaling down keeps the lowest slot on each node. Other slot numbers only matter with longer sequences or more
+        // tasks.
         let step_count = self.search.depth + self.search.fault_count_max;
         // If scaling is the last step, all that it can change is which of two nodes keeps a task more.
         let is_seen = swarm.kernel.store.service_count() > 1
@@ -299,12 +312,13 @@ impl SearchSpace {
             .map(|at| at + 1)
     }
 
-    /// Whether an operation can have more than one draw.
+    /// Whether an operation can have several outcomes, because the search varies choices or injects failures.
     pub(super) const fn has_draws(&self) -> bool {
         self.likeness.is_some() || self.search.fault_count_max > 0
     }
 
-    /// A command that fails changes nothing, so the search would pass without having tried it.
+    /// Runs each `run` operation once, and adds its errors, races and assumptions to the verdict. A failing command
+    /// changes nothing, so the search would otherwise pass without having tested it.
     fn try_commands(&mut self, start: &SequenceBranch) {
         for operation in self
             .operations
@@ -312,18 +326,18 @@ impl SearchSpace {
             .filter(|it| it.kind == OperationKind::Run)
         {
             let mut branch = start.clone();
-            self.perform(&mut branch, Some(operation), FaultSource::Told(&[]));
-            self.calm.add_problems(
+            self.perform(&mut branch, Some(operation), FaultSource::Replayed(&[]));
+            self.baseline_verdict.add_problems(
                 problems::of_commands(&branch.run)
                     .iter()
                     .chain(&problems::of_containers(&branch.run)),
             );
             let verdict = Verdict::of(&branch.run, []);
             for race in verdict.races {
-                race.merge_into(&mut self.calm.races);
+                race.merge_into(&mut self.baseline_verdict.races);
             }
             for assumption in verdict.assumed {
-                assumption.merge_into(&mut self.calm.assumed);
+                assumption.merge_into(&mut self.baseline_verdict.assumed);
             }
         }
     }
@@ -333,7 +347,7 @@ impl SearchSpace {
         self.start_as(&self.played, &self.options(seed), None)
     }
 
-    /// The same with the choices of a tape, which are noted for a story if asked.
+    /// Like [`Self::start`], but `tape` makes the choices. With `notes_choices`, they are recorded for a counterexample.
     pub(super) fn start_drawn(&self, seed: u64, tape: Tape, notes_choices: bool) -> SequenceBranch {
         let Some(likeness) = &self.likeness else {
             let mut branch = self.start(seed);
@@ -351,7 +365,7 @@ impl SearchSpace {
         )
     }
 
-    /// The same with some changes to the scenario, other than to its steps and its nodes.
+    /// Like [`Self::start`], but with an edited scenario. `edit` must not change the steps or the nodes.
     pub(super) fn start_edited(
         &self,
         seed: u64,
@@ -400,12 +414,12 @@ impl SearchSpace {
             .requirements
             .iter()
             .enumerate()
-            .filter(|(index, judged)| {
-                match &self.as_asked(judged, branch).expectation {
+            .filter(|(index, monitored)| {
+                match &self.as_asked(monitored, branch).expectation {
                     // A run that was stopped has not shown that anything holds.
                     _ if run.is_over_budget() => true,
-                    _ if excused.contains(index) || self.is_waived(judged, branch) => false,
-                    None => judged.cost(*index, run).is_some(),
+                    _ if excused.contains(index) || self.is_waived(monitored, branch) => false,
+                    None => monitored.cost(*index, run).is_some(),
                     Some(it) if it.when == When::End => !run.holds(&it.claim),
                     Some(_) => run.judgements()[*index].outcome == ExpectationOutcome::Fails,
                 }
@@ -414,8 +428,12 @@ impl SearchSpace {
     }
 
     /// Whether the operator has asked for what a requirement forbids: a second task of a single replica.
-    pub(super) fn is_waived(&self, judged: &Judged, branch: &SequenceBranch) -> bool {
-        let Requirement::Alone { service } = &judged.promise else {
+    pub(super) fn is_waived(
+        &self,
+        monitored: &MonitoredRequirement,
+        branch: &SequenceBranch,
+    ) -> bool {
+        let Requirement::Alone { service } = &monitored.requirement else {
             return false;
         };
         let mut done = branch.done.iter().map(|&it| &self.operations[it]);
@@ -472,9 +490,9 @@ fn add_spare(scenario: &mut ParsedScenario) -> Option<String> {
     Some(name)
 }
 
-/// A requirement for a run that goes on after the scenario's end.
-fn prolonged(judged: &Judged, calm: &Outcome) -> Judged {
-    let mut judged = judged.clone();
+/// Adapts a requirement to a run that continues after the end of the scenario.
+fn prolonged(monitored: &MonitoredRequirement, baseline: &Outcome) -> MonitoredRequirement {
+    let mut monitored = monitored.clone();
     let or_more = |count: Option<Count>| {
         count.map(|count| Count::Between {
             at_most: None,
@@ -484,17 +502,17 @@ fn prolonged(judged: &Judged, calm: &Outcome) -> Judged {
             }),
         })
     };
-    let Some(expectation) = &mut judged.expectation else {
-        return judged;
+    let Some(expectation) = &mut monitored.expectation else {
+        return monitored;
     };
     if let When::Always { to, .. } = &mut expectation.when {
         *to = None;
     }
-    match (&judged.promise, &mut expectation.claim) {
+    match (&monitored.requirement, &mut expectation.claim) {
         // A node that joins gets a task of each global service.
         (Requirement::Recovers { service }, Claim::Service(claim)) => {
             claim.serving = or_more(claim.serving);
-            claim.pending = calm
+            claim.pending = baseline
                 .unplaced
                 .iter()
                 .all(|it| it.service != *service)
@@ -505,5 +523,5 @@ fn prolonged(judged: &Judged, calm: &Outcome) -> Judged {
         }
         _ => {}
     }
-    judged
+    monitored
 }

@@ -1,4 +1,4 @@
-//! Says when two states of a cluster, or two of its nodes, have the same future.
+//! Decides when two states of a cluster, or two nodes, will behave alike, so that a search only has to try one of them.
 
 use super::branch::SequenceBranch;
 use super::space::SearchSpace;
@@ -11,14 +11,14 @@ use crate::state::facts::{HasFuture as _, StateDigest, StateFacts};
 use crate::state::model::{Service, SlotKey, TaskState};
 use crate::state::registry::{familiar, image_of};
 use crate::swarm::Swarm;
-use crate::tools::explore::requirement::Judged;
+use crate::tools::explore::requirement::MonitoredRequirement;
 use crate::tools::rehearse::nodes_named;
 
 impl SearchSpace {
     pub(super) fn claims(&self) -> impl Iterator<Item = &Claim> {
         self.requirements
             .iter()
-            .filter_map(Judged::claim)
+            .filter_map(MonitoredRequirement::claim)
             .map(Claim::strict)
     }
 
@@ -29,7 +29,8 @@ impl SearchSpace {
             .any(|it| matches!(it, Claim::Output(_) | Claim::Page(_) | Claim::Traffic(_)))
     }
 
-    /// What the future of a branch depends on. None if that may be more than can be told: it is busy, or reads files.
+    /// Hashes everything that the further behaviour of a branch depends on. None if a hash cannot capture it: the
+    /// cluster is busy or reads files, or a requirement looks at requests or output.
     pub(super) fn digest(&self, branch: &SequenceBranch) -> Option<StateDigest> {
         let (swarm, context) = (branch.run.swarm(), &branch.run.swarm().kernel);
         if !self.sees_only_tasks() || !branch.run.is_settled() {
@@ -37,7 +38,7 @@ impl SearchSpace {
         }
         let mut facts = StateFacts::new(&context.store, context.now, self.likeness.is_none());
         branch.run.tell(&mut facts);
-        // What a command does is unknown, so everything up to the last one has to be the same.
+        // The effect of a user's command is unknown, so equal states need the same operations up to the last command.
         let is_command = |&it: &usize| self.operations[it].kind == OperationKind::Run;
         let opaque = branch
             .done
@@ -54,14 +55,14 @@ impl SearchSpace {
             .filter(|&&it| self.operations[it].kind == OperationKind::Join);
         joins.for_each(|it| facts.of_swarm("joined", it));
         if let Some(lasting) = self.lasting_operation(&branch.done) {
-            // A drained node tells that itself, so that it can stand for an equal one.
+            // A drain shows in the node's own state. Omitting the name keeps equal nodes interchangeable.
             facts.of_swarm(
                 "lasting",
                 (!lasting.is_on_nodes()).then_some(&lasting.subject),
             );
         }
-        for (index, judged) in self.requirements.iter().enumerate() {
-            if self.is_waived(judged, branch) {
+        for (index, monitored) in self.requirements.iter().enumerate() {
+            if self.is_waived(monitored, branch) {
                 facts.of_swarm("waived", index);
             }
         }
@@ -82,7 +83,7 @@ impl SearchSpace {
         facts.finish()
     }
 
-    /// What only the search knows to matter about a service.
+    /// Adds the facts about a service that only matter because of this search's operations and requirements.
     fn tell_service(
         &self,
         swarm: &Swarm,
@@ -157,7 +158,8 @@ impl SearchSpace {
         }
     }
 
-    /// For each operation, the first one that does the same to a node that can be exchanged with its own.
+    /// Returns for each operation the index of the first equivalent one, which has the same kind and an interchangeable
+    /// node.
     pub(super) fn representatives(
         &self,
         swarm: &Swarm,

@@ -1,7 +1,8 @@
 //! Lists the runs of a search, shortest first, and shares its budget among them.
 //!
-//! A run is one operation from one state, under each choice. All levels but the last have to be played before the next
-//! is listed, because their results are its states. The last has most of the runs, and these are independent.
+//! A run is one operation from one state. It is simulated once for each set of choices, and each such simulation is a
+//! *draw*. A *level* has the runs for sequences of one length. Its end states are where the next level starts, so it
+//! has to finish before that level is listed. The last level has most of the runs, and these are independent.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -17,66 +18,66 @@ use crate::tools::explore::draws::{DrawLimits, GUESS_SLACK, guess};
 use crate::tools::explore::likeness::has_unlisted_chance;
 use crate::tools::explore::listing::listed_count_max;
 
-/// A sample of the choices takes this part of the runs that are allowed, and so does the set-up at most.
+/// A sample of the choices takes one in this many of the allowed runs. The set-up takes no more than a sample does.
 const SAMPLE_SHARE: usize = 20;
 const SAMPLE_COUNT_MIN: usize = 1_000;
-/// The draws of the set-up in a sample: of a small cluster, and of a large one.
+/// How many times a sample simulates the set-up, for a small and for a large cluster.
 const START_COUNTS: [usize; 2] = [100, 8];
-/// The most draws of one operation in a sample, and the states that it keeps of them.
+/// In a sample, the maximum number of simulations of one operation, and of end states that are kept from them.
 const DRAW_COUNT_MAX: usize = 32;
 const END_COUNT_MAX: usize = 8;
-/// The fewest draws of an operation during which failures are tried, and the factor by which they enlarge a sample.
+/// With failures, the minimum number of simulations of an operation, and the factor by which a sample grows.
 const FAULT_DRAW_COUNT_MIN: usize = 16;
 const FAULT_SAMPLE_FACTOR: usize = 4;
-/// The draws of each operation in a first look at failures.
+/// How many times each operation is simulated in the quick first pass with failures.
 const BRIEF_DRAW_COUNT: usize = 48;
 
 /// The runs of a search.
 #[derive(Clone, Debug, Default)]
 #[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub(super) struct SequenceTree {
-    /// The first ones have no operation: one for each seed.
+    /// All runs listed so far. The list begins with one run of the set-up for each seed.
     pub(super) runs: Vec<TreeRun>,
     /// The results of the runs that were played so far.
     pub(super) results: Vec<SequenceResult>,
-    /// The number of operations up to which it has looked.
+    /// The number of operations in the longest sequences listed so far.
     pub(super) depth: usize,
     pub(super) is_interrupted: bool,
-    /// Whether it has left out a choice or a state, or is about to.
+    /// Whether the search has left out a choice or a state, or is about to.
     pub(super) is_sample: bool,
-    /// Whether the next level is known to break everything with a few draws.
+    /// Whether a few simulations per operation are known to break every requirement in the next level.
     is_brief: bool,
     /// Whether no further level is to be listed.
     is_listed: bool,
     states: Vec<TreeState>,
-    /// States by their keys.
+    /// Maps the hash of a state to its index in `states`.
     seen: BTreeMap<u64, usize>,
 
     broken: FlatSet<usize>,
-    /// About how many draws each operation has.
+    /// The estimated number of simulations that each operation needs to cover all of its choices.
     weights: Vec<u64>,
 }
 
 #[derive(Clone, Debug)]
 pub(super) struct TreeRun {
     pub(super) seed: u64,
-    /// The moves before it.
+    /// The set-up and the operations that lead to the state from which this run starts.
     pub(super) path: Arc<[SequenceMove]>,
-    /// None for the set-up.
+    /// The index of the operation, or `None` for the set-up.
     pub(super) operation: Option<usize>,
     pub(super) limits: DrawLimits,
-    /// Whether it starts from a first state.
+    /// Whether the run starts from a state that default choices alone lead to.
     is_first: bool,
-    /// The state that its first draw leads to, unless it is of the last level.
+    /// The index of the state that the run reaches with default choices. None in the last level.
     next: Option<usize>,
 }
 
 #[derive(Clone, Debug)]
 struct TreeState {
-    /// The first run that led to it, and the draw of that.
+    /// The index of the first run that reached this state. `script` has the decisions with which it did.
     run: usize,
     script: DrawScript,
-    /// Whether only first draws lead to it. These states are enough to cover every sequence.
+    /// Whether default choices alone lead to this state. Such states are enough to cover every sequence.
     is_first: bool,
 
     /// See `RunEnd::operations`.
@@ -86,7 +87,7 @@ struct TreeState {
 }
 
 impl TreeRun {
-    /// One from a first state, which has not been played.
+    /// Creates a pending run from a state that default choices alone lead to.
     pub(super) const fn new(
         seed: u64,
         path: Arc<[SequenceMove]>,
@@ -103,14 +104,14 @@ impl TreeRun {
         }
     }
 
-    /// Whether one of its operations has no visible bearing on a requirement.
+    /// Whether any operation of the sequence has no visible bearing on a requirement.
     fn is_unrelated(&self, space: &SearchSpace) -> bool {
         self.operations()
             .iter()
             .any(|&it| space.unrelated.has_operation(&space.operations[it]))
     }
 
-    /// The indexes of its operations.
+    /// Returns the indexes of all operations of the sequence, including this run's own.
     pub(super) fn operations(&self) -> Vec<usize> {
         self.path
             .iter()
@@ -145,7 +146,7 @@ impl SequenceTree {
         (!self.is_listed).then_some(self.results.len()..self.runs.len())
     }
 
-    /// Plays one of them.
+    /// Simulates the run with this number. Its end states are kept if another level follows.
     pub(super) fn play(
         &self,
         space: &SearchSpace,
@@ -160,7 +161,7 @@ impl SequenceTree {
         space.play(player, &self.runs[number], end_count_max)
     }
 
-    /// Takes their results, and lists the next level. Too few of them interrupt the search.
+    /// Takes the results of the current level, and lists the next level. Missing results interrupt the search.
     pub(super) fn add_level(&mut self, space: &SearchSpace, played: Vec<LevelRun>) {
         let (first_run, first_state) = (self.results.len(), self.states.len());
         let (mut firsts, mut others) = (Vec::new(), Vec::new());
@@ -183,7 +184,8 @@ impl SequenceTree {
         self.is_interrupted = self.results.len() < self.runs.len();
         for (run, index, is_first, end) in firsts.into_iter().chain(others) {
             let new = self.states.len();
-            // A sample may have left out what follows another state.
+            // A sample may not continue from a state that other choices led to, so such a state cannot replace a
+            // default one.
             let is_enough = |&it: &usize| !self.is_sample || !is_first || self.states[it].is_first;
             let known = end
                 .key
@@ -214,7 +216,7 @@ impl SequenceTree {
         }
     }
 
-    /// Learns how many draws each operation has: from the last level, or else from a few draws after the set-up.
+    /// Estimates how many simulations each operation needs, from the last level or else from a trial after the set-up.
     fn weigh(&mut self, space: &SearchSpace, first_run: usize) {
         self.weights.resize(space.operations.len(), 1);
         if self.depth == 0 && self.is_soon_broken(space) {
@@ -260,7 +262,7 @@ impl SequenceTree {
         }
     }
 
-    /// Whether a few failures during single operations break everything. Then the many others need no trying.
+    /// Whether a few failures during single operations already break every requirement, so that the rest can be skipped.
     fn is_soon_broken(&self, space: &SearchSpace) -> bool {
         let (search, mut player) = (&space.search, SequencePlayer::default());
         if search.fault_count_max == 0
@@ -286,7 +288,7 @@ impl SequenceTree {
         })
     }
 
-    /// Lists the runs from the newest states, and gives each its number of draws.
+    /// Lists the runs from the newest states, and decides how many sets of choices each may try.
     fn list(&mut self, space: &SearchSpace, states: Range<usize>) {
         let search = &space.search;
         let listed = usize::try_from(listed_count_max(search.budget)).unwrap_or(usize::MAX);
@@ -309,7 +311,7 @@ impl SequenceTree {
             self.is_sample = true;
             self.unlist(before, states.clone());
         }
-        // Every sequence comes before any other choice.
+        // Covering every sequence with default choices takes priority over trying other choices.
         let least = if search.fault_count_max > 0 {
             FAULT_DRAW_COUNT_MIN
         } else {
@@ -335,7 +337,7 @@ impl SequenceTree {
             .min(share);
         lots.shuffle(&mut others);
         others.retain(|_| !self.is_brief);
-        // Sequences with an unrelated operation get one draw each, so they leave room for more states.
+        // Sequences with an unrelated operation are simulated only once, so they leave room for more states.
         let count_unrelated = |tree: &Self| {
             tree.runs[before..]
                 .iter()
@@ -363,7 +365,8 @@ impl SequenceTree {
         }
     }
 
-    /// Shares draws among the newest runs: half evenly, and half by their weights. False if they are hardly enough.
+    /// Divides `share` simulations among the runs from index `before` on: half evenly, and half by weight. Returns
+    /// false if that is unlikely to cover every choice.
     fn share_by_weight(&mut self, before: usize, share: usize) -> bool {
         let (weights, runs) = (&self.weights, &mut self.runs[before..]);
         let weight = |run: &TreeRun| u128::from(weights[run.operation.unwrap_or(0)]);
@@ -440,7 +443,7 @@ impl SequenceTree {
         *self.states[state].runs.get(operation)?
     }
 
-    /// What the first runs stand for, given their results.
+    /// Counts the sequences that the finished runs cover, including those that pass through equivalent states.
     pub(super) fn coverage(&self, space: &SearchSpace, results: &[SequenceResult]) -> Coverage {
         let sequences = sequence_count(&space.operations, self.depth)
             .saturating_mul(space.search.seed_count.max(1));
@@ -472,7 +475,7 @@ impl SequenceTree {
     }
 }
 
-/// The draws of the set-up with each of so many seeds.
+/// Returns how many times the set-up may be simulated for each of `seed_count` seeds.
 pub(super) fn start_limits(space: &SearchSpace, seed_count: u64) -> DrawLimits {
     let share = sample_size(space) / usize::try_from(seed_count).unwrap_or(usize::MAX);
     let sample = START_COUNTS[usize::from(space.is_large)] * (1 + space.search.fault_count_max);
@@ -482,7 +485,7 @@ pub(super) fn start_limits(space: &SearchSpace, seed_count: u64) -> DrawLimits {
     }
 }
 
-/// The draws of a sample of the choices.
+/// Returns the total number of simulations for a search that only samples the choices.
 fn sample_size(space: &SearchSpace) -> usize {
     let (most, has_faults) = (space.search.run_count_max, space.search.fault_count_max > 0);
     let size = (most / SAMPLE_SHARE).max(SAMPLE_COUNT_MIN);
@@ -490,7 +493,8 @@ fn sample_size(space: &SearchSpace) -> usize {
         .min(most)
 }
 
-/// Like `guess`, for an operation in which few of all failures strike, each with a few choices of its own.
+/// Estimates the number of simulations like `guess`, for an operation with failures. Only a few of the possible
+/// failures strike in one run, and each adds a few choices.
 fn fault_guess(tape: &Tape, space: &SearchSpace) -> u64 {
     let options: u64 = tape.taken.iter().map(|it| u64::from(it.1)).sum();
     let fault_count = u32::try_from(space.search.fault_count_max).unwrap_or(u32::MAX);
@@ -499,7 +503,7 @@ fn fault_guess(tape: &Tape, space: &SearchSpace) -> u64 {
         .saturating_pow(fault_count)
 }
 
-/// A state has a row for each operation, so their numbers are kept small.
+/// Narrows an index to 32 bits to save memory, since every state stores indexes for each operation.
 pub(super) fn short(number: usize) -> u32 {
     u32::try_from(number).unwrap_or(u32::MAX)
 }

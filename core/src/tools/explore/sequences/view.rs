@@ -34,7 +34,7 @@ pub struct StoriesView {
     pub stories: Vec<StoryView>,
     /// What was searched.
     pub coverage: Coverage,
-    /// Whether it passes, and what that rests on.
+    /// Whether the search passes, with its findings and assumptions.
     pub verdict: Verdict,
 }
 
@@ -49,9 +49,9 @@ pub struct StoryView {
     pub promise: Message,
     /// The start, and then each operation.
     pub steps: Vec<StoryStepView>,
-    /// The effect; none if the run of the story does not show it again.
+    /// The effect; none if replaying the counterexample does not show it again.
     pub cost: Option<Message>,
-    /// How often it happens, if that depends on chance.
+    /// How often the sequence breaks the requirement, if that depends on chance.
     pub odds: Option<Odds>,
 }
 
@@ -62,24 +62,24 @@ pub struct StoryView {
 pub struct StoryStepView {
     /// The word of the operation, such as `maintain`; empty for the start.
     pub kind: String,
-    /// Its node, zone, service or command.
+    /// The node, zone, service or command of the operation.
     pub subject: String,
-    /// When it begins.
+    /// When the operation begins.
     pub at_ns: u64,
     /// By service, the node of each task; none while it waits for one.
     pub placement: BTreeMap<String, Vec<Option<String>>>,
 }
 
-/// The changes that were tried against a story.
+/// The changes that were tested against a counterexample.
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct RemedyView {
     /// What helps and what does not.
     pub trial: RemedyTrial,
-    /// The scenario with the change that helps, unless that has to be repeated.
+    /// The scenario with the change that helps, unless the change has to be repeated after each maintenance.
     pub yaml: Option<String>,
-    /// When that scenario makes the change.
+    /// When the scenario in `yaml` makes the change.
     pub at_ns: u64,
 }
 
@@ -119,22 +119,22 @@ impl StorySearch {
         let findings = self
             .findings
             .insert(conclude_in_full(&self.batch, &self.results, None));
-        let stories = findings.ranked().into_iter();
-        let stories = stories.map(|(index, finding, story)| StoryView {
+        let counterexamples = findings.ranked().into_iter();
+        let counterexamples = counterexamples.map(|(index, finding, counterexample)| StoryView {
             index,
             promise: finding.requirement.title(),
-            steps: steps(story),
-            cost: story.cost.clone(),
-            odds: story.odds,
+            steps: steps(counterexample),
+            cost: counterexample.cost.clone(),
+            odds: counterexample.odds,
         });
         StoriesView {
-            stories: stories.collect(),
+            stories: counterexamples.collect(),
             coverage: findings.coverage,
             verdict: findings.verdict.clone(),
         }
     }
 
-    /// After [`Self::finish`]: the story about a requirement.
+    /// Returns the counterexample to the requirement with this index. Call [`Self::finish`] first.
     pub fn story(&self, index: usize) -> Option<&Counterexample> {
         self.findings
             .as_ref()?
@@ -165,16 +165,20 @@ impl StorySearch {
     }
 }
 
-fn steps(story: &Counterexample) -> Vec<StoryStepView> {
-    let moments = std::iter::once(0).chain(story.begins.iter().map(|it| it.as_nanos()));
-    let steps = story.steps.iter().zip(moments).map(|(step, at_ns)| {
-        let operation = step.operation.as_ref();
-        StoryStepView {
-            kind: operation.map_or("", |it| it.kind.as_str()).to_owned(),
-            subject: operation.map(|it| it.subject.clone()).unwrap_or_default(),
-            at_ns,
-            placement: step.placement.clone(),
-        }
-    });
+fn steps(counterexample: &Counterexample) -> Vec<StoryStepView> {
+    let moments = std::iter::once(0).chain(counterexample.begins.iter().map(|it| it.as_nanos()));
+    let steps = counterexample
+        .steps
+        .iter()
+        .zip(moments)
+        .map(|(step, at_ns)| {
+            let operation = step.operation.as_ref();
+            StoryStepView {
+                kind: operation.map_or("", |it| it.kind.as_str()).to_owned(),
+                subject: operation.map(|it| it.subject.clone()).unwrap_or_default(),
+                at_ns,
+                placement: step.placement.clone(),
+            }
+        });
     steps.collect()
 }

@@ -1,7 +1,7 @@
-//! A cluster with a restart loop never comes to rest, so its runs would each take the hour after which a run is given up. A check
-//! goes by the other services instead.
+//! Ends the runs of a cluster that has a restart loop. Such a cluster never becomes idle, so each run would last until
+//! its limit of an hour. A check waits only for the other services instead.
 
-use super::requirement::{Judged, Requirement};
+use super::requirement::{MonitoredRequirement, Requirement};
 use crate::base::collections::FlatSet;
 use crate::base::time::{SECOND, SimTime};
 use crate::run::report::finding::SwarmFinding;
@@ -10,20 +10,20 @@ use crate::run::simulation::{End, Simulation};
 use crate::state::message::listed;
 use crate::tools::rehearse::{PATIENCE_NS, Patience, restless};
 
-/// How often a run is looked at to see whether it can end.
+/// The interval at which a run is polled to see whether it can end.
 const POLL_NS: u64 = 10 * SECOND;
 
-/// Why the run without failures does not end.
+/// The restart loops that keep the run without failures from ending.
 #[derive(Clone, Debug)]
-pub(super) struct Unrest {
-    /// The services whose tasks come and go by themselves.
+pub(super) struct RestartLoops {
+    /// The services whose tasks keep restarting.
     services: FlatSet<String>,
-    /// The last step, or the last change of a task of the others.
+    /// The time of the last step or of the last task change outside the restart loops, whichever is later.
     pub(super) rests_at: SimTime,
 }
 
-impl Unrest {
-    /// None if the run has ended by itself, or for another reason does not.
+impl RestartLoops {
+    /// Finds the restart loops of a run. None if the run ended by itself, or kept going for another reason.
     pub(super) fn of(scenario: &Scenario, ended: &Simulation, end: End) -> Option<Self> {
         let ids = (end == End::Overtime)
             .then(|| restless(ended))
@@ -44,7 +44,7 @@ impl Unrest {
         })
     }
 
-    /// What a check cannot tell for this reason.
+    /// Returns the note for the verdict that the recovery of the restarting services was not checked.
     pub(super) fn gap(&self) -> String {
         let names: Vec<&String> = self.services.iter().collect();
         format!(
@@ -54,22 +54,23 @@ impl Unrest {
     }
 
     /// Whether a built-in requirement has held only because of the moment at which the run was given up.
-    pub(super) fn is_accident(&self, judged: &Judged) -> bool {
-        match &judged.promise {
+    pub(super) fn is_accident(&self, monitored: &MonitoredRequirement) -> bool {
+        match &monitored.requirement {
             Requirement::Recovers { service } => self.services.contains(service),
             Requirement::Served { service } | Requirement::Alone { service } => {
-                self.services.contains(service) && judged.from > self.rests_at + PATIENCE_NS
+                self.services.contains(service) && monitored.from > self.rests_at + PATIENCE_NS
             }
             _ => false,
         }
     }
 
-    /// Whether a finding only says that one of its services lacks tasks.
+    /// Whether a finding only says that a service in a restart loop lacks tasks.
     pub(super) fn explains(&self, finding: &SwarmFinding) -> bool {
         finding.kind.is_shortage() && self.services.contains(&finding.subject.name)
     }
 
-    /// Ends a run once the other services have their tasks, and at the earliest `margin_ns` after all that is planned.
+    /// Ends a run once the services outside the restart loops have their tasks, but no sooner than `margin_ns` after
+    /// everything that the scenario schedules.
     pub(super) fn end(&self, run: &mut Simulation, margin_ns: u64) -> End {
         let earliest = run.last_moment().max(self.rests_at) + margin_ns;
         for poll in 0..PATIENCE_NS / POLL_NS {

@@ -8,13 +8,16 @@ use crate::run::scenario::{Expectation, Operation, OperationKind, ParsedScenario
 use crate::state::model::UpdateState;
 use crate::tools::explore::counterexample::{Counterexample, StoryFault, StoryStep};
 use crate::tools::explore::reduction::RunRecipe;
-use crate::tools::explore::requirement::{Judged, Requirement, update_ends};
+use crate::tools::explore::requirement::{MonitoredRequirement, Requirement, update_ends};
 use crate::tools::rehearse::next_second;
 
 /// Returns the expectation with which `swarmlab run` judges a requirement after some operations.
-fn kept_expectation(judged: &Judged, operations: &[&Operation]) -> Option<Expectation> {
-    let Requirement::Updated { service } = &judged.promise else {
-        return judged.expectation.clone();
+fn kept_expectation(
+    monitored: &MonitoredRequirement,
+    operations: &[&Operation],
+) -> Option<Expectation> {
+    let Requirement::Updated { service } = &monitored.requirement else {
+        return monitored.expectation.clone();
     };
     let state = match operations.iter().rfind(|it| it.subject == *service) {
         Some(last) if last.kind == OperationKind::Rollback => UpdateState::RollbackCompleted,
@@ -50,8 +53,8 @@ impl SearchSpace {
         Counterexample::new(steps, &[], String::new(), named)
     }
 
-    /// Tells how a recipe breaks a requirement. `branches` are its cluster after the start and after each operation.
-    pub(super) fn story(
+    /// Builds the counterexample of a recipe. `branches` has the cluster after the set-up and after each operation.
+    pub(super) fn counterexample(
         &self,
         recipe: &RunRecipe,
         branches: &[SequenceBranch],
@@ -60,7 +63,7 @@ impl SearchSpace {
         let (seed, path) = (recipe.seed, &recipe.operations);
         let operations: Vec<&Operation> = path.iter().map(|&it| &self.operations[it]).collect();
         let branch = &branches[path.len()];
-        let judged = &*self.as_asked(&self.requirements[requirement], branch);
+        let monitored = &*self.as_asked(&self.requirements[requirement], branch);
         let firsts = branches
             .iter()
             .filter_map(|it| branch.steps.get(it.steps.len()));
@@ -94,13 +97,17 @@ impl SearchSpace {
         let mut scenario = self.scenario.edited(|it| {
             it.title = (!title.is_empty()).then(|| title.join(", "));
             it.choices = recipe.choices_after(&it.choices);
-            let broken = judged.claim().map_or(judged.promise.to_string(), |it| {
-                it.message().masked(&self.scenario.mask).to_string()
-            });
+            let broken = monitored
+                .claim()
+                .map_or(monitored.requirement.to_string(), |it| {
+                    it.message().masked(&self.scenario.mask).to_string()
+                });
             it.variants.clear();
             it.description = Some(format!("What this breaks: {broken}"));
             (it.seed, it.until) = (seed, Some(until));
-            it.expectations = kept_expectation(judged, &operations).into_iter().collect();
+            it.expectations = kept_expectation(monitored, &operations)
+                .into_iter()
+                .collect();
         });
         let is_refused = |at| branch.run.failed_lines().iter().any(|it| it.at_ns == at);
         scenario.steps.extend(branch.steps.iter().map(|step| Step {
@@ -118,7 +125,13 @@ impl SearchSpace {
         Counterexample {
             begins,
             played: operations.into_iter().cloned().collect(),
-            ..Counterexample::replayed(steps, judged, &recipe.choices, scenario, self.search.budget)
+            ..Counterexample::replayed(
+                steps,
+                monitored,
+                &recipe.choices,
+                scenario,
+                self.search.budget,
+            )
         }
     }
 }

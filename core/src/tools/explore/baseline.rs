@@ -1,8 +1,8 @@
-//! The run without failures: the moments at which a failure is worth trying, the tasks that run then,
-//! and the outcome that other runs are compared with.
+//! The baseline of a search, which is the run without failures. It gives the moments at which a failure is worth
+//! trying, the tasks that run then, and the outcome that other runs are compared with.
 
 use super::moments::{GRID_NS, MomentLimits, just_after};
-use super::unrest::Unrest;
+use super::restart_loops::RestartLoops;
 use crate::base::collections::FlatMap;
 use crate::base::diagnostic::Diagnostics;
 use crate::base::ids::ServiceId;
@@ -26,23 +26,23 @@ const REST_NS: u64 = 10 * SECOND;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct FaultMoment {
     pub(super) at: SimTime,
-    /// The tasks that run then, by name.
+    /// The names of the tasks that are running at this moment.
     pub(super) running: Vec<String>,
-    /// The labels that nodes have in common then.
+    /// The groups of nodes that share a label at this moment.
     pub(super) domains: Vec<FailureDomain>,
 }
 
-/// The run and its outcome.
-pub(super) struct Undisturbed {
+/// The run without failures, and what a search derives from it.
+pub(super) struct BaselineRun {
     pub(super) outcome: Outcome,
     pub(super) moments: Vec<FaultMoment>,
-    /// The moments that exceed the limit.
+    /// The moments at which no failure is tried, because there are more than `--moments` allows.
     pub(super) dropped_moments: Vec<SimTime>,
     pub(super) ended: Simulation,
-    /// The moment after the last change of a task.
+    /// The time at which the swarm counts as settled, a while after the last change of a task.
     pub(super) settled_at: Option<SimTime>,
-    pub(super) unrest: Option<Unrest>,
-    /// What is wrong with it.
+    pub(super) restart_loops: Option<RestartLoops>,
+    /// The findings of the run without failures.
     pub(super) findings: Vec<SwarmFinding>,
     /// The services whose tasks could move away from a local volume.
     pub(super) stateful: Vec<String>,
@@ -50,9 +50,10 @@ pub(super) struct Undisturbed {
     pub(super) available_since: FlatMap<ServiceId, SimTime>,
 }
 
-impl Undisturbed {
-    /// Runs a scenario and chooses moments: around the changes of tasks, and when the swarm has settled. In the current list,
-    /// neither the tasks that an import begins with nor the rounds of a restart loop count as changes.
+impl BaselineRun {
+    /// Runs a scenario and chooses the moments for failures: around the changes of tasks, and when the swarm has
+    /// settled. With `limits.is_current`, the initial tasks of an import and the restarts of a restart loop do not
+    /// count as changes.
     pub(super) fn play(
         scenario: &ParsedScenario,
         options: &RunOptions,
@@ -89,22 +90,25 @@ impl Undisturbed {
         )?;
         let mut ended = simulation.fork();
         let end = ended.run_to_end();
-        let unrest = Unrest::of(scenario, &ended, end).filter(|_| limits.is_current);
-        if let Some(unrest) = &unrest {
-            changes.retain(|&at| at <= unrest.rests_at.max(served_at) + GRID_NS);
-            outcome.verdict.cut_short.push(unrest.gap());
+        let restart_loops = RestartLoops::of(scenario, &ended, end).filter(|_| limits.is_current);
+        if let Some(restart_loops) = &restart_loops {
+            changes.retain(|&at| at <= restart_loops.rests_at.max(served_at) + GRID_NS);
+            outcome.verdict.cut_short.push(restart_loops.gap());
         }
         let warm = warmed_up(&ended);
         let available_since = available_since(&warm);
         // A failure only tests a service that is available by then.
-        let warm_at = available_since.values().max().filter(|_| unrest.is_none());
+        let warm_at = available_since
+            .values()
+            .max()
+            .filter(|_| restart_loops.is_none());
         let warm_at = just_after(warm_at.copied().unwrap_or_default());
         changes.extend(changes.last().map(|&last| (last + REST_NS).max(warm_at)));
         if limits.is_current && scenario.steps.iter().all(|it| it.at > SimTime::ZERO) {
             changes.retain(|&at| at > SimTime::ZERO);
         }
         let mut between = limits.between(scenario, &warm, expectations);
-        between.retain(|&at| unrest.as_ref().is_none_or(|it| at <= it.rests_at));
+        between.retain(|&at| restart_loops.as_ref().is_none_or(|it| at <= it.rests_at));
         let (chosen, dropped_moments) = limits.choose(&changes, between, expectations);
         outcome
             .verdict
@@ -132,14 +136,14 @@ impl Undisturbed {
             stateful: stateful.map(|it| it.name().to_owned()).collect(),
             available_since,
             outcome,
-            unrest,
+            restart_loops,
             dropped_moments,
             ended,
         })
     }
 }
 
-/// Returns the findings at the end of a run, with the chains of causes that its traced twin has for them.
+/// Returns the findings at the end of a run. Their chains of causes come from `traced`, the same run with a trace.
 fn explained_findings(ended: &Simulation, end: End, traced: &Outcome) -> Vec<SwarmFinding> {
     let mut findings = SwarmObserver::of(ended)
         .after_waiting(end == End::Overtime)
