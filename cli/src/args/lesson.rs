@@ -52,7 +52,7 @@ pub(crate) struct LessonTest {
     /// Number of random seeds; each gives a placement that SwarmKit could have chosen
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u32).range(1..=1_000_000))]
     pub(crate) seeds: u32,
-    /// Fail for warnings too: wrong verdicts on made-up answers, and missing translations
+    /// Fail for warnings too: wrong verdicts on generated answers, and missing translations
     #[arg(long)]
     pub(crate) strict: bool,
 }

@@ -170,7 +170,7 @@ fn a_conflict_between_stacks_leaves_no_file_unnamed() {
     ]);
     let out = project.words("plan .");
     for part in [
-        "what deploying z.yml does: docker has refused the stack b before it",
+        "z.yml was not deployed, because docker refused the stack b before it",
         "bad.yml is left out",
         "1/2/3/4",
     ] {

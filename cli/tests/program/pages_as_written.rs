@@ -340,7 +340,7 @@ fn a_page_that_passes_warns_of_what_its_reader_would_see_go_wrong() {
     for warning in [
         "elm is not a manager",
         "under a command that has succeeded",
-        "at the end of the page, web: 0 of 1",
+        "at the end of the page, web has 0 of 1",
         "(3 with warnings)",
     ] {
         assert!(out.contains(warning), "{out}");

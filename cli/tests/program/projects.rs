@@ -86,7 +86,7 @@ fn every_command_takes_stack_files_and_says_what_they_lack() {
             "{command}: {out}"
         );
         assert!(
-            out.contains("stand-in: shop/key.txt, shop/web.env"),
+            out.contains("placeholders are used: shop/key.txt, shop/web.env"),
             "{command}: {out}"
         );
     }

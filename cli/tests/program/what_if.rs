@@ -229,7 +229,7 @@ fn parallelism_costs_replicas_and_a_delay_costs_time() {
     ask(
         "what-if-more-tasks-are-updated-at-once --vary web.update-delay=10s",
         &[
-            "web at worst | 5/6 available | 3/6 available | 0/6 available | 5/6 available | 3/6 available | 0/6 available",
+            "web, fewest replicas | 5/6 available | 3/6 available | 0/6 available | 5/6 available | 3/6 available | 0/6 available",
         ],
         "with a delay of 10s",
     );
@@ -551,7 +551,7 @@ fn a_real_engine_can_be_asked_what_if() {
     let config = home.to_string_lossy();
     let (out, error, code) = run_in(&home, &words(&line), &[("DOCKER_CONFIG", &config)]);
     assert_eq!(code, Some(0), "{out}{error}");
-    assert_says(&out, &["my_db at worst", "2/3 available"], &[]);
+    assert_says(&out, &["my_db, fewest replicas", "2/3 available"], &[]);
 }
 
 #[test]

@@ -413,7 +413,7 @@ fn a_check_has_a_client_for_each_of_many_host_ports() {
     assert!(listed(&findings.verdict).contains("check/answered/web:8069"));
     let mut unknown = findings.verdict.cut_short.iter();
     assert!(
-        unknown.all(|it| it.contains("this is a sample") || it.contains("`--moments`")),
+        unknown.all(|it| it.contains("a sample") || it.contains("`--moments`")),
         "{findings}"
     );
 }

@@ -342,7 +342,9 @@ fn a_plan_compares_the_routes() {
             if verdict.passes { "passes" } else { "fails" }
         );
         let messages = verdict.findings.iter().map(|it| it.message.to_string());
-        for message in messages.filter(|it| it.contains("is out") || it.contains("exit")) {
+        for message in
+            messages.filter(|it| it.contains("is unreachable, because") || it.contains("exit"))
+        {
             let _ = writeln!(told, "  {message}");
         }
         for assumption in verdict.assumed.iter().filter(|it| it.kind == "route") {

@@ -40,7 +40,7 @@ assumptions! {
     Absent "absent",
         "images and hosts lack these files and variables",
         "mount them as configs, or put a host's files into `files`";
-    Port "port", "the ports that processes listen on", "`images.NAME.port`";
+    Port "port", "processes listen on the guessed ports", "`images.NAME.port`";
     Answer "answer", "servers give these clients an empty or default page", "`images.NAME.answer`";
     Internet "internet",
         "`ping` finds its host on the internet and keeps running",
@@ -103,17 +103,17 @@ assumptions! {
     Straggler "straggler",
         "when a manager fails, at most one worker that used it is slow enough to be marked down",
         "`--seeds` draws all delays at random";
-    Cluster "cluster", "the cluster is like this made-up one", "`--against` or `--from-docker` with your cluster";
+    Cluster "cluster", "the cluster is like this generated one", "`--against` or `--from-docker` with your cluster";
     Variable "variable", "these variables are not set, so they are empty", "export them";
     MadeUpVariable "made-up-variable",
-        "these unset variables have made-up values, since docker refuses the stack without them",
+        "these unset variables have placeholder values, since docker refuses the stack without them",
         "export them";
-    StandIn "stand-in", "these missing files exist when you deploy; each has a stand-in", "create them";
+    StandIn "stand-in", "these missing files exist when you deploy, so placeholders are used", "create them";
     OtherFiles "other-files",
         "these stack files are not deployed",
         "name such a file, or all files of its stack: `base.yml,override.yml`";
     Variants "variants",
-        "the experiment counts without its variants",
+        "the experiment is meant to be tested without its variants",
         "`--set variant=NAME`";
     Capacity "capacity",
         "a task of these images handles any number of requests at once, so more traffic does no harm",

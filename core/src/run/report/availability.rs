@@ -97,7 +97,7 @@ impl fmt::Display for Availability {
             )?;
         }
         if self.is_short {
-            f.write_str(", and still short")?;
+            f.write_str(", and still under-replicated")?;
         }
         write!(f, "; lowest {} of {}", lowest.running, lowest.of)?;
         if lowest.for_ns != self.short_ns {

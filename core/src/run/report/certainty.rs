@@ -81,11 +81,11 @@ impl Certainty {
     pub(super) const fn unknown(self) -> Option<&'static str> {
         match (self.kind, self.seeds) {
             (CertaintyKind::Sample, None) => Some(
-                "what other choices of ties and timing do: this is a sample; more `--runs` may cover them",
+                "only a sample of placements and timings was tested, so raise `--runs` to test more",
             ),
-            (CertaintyKind::Sample, Some(_)) => {
-                Some("what other choices of ties and timing do: `ties` or `--seeds` has fixed them")
-            }
+            (CertaintyKind::Sample, Some(_)) => Some(
+                "other placements and timings were not tested, because `ties` or `--seeds` fixes them",
+            ),
             (CertaintyKind::EveryChoice | CertaintyKind::NotDecided, _) => None,
         }
     }
@@ -96,9 +96,9 @@ impl fmt::Display for Certainty {
         match (self.kind, self.seeds) {
             (CertaintyKind::EveryChoice, _) => f.write_str("for every choice of ties and timing"),
             (CertaintyKind::NotDecided, _) => f.write_str("not decided"),
-            (CertaintyKind::Sample, Some(1)) => f.write_str("in a sample of 1 draw"),
+            (CertaintyKind::Sample, Some(1)) => f.write_str("in a sample of 1 seed"),
             (CertaintyKind::Sample, Some(seeds)) => {
-                write!(f, "in a sample of {} draws", grouped(seeds))
+                write!(f, "in a sample of {} seeds", grouped(seeds))
             }
             (CertaintyKind::Sample, None) => {
                 write!(f, "in a sample of {} runs", grouped(self.runs))

@@ -153,7 +153,7 @@ impl Verdict {
         };
         let mut findings: Vec<&RatedFinding> = self.findings.iter().collect();
         findings.order_by_key(|it| (std::cmp::Reverse(rating(it)), it.repeats.is_some()));
-        let stale = "no such finding in this run: remove the entry if it is fixed";
+        let stale = "this run has no such finding. Remove the entry if it is fixed";
         // Findings with different IDs can have the same kind and subject. They are listed once.
         let mut seen = FlatSet::new();
         let mut distinct = findings.clone();

@@ -182,7 +182,7 @@ impl Outcome {
         );
         match end {
             End::Overtime => verdict.cut_short.push(format!(
-                "what happens after {}: the swarm is still busy; `until` sets another end",
+                "what happens after {}, when the swarm is still busy. Set `until` to run longer",
                 moment.time
             )),
             End::Until | End::Quiet | End::TooManyEvents => {}

@@ -266,7 +266,7 @@ impl Expected {
 }
 
 impl ShortService {
-    /// The numbers of tasks without the reasons: `web: 1 of 3 tasks running`.
+    /// The numbers of tasks without the reasons: `web has 1 of 3 tasks running`.
     pub fn counts(&self) -> Message {
         let count = if self.is_job {
             message::job_incomplete
@@ -276,7 +276,7 @@ impl ShortService {
         count(&self.service, self.running, self.wanted)
     }
 
-    /// Returns a line such as `web: 1 of 3 tasks running; web.2, web.3: no suitable node (...)`.
+    /// Returns a line such as `web has 1 of 3 tasks running. web.2, web.3: no suitable node (...)`.
     fn message(&self) -> Message {
         let reasons = self.reasons.iter();
         reasons.fold(self.counts(), |what, reason| {
@@ -399,7 +399,7 @@ pub(crate) fn of_unconverged(simulation: &Simulation) -> Vec<Problem> {
         let status = ServiceStatus::of(swarm, service);
         if status.present() >= status.wanted && !status.is_converged() {
             let mut reasons = vec![format!(
-                "its update is not complete: {} outdated",
+                "Its update is not complete ({} outdated)",
                 status.outdated
             )];
             reasons.extend(

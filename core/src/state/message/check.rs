@@ -25,7 +25,7 @@ messages! {
     spread_replicas() = "replicas on several nodes would keep serving";
     /// The same for a service whose data is on its node.
     share_data() =
-        "its data is on one node: another can serve only with storage that both reach, or if the program replicates it";
+        "its data is on one node. To serve from another, use shared storage or let the program replicate the data";
     /// The same for a service that has several tasks on one node.
     allow_more_nodes() = "its tasks end up on one node, so allow more nodes and set `max_replicas_per_node`";
     /// What helps against `alone`.
@@ -38,7 +38,7 @@ messages! {
          --update-max-failure-ratio keep it from pausing";
     /// What helps against `answered`.
     retry_requests() =
-        "clients that retry, or a load balancer with health checks for its nodes";
+        "let clients retry, or use a load balancer that checks the health of the nodes";
 
     /// What helps if an expectation about `running` fails.
     running_and_serving() =

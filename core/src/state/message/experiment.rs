@@ -21,7 +21,7 @@ messages! {
     /// A row: the tasks of a service at the end.
     tasks_of(service: &str) = "{service} at the end";
     /// A row: its tasks at the worst moment.
-    fewest_of(service: &str) = "{service} at worst";
+    fewest_of(service: &str) = "{service}, fewest replicas";
     /// A row: the time until a service was first available.
     start_of(service: &str) = "start of {service}";
     /// A row: its last update.
@@ -138,7 +138,7 @@ messages! {
     /// A node has fewer tasks than others because of its availability.
     node_is_paused(node: &str) = "{node} is paused, so it keeps the tasks that it has and gets no new ones";
     /// A difference that other seeds do not show.
-    only_chance(runs: u64) = "chance, not the change: in {runs} runs of each, the variants do alike";
+    only_chance(runs: u64) = "the difference is due to chance. In {runs} runs of each, the variants behave alike";
 
     /// A row: the tasks of a service by the label of their nodes.
     zones_of(service: &str, label: &str) = "{service} by {label}";

@@ -25,7 +25,7 @@ messages! {
     /// A service had no task that serves.
     outage(service: &str, lasting_ns: Duration) = "{service} is down for {lasting_ns}";
     /// It still has none.
-    still_down(service: &str) = "{service} is down: no task is available";
+    still_down(service: &str) = "{service} is down, with no task available";
     /// The one replica of a service had two containers.
     runs_twice(service: &str, lasting_ns: Duration) = "{service} runs twice for {lasting_ns}";
     /// The same, as `order: start-first` asks.
@@ -36,23 +36,23 @@ messages! {
         "two tasks of {service} write to {storage} at once for {lasting_ns}";
     /// No majority of the managers could agree.
     quorum_lost(lasting_ns: Duration, managers: &[String], left: u64, total: u64) =
-        "the quorum is lost for {lasting_ns}, with {managers} unreachable ({left} of {total} left): nothing can be changed, \
+        "the quorum is lost for {lasting_ns}, with {managers} unreachable ({left} of {total} left), so nothing can be changed \
          and no task is replaced";
     /// A task has moved to a node that has an earlier state of its volume.
     data_outdated(task: &str, volume: &str, new: &str, old: &str) =
-        "{task} finds an older volume {volume} on {new}: what it had last is on {old}";
+        "{task} finds an older volume {volume} on {new}, while its latest data is on {old}";
     /// Requests of a client have failed.
-    requests_fail(client: &str, failed: u64, sent: u64) = "{client}: {failed} of {sent} requests fail";
+    requests_fail(client: &str, failed: u64, sent: u64) = "{failed} of {sent} requests fail for {client}";
     /// Requests still fail when the cluster has settled.
     route_broken(route: &str) = "{route} keeps failing requests";
     /// The same with the reason.
-    route_cut(#[quoted] route: &str, why: Message) = "{route} is out: {why}";
+    route_cut(#[quoted] route: &str, why: Message) = "{route} is unreachable, because {why}";
     /// A manager waits for the unlock key.
     locked(node: &str) = "{node} stays locked after its reboot and needs `docker swarm unlock`";
     /// A node stays away after its reboot.
     not_back(node: &str) = "{node} does not become ready again";
     /// What happens while a node or a zone is away.
-    while_away(what: Message, away: &str) = "{what}, while {away} is away";
+    while_away(what: Message, away: &str) = "{what}, while {away} is out of service";
     /// The managers that are left cannot agree.
     no_majority(left: u64, total: u64) = "the quorum is lost ({left} of {total} left), so no task is replaced";
     /// A cluster has too few workers.
@@ -132,7 +132,7 @@ messages! {
     /// What helps against too many tasks on a node.
     reserve() = "say what each task needs under `deploy.resources.reservations`";
     /// What helps against a lost quorum.
-    more_managers() = "three managers survive the loss of one, and five that of two; put them into three zones";
+    more_managers() = "three managers survive the loss of one, and five the loss of two. Spread them over three zones";
     /// What helps against data that is left behind.
     keep_with_data() =
         "label the node that has the data and pin the service to that label, or use storage that all nodes reach";

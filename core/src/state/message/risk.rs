@@ -10,14 +10,14 @@ messages! {
     data_left_behind(what: &str) = "{what}";
     /// A service mounts another volume at the same place, or none.
     volume_replaced(volume: &str, #[quoted] target: &str) =
-        "starts without its data: the volume {volume} is no longer mounted at {target}";
+        "starts without its data, because the volume {volume} is no longer mounted at {target}";
     /// A task returns to a node that it has left.
-    volume_outdated(volume: &str, new: &str, old: &str) = "finds an older volume {volume} on {new}: what it had last is on {old}";
+    volume_outdated(volume: &str, new: &str, old: &str) = "finds an older volume {volume} on {new}, while its latest data is on {old}";
     /// A task moves to a node that does not have its volume yet.
-    volume_empty(volume: &str, new: &str, old: &str) = "finds an empty volume {volume} on {new}: what it had is on {old}";
+    volume_empty(volume: &str, new: &str, old: &str) = "finds an empty volume {volume} on {new}, while its data is on {old}";
     /// A volume without a name, which no other task gets.
     anonymous_volume(#[quoted] target: &str) =
-        "starts without its data: each task gets a new volume at {target}, as it has no name";
+        "starts without its data, because each task gets a new anonymous volume at {target}";
     /// A service is removed, and nothing takes over its volume.
     data_pruned(volume: &str, node: &str) = "is removed, and no task uses its volume {volume} on {node} any more";
     /// A volume that docker does not update.
@@ -26,33 +26,33 @@ messages! {
          another name";
     /// A name that two services answer to.
     name_taken(#[quoted] name: &str, network: &str, other: &str) =
-        "answers to {name} on {network}, as {other} does: callers of that name reach either";
+        "answers to {name} on {network}, as {other} does, so callers of that name reach either";
     /// A network that docker does not update.
     network_kept(keys: &[&str]) =
-        "exists already, and the file describes it differently ({keys}): docker does not change it. \
+        "exists already, and the file describes it differently ({keys}), but docker does not change it. \
          Remove it first, or choose another name";
     /// Published ports that change while old tasks run.
     port_change(nodes: u64) =
         "its published ports change, and on {nodes} {nodes?node|nodes} with Docker before 29.7 the routing mesh \
-         misses the tasks that start beside old ones: `docker service update --force` afterwards brings them back";
+         misses the tasks that start beside old ones. Run `docker service update --force` afterwards to add them";
     /// Tasks that cannot move.
     node_loss(tasks: &str, reason: &str) = "if it fails, {tasks} cannot run elsewhere: {reason}";
     /// A service that only one node can run.
-    one_node(node: &str) = "can run on {node} only: it is unavailable while that node is away";
+    one_node(node: &str) = "can run on {node} only, so it is unavailable while that node is down";
     /// A service with one task.
     one_task() =
-        "has one task: if its node fails, the service is unavailable until the managers have noticed \
+        "has one task. If its node fails, the service is unavailable until the managers have noticed \
          it and the task runs elsewhere";
     /// A service whose tasks share a node.
     same_node(replicas: u64, node: &str) =
         "all {replicas} tasks are on {node} and fail together with it";
     /// A volume of a node, of a service that may move.
     local_volume(volume: &str, #[quoted] target: &str, nodes: u64) =
-        "the volume {volume} at {target} is local to a node, and {nodes} nodes may run the task: a \
+        "the volume {volume} at {target} is local to a node, and {nodes} nodes may run the task. A \
          task that moves finds an empty volume";
     /// The same of several tasks.
     local_volume_not_shared(volume: &str, #[quoted] target: &str, nodes: u64) =
-        "the volume {volume} at {target} is local to a node, and {nodes} nodes may run the tasks: a \
+        "the volume {volume} at {target} is local to a node, and {nodes} nodes may run the tasks. A \
          task that moves finds an empty volume, and tasks on different nodes do not share it";
     /// A path that has to exist on several nodes.
     bind_mount(#[quoted] path: &str, #[quoted] target: &str, nodes: u64) =
@@ -64,11 +64,11 @@ messages! {
          avoids that";
     /// An old task that may stop for longer than SwarmKit waits.
     two_in_slot(grace_ns: Duration) =
-        "may take {grace_ns} to stop, but SwarmKit starts the next task after a minute at the latest: \
+        "may take {grace_ns} to stop, but SwarmKit starts the next task after a minute at the latest, so \
          both run at once, with the same volumes";
     /// A restart policy whose attempts never add up.
     attempts_never_reached(attempts: u64, window_ns: Duration, delay_ns: Duration) =
-        "a task that fails is restarted indefinitely: with a restart delay of {delay_ns}, the limit of \
+        "a task that fails is restarted indefinitely. With a restart delay of {delay_ns}, the limit of \
          {attempts} {attempts?attempt|attempts} in {window_ns} is never reached";
     /// More tasks than nodes with the port.
     host_port_taken(port: u64, replicas: u64, nodes: u64) =
@@ -77,36 +77,36 @@ messages! {
     /// An update that waits for its own old task.
     host_port_blocks_update(port: u64) =
         "with `order: start-first` a new task waits for host port {port}, which the old task still \
-         holds: an update never ends";
+         holds, so an update never ends";
     /// An update that waits for its own old task.
     max_replicas_blocks_update(limit: u64) =
         "with `order: start-first` a new task starts before the old one stops, but every node has its \
-         {limit} {limit?task|tasks} already (`max_replicas_per_node`): an update never ends";
+         {limit} {limit?task|tasks} already (`max_replicas_per_node`), so an update never ends";
     /// An update that waits for room.
     no_room_for_update(nodes: u64) =
         "with `order: start-first` a new task starts before the old one stops, but none of the {nodes} \
-         {nodes?node|nodes} that may run it has room for both: an update never ends";
+         {nodes?node|nodes} that may run it has room for both, so an update never ends";
     /// An update during which two tasks write.
     two_writers(#[quoted] volume: &str) =
         "with `order: start-first` the old and the new task write to {volume} at the same time during an \
          update";
     /// A service that stays away.
     never_restarts() =
-        "has the restart condition `none`: a task is not started again, not even after its node failed or \
+        "has the restart condition `none`, so a task is not started again, not even after its node failed or \
          was drained";
     /// A key without effect.
     depends_on(services: &[&str]) =
-        "does not wait for {services}: `depends_on` has no effect in a swarm";
+        "does not wait for {services}, because `depends_on` has no effect in a swarm";
     /// A service without a health check.
     no_health_check() =
-        "publishes a port without a health check in the stack file: a task counts as running as soon \
-         as its process has started";
+        "publishes a port without a health check in the stack file, so a task gets requests as soon as \
+         its process has started";
     /// A swarm with one manager.
     single_manager() =
-        "is the only manager: while it is away, nothing can be changed and no task is replaced";
+        "is the only manager. While it is down, nothing can be changed and no task is replaced";
     /// A majority that cannot lose a manager.
     quorum_at_risk(managers: u64, alive: u64, quorum: u64) =
-        "{alive} of {managers} managers answer, and {quorum} must: if one more fails, nothing can be \
+        "{alive} of {managers} managers answer, and {quorum} are needed for a quorum. If one more fails, nothing can be \
          changed and no task is replaced";
     /// A manager that runs tasks.
     busy_manager(tasks: u64) =

@@ -35,35 +35,35 @@ messages! {
         "{left} of {total} tasks {left?runs|run} an earlier version, and no update is in progress";
     /// Tasks of an earlier version on paused nodes.
     outdated_tasks_on_paused_node(tasks: &[String]) =
-        "{tasks} {tasks?runs|run} an earlier version: updates leave paused nodes alone";
+        "{tasks} {tasks?runs|run} an earlier version, because updates skip paused nodes";
     /// More tasks than slots.
     surplus_tasks(surplus: u64) =
-        "{surplus} {surplus?task|tasks} too many: an update left two in one slot";
+        "it has {surplus} {surplus?task|tasks} too many, because an update left two in one slot";
 
     /// Tasks that no node can take. The reason is the scheduler's.
     waits_for_node(tasks: &[String], reason: &str) =
         "{tasks} {tasks?waits|wait} for a node: {reason}";
     /// Tasks that the scheduler does not look at again.
     never_scheduled(tasks: &[String]) =
-        "{tasks} {tasks?is|are} never scheduled: the service was changed while no node fitted, and \
+        "{tasks} {tasks?is|are} never scheduled, because the service was changed while no node fitted, and \
          the scheduler tries tasks of an earlier version only once";
     /// The network of a service has no address left.
     network_full(tasks: &[String], network: &str, subnets: &str) =
-        "{tasks} {tasks?waits|wait} for an address: the network {network} ({subnets}) has none left";
+        "{tasks} {tasks?waits|wait} for an address, but the network {network} ({subnets}) has none left";
     /// The network of the routing mesh has no address left.
     ingress_full(tasks: &[String], network: &str, subnets: &str, nodes: u64) =
-        "{tasks} {tasks?waits|wait} for an address: the network {network} ({subnets}) has none left, \
+        "{tasks} {tasks?waits|wait} for an address, but the network {network} ({subnets}) has none left, \
          because each of the {nodes} nodes uses one";
 
     /// The restart policy replaces no task.
     not_replaced(tasks: &[String], policy: Message) =
-        "{tasks} {tasks?is|are} not replaced: the {policy}";
+        "{tasks} {tasks?is|are} not replaced, because the {policy}";
     /// The same for a job, which cannot end then.
     job_gives_up(tasks: &[String], policy: Message) =
-        "{tasks} {tasks?is|are} not replaced, so the job never completes: the {policy}";
+        "{tasks} {tasks?is|are} not replaced, so the job never completes. The {policy}";
     /// Tasks of a job on a node that is DOWN.
     job_waits_for_lost_node(tasks: &[String], node: &str) =
-        "{tasks} {tasks?was|were} on {node}, which is down: jobs do not replace lost tasks";
+        "{tasks} {tasks?was|were} on {node}, which is down, and jobs do not replace lost tasks";
     /// When tasks are replaced.
     restart_policy(condition: RestartCondition) = "restart condition is {condition}";
     /// When tasks are replaced, and how often.
@@ -80,37 +80,37 @@ messages! {
     /// A health check that gives up before the process is ready, every time.
     stopped_before_ready(tasks: &[String], stopped_ns: Duration, ready_ns: Duration) =
         "{tasks} {tasks?is|are} stopped by the health check {stopped_ns} after the start and replaced, \
-         again and again: the process needs {ready_ns} until it is ready";
+         again and again, because the process needs {ready_ns} until it is ready";
     /// A health check that passed at first.
     turned_unhealthy(tasks: &[String]) =
         "{tasks} {tasks?was|were} stopped because the health check began to fail";
     /// A health check that no container passes.
     never_healthy(tasks: &[String], stopped_ns: Duration) =
         "{tasks} {tasks?is|are} stopped by the health check {stopped_ns} after the start and replaced, \
-         again and again: the check never passes";
+         again and again, because the check never passes";
     /// An old task that stops for longer than SwarmKit waits.
     two_in_slot(task: &str, grace_ns: Duration) =
-        "{task} ran twice at once: its old process had {grace_ns} to stop, but SwarmKit starts the new \
+        "{task} ran twice at once. Its old process had {grace_ns} to stop, but SwarmKit starts the new \
          task after a minute at the latest";
     /// A restart policy whose attempts never add up.
     attempts_never_reached(tasks: &[String], attempts: u64, window_ns: Duration, delay_ns: Duration) =
-        "{tasks} {tasks?is|are} restarted indefinitely: with a restart delay of {delay_ns}, the limit of \
+        "{tasks} {tasks?is|are} restarted indefinitely. With a restart delay of {delay_ns}, the limit of \
          {attempts} {attempts?attempt|attempts} in {window_ns} is never reached";
     /// A failing version that is its own predecessor, because a paused update was resumed.
     rollback_changes_nothing(image: &str) =
-        "a rollback would lead to {image} again, which fails: an update without changes, such as the one \
+        "a rollback would lead to {image} again, which fails. An update without changes, such as the one \
          that resumes a paused update, makes the present version the previous one";
     /// The same after the rollback.
     rolled_back_to_same_version(image: &str) =
-        "its rollback led to {image} again: an update without changes, such as the one that resumes a \
+        "its rollback led to {image} again, because an update without changes, such as the one that resumes a \
          paused update, had made it the previous version";
     /// More tasks than replicas in docker's lists.
     lost_tasks_counted(running: u64, replicas: u64, lost: u64, node: &str) =
-        "docker shows {running}/{replicas} replicas: {lost} {lost?task|tasks} ran on {node} when it went \
-         down, and {lost?counts|count} as running until it is back or removed";
+        "docker shows {running}/{replicas} replicas, because {lost} {lost?task|tasks} ran on {node} when it went \
+         down, and {lost?counts|count} as running until that node is back or removed";
     /// Docker counts the tasks of several nodes that are down.
     more_lost_tasks(first: Message, count: u64) =
-        "{first}; so {count?does|do} {count} more on other nodes that are down";
+        "{first}. So {count?does|do} {count} more on other nodes that are down";
 
     /// A line of docker's client waits for something that cannot happen any more.
     line_waits(#[quoted] line: CommandLine) = "{line} has not returned";
@@ -127,10 +127,10 @@ messages! {
     /// What to do about a service that asks for too much while it is updated.
     make_room_for_update() = "add a node that fits, or let the service ask for less";
     /// What continues a paused update.
-    resume_update(line: CommandLine) = "{line} continues";
+    resume_update(line: CommandLine) = "{line} resumes it";
     /// What continues a paused update, and what takes it back.
     resume_or_roll_back(resume: CommandLine, roll_back: CommandLine) =
-        "{resume} continues, {roll_back} returns to the previous version";
+        "{resume} resumes it, and {roll_back} returns to the previous version";
     /// What clears the status of an update.
     next_update(line: CommandLine) = "the next {line} clears it";
     /// What makes a node take part in updates.
@@ -152,7 +152,7 @@ messages! {
     list_attempts(line: CommandLine) =
         "the restart policy decides when it is tried again; {line} lists every attempt";
     /// What makes a health check wait for the process.
-    start_period(line: CommandLine) = "{line} gives it the time";
+    start_period(line: CommandLine) = "{line} gives the process time to start";
     /// What to do about a health check that fails every time.
     fix_health_check() = "check the command of the health check, and that the image contains it";
     /// What ends a task before the next one starts.

@@ -64,7 +64,7 @@ messages! {
     /// A closed data path port.
     data_path(requests: u64) = "{requests} were dropped on the overlay network between two nodes";
     /// A node without its tables or its DNS server.
-    no_engine(requests: u64) = "{requests} went to a node whose engine was away or had just started";
+    no_engine(requests: u64) = "{requests} went to a node whose engine was down or had just started";
     /// A task that runs, and that gossip has dropped.
     gossip(requests: u64) = "{requests} found no task, because gossip with its node had stopped";
     /// Tasks that an engine has failed to add.
@@ -73,7 +73,7 @@ messages! {
     /// What helps against `port_change`.
     update_again() = "`docker service update --force` brings them back; Docker 29.7 does not lose them";
     /// What helps against `idle`.
-    send_keepalives() = "TCP keepalive below 900s, or `--endpoint-mode dnsrr`";
+    send_keepalives() = "set TCP keepalive below 900s, or use `--endpoint-mode dnsrr`";
     /// What helps against `data_path`.
     open_data_port() = "open the data path port (4789/udp) between all nodes";
     /// What helps against `wrong_port`.
@@ -81,9 +81,9 @@ messages! {
     /// What helps against `not_ready`.
     add_health_check() = "a health check keeps a task out until it is ready";
     /// What helps against `no_task` when a node is drained or lost.
-    spread_replicas() = "more replicas, on several nodes";
+    spread_replicas() = "run more replicas, on several nodes";
     /// What helps against `no_task` during an update.
-    add_replicas_or_start_first() = "more replicas, or `--update-order start-first`";
+    add_replicas_or_start_first() = "run more replicas, or use `--update-order start-first`";
     /// What helps against `process_ended`.
     finish_requests() =
         "let the process finish its requests on SIGTERM, within `--stop-grace-period`";

@@ -114,7 +114,7 @@ fn add_to(column: &mut ExperimentColumn, mut run: Simulation, until: SimTime) {
     if !others.is_empty() {
         let names = listed(&others);
         column.unknown.push(format!(
-            "what becomes of requests to {names}: no client was added; `traffic` can have one"
+            "no requests were sent to {names}. Add a client under `traffic` to test that"
         ));
     }
     if column.scenario.until.is_some_and(|it| it > until + MINUTE) && !served.is_empty() {
@@ -125,7 +125,7 @@ fn add_to(column: &mut ExperimentColumn, mut run: Simulation, until: SimTime) {
     }
     if first > SimTime::ZERO && !served.is_empty() {
         column.unknown.push(format!(
-            "what becomes of requests before {first}: the added clients begin then"
+            "no requests were sent before {first}, when the added clients start"
         ));
     }
 }

@@ -90,8 +90,8 @@ impl ExperimentColumn {
         let lost: FlatSet<String> = lost
             .map(|it| {
                 format!(
-                    "what becomes of the data of {} on {}: that node is gone; \
-                     `down={1}` lets it fail instead",
+                    "the data of {} on {} was not checked, because that node is removed. \
+                     Use `down={1}` to let it fail instead",
                     it.service, it.node
                 )
             })
@@ -100,7 +100,7 @@ impl ExperimentColumn {
         // Search the cause log, because a delayed task may have been deleted from the store.
         let may_be_slow = |(_, entry): &(SimTime, CauseEntry)| matches!(entry, CauseEntry::TaskCreated(task) if end.is_first_task(task) != Some(true));
         if end.overrides.start_delay_ns > 0 && !swarm.causes.entries().any(may_be_slow) {
-            self.unknown.push("what a slow image does: no task starts after the first ones; add an update or a failure".to_owned());
+            self.unknown.push("a slow image was not tested, because no task starts after the first ones. Add an update or a failure".to_owned());
         }
     }
 

@@ -255,7 +255,7 @@ fn for_entrances(
     };
     if is_large && !mesh_ports.is_empty() {
         unknown.push(format!(
-            "requests through each node: each port of the routing mesh is asked on {share} of the {} nodes",
+            "each port of the routing mesh was tested on only {share} of the {} nodes",
             all.len()
         ));
     }

@@ -121,7 +121,7 @@ fn trouble(maintenance: &Maintenance) -> Vec<ListItem> {
         let node = &turn.node;
         if let Some(managers) = turn.managers.filter(|_| turn.loses_quorum()) {
             let text = format!(
-                "While {node} is away, {} of the {} managers that must agree are reachable: nothing can be \
+                "While {node} is down, {} of the {} managers that must agree are reachable, so nothing can be \
                  changed, and no task is replaced",
                 managers.reachable, managers.quorum
             );
@@ -152,7 +152,10 @@ fn trouble(maintenance: &Maintenance) -> Vec<ListItem> {
 /// Services that lack tasks when everything is done.
 fn lasting(maintenance: &Maintenance) -> Vec<ListItem> {
     let item = |one: &Shortfall| {
-        let text = format!("{}: {} of {} run", one.service, one.running, one.wanted);
+        let text = format!(
+            "{} has {} of {} tasks running",
+            one.service, one.running, one.wanted
+        );
         let why = Some(&one.why).filter(|why| !why.is_empty()).cloned();
         let way_out = Some(&one.way_out).filter(|way_out| !way_out.is_empty());
         let details = why.into_iter().chain(way_out.map(untested));
@@ -181,11 +184,11 @@ fn unserved(maintenance: &Maintenance) -> Vec<ListItem> {
     let item = |(service, turns): (&str, Vec<(&NodeMaintenance, u64)>)| {
         let nodes: Vec<&str> = turns.iter().map(|(turn, _)| turn.node.as_str()).collect();
         let times = match turns.len() {
-            1 => String::new(),
+            1 => "for ".to_owned(),
             count => format!("{count} times, for up to "),
         };
         let text = format!(
-            "{service}: {times}{}, with {}",
+            "{service} is down {times}{} during the maintenance of {}",
             rounded(longest_ns(&turns)),
             listed(&nodes)
         );
@@ -218,7 +221,7 @@ fn short(maintenance: &Maintenance) -> Vec<ListItem> {
     }
     let item = |(service, (running, of, short_ns)): (&str, (u64, u64, u64))| {
         ListItem::new(format!(
-            "{service}: as few as {running} of {of}, for {} in total",
+            "{service} drops to {running} of {of} tasks, and lacks tasks for {} in total",
             rounded(short_ns)
         ))
     };
@@ -290,8 +293,8 @@ fn headline(maintenance: &Maintenance) -> String {
         ),
         counted(
             turns().filter(|turn| turn.loses_quorum()).count(),
-            "node costs the quorum while it is away",
-            "nodes cost the quorum while they are away",
+            "node takes the quorum down when it reboots",
+            "nodes take the quorum down when they reboot",
         ),
         counted(
             turns().filter(|turn| turn.is_locked).count(),
@@ -340,7 +343,7 @@ fn headline(maintenance: &Maintenance) -> String {
         };
         format!("It takes {takes}. Every service{which} keeps a running task{requests}.")
     } else {
-        format!("{}. It takes {takes}.", troubles.join("; "))
+        format!("{}. It takes {takes}.", troubles.join(". "))
     }
 }
 
@@ -350,13 +353,13 @@ fn failures(turn: &NodeMaintenance) -> Vec<String> {
     let node = &turn.node;
     lines.extend(
         (turn.loses_quorum())
-            .then(|| format!("the managers lose their quorum while {node} is away")),
+            .then(|| format!("the managers lose their quorum while {node} is down")),
     );
     lines.extend(judge::of_reboot(turn).map(|it| it.to_string()));
     let outages = turn.interruptions.iter().filter(|it| it.running == 0);
     lines.extend(outages.map(|it| {
         format!(
-            "{} is down for {}, with {node}",
+            "{} is down for {} during the maintenance of {node}",
             it.service,
             rounded(it.down_ns)
         )

@@ -53,7 +53,7 @@ pub(super) fn judge(
         .collect();
     if !busy.is_empty() {
         verdict.cut_short.push(format!(
-            "how long the maintenance of {} takes: the cluster was still busy when the rehearsal went on",
+            "how long the maintenance of {} takes, because the cluster was still busy when the rehearsal went on",
             busy.join(", ")
         ));
     }

@@ -50,7 +50,7 @@ impl Rehearsal {
             Verdict::of_rehearsal(&self.simulation, &run.simulation, &self.expectations);
         verdict.cut_short.extend(self.unasked.iter().cloned());
         verdict.cut_short.extend(restless.iter().map(|it| {
-            format!("what becomes of {it}: its tasks keep restarting before the maintenance starts")
+            format!("{it} was not checked, because its tasks keep restarting before the maintenance starts")
         }));
         let uptime = run.uptime(began_at);
         let mut maintenance = Maintenance {

@@ -239,7 +239,9 @@ fn interruptions(plan: &DeploymentPlan) -> Vec<ListItem> {
     let item = |one: &super::Interruption| {
         let (service, running, of) = (&one.service, one.running, one.of);
         let short = duration(one.short_ns);
-        let text = format!("{service}: as few as {running} of {of}, for {short} in total");
+        let text = format!(
+            "{service} drops to {running} of {of} tasks, and lacks tasks for {short} in total"
+        );
         match one.down_ns {
             ..OUTAGE_MIN_NS => ListItem::new(text),
             _ if one.down_ns == one.short_ns => ListItem::judged(Rating::Warning, text),
@@ -312,7 +314,7 @@ const fn heading(kind: RiskKind) -> &'static str {
         RiskKind::HostPort => "A host port is available once per node",
         RiskKind::DependsOn => "`depends_on` has no effect in a swarm: all services start at once",
         RiskKind::SingleManager => {
-            "The only manager, so nothing can be changed and no task is replaced while it is away"
+            "The only manager, so nothing can be changed and no task is replaced while it is down"
         }
         RiskKind::Quorum => "If one more manager fails, nothing can be changed",
         RiskKind::OneTask => "One task, so unavailable while it starts on another node",

@@ -67,7 +67,9 @@ fn losses(simulation: &Simulation) -> (Vec<Loss>, Vec<String>) {
                 });
             }
             Aftermath::NoQuorum(_) => {}
-            Aftermath::Unknown(why) => unknown.push(format!("what the loss of {node} does: {why}")),
+            Aftermath::Unknown(why) => {
+                unknown.push(format!("the loss of {node} could not be tested: {why}"))
+            }
         }
     }
     (losses, unknown)

@@ -72,7 +72,7 @@ pub(crate) fn plan_in_turn(
             plan.losses.clone_from(&losses.after);
             let untried = stacks[count..].iter().map(|it| {
                 format!(
-                    "what deploying {} does: docker has refused the stack {} before it",
+                    "{} was not deployed, because docker refused the stack {} before it",
                     it.files.join(","),
                     stack.stack
                 )
@@ -144,7 +144,7 @@ fn play(
     let short: Vec<Shortfall> = troubles.iter().filter_map(Shortfall::of).collect();
     if settled_at.is_none() && short.is_empty() {
         unknown.push(format!(
-            "what happens after {}: the cluster is still busy",
+            "what happens after {}, when the cluster is still busy",
             format_duration(WATCH_NS)
         ));
     }

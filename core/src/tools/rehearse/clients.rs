@@ -48,7 +48,7 @@ pub(crate) fn open_entrances(swarm: &Swarm, is_fresh: bool) -> (Vec<Entrance>, V
     let (open, broken): (Vec<_>, Vec<_>) = swarm.entrances(is_fresh).into_iter().partition(works);
     let unknown = |it: &Entrance| {
         let name = &it.name;
-        format!("what becomes of {name}: its requests fail from the start")
+        format!("{name} was not checked, because its requests fail from the start")
     };
     (open, broken.iter().map(unknown).collect())
 }

@@ -64,7 +64,9 @@ pub(crate) fn unfinished_jobs(swarm: &Swarm, stack: Option<&str>) -> Vec<String>
     let names = unfinished.map(|it| it.name());
     names
         .map(|job| {
-            format!("whether the job {job} completes: it still runs when the simulation ends")
+            format!(
+                "whether the job {job} completes, because it still runs when the simulation ends"
+            )
         })
         .collect()
 }

@@ -156,7 +156,7 @@ fn sentence(obstacle: &Obstacle) -> String {
     if subject == QUORUM {
         format!("{when}the managers lose their quorum: {why}")
     } else {
-        format!("{when}{subject} finds no place: {why}")
+        format!("{when}{subject} cannot be scheduled: {why}")
     }
 }
 

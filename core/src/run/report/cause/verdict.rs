@@ -80,8 +80,10 @@ impl Verdict {
             finding.cause = index.of_finding(finding);
         }
         if swarm.causes.is_full() {
-            self.cut_short
-                .push("the causes of late events: the run is too long to keep them all".to_owned());
+            self.cut_short.push(
+                "the causes of late events were not recorded, because the run is too long"
+                    .to_owned(),
+            );
         }
     }
 }

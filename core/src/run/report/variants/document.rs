@@ -241,7 +241,7 @@ impl ExperimentResult {
         };
         let mut lines = vec![match self.runs {
             0 | 1 => format!(
-                "{result}. The table has one run of each variant: a real swarm may decide otherwise."
+                "{result}. The table has one run of each variant, and a real swarm may decide otherwise."
             ),
             runs => format!("{result} in {runs} runs of each variant."),
         }];

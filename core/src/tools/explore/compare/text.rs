@@ -67,7 +67,7 @@ fn write_answer(text: &mut String, comparison: &Comparison) {
     if let [a, b] = &row.cells[..] {
         let _ = writeln!(
             text,
-            "\nAbove all, {}: {} in A; {} in B.",
+            "\nThe main difference is in \"{}\". A: {}. B: {}.",
             row.title, a.value, b.value
         );
     }

@@ -5,10 +5,34 @@ use std::fmt::Write as _;
 use super::{Summary, Sweep, Variation};
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::run::report::document::{DocumentPart, ListItem};
+use crate::run::report::finding::FindingKind;
 use crate::run::report::variants::titled;
 
+/// States a finding as a sentence. It has no details, because a [`Summary`] keeps only the kind and the subject.
+fn stated(kind: FindingKind, subject: &str) -> String {
+    let predicate = match kind {
+        FindingKind::Quorum => return "the managers lose their quorum".to_owned(),
+        FindingKind::Expected => return format!("the expectation `{subject}` does not hold"),
+        FindingKind::Requests => return format!("requests fail for {subject}"),
+        FindingKind::DataLeftBehind => "starts without its data",
+        FindingKind::Short => "stays under-replicated",
+        FindingKind::RestartsUsedUp => "has tasks that are not restarted",
+        FindingKind::Loop => "is in a restart loop",
+        FindingKind::Outage => "goes down",
+        FindingKind::TwoWriters => "has two tasks that write to one volume",
+        FindingKind::RunsTwice => "runs twice",
+        FindingKind::UpdateStuck => "has a stuck update",
+        FindingKind::UpdatePaused => "has a paused update",
+        FindingKind::RolledBack => "is rolled back",
+        FindingKind::Locked => "stays locked",
+        FindingKind::Pitfall => "gets a warning, which `swarmlab run` explains",
+        _ => return format!("{subject} has the finding `{}`", kind.as_str()),
+    };
+    format!("{subject} {predicate}")
+}
+
 impl Sweep {
-    /// Returns a line for each finding, the worst first, such as `outage of web (low to high) for REPLICAS 1`. The
+    /// Returns a line for each finding, the worst first, such as `web goes down (low to high) for REPLICAS 1`. The
     /// variants are named only if all runs have finished.
     pub(super) fn findings(&self, played: &[Summary]) -> Vec<String> {
         let mut found = FlatMap::new();
@@ -36,7 +60,7 @@ impl Sweep {
                 } else {
                     format!("{least} to ")
                 };
-                let mut line = format!("{} of {subject} ({from}{most})", kind.as_str());
+                let mut line = format!("{} ({from}{most})", stated(kind, subject));
                 if played.len() == self.run_count() && has_it.contains(&false) {
                     let _ = write!(
                         line,
