@@ -45,6 +45,12 @@ impl Report {
         }
     }
 
+    /// Prints `shorter` as the text on standard output, unless the report is folded already.
+    pub(crate) fn or_folded(mut self, shorter: Option<Document>) -> Self {
+        self.folded = self.folded.or(shorter);
+        self
+    }
+
     /// Adds the command that accepts the failing findings to the short report.
     pub(crate) fn offering(mut self, command: Option<String>) -> Self {
         if let Some((folded, command)) = self.folded.as_mut().zip(command) {

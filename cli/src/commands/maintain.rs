@@ -84,13 +84,24 @@ pub(crate) fn run(
     if review.is_none() {
         cluster::place_cases(&mut document, subject.file.as_deref(), scenario);
     }
+    let hides_script =
+        arguments.script.is_none() && !arguments.detail.all && !best.has_failed_setup();
+    let shorter = (review.is_none() && hides_script).then(|| {
+        let mut document = maintenance::document_without_script(&best, &others);
+        let hint = "`--script FILE` writes a script that does this maintenance.";
+        document
+            .parts
+            .push(DocumentPart::Paragraph(hint.to_owned()));
+        document
+    });
     let report = Report::new(
         document,
         review.as_ref(),
         ReportSubject::Other(&best.verdict, ""),
         arguments.detail,
     )
-    .offering(gate.accepting_command(&best.verdict));
+    .offering(gate.accepting_command(&best.verdict))
+    .or_folded(shorter);
     report::write("Maintenance", &report, &best, &arguments.reports, color)?;
     Ok(if best.succeeds() {
         ExitCode::Ok
@@ -99,12 +110,15 @@ pub(crate) fn run(
     })
 }
 
-/// Writes the script to its file, or else into the document.
+/// Writes the script to its file, or else into the document. After a failed set-up, it does neither.
 fn with_script(
     best: &Maintenance,
     others: &[Maintenance],
     script: Option<&Path>,
 ) -> io::Result<Document> {
+    if best.has_failed_setup() {
+        return Ok(maintenance::document(best, others));
+    }
     let has_values = best.script_has_hidden_values();
     Ok(match script {
         Some(script) => {

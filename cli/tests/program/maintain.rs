@@ -33,7 +33,7 @@ steps:
 #[test]
 fn a_maintenance_says_what_is_interrupted() {
     check(
-        &["maintain", "-"],
+        &["maintain", "--all", "-"],
         CLUSTER,
         1,
         &expect![[r#"
@@ -148,6 +148,55 @@ fn a_single_manager_takes_the_quorum_with_it() {
     expect!["✗ 1 node costs the quorum while it is away. It takes 1m32s."]
         .assert_eq(text.lines().last().unwrap_or_default());
     assert_eq!(code, Some(1));
+}
+
+#[test]
+fn only_the_whole_report_has_the_script() {
+    let cluster = "cluster: {managers: 3}\n";
+    let (text, _, _) = run(&["maintain", "-"], cluster);
+    assert!(
+        text.contains("--script FILE") && !text.contains("#!/bin/sh"),
+        "{text}"
+    );
+    for option in ["--all", "--format=markdown"] {
+        let (text, _, _) = run(&["maintain", option, "-"], cluster);
+        assert!(text.contains("#!/bin/sh"), "{text}");
+    }
+}
+
+#[test]
+fn a_failed_setup_gets_no_script() {
+    let cluster = "cluster: {managers: 3}\nsteps: [{run: docker service scale -d no=1}]\n";
+    let path = format!(
+        "{}/failed-setup-{}.sh",
+        env!("CARGO_TARGET_TMPDIR"),
+        std::process::id()
+    );
+    let script = format!("--script={path}");
+    for option in ["--all", script.as_str()] {
+        let (text, _, code) = run(&["maintain", option, "-"], cluster);
+        assert!(
+            text.contains("No script is written") && !text.contains("#!/bin/sh"),
+            "{text}"
+        );
+        assert_eq!(code, Some(1));
+    }
+    assert!(!std::path::Path::new(&path).exists());
+}
+
+#[test]
+fn an_outage_is_as_long_in_the_last_line_as_in_its_finding() {
+    let (json, _, _) = run(
+        &["maintain", "--order=worker1", "--format=json", "-"],
+        CLUSTER,
+    );
+    let (text, _, _) = run(&["maintain", "--order=worker1", "-"], CLUSTER);
+    let (_, rest) = json.split_once("db is down for ").expect("an outage");
+    let (lasting, _) = rest.split_once(',').expect("a duration");
+    assert!(
+        text.contains(&format!("\n✗ db is down for {lasting}.")),
+        "{lasting}: {text}"
+    );
 }
 
 const SHOP: &str = "\

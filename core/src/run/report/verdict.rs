@@ -375,6 +375,11 @@ impl Verdict {
         self.is_aborted
     }
 
+    /// Whether the cluster of a rehearsal could not be set up as its scenario says.
+    pub(crate) const fn has_failed_setup(&self) -> bool {
+        !self.setup.is_empty()
+    }
+
     /// Returns the number of reasons, other than findings, for which the verdict fails.
     pub(crate) fn error_count(&self) -> usize {
         self.errors.len() + self.not_simulated.len() + usize::from(self.is_aborted)

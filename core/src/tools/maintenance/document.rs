@@ -2,7 +2,7 @@
 
 use super::{Maintenance, NodeMaintenance, judge};
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
-use crate::base::time::{SECOND, SimTime, format_duration};
+use crate::base::time::{SECOND, SimTime, briefly, format_duration};
 use crate::run::report::document::{
     Chart, Document, DocumentPart, ListItem, Rating, Table, TestCase,
 };
@@ -15,9 +15,14 @@ use crate::tools::plan::Shortfall;
 /// The document of a maintenance. `others` are the orders that were tried as well.
 ///
 /// The script is left out if it contains a value that the mask hides. It cannot be masked, because it compares these
-/// values with the real cluster.
+/// values with the real cluster. It is also left out if the set-up has failed.
 pub fn document(maintenance: &Maintenance, others: &[Maintenance]) -> Document {
     let mut document = document_without_script(maintenance, others);
+    if maintenance.has_failed_setup() {
+        let why = "No script is written, because the set-up failed.";
+        document.parts.push(DocumentPart::Paragraph(why.to_owned()));
+        return document;
+    }
     if maintenance.script_has_hidden_values() {
         let why = "The script is left out, because it has the value of a variable.";
         document.parts.push(DocumentPart::Paragraph(why.to_owned()));
@@ -84,6 +89,11 @@ pub fn document_without_script(maintenance: &Maintenance, others: &[Maintenance]
 
 fn rounded(duration_ns: u64) -> String {
     format_duration(duration_ns.next_multiple_of(SECOND))
+}
+
+/// Formats the length of an outage as the findings do.
+fn downtime(duration_ns: u64) -> String {
+    format_duration(briefly(duration_ns))
 }
 
 fn turns(maintenance: &Maintenance) -> Table {
@@ -189,7 +199,7 @@ fn unserved(maintenance: &Maintenance) -> Vec<ListItem> {
         };
         let text = format!(
             "{service} is down {times}{} during the maintenance of {}",
-            rounded(longest_ns(&turns)),
+            downtime(longest_ns(&turns)),
             listed(&nodes)
         );
         let waits = turns.iter().flat_map(|(turn, _)| &turn.unplaced);
@@ -276,7 +286,7 @@ fn headline(maintenance: &Maintenance) -> String {
         format!(
             "{} is down for {}{}",
             it.service,
-            rounded(it.down_ns),
+            downtime(it.down_ns),
             others.map(|it| format!(" and {it}")).unwrap_or_default()
         )
     });
@@ -361,7 +371,7 @@ fn failures(turn: &NodeMaintenance) -> Vec<String> {
         format!(
             "{} is down for {} during the maintenance of {node}",
             it.service,
-            rounded(it.down_ns)
+            downtime(it.down_ns)
         )
     }));
     lines.extend(turn.refusals.iter().cloned());

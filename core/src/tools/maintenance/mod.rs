@@ -186,6 +186,12 @@ impl Maintenance {
         self.verdict.passes
     }
 
+    /// Returns whether the cluster could not be set up as its scenario says. The script should not be run then, because
+    /// it was rehearsed on a different cluster.
+    pub const fn has_failed_setup(&self) -> bool {
+        self.verdict.has_failed_setup()
+    }
+
     /// Returns whether the script contains values that the scenario's mask hides. The script needs them to recognise
     /// the swarm.
     pub const fn script_has_hidden_values(&self) -> bool {
