@@ -55,6 +55,8 @@ pub(crate) struct LessonTest {
     /// Fail for warnings too: wrong verdicts on generated answers, and missing translations
     #[arg(long)]
     pub(crate) strict: bool,
+    #[command(flatten)]
+    pub(crate) limits: super::Limits,
 }
 
 #[derive(Debug, Args)]

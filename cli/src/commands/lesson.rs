@@ -34,7 +34,10 @@ fn prove(arguments: &LessonTest, color: Color) -> io::Result<ExitCode> {
     }
     let languages: &[&str] = if is_course { &LANGUAGES } else { &[] };
     let seed_count = u64::from(arguments.seeds);
-    let results = many::map(&lessons, |it| it.exercise.test(seed_count, languages));
+    let budget = arguments.limits.budget();
+    let results = many::map(&lessons, |it| {
+        it.exercise.test_within(seed_count, languages, budget)
+    });
     let mut out = output::stdout(color);
     for (Named { name, .. }, result) in lessons.iter().zip(results) {
         let (mut faults, mut warnings, notes) = match result {

@@ -386,3 +386,13 @@ fn what_is_free_has_to_make_sense() {
     let mistakes = ParsedScenario::parse(&text).expect_err("mistakes");
     expect!["line 3, column 3: `free` needs `closed: true`; line 3, column 10: a service has no `replica`; line 3, column 31: `task` cannot be free; line 3, column 41: `node` needs a name"].assert_eq(&mistakes.to_string());
 }
+
+#[test]
+fn a_lesson_is_tested_with_a_larger_budget() {
+    let path = concat!(
+        env!("CARGO_MANIFEST_DIR"),
+        "/../lessons/40-three-managers.yaml"
+    );
+    let (text, error, code) = run(&["lesson", "test", "--budget", "2", path], "");
+    assert_eq!(code, Some(0), "{text}{error}");
+}

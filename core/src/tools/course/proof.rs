@@ -30,7 +30,7 @@ pub struct LessonReport {
 /// Returns the defects that [`Exercise::test`] finds without generated answers, and the texts missing in [`LANGUAGES`].
 pub(crate) fn prove(exercise: &Exercise, seed_count: u64) -> Result<Vec<String>, Error> {
     let mut faults = missing_texts(&texts(exercise, exercise.lesson()?), &LANGUAGES);
-    faults.extend(exercise.faults(seed_count)?);
+    faults.extend(exercise.faults(seed_count, Budget::RUN)?);
     Ok(faults)
 }
 
@@ -44,6 +44,17 @@ impl Exercise {
     /// - every text must exist in each of `languages`. If `languages` is empty, the texts that the lesson has must
     ///   exist in the languages of its task.
     pub fn test(&self, seed_count: u64, languages: &[&str]) -> Result<LessonReport, Error> {
+        self.test_within(seed_count, languages, Budget::RUN)
+    }
+
+    /// Like [`Self::test`], with a budget for each typed line. The question of `ask` keeps the usual budget, as it does
+    /// for learners.
+    pub fn test_within(
+        &self,
+        seed_count: u64,
+        languages: &[&str],
+        budget: Budget,
+    ) -> Result<LessonReport, Error> {
         let (lesson, teaching) = (self.lesson()?, &self.scenario.teaching);
         let mut texts = texts(self, lesson);
         texts.push(("concept".to_owned(), teaching.concept.clone()));
@@ -64,10 +75,10 @@ impl Exercise {
             }
             _ => missing_texts(&texts, languages),
         };
-        let faults = self.faults(seed_count)?;
+        let faults = self.faults(seed_count, budget)?;
         // The answers that are made from a faulty solution would only repeat its fault.
         let verdicts = if faults.is_empty() {
-            self.wrong_verdicts(Rules::Current)?
+            self.wrong_verdicts(Rules::Current, budget)?
         } else {
             LessonReport::default()
         };
@@ -78,15 +89,19 @@ impl Exercise {
         })
     }
 
-    pub(super) fn wrong_verdicts(&self, rules: Rules) -> Result<LessonReport, Error> {
+    pub(super) fn wrong_verdicts(
+        &self,
+        rules: Rules,
+        budget: Budget,
+    ) -> Result<LessonReport, Error> {
         let (start, judge) = (
-            self.begin(Budget::RUN)?,
-            Judge::new(self, rules, Budget::LESSON),
+            self.begin(budget)?,
+            Judge::new(self, rules, budget.for_lesson()),
         );
         Ok(law::wrong_verdicts(self, self.lesson()?, &start, judge))
     }
 
-    fn faults(&self, seed_count: u64) -> Result<Vec<String>, Error> {
+    fn faults(&self, seed_count: u64, budget: Budget) -> Result<Vec<String>, Error> {
         let lesson = self.lesson()?;
         let mut faults = Vec::new();
         if lesson.solution.is_empty() {
@@ -110,7 +125,9 @@ impl Exercise {
                 let scenario = exercise.source_mut();
                 (scenario.seed, scenario.ties) = (seed, Ties::Seeded);
             }
-            let found = exercise.faults_of_seed(lesson, seed == 1)?.into_iter();
+            let found = exercise
+                .faults_of_seed(lesson, seed == 1, budget)?
+                .into_iter();
             faults.extend(found.map(|fault| match seed {
                 1 => fault,
                 seed => format!("{fault} (with seed {seed})"),
@@ -121,8 +138,13 @@ impl Exercise {
 
     /// Returns the defects of the lesson with its current seed. The empty answer and the typical mistake have to fail
     /// only with the lesson's own seed (`is_own`), because another placement can make them succeed by luck.
-    fn faults_of_seed(&self, lesson: &Lesson, is_own: bool) -> Result<Vec<String>, Error> {
-        let (start, mut faults) = (self.begin(Budget::RUN)?, Vec::new());
+    fn faults_of_seed(
+        &self,
+        lesson: &Lesson,
+        is_own: bool,
+        budget: Budget,
+    ) -> Result<Vec<String>, Error> {
+        let (start, mut faults) = (self.begin(budget)?, Vec::new());
         let play = |lines: &str| {
             let mut console = start.clone();
             type_lines(&mut console, lines);
