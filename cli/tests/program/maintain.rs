@@ -370,3 +370,13 @@ fn managers_with_autolock_are_unlocked_and_reported() {
     .assert_eq(&format!("{:#}", json["verdict"]["failed"]));
     assert_eq!(code, Some(1));
 }
+
+#[test]
+fn one_manager_is_enough() {
+    let stack = "services: {web: {image: nginx}}\n";
+    let (text, error, _) = run(&["size", "--managers=1", "--lose=nothing", "-"], stack);
+    assert!(
+        text.contains("1 manager without workers is enough."),
+        "{text}{error}"
+    );
+}

@@ -101,6 +101,7 @@ fn headline(sizing: &Sizing) -> String {
     let managers = format!("{} manager{plural}", sizing.managers);
     let answer = match (sizing.workers, sizing.present_workers) {
         (None, _) => format!("No number of workers is enough, with up to {ADDED_MAX} added."),
+        (Some(0), None) if sizing.managers == 1 => format!("{managers} without workers is enough."),
         (Some(0), None) => format!("{managers} without workers are enough."),
         (Some(count), None) => format!("{managers} and {} are enough.", workers(count)),
         (Some(count), Some(present)) if count < present => format!(
