@@ -2,7 +2,7 @@
 
 use super::{Maintenance, NodeMaintenance, judge};
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
-use crate::base::time::{SECOND, SimTime, format_duration};
+use crate::base::time::{SECOND, SimTime, briefly, format_duration};
 use crate::run::report::document::{
     Chart, Document, DocumentPart, ListItem, Rating, Table, TestCase,
 };
@@ -15,9 +15,14 @@ use crate::tools::plan::Shortfall;
 /// The document of a maintenance. `others` are the orders that were tried as well.
 ///
 /// The script is left out if it contains a value that the mask hides. It cannot be masked, because it compares these
-/// values with the real cluster.
+/// values with the real cluster. It is also left out if the set-up has failed.
 pub fn document(maintenance: &Maintenance, others: &[Maintenance]) -> Document {
     let mut document = document_without_script(maintenance, others);
+    if maintenance.has_failed_setup() {
+        let why = "No script is written, because the set-up failed.";
+        document.parts.push(DocumentPart::Paragraph(why.to_owned()));
+        return document;
+    }
     if maintenance.script_has_hidden_values() {
         let why = "The script is left out, because it has the value of a variable.";
         document.parts.push(DocumentPart::Paragraph(why.to_owned()));
@@ -86,6 +91,11 @@ fn rounded(duration_ns: u64) -> String {
     format_duration(duration_ns.next_multiple_of(SECOND))
 }
 
+/// Formats the length of an outage as the findings do.
+fn downtime(duration_ns: u64) -> String {
+    format_duration(briefly(duration_ns))
+}
+
 fn turns(maintenance: &Maintenance) -> Table {
     let mut table = Table::new(&[
         "node",
@@ -121,7 +131,7 @@ fn trouble(maintenance: &Maintenance) -> Vec<ListItem> {
         let node = &turn.node;
         if let Some(managers) = turn.managers.filter(|_| turn.loses_quorum()) {
             let text = format!(
-                "While {node} is away, {} of the {} managers that must agree are reachable: nothing can be \
+                "While {node} is down, {} of the {} managers that must agree are reachable, so nothing can be \
                  changed, and no task is replaced",
                 managers.reachable, managers.quorum
             );
@@ -152,7 +162,10 @@ fn trouble(maintenance: &Maintenance) -> Vec<ListItem> {
 /// Services that lack tasks when everything is done.
 fn lasting(maintenance: &Maintenance) -> Vec<ListItem> {
     let item = |one: &Shortfall| {
-        let text = format!("{}: {} of {} run", one.service, one.running, one.wanted);
+        let text = format!(
+            "{} has {} of {} tasks running",
+            one.service, one.running, one.wanted
+        );
         let why = Some(&one.why).filter(|why| !why.is_empty()).cloned();
         let way_out = Some(&one.way_out).filter(|way_out| !way_out.is_empty());
         let details = why.into_iter().chain(way_out.map(untested));
@@ -181,12 +194,12 @@ fn unserved(maintenance: &Maintenance) -> Vec<ListItem> {
     let item = |(service, turns): (&str, Vec<(&NodeMaintenance, u64)>)| {
         let nodes: Vec<&str> = turns.iter().map(|(turn, _)| turn.node.as_str()).collect();
         let times = match turns.len() {
-            1 => String::new(),
+            1 => "for ".to_owned(),
             count => format!("{count} times, for up to "),
         };
         let text = format!(
-            "{service}: {times}{}, with {}",
-            rounded(longest_ns(&turns)),
+            "{service} is down {times}{} during the maintenance of {}",
+            downtime(longest_ns(&turns)),
             listed(&nodes)
         );
         let waits = turns.iter().flat_map(|(turn, _)| &turn.unplaced);
@@ -218,7 +231,7 @@ fn short(maintenance: &Maintenance) -> Vec<ListItem> {
     }
     let item = |(service, (running, of, short_ns)): (&str, (u64, u64, u64))| {
         ListItem::new(format!(
-            "{service}: as few as {running} of {of}, for {} in total",
+            "{service} drops to {running} of {of} tasks, and lacks tasks for {} in total",
             rounded(short_ns)
         ))
     };
@@ -273,7 +286,7 @@ fn headline(maintenance: &Maintenance) -> String {
         format!(
             "{} is down for {}{}",
             it.service,
-            rounded(it.down_ns),
+            downtime(it.down_ns),
             others.map(|it| format!(" and {it}")).unwrap_or_default()
         )
     });
@@ -290,8 +303,8 @@ fn headline(maintenance: &Maintenance) -> String {
         ),
         counted(
             turns().filter(|turn| turn.loses_quorum()).count(),
-            "node costs the quorum while it is away",
-            "nodes cost the quorum while they are away",
+            "node takes the quorum down when it reboots",
+            "nodes take the quorum down when they reboot",
         ),
         counted(
             turns().filter(|turn| turn.is_locked).count(),
@@ -340,7 +353,7 @@ fn headline(maintenance: &Maintenance) -> String {
         };
         format!("It takes {takes}. Every service{which} keeps a running task{requests}.")
     } else {
-        format!("{}. It takes {takes}.", troubles.join("; "))
+        format!("{}. It takes {takes}.", troubles.join(". "))
     }
 }
 
@@ -350,15 +363,15 @@ fn failures(turn: &NodeMaintenance) -> Vec<String> {
     let node = &turn.node;
     lines.extend(
         (turn.loses_quorum())
-            .then(|| format!("the managers lose their quorum while {node} is away")),
+            .then(|| format!("the managers lose their quorum while {node} is down")),
     );
     lines.extend(judge::of_reboot(turn).map(|it| it.to_string()));
     let outages = turn.interruptions.iter().filter(|it| it.running == 0);
     lines.extend(outages.map(|it| {
         format!(
-            "{} is down for {}, with {node}",
+            "{} is down for {} during the maintenance of {node}",
             it.service,
-            rounded(it.down_ns)
+            downtime(it.down_ns)
         )
     }));
     lines.extend(turn.refusals.iter().cloned());
