@@ -60,10 +60,10 @@ fn npm_with(arguments: &[&str], environment: &[(&str, &str)]) -> anyhow::Result<
         .context("the page is built by node and npm")
 }
 
-/// Limits on the compressed download size: of the core that a first visit needs, and of everything
-/// loaded before the first picture.
-const CORE_GZIP_BYTES_MAX: u64 = 450 * 1024;
-const FIRST_GZIP_BYTES_MAX: u64 = 512 * 1024;
+/// The limit on the compressed size of everything that is loaded before the first picture, in either language.
+const FIRST_GZIP_BYTES_MAX: u64 = 700 * 1024;
+/// The names of the files that a Korean page also waits for begin with these.
+const KOREAN_FILES: [&str; 3] = ["ko-", "words.ko-", "first-minute.ko-"];
 
 /// Builds the page, and fails if it is too large. Returns the size of what it loads before the first picture.
 pub fn build_small(package: &wasm::Package) -> anyhow::Result<u64> {
@@ -73,7 +73,7 @@ pub fn build_small(package: &wasm::Package) -> anyhow::Result<u64> {
     let first = core + first_bytes()?;
     let kib = |bytes: u64| bytes.div_ceil(1024);
     anyhow::ensure!(
-        core <= CORE_GZIP_BYTES_MAX && first <= FIRST_GZIP_BYTES_MAX,
+        first <= FIRST_GZIP_BYTES_MAX,
         "the page has grown: the core {} KiB, with all that comes first {} KiB",
         kib(core),
         kib(first)
@@ -94,7 +94,7 @@ pub fn check() -> anyhow::Result<String> {
 }
 
 /// The compressed size of the files that the page loads at once, other than the core: those
-/// referred to by its index, and the worker.
+/// referred to by its index, the worker, and the Korean texts.
 fn first_bytes() -> anyhow::Result<u64> {
     let dist = directory().join("dist");
     let index = std::fs::read_to_string(dist.join("index.html"))?;
@@ -108,7 +108,8 @@ fn first_bytes() -> anyhow::Result<u64> {
         let is_core = path
             .extension()
             .is_some_and(|extension| extension == "wasm");
-        if is_worker || (index.contains(&*name) && !is_core) {
+        let is_korean = KOREAN_FILES.iter().any(|it| name.starts_with(it));
+        if is_worker || is_korean || (index.contains(&*name) && !is_core) {
             sum += wasm::gzip_bytes(&std::fs::read(&path)?)?;
         }
     }

@@ -4,14 +4,11 @@
 //! core reads no clock and no entropy is verified on the module itself: WebAssembly can only access
 //! its imports, and their list is checked.
 //!
-//! The module is built in two files. `visit.mjs` records what a first visit needs, `split` puts those
-//! functions and their constants into the first file, and `order` puts similar functions side by side,
-//! which compresses better.
+//! The module is built in two files. `visit.mjs` records what a first visit needs, and `split` puts those
+//! functions and their constants into the first file.
 
 mod constants;
-mod order;
 mod paths;
-mod similar;
 mod split;
 mod toolchain;
 
@@ -90,14 +87,13 @@ pub fn build(toolchain: Toolchain) -> anyhow::Result<Package> {
     let seen = visit(&marked)?;
     std::fs::remove_file(marked)?;
     let halves = split::split(&module, &seen, &constants)?;
-    let write = |name: &str, half: &[u8], key| {
-        let half = order::sort_functions(half, key)?;
-        std::fs::write(directory.join(name), &half)?;
-        gzip_bytes(&half)
+    let write = |name: &str, half: &[u8]| {
+        std::fs::write(directory.join(name), half)?;
+        gzip_bytes(half)
     };
     Ok(Package {
-        first_gzip_bytes: write("first.wasm", &halves.first, order::SortKey::Code)?,
-        rest_gzip_bytes: write("rest.wasm", &halves.rest, order::SortKey::Name)?,
+        first_gzip_bytes: write("first.wasm", &halves.first)?,
+        rest_gzip_bytes: write("rest.wasm", &halves.rest)?,
     })
 }
 

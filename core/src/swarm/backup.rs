@@ -41,7 +41,6 @@ impl NodeBackup {
 
 impl Swarm {
     /// What a node of the entered swarm has on its disk.
-    #[inline(never)]
     pub(crate) fn back_up(&self, node: NodeId) -> NodeBackup {
         let raft = &self.kernel.raft;
         let manager = raft.member_on(node).map(|member| {

@@ -33,8 +33,6 @@ pub(super) const FETCH: &str = "fetch";
 const FAR: &str = "far";
 /// Whether the second file is loaded.
 const IS_WHOLE: &str = "isWhole";
-/// The name of functions that only call the other file, so that they are sorted together.
-const STUB: &str = "~";
 
 /// The two files.
 pub(super) struct Halves {
@@ -65,8 +63,10 @@ pub(super) fn split(
     seen: &BTreeSet<usize>,
     constants: &Constants,
 ) -> anyhow::Result<Halves> {
-    let mut first = Module::from_buffer(module)?;
-    let mut rest = Module::from_buffer(module)?;
+    let mut config = walrus::ModuleConfig::new();
+    config.generate_name_section(false);
+    let mut first = config.parse(module)?;
+    let mut rest = config.parse(module)?;
     let border = Border::of(&mut first, seen)?;
     border.close_first(&mut first)?;
     border.close_rest(&mut rest)?;
@@ -238,9 +238,7 @@ impl Border {
             let stub = *stubs.entry(ty).or_insert_with(|| {
                 let slot = GlobalGet { global: called }.into();
                 let stub = stub(module, ty, table, slot, Some(door));
-                let id = module.funcs.add_local(stub);
-                module.funcs.get_mut(id).name = Some(STUB.to_owned());
-                id
+                module.funcs.add_local(stub)
             });
             pointers(module)?.2[slot - start] = stub;
         }
@@ -371,7 +369,6 @@ fn call_far(
         module.imports.delete(import.import);
     }
     function.kind = FunctionKind::Local(stub);
-    function.name = Some(STUB.to_owned());
     Ok(())
 }
 

@@ -55,7 +55,6 @@ pub enum ImageCommand {
 }
 
 impl ImageCommand {
-    #[inline(never)]
     pub(super) fn read(name: &str, matches: &Matches) -> Result<Self, CommandOutput> {
         if let Some(flag) = ["tree", "all-tags", "iidfile"]
             .iter()

@@ -21,7 +21,6 @@ pub mod image;
 pub mod network;
 pub mod node;
 mod outcome;
-mod outline;
 pub mod print;
 pub mod service;
 pub mod stack;

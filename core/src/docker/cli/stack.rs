@@ -75,7 +75,6 @@ pub struct StackServices {
 
 impl StackCommand {
     /// Parses the flags of a command.
-    #[inline(never)]
     pub(super) fn read(name: &str, matches: &Matches) -> Result<Self, CommandOutput> {
         let stack = || matches.args.first().cloned().unwrap_or_default();
         let files = || matches.texts("compose-file");

@@ -7,7 +7,9 @@
 use std::sync::LazyLock;
 
 use super::flags::{Flag, FlagKind, ItemKind};
-use super::outline::{HELP, OUTLINE};
+
+/// The output of `docker COMMAND --help` for every command.
+const HELP: &str = include_str!("help.txt");
 
 /// Flags whose type is more specific than the help says: the beginning of the command, the flags, and
 /// their type.
@@ -116,7 +118,7 @@ const HIDDEN: &[&str] = &["docker help"];
 
 /// `docker` and everything below it.
 pub static ROOT: LazyLock<CommandSpec> = LazyLock::new(|| {
-    let texts: Vec<HelpText> = HelpText::all(OUTLINE).collect();
+    let texts: Vec<HelpText> = HelpText::all(HELP).collect();
     CommandSpec::read("docker", "docker", &texts)
 });
 

@@ -131,7 +131,6 @@ impl VolumeCommand {
 }
 
 impl ClusterVolume {
-    #[inline(never)]
     fn read(matches: &Matches) -> Self {
         let word = |flag: &str, default: &str| {
             let given = matches.text(flag);

@@ -109,7 +109,6 @@ fn question(command: &Prune) -> String {
     format!("WARNING! This will remove{what}\nAre you sure you want to continue? [y/N] ")
 }
 
-#[inline(never)]
 fn prune(swarm: &mut Swarm, at: NodeId, command: &Prune) -> Result<String, CommandOutput> {
     let mut text = String::new();
     if !command.force {

@@ -40,7 +40,6 @@ pub(super) struct EventWatch {
 }
 
 /// `docker events`
-#[inline(never)]
 pub(super) fn events(swarm: &Swarm, at: NodeId, command: &Events) -> Execution {
     let now = swarm.kernel.now;
     let moment = |text: &str| match text {

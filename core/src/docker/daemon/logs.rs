@@ -206,7 +206,6 @@ fn source(context: &Context, task: TaskId, no_resolve: bool) -> LogSource {
 }
 
 /// `docker service logs`
-#[inline(never)]
 pub(super) fn service_logs(swarm: &Swarm, command: &ServiceLogs) -> Execution {
     let context = &swarm.kernel;
     let (target, is_tty, largest_slot) = match find::service(context, &command.target) {

@@ -89,7 +89,6 @@ impl Ping {
     }
 
     /// Sends the requests that are due.
-    #[inline(never)]
     pub(in crate::docker) fn poll(&mut self, swarm: &mut Swarm) -> WaitStep {
         let now = swarm.kernel.now;
         while self.next_at <= now {

@@ -205,7 +205,6 @@ impl ConsoleState {
     }
 
     /// Shows the output of a process from a record on, until Ctrl-C. Returns the first record that was not shown.
-    #[inline(never)]
     pub(super) fn follow(
         &mut self,
         terminal: &dyn LiveTerminal,

@@ -23,7 +23,6 @@ const CALL_COUNT_MAX: u32 = 10_000;
 
 impl Console {
     /// Runs a script at the current node until it ends. Gives its output and exit code.
-    #[inline(never)]
     pub(super) fn run_script(
         &mut self,
         script: &Arc<Script>,

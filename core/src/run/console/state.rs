@@ -391,7 +391,6 @@ impl ConsoleState {
 
     /// Says why a command has not returned within the limits of a line. If it waits for a service whose tasks
     /// keep ending, the clock goes back to when a user would have seen that and pressed Ctrl-C.
-    #[inline(never)]
     fn give_up(&mut self, began: SimTime) -> String {
         let over_limit = format!(
             "{GAVE_UP} keep waiting; the limit is an hour or {EVENTS_PER_LINE_MAX} events)\n"

@@ -201,7 +201,6 @@ pub(super) struct LessonFile {
 }
 
 impl LessonFile {
-    #[inline(never)]
     pub(super) fn teaching(&self) -> Teaching {
         let because = self.ask.as_ref().map(|ask| ask.because.clone());
         Teaching {
@@ -324,7 +323,6 @@ pub struct Question {
     pub steps: Vec<Step>,
 }
 
-#[inline(never)]
 pub(super) fn lower(
     file: &LessonFile,
     tree: Option<NodeRef<'_>>,

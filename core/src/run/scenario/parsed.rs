@@ -128,7 +128,6 @@ impl ParsedScenario {
     }
 
     /// Makes the changes among the settings, and reads the variants, which build on them.
-    #[inline(never)]
     fn finish(
         &mut self,
         file: &ScenarioFile,

@@ -120,7 +120,6 @@ impl Setting {
     }
 
     /// Applies the override to the parsed YAML tree, or keeps it for later. `all` are the settings that it is one of.
-    #[inline(never)]
     pub(super) fn put_into(
         &self,
         document: &mut YamlDocument<'_>,

@@ -135,7 +135,6 @@ impl Teaching {
     }
 
     /// Reads `free`. `tree` is the key `lesson`.
-    #[inline(never)]
     pub(super) fn read_free(&mut self, tree: NodeRef<'_>, checker: &mut Checker<'_>) {
         for entry in tree.get("free").into_iter().flat_map(NodeRef::elements) {
             match Freedom::parse(entry.text().unwrap_or_default()) {
@@ -156,7 +155,6 @@ impl Teaching {
     }
 
     /// Reports values that cannot be meant. `tree` is the key `lesson`.
-    #[inline(never)]
     pub(super) fn check(
         &self,
         scenario: &Scenario,

@@ -136,7 +136,6 @@ impl ParsedScenario {
 }
 
 /// Makes each change to a copy of the story, so that one which cannot be made is reported at its place.
-#[inline(never)]
 pub(super) fn lower(
     files: &[VariantFile],
     tree: NodeRef<'_>,

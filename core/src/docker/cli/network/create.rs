@@ -21,7 +21,6 @@ pub struct NetworkCreate {
 }
 
 impl NetworkCreate {
-    #[inline(never)]
     pub(super) fn read(matches: &Matches) -> Result<Self, CommandOutput> {
         let mut subnets = matches.texts("subnet").into_iter();
         let flag = matches.flag("ipv6").then(|| "--ipv6".to_owned());

@@ -12,7 +12,6 @@ use crate::state::model::{Mount, MountType};
 pub type MountValue = Result<Mount, String>;
 
 /// Parses a mount.
-#[inline(never)]
 pub(super) fn parse(text: &str) -> Result<MountValue, String> {
     let mut mount = Mount::default();
     let mut kind = "volume".to_owned();

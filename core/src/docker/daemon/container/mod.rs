@@ -37,7 +37,6 @@ pub(super) fn run(swarm: &mut Swarm, at: NodeId, command: &ContainerCommand) -> 
     try_run(swarm, at, command).unwrap_or_else(Execution::from)
 }
 
-#[inline(never)]
 fn try_run(
     swarm: &mut Swarm,
     at: NodeId,

@@ -40,7 +40,6 @@ pub(super) fn users<'s>(swarm: &'s Swarm, at: NodeId, image: &LocalImage) -> Vec
 }
 
 /// Runs a command about images.
-#[inline(never)]
 pub(super) fn run(
     swarm: &mut Swarm,
     at: NodeId,

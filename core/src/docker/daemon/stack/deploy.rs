@@ -34,7 +34,6 @@ const DETACHED: &str = "Since --detach=false was not specified, tasks will be cr
                         background.\nIn a future release, --detach=false will become the default.";
 
 /// `docker stack deploy`
-#[inline(never)]
 pub(super) fn deploy(context: &mut Context, at: NodeId, command: &StackDeploy) -> Execution {
     let config = match compose::load_files(&context.client, &command.files, Purpose::Deploy) {
         Ok(config) => config,

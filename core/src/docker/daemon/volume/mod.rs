@@ -25,7 +25,6 @@ use crate::swarm::Swarm;
 pub(super) const ANONYMOUS: &str = "com.docker.volume.anonymous";
 
 /// Runs a command of `docker volume`.
-#[inline(never)]
 pub(super) fn run(swarm: &mut Swarm, at: NodeId, command: &VolumeCommand) -> CommandOutput {
     let context = &mut swarm.kernel;
     match command {

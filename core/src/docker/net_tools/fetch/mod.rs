@@ -409,7 +409,6 @@ pub(in crate::docker) enum HttpClient {
 
 impl HttpClient {
     /// Continues as far as possible at the current time.
-    #[inline(never)]
     pub(in crate::docker) fn poll(&mut self, swarm: &mut Swarm) -> WaitStep {
         let ended = match self {
             Self::Curl(curl) => curl.poll(swarm),

@@ -7,7 +7,6 @@ use crate::run::scenario::{ParsedScenario, ScenarioText, Setting};
 
 impl ParsedScenario {
     /// Changes the saved form of the scenario, so that the path means the same after the playground has saved the file.
-    #[inline(never)]
     pub(super) fn set_path(&mut self, setting: &Setting) -> Result<(), EditError> {
         let mut saved = serde_yaml::to_value(self.shared_story()).unwrap_or_default();
         let name = node_path(&mut saved, &setting.name).unwrap_or_else(|| setting.name.clone());

@@ -123,7 +123,6 @@ fn unknown(key: &str) -> EditError {
     EditError::new(format!("there is no setting of a service `{key}`"), help)
 }
 
-#[inline(never)]
 pub(in crate::run::scenario) fn lower_overrides(
     texts: &[String],
     tree: NodeRef<'_>,

@@ -8,7 +8,6 @@ use crate::run::scenario::{Action, ParsedScenario, Step};
 
 impl ParsedScenario {
     /// Makes a change.
-    #[inline(never)]
     pub(crate) fn change(&mut self, edit: &ScenarioEdit) -> Result<(), EditError> {
         let moment = edit.moment;
         match &edit.kind {

@@ -15,7 +15,6 @@ impl Stage {
     }
 
     /// Returns the action for the machine that `leader` means now. None if no machine fits.
-    #[inline(never)]
     pub(super) fn with_leader(&mut self, action: &Action) -> Option<Action> {
         let (machines, swarm) = (&self.machines, &self.swarm);
         let name = |machine| &machines.setup(machine).name;

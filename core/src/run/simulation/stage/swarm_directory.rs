@@ -113,7 +113,6 @@ impl Stage {
     }
 
     /// Whether commands have changed the directory since the engine wrote it.
-    #[inline(never)]
     pub(in crate::run::simulation) fn has_other_swarm_directory(&self, machine: Machine) -> bool {
         let written = self.directories.written.get(&machine);
         written
@@ -187,7 +186,6 @@ impl Stage {
     }
 
     /// Starts an engine whose directory was changed. The error says why it stays off.
-    #[inline(never)]
     pub(super) fn start_with_swarm_directory(&mut self, machine: Machine) -> Result<(), Message> {
         let name = self.machines.setup(machine).name.clone();
         let backup = self.usable_backup(machine).inspect_err(|why| {
