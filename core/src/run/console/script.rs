@@ -41,6 +41,7 @@ impl Console {
             self.state.was_interrupted = false;
             let step = self.continue_script(&mut process, returned.take(), &mut meter);
             printed.extend(process.take_printed());
+            let is_watch = matches!(step, ProcessStep::Watch(_));
             match step {
                 ProcessStep::Ended => break,
                 _ if self.request.take().is_some() => {
@@ -68,8 +69,11 @@ impl Console {
                 ProcessStep::Sleep(None) => {
                     drop(process.abort("stopped: this would sleep forever"));
                 }
-                ProcessStep::Watch(ns) if let Some(terminal) = self.state.terminal() => {
-                    self.state.flush(&mut printed, true);
+                ProcessStep::Watch(ns) | ProcessStep::Sleep(Some(ns))
+                    if let Some(terminal) = self.state.terminal()
+                        && (is_watch || process.is_in_endless_loop(true)) =>
+                {
+                    self.state.flush(&mut printed, is_watch);
                     if self.state.wait_at(&*terminal, ns) {
                         self.sleep(&mut process, ns);
                     } else {

@@ -123,3 +123,10 @@ fn before_a_deadline_only_the_work_of_the_swarm_takes_time() {
     console.type_line("run until 58s; docker service create -d nginx");
     assert_eq!(console.harmless_wait_ns(), 0);
 }
+
+#[test]
+fn an_endless_loop_with_a_program_of_the_console_sleeps_in_real_time() {
+    let line = "while true; do status; echo again; sleep 2; done";
+    let count = shown(&mut console(), line).matches("again").count();
+    assert_eq!(count, 1 + 30 / 2);
+}
