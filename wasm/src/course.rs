@@ -18,6 +18,14 @@ pub fn lesson(yaml: &str, language: &str) -> Result<String, JsError> {
     Ok(text(&view))
 }
 
+/// The moment that is shown while the question of a lesson is open.
+#[wasm_bindgen(js_name = questionAtNs)]
+pub fn question_at_ns(yaml: &str) -> Result<u64, JsError> {
+    read(yaml)?
+        .question_at_ns()
+        .map_err(|why| refuse(yaml, &why))
+}
+
 /// The run that answers the question of a lesson: the JSON of a `Prediction`, or `null`.
 #[wasm_bindgen]
 pub fn prediction(yaml: &str) -> Result<String, JsError> {

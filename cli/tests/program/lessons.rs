@@ -386,3 +386,27 @@ fn what_is_free_has_to_make_sense() {
     let mistakes = ParsedScenario::parse(&text).expect_err("mistakes");
     expect!["line 3, column 3: `free` needs `closed: true`; line 3, column 10: a service has no `replica`; line 3, column 31: `task` cannot be free; line 3, column 41: `node` needs a name"].assert_eq(&mistakes.to_string());
 }
+
+#[test]
+fn feedback_marks_the_future_and_says_how_to_remove_a_leftover() {
+    let said = |lesson, typed| run(&["learn", lesson, "--language", "en"], typed).0;
+    let text = said("roll-back-by-itself", "docker service ls\n");
+    assert!(text.contains("will be the result. `shop` has 2"), "{text}");
+    let typed = "docker service create -d --name old web\ndocker service create --name web --replicas 2 nginx\n";
+    let text = said("first-service", typed);
+    assert!(text.contains("`docker service rm old`"), "{text}");
+}
+
+#[test]
+fn one_more_variable_is_harmless_unless_it_changes_the_program() {
+    for (variable, is_solved) in [("TZ=UTC", true), ("PATH=/nowhere", false)] {
+        let typed = format!(
+            "docker service update --env-add DB_HOST=pg-7c41.internal --env-add {variable} billing"
+        );
+        assert_eq!(
+            verdict("read-inspect", &typed).is_solved(),
+            is_solved,
+            "{variable}"
+        );
+    }
+}

@@ -1,6 +1,7 @@
 //! Says how a run differs from a goal that it misses.
 
 use super::words::{amount, moment, plural, quote, quotes, say, term};
+use crate::base::time::SimTime;
 use crate::run::scenario::{Claim, Expectation, NodeClaim, ServiceClaim, When};
 use crate::run::simulation::{Judgement, Simulation};
 use crate::state::message::{Argument, Message};
@@ -59,10 +60,12 @@ impl SeenValues<'_> {
 }
 
 /// Describes how a finished run missed a goal. The list is empty if the observed values would not help a learner.
+/// `present` is the learner's time, unless nothing changes after it.
 pub(super) fn of(
     goal: &Expectation,
     judgement: &Judgement,
     run: &Simulation,
+    present: Option<SimTime>,
     language: &str,
 ) -> Vec<String> {
     let seen = SeenValues(match judgement.observed.arg("values") {
@@ -85,21 +88,8 @@ pub(super) fn of(
             "매니저에 쿼럼이 없습니다."
         )],
         Claim::Page(it) => vec![output(&format!("curl {}", it.address), &seen, language)],
-        Claim::Output(it) if it.line.contains(['|', ';', '$', '{']) => {
-            // A script only means something to its author, so the name of the goal stands for it.
-            let title = goal.goal.in_language(language);
-            let found = seen
-                .text("error")
-                .or_else(|| seen.text("output"))
-                .filter(|_| !title.is_empty());
-            Vec::from_iter(found.map(|it| quote(&it)).map(|it| {
-                say!(
-                    language,
-                    "The check of \"{title}\" finds {it}.",
-                    "‘{title}’ 목표를 확인한 결과: {it}."
-                )
-            }))
-        }
+        // A script and its output only mean something to their author, so the goal's `why` has to do.
+        Claim::Output(it) if it.line.contains(['|', ';', '$', '{']) => Vec::new(),
         Claim::Output(it) => vec![output(&it.line, &seen, language)],
         Claim::Traffic(_) if seen.count("failed").is_some_and(|it| it > 0) => {
             let count = seen.count("failed").unwrap_or_default();
@@ -124,6 +114,15 @@ pub(super) fn of(
     {
         let at = moment(at);
         *first = say!(language, "At {at}: {first}", "{at} 시점: {first}");
+    }
+    if let Some((present, first)) = present.zip(sentences.first_mut())
+        && judgement.at.is_none_or(|at| at > present)
+    {
+        *first = say!(
+            language,
+            "If you type nothing more, this will be the result. {first}",
+            "더 입력하지 않으면 결과는 이렇게 됩니다. {first}"
+        );
     }
     sentences
 }

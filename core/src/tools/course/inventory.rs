@@ -1,6 +1,6 @@
 //! Checks a lesson with `closed: true`: whatever its `free` key does not list must be unchanged at the end.
 //!
-//! A learner may add harmless objects: labels, networks, secrets, configs, files, and services and containers that are
+//! A learner may add harmless objects: labels, variables, networks, secrets, configs, files, and services and containers that are
 //! not connected to the others.
 
 use super::properties::{self, Properties, PropertyChange, ROLLOUT, changes, fields};
@@ -21,6 +21,11 @@ const RESTRICTIONS: [&str; 4] = ["ReadOnly=", "User=", "Dir=", "CapabilityDrop="
 /// The properties through which a new service could take over the work of another.
 const CONNECTIONS: [&str; 4] = ["ports", "networks", "mounts", "secrets"];
 
+/// Variables whose names begin with these change which program runs, or where it keeps its data.
+const SYSTEM_VARIABLES: [&str; 3] = ["PATH", "LD_", "PGDATA"];
+/// A shorter value, such as `1` or `true`, equals another one by chance.
+const COPIED_LENGTH_MIN: usize = 5;
+
 /// The objects of a cluster at one moment, with their properties.
 #[derive(Clone, Debug, Default)]
 pub(super) struct LessonInventory(Vec<Thing>);
@@ -33,6 +38,13 @@ struct Thing {
     /// recreated with the same spec counts as unchanged.
     identity: String,
     properties: Properties,
+}
+
+impl Thing {
+    fn values(&self, property: &'static str) -> impl Iterator<Item = &str> {
+        let own = self.properties.iter().filter(move |it| it.0 == property);
+        own.flat_map(|it| &it.1).map(String::as_str)
+    }
 }
 
 /// A change that the lesson does not allow.
@@ -226,6 +238,11 @@ impl LessonInventory {
                 let property = change.property;
                 change.lost.retain(|it| !is_free(new, property, it));
                 change.gained.retain(|it| !is_free(new, property, it));
+                if property == "env" && change.lost.is_empty() {
+                    change
+                        .gained
+                        .retain(|it| !self.is_harmless_variable(new, it));
+                }
                 let may_grow = matches!(property, "labels" | CONTENT);
                 if !change.lost.is_empty() || !change.gained.is_empty() && !may_grow {
                     add(new, BreachKind::Changed(change));
@@ -233,6 +250,31 @@ impl LessonInventory {
             }
         }
         all
+    }
+
+    /// Returns whether one more variable leaves a service as it was. It must not configure the image or the loader,
+    /// override a variable, or copy a value that the lesson keeps elsewhere, such as a password.
+    fn is_harmless_variable(&self, service: &Thing, entry: &str) -> bool {
+        let (name, value) = entry.split_once('=').unwrap_or((entry, ""));
+        let family = name.split('_').next();
+        let images = service.values("image").filter_map(WellKnownImage::of);
+        let mut needed = images.flat_map(|it| it.needs);
+        let variables = || {
+            self.0
+                .iter()
+                .flat_map(|it| it.values("env"))
+                .filter_map(|it| it.split_once('='))
+        };
+        let contents = self
+            .0
+            .iter()
+            .flat_map(|it| it.values(CONTENT))
+            .map(str::trim);
+        let mut known = variables().map(|it| it.1).chain(contents);
+        !(SYSTEM_VARIABLES.iter().any(|it| name.starts_with(it))
+            || needed.any(|it| it.split('_').next() == family)
+            || variables().any(|it| it.0 == name)
+            || known.any(|it| it.len() >= COPIED_LENGTH_MIN && value.contains(it)))
     }
 
     /// Returns whether a new object could interfere with the lesson's objects or replace one of them.
@@ -286,6 +328,14 @@ impl Breach {
                     language,
                     "The {it} that you began with is gone.",
                     "처음에 있던 것이 없어졌습니다: {it}."
+                );
+            }
+            (BreachKind::Added, ThingKind::Service) => {
+                let name = &self.name;
+                return say!(
+                    language,
+                    "The exercise does not ask for the {it}. `docker service rm {name}` removes it.",
+                    "{it}는 과제에서 요구하지 않았습니다. `docker service rm {name}` 명령으로 삭제할 수 있습니다."
                 );
             }
             (BreachKind::Added, _) => {

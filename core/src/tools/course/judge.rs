@@ -39,6 +39,8 @@ pub(super) struct LearnerWork {
     pub(super) now: SimTime,
     seed: u64,
     ties: TieRule,
+    /// Whether the learner can still type, unlike in a session that was handed in.
+    is_live: bool,
 }
 
 impl LearnerWork {
@@ -51,13 +53,17 @@ impl LearnerWork {
             now,
             seed: session.seed,
             ties: session.tie_rule(),
+            is_live: false,
         }
     }
 
     /// The work in a console, up to its current moment.
     pub(super) fn at(console: &Console, lesson: &Scenario) -> Self {
         let now = console.simulation().moment().time;
-        Self::of(&console.saved(), lesson, now)
+        Self {
+            is_live: true,
+            ..Self::of(&console.saved(), lesson, now)
+        }
     }
 }
 
@@ -231,6 +237,7 @@ impl<'e> Judge<'e> {
         LearnerWork {
             typed: typed.collect(),
             now,
+            is_live: false,
             ..*work
         }
     }
@@ -360,6 +367,7 @@ impl<'e> Judge<'e> {
         }
         let before = LessonInventory::of(&run, lesson);
         run.run_until(work.now.max(run.moment().time));
+        let goes_on = !run.is_settled() || scenario.last_step_at() > work.now;
         let claims = scenario.expectations.iter().map(|it| &it.claim);
         let has_failed: Vec<bool> = claims.map(|it| only_grows(it) && !run.holds(it)).collect();
         if self.rules == Rules::Current {
@@ -387,6 +395,7 @@ impl<'e> Judge<'e> {
         });
         Ok(PlayedLesson {
             states: states.collect(),
+            present: (goes_on && work.is_live).then_some(work.now),
             before,
             after: LessonInventory::of(&run, lesson),
             run,

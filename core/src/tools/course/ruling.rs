@@ -6,6 +6,7 @@
 use super::inventory::{Breach, LessonInventory};
 use super::words::{quotes, say, term};
 use super::{Goal, GoalState, GoalView, diagnosis, difference};
+use crate::base::time::SimTime;
 use crate::docker::cli::stack::LABEL_NAMESPACE;
 use crate::run::scenario::{Claim, ParsedScenario, Teaching};
 use crate::run::simulation::Simulation;
@@ -16,6 +17,8 @@ const DIFFERENCE_COUNT_MAX: usize = 5;
 /// A finished run of a lesson.
 pub(super) struct PlayedLesson {
     pub(super) run: Simulation,
+    /// The learner's time, if the swarm goes on changing after it.
+    pub(super) present: Option<SimTime>,
     /// The state of each expectation.
     pub(super) states: Vec<GoalState>,
     /// The objects of the cluster when the learner began. `after` has the objects at the end.
@@ -90,7 +93,7 @@ impl PlayedLesson {
                 };
                 let mut differences = Vec::new();
                 if state != GoalState::Reached {
-                    differences = difference::of(it, judgement, &self.run, language);
+                    differences = difference::of(it, judgement, &self.run, self.present, language);
                     differences.extend(self.causes(&it.claim, language));
                 }
                 Goal {

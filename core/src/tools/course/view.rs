@@ -5,7 +5,7 @@ use serde::Serialize;
 use super::proof::{prediction, right_answers};
 use super::ruling::further_titles;
 use super::{Error, Exercise, commands, title};
-use crate::base::time::SimTime;
+use crate::base::time::{SECOND, SimTime};
 use crate::run::scenario::{Claim, Count, Expectation, Translated, When};
 use crate::state::message::Message;
 
@@ -244,5 +244,17 @@ impl Exercise {
             right,
             ends_ns: ends.as_nanos(),
         }))
+    }
+
+    /// Returns the time in nanoseconds that is shown while the lesson's question is open. That is the start of the
+    /// lesson, unless the question can only be about a failure before it.
+    pub fn question_at_ns(&self) -> Result<u64, Error> {
+        let (steps, lesson) = (&self.source().steps, self.lesson()?);
+        let is_about_past = lesson.ask.as_ref().is_some_and(|it| it.steps.is_empty())
+            && steps.iter().all(|it| it.at < lesson.begins);
+        let failure = steps
+            .iter()
+            .find(|it| is_about_past && it.action.verb().is_some());
+        Ok(failure.map_or(lesson.begins.0, |it| it.at.0.saturating_sub(SECOND)))
     }
 }
