@@ -61,6 +61,11 @@ impl Experiment {
         self.played.len()
     }
 
+    /// The run of a variant with a seed of its outcomes, as a scenario.
+    pub fn replay(&self, variant: &str, seed: Option<u64>) -> Option<String> {
+        self.runs.replay_file(variant, seed)
+    }
+
     /// What the runs so far show: the JSON of an `ExperimentResult`.
     pub fn result(&self) -> String {
         text(&self.runs.result(&self.played))

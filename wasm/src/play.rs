@@ -9,7 +9,7 @@ use swarmlab_core::console::Ahead;
 use swarmlab_core::diagnostic::Diagnostics;
 use swarmlab_core::ids::TaskId;
 use swarmlab_core::report::incremental::IncrementalView;
-use swarmlab_core::report::{json, mechanism, picture, reasons, requests, timeline, view};
+use swarmlab_core::report::{cause, json, mechanism, picture, reasons, requests, timeline, view};
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{RunOptions, Simulation};
 use swarmlab_core::time::SimTime;
@@ -119,6 +119,12 @@ impl Console {
     /// What updaters, managers and the routing mesh are doing: the JSON of a `Mechanism`.
     pub fn mechanism(&self) -> String {
         text(&mechanism::of(self.console.simulation()))
+    }
+
+    /// The turning points so far: the JSON of an array of `TurningPoint`.
+    #[wasm_bindgen(js_name = turningPoints)]
+    pub fn turning_points(&self) -> String {
+        text(&cause::turning_points(self.console.simulation())[..])
     }
 
     /// The requests of the current second, by client: the JSON of an array of `Requests`.

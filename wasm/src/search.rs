@@ -1,10 +1,12 @@
 //! `swarmlab check` for the playground: finds faults that break a scenario, run by run, so that a
 //! page can show the progress.
 
+use swarmlab_core::diagnostic::Diagnostics;
 use swarmlab_core::explore::check::{CaseResult, Check, CheckPlayer, Search as Wanted};
 use swarmlab_core::explore::conclusion::conclude_in_full;
 use swarmlab_core::explore::findings::Findings;
 use swarmlab_core::explore::summary::{CauseView, Sheet};
+use swarmlab_core::project::CheckedInput;
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::RunOptions;
 use wasm_bindgen::prelude::*;
@@ -20,6 +22,7 @@ const MOMENT_COUNT_MAX: usize = 8;
 /// A search in progress.
 #[wasm_bindgen]
 pub struct Search {
+    input: CheckedInput,
     /// The runs; none once the search is complete.
     check: Option<Check>,
     player: CheckPlayer,
@@ -42,10 +45,28 @@ impl Search {
             },
             ..Wanted::default()
         };
-        let check = ParsedScenario::parse(yaml)
-            .and_then(|(scenario, _)| Check::prepare(&scenario, &RunOptions::default(), &wanted));
-        let check = check.map_err(|why| error(yaml, &why))?;
+        ParsedScenario::parse(yaml)
+            .and_then(|(scenario, _)| Self::prepare(CheckedInput::of_scenario(scenario), wanted))
+            .map_err(|why| error(yaml, &why))
+    }
+
+    /// Prepares the search of `swarmlab check` for a stack, given as the JSON of an array of `[name, text]`. If docker
+    /// refuses the stack, the JSON of a `StackMistake` is thrown as a string.
+    #[wasm_bindgen(js_name = ofStack)]
+    pub fn of_stack(name: &str, files: &str) -> Result<Self, JsValue> {
+        let files: Vec<(String, String)> = serde_json::from_str(files).map_err(JsError::from)?;
+        let input = CheckedInput::of_stack(name, &files).map_err(|it| text(&it))?;
+        Ok(Self::prepare(input, Wanted::default()).map_err(|it| JsError::new(&it.to_string()))?)
+    }
+
+    fn prepare(input: CheckedInput, wanted: Wanted) -> Result<Self, Diagnostics> {
+        let check = Check::prepare(
+            input.scenario(),
+            &RunOptions::default(),
+            &input.narrowed(wanted),
+        )?;
         Ok(Self {
+            input,
             run_count: check.cases().len(),
             check: Some(check),
             player: CheckPlayer::default(),
@@ -70,9 +91,26 @@ impl Search {
         self.verdicts.len()
     }
 
+    /// The scenario that is searched, without any failure.
+    pub fn baseline(&self) -> String {
+        self.input.scenario().to_yaml()
+    }
+
+    /// After all runs and before `sheet`: the short report, as the JSON of a `ReportView`.
+    pub fn report(&mut self, tries_remedies: bool) -> Option<String> {
+        self.verdicts.resize(self.run_count, None);
+        let (findings, view) =
+            self.input
+                .report(self.check.as_ref()?, &self.verdicts, tries_remedies);
+        self.findings = Some(findings);
+        Some(text(&view))
+    }
+
     /// The result after all runs: the JSON of a `Sheet`.
     pub fn sheet(&mut self) -> String {
-        if let Some(check) = self.check.take() {
+        if let Some(check) = self.check.take()
+            && self.findings.is_none()
+        {
             let mut verdicts = std::mem::take(&mut self.verdicts);
             verdicts.resize(self.run_count, None);
             self.findings = Some(conclude_in_full(&check, &verdicts, None));

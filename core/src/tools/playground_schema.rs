@@ -3,14 +3,16 @@
 use schemars::generate::SchemaSettings;
 use serde_json::{Value, json};
 
-use crate::run::report::{document, incremental, mechanism, reasons, requests, timeline, view};
+use crate::run::report::{
+    cause, document, incremental, mechanism, reasons, requests, timeline, view,
+};
 use crate::run::scenario::Verb;
 use crate::state::message;
 use crate::tools::course::{self, author};
 use crate::tools::experiment;
 use crate::tools::explore::{ClientRemedy, compare, findings, sequences, summary};
 use crate::tools::import::ImportView;
-use crate::tools::pages;
+use crate::tools::{pages, project};
 
 /// The JSON Schema of every type that is sent to a page, by name. Also every message with the types of its
 /// parameters, for translations, the faults of nodes, and the task states.
@@ -43,6 +45,9 @@ pub fn json_schema() -> Value {
     generator.subschema_for::<pages::PageRepair>();
     generator.subschema_for::<ClientRemedy>();
     generator.subschema_for::<findings::CheckRemedy>();
+    generator.subschema_for::<cause::TurningPoint>();
+    generator.subschema_for::<project::ReportView>();
+    generator.subschema_for::<project::StackMistake>();
     let definitions = generator.take_definitions(true);
     let states = crate::state::model::TaskState::ALL.iter();
     let states: Vec<&str> = states.map(|state| state.as_str()).collect();

@@ -12,7 +12,7 @@
 //! `timeline` is for people, `json` for programs; `stalls` has what waits for ever, and `life` and `why` explain one task.
 //! `document` has a result as headings, tables and charts, and
 //! writes it in each format; `mask` keeps the values of variables out of what they quote.
-//! `view`, `reasons`, `notices`, `mechanism` and `incremental` serve the page.
+//! `view`, `finding_list`, `reasons`, `notices`, `mechanism` and `incremental` serve the page.
 
 pub mod accepted;
 mod assumption;
@@ -24,6 +24,7 @@ mod command_name;
 pub mod document;
 mod engine_bugs;
 pub mod finding;
+mod finding_list;
 mod gate;
 pub mod incremental;
 pub mod json;

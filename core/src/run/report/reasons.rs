@@ -9,9 +9,10 @@ use crate::base::ids::TaskId;
 use crate::manager::scheduler::explain::remedy::Remedy;
 use crate::manager::scheduler::explain::{Explanation, PlacementVerdict, text};
 use crate::manager::scheduler::filters::{FilterChange as _, Mismatch, UpdateFlag};
+use crate::manager::scheduler::placement::Turn;
 use crate::run::simulation::Simulation;
 use crate::shell::quoted;
-use crate::state::message::{Message, placement as message};
+use crate::state::message::{Message, narration, placement as message};
 
 /// Why a task was placed on its node, or on none.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -140,9 +141,28 @@ fn line(remedy: &Remedy, service: &str) -> Option<String> {
     ))
 }
 
+/// Names the nodes that were as good as the one that the scheduler has taken for the best.
+fn tie(explanation: &Explanation, turn: Turn) -> Option<Message> {
+    let chosen = explanation
+        .ranking
+        .iter()
+        .find(|it| it.is_chosen && matches!(turn, Turn::Best))?;
+    let equal = explanation.ranking.iter().filter(|it| {
+        it.is_candidate
+            && !it.is_chosen
+            && (it.failures, it.service_tasks, it.active_tasks)
+                == (chosen.failures, chosen.service_tasks, chosen.active_tasks)
+    });
+    let names: Vec<String> = equal.map(|it| it.hostname.clone()).collect();
+    (!names.is_empty()).then(|| narration::tie(&names))
+}
+
 fn words(at_ns: u64, explanation: &Explanation, service: &str) -> PlacementReasons {
     let (node, verdict) = match &explanation.verdict {
-        PlacementVerdict::Placed { hostname, turn, .. } => (Some(hostname), text::why(*turn)),
+        PlacementVerdict::Placed { hostname, turn, .. } => (
+            Some(hostname),
+            tie(explanation, *turn).unwrap_or_else(|| text::why(*turn)),
+        ),
         PlacementVerdict::Confirmed { hostname, .. } => (Some(hostname), message::belongs_here()),
         PlacementVerdict::Unplaced { err } => (None, message::no_node(err)),
     };

@@ -105,11 +105,11 @@ messages! {
     /// The heartbeats of nodes have timed out, although the nodes themselves were in order.
     marked_down(nodes: &[String]) = "the managers marked {nodes} as down";
     /// The tasks of a service got a new spec.
-    updated(services: &[String]) = "{services} was updated";
+    updated(services: &[String]) = "{services} {services?was|were} updated";
     /// The tasks of a service got their previous spec.
-    rolled_back(services: &[String]) = "{services} was rolled back";
+    rolled_back(services: &[String]) = "{services} {services?was|were} rolled back";
     /// The number of replicas has changed.
-    scaled(services: &[String]) = "{services} was scaled";
+    scaled(services: &[String]) = "{services} {services?was|were} scaled";
     /// Containers got SIGKILL from a fault or a command.
     killed(tasks: &[String]) = "{tasks} {tasks?was|were} killed";
     /// A command has sent containers another signal to stop.

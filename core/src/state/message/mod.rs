@@ -20,6 +20,7 @@ pub mod expect;
 pub(crate) mod experiment;
 pub mod fault;
 pub(crate) mod finding;
+pub(crate) mod narration;
 pub mod placement;
 pub mod problem;
 pub(crate) mod proxy;
@@ -215,6 +216,7 @@ pub fn catalog() -> impl Iterator<Item = &'static CatalogueEntry> {
         tip::CATALOG,
         proxy::CATALOG,
         cause::CATALOG,
+        narration::CATALOG,
     ];
     parts.into_iter().flatten()
 }

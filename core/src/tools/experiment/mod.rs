@@ -189,6 +189,12 @@ impl Experiment {
         Some((scenario, options))
     }
 
+    /// Returns [`Self::replay`] as one scenario file.
+    pub fn replay_file(&self, variant: &str, seed: Option<u64>) -> Option<String> {
+        let (scenario, options) = self.replay(variant, seed)?;
+        Some(scenario.with_options(&options).to_yaml())
+    }
+
     fn drawn_options(&self, column: &ExperimentColumn, seed: u64) -> RunOptions {
         RunOptions {
             seed: Some(seed),

@@ -2,17 +2,19 @@
 //!
 //! `files` sorts them into stacks, `refusals` deals with those that docker refuses, and `cluster` makes up a swarm.
 //! `review` says what each finding means for the files, `changes` asks a question again with a remedy, and `stack_edits`
-//! writes that as YAML. `plans` plans several stacks.
+//! writes that as YAML. `plans` plans several stacks, and `page_report` has the report of a check for the playground.
 
 mod changes;
 mod cluster;
 mod files;
+mod page_report;
 mod plans;
 mod refusals;
 mod review;
 mod stack_edits;
 
 pub use files::{ProjectFile, is_stack_candidate, is_stack_file};
+pub use page_report::{CheckedInput, FindingRun, FindingView, ReportView, StackMistake};
 pub use plans::ProjectPlans;
 pub use review::{ReportSubject, StackReview};
 

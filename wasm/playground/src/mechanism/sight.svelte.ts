@@ -19,6 +19,8 @@ const NOTHING: Mechanism = {
   lacks_details: false,
   lacks_updates: false,
   changes_at_ns: null,
+  situation: [],
+  timers: [],
 };
 
 export class Sight {

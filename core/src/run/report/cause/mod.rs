@@ -6,12 +6,14 @@
 //! `past` sorts the log by task and by node, `triggers` follows a lost task back to a step, and `waits` divides the time.
 //! `replicas` applies both to the missing tasks of a service, `data` compares the mounts of each task with those of its
 //! successor, and `effects` builds the chain of each effect. `verdict` gives each finding its chain.
+//! `turning_points` reads the same log forwards, for the narrator of the playground.
 
 mod data;
 mod effects;
 mod past;
 mod replicas;
 mod triggers;
+mod turning_points;
 mod verdict;
 mod waits;
 
@@ -21,6 +23,7 @@ use serde::Serialize;
 
 pub(crate) use data::DataFate;
 pub(crate) use effects::CauseFinder;
+pub use turning_points::{TurningPoint, turning_points};
 pub(crate) use verdict::{ChainIndex, explain_findings};
 
 use super::finding::{FindingKind, SwarmObserver};

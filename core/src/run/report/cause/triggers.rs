@@ -499,7 +499,7 @@ pub(super) fn merged(mut triggers: Vec<Trigger<'_>>) -> Vec<CauseTrigger> {
 }
 
 impl TriggerKind<'_> {
-    fn message(self, subjects: &[String]) -> Message {
+    pub(super) fn message(self, subjects: &[String]) -> Message {
         let say = match self {
             Self::Node(NodeSetback::PowerLost) => message::power_lost,
             Self::Node(NodeSetback::DiskLost) => message::disk_lost,

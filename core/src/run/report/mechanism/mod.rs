@@ -1,22 +1,25 @@
 //! What the parts of a swarm are doing at a moment, for the playground to draw over its picture.
 //!
 //! `update` has rolling updates, `quorum` the managers, `request` the path of the last request, and `hosts` what else
-//! is on the nodes.
+//! is on the nodes. `situation` has what the narrator says about the present.
 
 mod hosts;
 mod quorum;
 mod request;
+mod situation;
 mod update;
 
 pub use hosts::{NetworkMember, NetworkSight, StandaloneSight, VolumeSight};
 pub use quorum::{ElectionTimeout, QuorumSight, QuorumState, VoterRole, VoterSight};
 pub use request::{BackendSight, RequestEnd, RequestSight};
+pub use situation::RunningTimer;
 pub use update::{TaskVersion, UpdateSight, UpdateWait, UpdateWaitKind};
 
 use serde::Serialize;
 
 use crate::base::time::SimTime;
 use crate::run::simulation::Simulation;
+use crate::state::message::Message;
 use crate::state::model::{PortProtocol, Task, TaskState};
 use crate::state::registry::image_of;
 use crate::swarm::Swarm;
@@ -52,6 +55,10 @@ pub struct Mechanism {
     pub lacks_updates: bool,
     /// The next time at which a task starts or stops listening, in nanoseconds. This view then changes without an event.
     pub changes_at_ns: Option<u64>,
+    /// How the services stand, in a few sentences. Empty if `lacks_updates`.
+    pub situation: Vec<Message>,
+    /// The timers that the swarm waits for, the next one first. Empty if `lacks_updates`.
+    pub timers: Vec<RunningTimer>,
 }
 
 /// Returns what goes on in a simulation at its current moment.
@@ -76,7 +83,13 @@ pub fn of(simulation: &Simulation) -> Mechanism {
         volumes: Vec::new(),
         standalones: Vec::new(),
         changes_at_ns: None,
+        situation: Vec::new(),
+        timers: Vec::new(),
     };
+    if !lacks_updates {
+        mechanism.situation = situation::sentences(swarm);
+        mechanism.timers = situation::timers(swarm, mechanism.quorum.as_ref());
+    }
     if is_small {
         for task in store.tasks() {
             mechanism.note_reception(swarm, task);

@@ -1,0 +1,392 @@
+//! Finds the turning points of a run, and says what happened at each and why.
+//!
+//! Events that follow each other closely make one turning point, which has the time of the last. Its sentences are in
+//! the past tense, so they stay true until the next one.
+
+use serde::Serialize;
+
+use super::past::{SwarmPast, TaskPast};
+use super::triggers::{Trigger, TriggerKind, merged};
+use super::{EffectKind, reason};
+use crate::base::collections::{FlatSet, StableSort as _};
+use crate::base::ids::{NodeId, TaskId};
+use crate::base::time::{MILLISECOND, SECOND, SimTime};
+use crate::docker::cli::print::natural;
+use crate::run::simulation::Simulation;
+use crate::state::context::{Record, RecordKind};
+use crate::state::message::{Message, cause, narration as message};
+use crate::state::model::{Service, TaskState, UpdateState};
+use crate::state::store::{Change, Delta};
+use crate::swarm::TaskObstacle;
+use crate::swarm::cause_log::{CauseEntry, NodeRepair, ShutdownReason, SpecEvent, TaskEvent};
+
+/// An event belongs to the turning point before it if it follows within this time.
+const GAP_MAX_NS: u64 = 400 * MILLISECOND;
+/// A turning point covers at most this much time.
+const SPAN_MAX_NS: u64 = SECOND;
+/// A turning point has at most this many sentences.
+const SENTENCE_COUNT_MAX: usize = 3;
+/// After this many failures in a row, a slot is in a restart loop, whose further rounds are left out.
+const ROUND_COUNT_MAX: usize = 2;
+
+/// A moment at which the course of a run changes.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct TurningPoint {
+    /// The time at which all of its events have happened.
+    pub at_ns: SimTime,
+    /// What has happened, the most important first.
+    pub sentences: Vec<Message>,
+    /// The numbers of the nodes that the sentences are about.
+    pub nodes: Vec<u32>,
+    /// The numbers of the tasks that the sentences are about.
+    pub tasks: Vec<u32>,
+}
+
+/// The kinds of events, in the order in which a turning point names them.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum NarratedKind<'s> {
+    Trigger(TriggerKind<'s>),
+    Healed,
+    EngineStarted,
+    Thawed,
+    Activated,
+    Joined,
+    QuorumLost,
+    LeaderLost,
+    Elected,
+    Refused,
+    MarkedReady,
+    Created,
+    Removed,
+    UpdateBegan,
+    RollbackBegan,
+    UpdatePaused,
+    UpdateCompleted,
+    RollbackCompleted,
+    Started,
+    Replaced,
+    /// The chain of causes with this index is complete.
+    Chain(usize),
+    Listening,
+    GivenUp,
+    ToldToStop,
+    ReportedLate,
+}
+
+struct NarratedEvent<'s> {
+    at: SimTime,
+    kind: NarratedKind<'s>,
+    /// The name of the node, the service or the task.
+    subject: String,
+    node: Option<NodeId>,
+    task: Option<TaskId>,
+    causes: Vec<Trigger<'s>>,
+}
+
+impl<'s> NarratedEvent<'s> {
+    fn new(at: SimTime, kind: NarratedKind<'s>, subject: &str) -> Self {
+        Self {
+            at,
+            kind,
+            subject: subject.to_owned(),
+            node: None,
+            task: None,
+            causes: Vec::new(),
+        }
+    }
+}
+
+/// Returns the turning points of a run so far, in order of time. A run without a trace has none.
+pub fn turning_points(simulation: &Simulation) -> Vec<TurningPoint> {
+    let swarm = simulation.swarm();
+    let past = SwarmPast::of(swarm);
+    let mut events: Vec<_> = swarm
+        .causes
+        .entries()
+        .filter_map(|(at, entry)| past.event_of_entry(*at, entry))
+        .collect();
+    events.extend(simulation.records().iter().filter_map(event_of_record));
+    for tasks in past.services.values().flat_map(|it| it.slots.values()) {
+        past.add_events_of_slot(tasks, &mut events);
+    }
+    let mut chains = Vec::new();
+    for chain in super::of(simulation) {
+        if chain.effect == EffectKind::Data
+            || chain.is_over && matches!(chain.effect, EffectKind::Outage | EffectKind::Quorum)
+        {
+            let at = chain.from_ns + chain.lasting_ns;
+            events.push(NarratedEvent::new(
+                at,
+                NarratedKind::Chain(chains.len()),
+                "",
+            ));
+            chains.push(chain.message);
+        }
+    }
+    events.order_by_key(|it| it.at);
+    let (mut points, mut rest) = (Vec::new(), &mut events[..]);
+    while let Some(from) = rest.first().map(|it| it.at) {
+        let close = rest.windows(2).take_while(|pair| {
+            pair[1].at.since(pair[0].at) <= GAP_MAX_NS && pair[1].at.since(from) <= SPAN_MAX_NS
+        });
+        let count = 1 + close.count();
+        let (group, later) = rest.split_at_mut(count);
+        points.push(past.turning_point(group, &chains));
+        rest = later;
+    }
+    points
+}
+
+/// Returns the events that cause nothing, and so are only in the trace.
+fn event_of_record<'s>(record: &Record) -> Option<NarratedEvent<'s>> {
+    let state = |it: &Service| it.update_status.as_ref().map(|it| it.state);
+    match &record.what {
+        RecordKind::Change(Change::Node(Delta::Created(node))) if record.at > SimTime::ZERO => {
+            Some(NarratedEvent {
+                node: Some(node.id),
+                ..NarratedEvent::new(record.at, NarratedKind::Joined, node.hostname())
+            })
+        }
+        RecordKind::Change(Change::Service(delta)) => {
+            let kind = match delta {
+                Delta::Created(_) => NarratedKind::Created,
+                Delta::Deleted(_) => NarratedKind::Removed,
+                Delta::Updated { old, new } => match state(new)
+                    .filter(|it| state(old) != Some(*it))?
+                {
+                    UpdateState::Updating => NarratedKind::UpdateBegan,
+                    UpdateState::RollbackStarted => NarratedKind::RollbackBegan,
+                    UpdateState::Paused | UpdateState::RollbackPaused => NarratedKind::UpdatePaused,
+                    UpdateState::Completed => NarratedKind::UpdateCompleted,
+                    UpdateState::RollbackCompleted => NarratedKind::RollbackCompleted,
+                },
+            };
+            Some(NarratedEvent::new(record.at, kind, delta.object().name()))
+        }
+        _ => None,
+    }
+}
+
+impl<'s> SwarmPast<'s> {
+    /// Returns the event of an entry about a node, a service or the managers.
+    fn event_of_entry(&self, at: SimTime, entry: &CauseEntry) -> Option<NarratedEvent<'s>> {
+        use NarratedKind as Kind;
+        let mut causes = Vec::new();
+        let (kind, node) = match *entry {
+            CauseEntry::Setback(ref node, kind, _) => {
+                (Kind::Trigger(TriggerKind::Node(kind)), Some(node.id))
+            }
+            CauseEntry::Spec(service, SpecEvent::Scaled, ..) => {
+                let kind = Kind::Trigger(TriggerKind::Spec(SpecEvent::Scaled));
+                return Some(NarratedEvent::new(
+                    at,
+                    kind,
+                    self.service_name(Some(service)),
+                ));
+            }
+            // The swarm that a scenario begins with has no history.
+            _ if at == SimTime::ZERO => return None,
+            CauseEntry::Repair(node, NodeRepair::EngineStarted) => {
+                (Kind::EngineStarted, Some(node))
+            }
+            CauseEntry::Repair(node, NodeRepair::Thawed) => (Kind::Thawed, Some(node)),
+            CauseEntry::Repair(node, NodeRepair::Activated) => (Kind::Activated, Some(node)),
+            CauseEntry::Healed => (Kind::Healed, None),
+            CauseEntry::Marked {
+                node,
+                is_down: true,
+            } => {
+                causes.extend(self.silence(Some(node), at).map(Trigger::from));
+                (Kind::Trigger(TriggerKind::MarkedDown), Some(node))
+            }
+            CauseEntry::Marked { node, .. } => {
+                self.down_since(Some(node), SimTime(at.0 - 1))?;
+                (Kind::MarkedReady, Some(node))
+            }
+            CauseEntry::Leader(None) => (Kind::LeaderLost, None),
+            CauseEntry::Leader(node) => {
+                // The first leader has founded the swarm, and a leader that hands over at once has never led.
+                let mut changes = self
+                    .swarm
+                    .causes
+                    .entries()
+                    .filter(|it| matches!(it.1, CauseEntry::Leader(_)));
+                let index = changes.position(|it| std::ptr::eq(&raw const it.1, entry))?;
+                if index == 0
+                    || changes
+                        .next()
+                        .is_some_and(|it| it.0.since(at) <= GAP_MAX_NS)
+                {
+                    return None;
+                }
+                (Kind::Elected, node)
+            }
+            CauseEntry::QuorumLost(_) => (Kind::QuorumLost, None),
+            CauseEntry::Refused {
+                node,
+                lacks_leader: true,
+                ..
+            } => (Kind::Refused, Some(node)),
+            _ => return None,
+        };
+        Some(NarratedEvent {
+            node,
+            causes,
+            ..NarratedEvent::new(at, kind, self.hostname(node))
+        })
+    }
+
+    fn add_events_of_slot(&self, tasks: &[TaskPast<'s>], events: &mut Vec<NarratedEvent<'s>>) {
+        let mut round_count = 0;
+        for (index, life) in tasks.iter().enumerate() {
+            let old = tasks[..index]
+                .last()
+                .filter(|it| !matches!(it.unwanted(), Some((_, ShutdownReason::ScaledDown))));
+            let causes = old.map_or_else(Vec::new, |it| self.why_given_up(it));
+            let is_retry = old.is_some_and(|it| it.task.spec_version == life.task.spec_version)
+                && causes.iter().any(Trigger::is_failure);
+            round_count = if is_retry { round_count + 1 } else { 0 };
+            for &(at, event) in &life.events {
+                let Some(kind) = kind_of(life, at, event, old.is_some()) else {
+                    continue;
+                };
+                if round_count < ROUND_COUNT_MAX
+                    || matches!(event, TaskEvent::Struck(..) | TaskEvent::Unwanted(_))
+                {
+                    let names_node = matches!(
+                        kind,
+                        NarratedKind::Started | NarratedKind::Replaced | NarratedKind::ReportedLate
+                    );
+                    events.push(NarratedEvent {
+                        node: life.node.filter(|_| names_node),
+                        task: Some(life.task.id),
+                        causes: match event {
+                            TaskEvent::Running => causes.clone(),
+                            TaskEvent::Unplaced(_) => self.why_no_node(life, at),
+                            _ => Vec::new(),
+                        },
+                        ..NarratedEvent::new(at, kind, &self.task_name(life))
+                    });
+                }
+            }
+        }
+    }
+
+    /// Makes one turning point of events that are in order of time.
+    fn turning_point(&self, events: &mut [NarratedEvent<'s>], chains: &[Message]) -> TurningPoint {
+        let (from, at_ns) = (events[0].at, events[events.len() - 1].at);
+        // Nothing can happen to a service before its creation.
+        events.order_by_key(|it| (it.kind != NarratedKind::Created, it.kind));
+        let has =
+            |is_meant: fn(NarratedKind<'_>) -> bool| events.iter().any(|it| is_meant(it.kind));
+        let lacks_quorum = has(|it| it == NarratedKind::QuorumLost);
+        // One reason is enough to read, and a chain brings its own.
+        let mut has_reason = has(|it| matches!(it, NarratedKind::Chain(_)));
+        let groups = events
+            .chunk_by(|a, b| a.kind == b.kind)
+            .filter(|it| !(lacks_quorum && it[0].kind == NarratedKind::LeaderLost));
+        let mut point = TurningPoint {
+            at_ns,
+            sentences: Vec::new(),
+            nodes: Vec::new(),
+            tasks: Vec::new(),
+        };
+        for group in groups.take(SENTENCE_COUNT_MAX) {
+            let nodes: FlatSet<NodeId> = group.iter().filter_map(|it| it.node).collect();
+            let hostnames = sorted(
+                nodes
+                    .iter()
+                    .map(|&it| self.hostname(Some(it)).to_owned())
+                    .collect(),
+            );
+            let subjects = sorted(group.iter().map(|it| it.subject.clone()).collect());
+            let mut sentence = group[0].kind.message(&subjects, &hostnames, chains);
+            let causes: Vec<_> = group.iter().flat_map(|it| it.causes.clone()).collect();
+            if !has_reason
+                && causes.iter().any(|it| it.at < from)
+                && let Some(reason) = reason(&merged(causes))
+            {
+                (sentence, has_reason) = (cause::because(sentence, reason), true);
+            }
+            point
+                .sentences
+                .push(sentence.masked(&self.swarm.kernel.mask));
+            point.nodes.extend(nodes.iter().map(|it| it.0));
+            point
+                .tasks
+                .extend(group.iter().filter_map(|it| Some(it.task?.0)));
+        }
+        point
+    }
+}
+
+/// Returns the kind of an event of a task, or `None` if the event is only a step on the task's way.
+fn kind_of<'s>(
+    life: &TaskPast<'s>,
+    at: SimTime,
+    event: &'s TaskEvent,
+    is_replacement: bool,
+) -> Option<NarratedKind<'s>> {
+    use NarratedKind as Kind;
+    Some(match event {
+        TaskEvent::Running if is_replacement => Kind::Replaced,
+        TaskEvent::Running => Kind::Started,
+        TaskEvent::Available {
+            after: Some(TaskObstacle::WarmingUp),
+            ..
+        } => Kind::Listening,
+        TaskEvent::Unplaced(error) if life.unplaced()?.0 == at => {
+            Kind::Trigger(TriggerKind::Unplaced(error.as_str()))
+        }
+        TaskEvent::Unhealthy => Kind::Trigger(TriggerKind::Unhealthy),
+        TaskEvent::Struck(kind, _) => Kind::Trigger(TriggerKind::Container(*kind)),
+        TaskEvent::Unwanted(ShutdownReason::NodeDown) => Kind::GivenUp,
+        TaskEvent::Unwanted(_) => Kind::ToldToStop,
+        TaskEvent::Ended(TaskState::Failed, _) if life.given_up_at()? < at => Kind::ReportedLate,
+        TaskEvent::Ended(TaskState::Failed | TaskState::Rejected, error) => {
+            Kind::Trigger(TriggerKind::Failed(error.as_str()))
+        }
+        TaskEvent::Ended(TaskState::Complete, _) => Kind::Trigger(TriggerKind::Exited(0)),
+        _ => return None,
+    })
+}
+
+fn sorted(mut names: Vec<String>) -> Vec<String> {
+    names.order_by(|a, b| natural(a, b));
+    names.dedup();
+    names
+}
+
+impl NarratedKind<'_> {
+    fn message(self, subjects: &[String], nodes: &[String], chains: &[Message]) -> Message {
+        match self {
+            Self::Trigger(kind) => message::happened(kind.message(subjects)),
+            Self::Healed => message::healed(),
+            Self::EngineStarted => message::engine_started(nodes),
+            Self::Thawed => message::thawed(nodes),
+            Self::Activated => message::activated(nodes),
+            Self::Joined => message::joined(nodes),
+            Self::QuorumLost => message::quorum_lost(),
+            Self::LeaderLost => message::leader_lost(),
+            Self::Elected => message::elected(nodes),
+            Self::Refused => message::refused(nodes),
+            Self::MarkedReady => message::marked_ready(nodes),
+            Self::Created => message::created(subjects),
+            Self::Removed => message::removed(subjects),
+            Self::UpdateBegan => message::update_began(subjects),
+            Self::RollbackBegan => message::rollback_began(subjects),
+            Self::UpdatePaused => message::update_paused(subjects),
+            Self::UpdateCompleted => message::update_completed(subjects),
+            Self::RollbackCompleted => message::rollback_completed(subjects),
+            Self::Started => message::started(subjects, nodes),
+            Self::Replaced => message::replaced(subjects, nodes),
+            Self::Chain(index) => chains[index].clone(),
+            Self::Listening => message::listening(subjects),
+            Self::GivenUp => message::given_up(subjects),
+            Self::ToldToStop => message::told_to_stop(subjects),
+            Self::ReportedLate => message::reported_late(subjects, nodes),
+        }
+    }
+}

@@ -1,0 +1,28 @@
+//! Lists the findings of a verdict one by one, for a page that shows each at its line.
+
+use std::cmp::Reverse;
+
+use super::finding::{FindingKind, RatedFinding};
+use super::verdict::Verdict;
+use crate::base::collections::{FlatSet, StableSort as _};
+
+impl Verdict {
+    /// Returns the findings in the order of the short report, each with whether that report would fold it away. A
+    /// single point of failure has one finding, its outage if there is one.
+    pub(crate) fn finding_list(&self) -> Vec<(&RatedFinding, bool)> {
+        let mut obvious: Vec<_> = self.findings.iter().filter(|it| it.is_obvious()).collect();
+        obvious.order_by_key(|it| Reverse((it.fails, it.kind == FindingKind::Outage, it.severity)));
+        let mut services = FlatSet::new();
+        obvious.retain(|&it| services.insert(it.service()));
+        let ranked = self
+            .ranked()
+            .into_iter()
+            .flatten()
+            .map(|it| (it, !it.is_notable()));
+        let mut all: Vec<_> = ranked
+            .chain(obvious.into_iter().map(|it| (it, false)))
+            .collect();
+        all.order_by_key(|(_, is_minor)| *is_minor);
+        all
+    }
+}

@@ -1,0 +1,304 @@
+//! The report of `check` as data for the playground: each finding with its line, its run, and the files with its fix.
+
+use std::convert::Infallible;
+
+use serde::Serialize;
+
+use super::{ProjectFile, StackProject, StackReview, is_stack_file};
+use crate::base::collections::{BTreeMap, FlatMap};
+use crate::docker::compose::{self, Purpose};
+use crate::run::report::cause::CauseChain;
+use crate::run::report::finding::{Advice, FindingKind, RatedFinding};
+use crate::run::report::verdict::Verdict;
+use crate::run::scenario::ParsedScenario;
+use crate::run::simulation::RunOptions;
+use crate::shell::{WORKING_DIRECTORY, absolute};
+use crate::state::message::Message;
+use crate::tools::explore::check::{CaseResult, Check, Search};
+use crate::tools::explore::conclusion::{
+    ReportRequest, ReviewedInput, SearchReport as _, conclude,
+};
+use crate::tools::explore::document::Extent;
+use crate::tools::explore::fault::Kind;
+use crate::tools::explore::findings::Findings;
+use crate::tools::explore::requirement::Requirement;
+
+/// A scenario that the playground checks, with the stack files that it deploys.
+#[derive(Clone, Debug)]
+pub struct CheckedInput {
+    project: StackProject,
+    scenario: ParsedScenario,
+}
+
+/// Why stack files cannot be deployed.
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct StackMistake {
+    /// Docker's error.
+    pub text: String,
+    /// The line of the mistake, if it is known and the stack has only one file.
+    pub line: Option<u32>,
+}
+
+/// The findings of a check, the worst first.
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct ReportView {
+    /// The findings, in the order of the short report.
+    pub findings: Vec<FindingView>,
+    /// Whether the check passes, and what that rests on.
+    pub verdict: Verdict,
+}
+
+/// One finding of a [`ReportView`].
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct FindingView {
+    /// The finding, with its line and its tested fix.
+    pub finding: RatedFinding,
+    /// Whether the short report folds the finding away.
+    pub is_minor: bool,
+    /// The chain of causes in one message.
+    pub cause: Option<Message>,
+    /// Advice that no run has tested. Absent once changes were tested.
+    pub untested: Option<Message>,
+    /// The run that shows the finding. Absent if the specs alone show it.
+    pub run: Option<FindingRun>,
+    /// The text of each stack file that the tested fix changes, by name. Empty if the fix has to be typed by hand.
+    pub fixed_files: BTreeMap<String, String>,
+}
+
+/// The run in which a finding was observed.
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct FindingRun {
+    /// The index of the requirement that the run violates.
+    pub requirement: usize,
+    /// The index of the run among the requirement's counterexamples.
+    pub counterexample: usize,
+}
+
+impl From<String> for StackMistake {
+    fn from(text: String) -> Self {
+        Self { text, line: None }
+    }
+}
+
+impl CheckedInput {
+    /// Takes a scenario as it is.
+    pub fn of_scenario(scenario: ParsedScenario) -> Self {
+        Self {
+            project: StackProject::default(),
+            scenario,
+        }
+    }
+
+    /// Deploys a stack to the cluster that `swarmlab check FILE` generates. The first file is a stack file. Further
+    /// stack files override it, and the other files are those that it names.
+    pub fn of_stack(name: &str, files: &[ProjectFile]) -> Result<Self, StackMistake> {
+        let mut project = StackProject::new(WORKING_DIRECTORY, &[]);
+        let stacks = files.iter().enumerate().filter(|(index, (path, text))| {
+            *index == 0 || !path.contains('/') && is_stack_file(text) == Some(true)
+        });
+        project.add_stack(Some(name), stacks.map(|it| it.1.clone()).collect());
+        if files.is_empty() {
+            return Err("there is no stack file".to_owned().into());
+        }
+        let texts: FlatMap<_, _> = files
+            .iter()
+            .map(|(path, text)| (absolute(WORKING_DIRECTORY, path), text))
+            .collect();
+        project.read_further(&|path| Ok(texts.get(path).map(|&it| it.clone())), &|path| {
+            texts.contains_key(path)
+        })?;
+        project.allow_made_up_variables();
+        let options = RunOptions::default();
+        let scenario = project
+            .make_up(None)
+            .and_then(|it| project.deployed_on(&it, &options, &[]))
+            // The page plays the text of the scenario, so the search has to start from that text too.
+            .and_then(|it| ParsedScenario::parse(&it.to_yaml()));
+        let (scenario, _) = scenario.map_err(|it| it.to_string())?;
+        if let Err(text) = project.review(&scenario, &options) {
+            let single = project.stacks.first().filter(|it| it.files.len() == 1);
+            let error = single.and_then(|it| {
+                compose::load_files(&project.client, &it.files, Purpose::Deploy).err()
+            });
+            let line = error
+                .and_then(|it| it.span)
+                .map(|it| it.line)
+                .filter(|it| *it > 0);
+            return Err(StackMistake {
+                text: project.relative(&text),
+                line,
+            });
+        }
+        Ok(Self { project, scenario })
+    }
+
+    /// Returns the scenario.
+    pub const fn scenario(&self) -> &ParsedScenario {
+        &self.scenario
+    }
+
+    /// Returns a search without the failures that mean nothing here. Nodes that share a generated label do not fail
+    /// together.
+    pub fn narrowed(&self, mut search: Search) -> Search {
+        search
+            .kinds
+            .retain(|it| *it != Kind::Zone || !self.project.is_made_up());
+        search
+    }
+
+    /// Concludes a search of the scenario.
+    pub fn report(
+        &self,
+        check: &Check,
+        results: &[Option<CaseResult>],
+        tries_remedies: bool,
+    ) -> (Findings, ReportView) {
+        let review = self
+            .project
+            .review(&self.scenario, &RunOptions::default())
+            .ok();
+        let Ok(all) = conclude(
+            check,
+            results,
+            &PageRequest {
+                input: self,
+                review,
+                tries_remedies,
+            },
+        );
+        let runs = reported_runs(&all);
+        let findings = all
+            .verdict
+            .finding_list()
+            .into_iter()
+            .map(|(finding, is_minor)| {
+                let review = finding.review.as_deref();
+                let fix = review.and_then(|it| it.change.as_ref());
+                let is_tested = fix.is_some() || review.is_some_and(|it| !it.rejected.is_empty());
+                FindingView {
+                    finding: finding.clone(),
+                    is_minor,
+                    cause: finding.cause.as_deref().map(CauseChain::summary),
+                    untested: finding.fitting_remedy().filter(|_| !is_tested).cloned(),
+                    run: runs
+                        .iter()
+                        .find(|it| is_about(&all.promises[it.requirement].promise, finding))
+                        .cloned(),
+                    fixed_files: fix.and_then(|it| self.fixed_files(it)).unwrap_or_default(),
+                }
+            });
+        let view = ReportView {
+            findings: findings.collect(),
+            verdict: all.verdict.clone(),
+        };
+        (all, view)
+    }
+
+    fn fixed_files(&self, fix: &Advice) -> Option<BTreeMap<String, String>> {
+        let mut files = BTreeMap::new();
+        for edit in &fix.edits {
+            let given = self
+                .project
+                .files
+                .get(&absolute(WORKING_DIRECTORY, &edit.file));
+            let text = files
+                .get(&edit.file)
+                .or(given)
+                .filter(|_| !edit.is_shared)?;
+            let text = compose::rewrite(
+                text,
+                &edit.path,
+                &edit.yaml,
+                edit.removed_item.map(|it| it - 1),
+            )?;
+            files.insert(edit.file.clone(), text);
+        }
+        Some(files)
+    }
+}
+
+/// Returns the run that the verdict describes for each violated requirement.
+fn reported_runs(all: &Findings) -> Vec<FindingRun> {
+    let violated = all
+        .promises
+        .iter()
+        .enumerate()
+        .filter(|(_, it)| !it.ways.is_empty());
+    let runs =
+        violated
+            .zip(all.counterexamples())
+            .filter_map(|((requirement, it), (_, reported))| {
+                let is_reported = |&index: &usize| {
+                    all.kept(requirement, index)
+                        .is_some_and(|it| it.steps == reported.steps)
+                };
+                Some(FindingRun {
+                    requirement,
+                    counterexample: (0..it.ways.len()).find(is_reported)?,
+                })
+            });
+    runs.collect()
+}
+
+fn is_about(requirement: &Requirement, finding: &RatedFinding) -> bool {
+    use FindingKind as Kind;
+    match (requirement, finding.kind) {
+        (Requirement::Expected { claim: name, .. }, Kind::Expected)
+        | (Requirement::Served { service: name }, Kind::Outage | Kind::Loop)
+        | (Requirement::Alone { service: name }, Kind::RunsTwice | Kind::TwoWriters)
+        | (
+            Requirement::Recovers { service: name },
+            Kind::Short | Kind::RestartsUsedUp | Kind::Loop | Kind::UpdateStuck,
+        )
+        | (
+            Requirement::Updated { service: name },
+            Kind::UpdatePaused | Kind::UpdateStuck | Kind::RolledBack,
+        )
+        | (Requirement::Answered { client: name }, Kind::Requests)
+        | (Requirement::KeepsData { service: name }, Kind::DataLeftBehind) => {
+            *name == finding.subject.name
+        }
+        _ => false,
+    }
+}
+
+struct PageRequest<'i> {
+    input: &'i CheckedInput,
+    review: Option<StackReview<'i>>,
+    tries_remedies: bool,
+}
+
+impl ReportRequest for PageRequest<'_> {
+    type Error = Infallible;
+
+    fn extent(&self) -> Extent {
+        Extent::BRIEF
+    }
+
+    fn tries_remedies(&self) -> bool {
+        self.tries_remedies
+    }
+
+    fn goes_on(&self, _: usize, _: usize) -> bool {
+        true
+    }
+
+    fn review(&self, verdict: &mut Verdict) -> Result<(), Infallible> {
+        if let Some(review) = &self.review {
+            review.judge(verdict, &self.input.scenario);
+        }
+        Ok(())
+    }
+
+    fn input(&self) -> Option<ReviewedInput<'_>> {
+        self.review.as_ref().map(StackReview::as_input)
+    }
+}
