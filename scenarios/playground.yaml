@@ -19,13 +19,13 @@ images:
     tags: [latest, stable*, mainline*, alpine*, 1.25*, 1.26*, 1.27*, 1.28*, 1.29*]
 
 traffic:
-  - {name: people, to: 8081, rate: 12, from: 3s, until: 1h}
+  - {name: people, to: 8081, rate: 12, check_every: 2s, from: 3s, until: 1h}
 
 steps:
   - at: 1s
     run: >-
       docker service create --name web-alb --constraint node.role==worker --replicas 4
-      --publish 8081:80 nginx
+      --publish 8081:80 nginx:1.26
     note: The constraint keeps the tasks off the manager.
 
 expect:

@@ -13,10 +13,18 @@ export default defineConfig({
   use: {
     baseURL: "http://127.0.0.1:4187/",
     viewport: { width: 1280, height: 860 },
-    // As after "Show everything". The tests of the first minute begin without it.
+    // As after "Show everything" and "Play through". The tests of the first minute and the narrator begin without them.
     storageState: {
       cookies: [],
-      origins: [{ origin: "http://127.0.0.1:4187", localStorage: [{ name: "swarmlab.layout", value: "all" }] }],
+      origins: [
+        {
+          origin: "http://127.0.0.1:4187",
+          localStorage: [
+            { name: "swarmlab.layout", value: "all" },
+            { name: "swarmlab.pace", value: "through" },
+          ],
+        },
+      ],
     },
     reducedMotion: "reduce",
     // It would copy the whole page for use offline in each test. Those that need it allow it.

@@ -3,13 +3,17 @@
   import { tick } from "svelte";
   import type { Brought } from "./intake";
   import { onKey } from "./keys";
+  import { isEmbedded, isFigure, layout } from "./layout.svelte";
+  import { projector } from "./mechanism/projector.svelte";
   import { t } from "./messages";
   import type { Opened } from "./opened.svelte";
   import type { Player } from "./player.svelte";
   import { PAGE, shownTitle } from "./scenarios";
   import { painted, settled } from "./sim";
   import "./pages/layout.css";
-  import Tour from "./pages/Tour.svelte";
+  import "./narrator/frame.css";
+  import Exits from "./narrator/Exits.svelte";
+  import Narrator from "./narrator/Narrator.svelte";
   import Cluster from "./parts/Cluster.svelte";
   import Drop from "./parts/Drop.svelte";
   import Header from "./parts/Header.svelte";
@@ -34,6 +38,7 @@
   let tab = $state<Tab>("console");
   let work: Work | undefined = $state();
   let main: HTMLElement | undefined = $state();
+  let narrator: Narrator | undefined = $state();
   let isTable = $state(false);
   let hasHelp = $state(false);
   /** The page is laid out once, with its first picture, unless that takes longer than this. */
@@ -42,9 +47,8 @@
   let isSearching = $state(false);
   /** The first picture does not need these. */
   const workPart = painted.then(() => import("./parts/Work.svelte"));
-  const noticesPart = settled.then(() => import("./parts/Notices.svelte"));
+
   const panesPart = settled.then(() => import("./parts/Panes.svelte"));
-  const announcerPart = settled.then(() => import("./parts/Announcer.svelte"));
 
   $effect(() => {
     if (player.changes > 0) return opened.saveSoon();
@@ -56,9 +60,10 @@
 
   /** Opening your own content ends the first minute. */
   async function take(brought: Brought) {
-    if (reader?.isTour) opened.closePage();
+    const isFirstPage = reader?.isTour;
+    if (isFirstPage) opened.closePage();
     if (!work) await workPart.then(tick);
-    await work?.take(brought);
+    await work?.take(brought, isFirstPage);
   }
 
   /** Only narrow pages have a tab for events. */
@@ -68,14 +73,50 @@
   $effect(() => {
     if (active.selected !== null && isNarrow) tab = "events";
   });
+
+  let stack = $derived(experiment || isEmbedded || projector.isWhole ? null : opened.stack);
+  let isFolded = $derived(!lesson && (!layout.showsAll || stack !== null || reader?.isTour === true));
+  /** Where the narrator stands. A lesson has none, because what happens and why is its exercise. */
+  let place = $derived.by(() => {
+    if (lesson) return null;
+    if (experiment && !isFigure) return "below";
+    if (stack) return "stack";
+    return isFolded || reader || isNarrow || isEmbedded || projector.isWhole ? "above" : "aside";
+  });
+
+  function move(direction: 1 | -1) {
+    if (!narrator) player.step(direction);
+    else if (direction > 0) narrator.goOn();
+    else narrator.goBack();
+  }
+
+  /** Enter on an empty line goes on, as it does outside of the console. */
+  function onempty() {
+    const { course } = opened;
+    if (!lesson) narrator?.goOn();
+    else if (course?.isSolved && course.next) opened.learn(course.next.name);
+  }
 </script>
+
+{#snippet narration()}
+  <Narrator bind:this={narrator} {player} {reader} isAside={place === "aside"} onlessons={() => opened.list()}>
+    {#snippet exits()}<Exits
+        onexperiments={() => (isAsking = true)}
+        onpage={(name) => opened.open(PAGE + name)}
+        onfiles={take}
+      />{/snippet}
+  </Narrator>
+{/snippet}
 
 <svelte:window
   onkeydown={(event) => {
-    if (event.key === "Escape") hasHelp = false;
+    if (event.key === "Escape") {
+      if (!document.querySelector("dialog[open], [role=menu]")) active.selected = null;
+      hasHelp = false;
+    }
     if (isPredicting) return;
     onKey(event, player, {
-      table: () => (isTable = !isTable),
+      move,
       console: () => work?.focus(),
       help: () => (hasHelp = !hasHelp),
     });
@@ -86,6 +127,8 @@
   class="page"
   class:early={!opened.isReady && !isLate}
   class:waiting={!active.view && !active.crash}
+  class:folded={isFolded}
+  class:reviewing={stack !== null}
   class:learning={lesson !== null}
   class:predicting={isPredicting}
   class:reading={reader !== null}
@@ -111,15 +154,17 @@
   {#if active.crash}
     <p class="banner trouble" role="alert">{t.crashed} <span class="mono">{active.crash}</span></p>
   {/if}
+  {#if place === "above"}{@render narration()}{/if}
   <main bind:this={main}>
-    {#if reader?.isTour}
-      <Tour
-        {reader}
-        onlessons={() => opened.list()}
-        onexperiments={() => (isAsking = true)}
-        onpage={(name) => opened.open(PAGE + name)}
-        onfiles={take}
-      />
+    {#if stack}
+      {#await import("./stack/Review.svelte") then { default: Review }}
+        {#each stack ? [stack] : [] as one (one)}<Review
+            stack={one}
+            {player}
+            {narration}
+            onclose={() => opened.part(true)}
+          />{/each}
+      {/await}
     {/if}
     <section class="cluster" aria-label={t.cluster}>
       {#if experiment}
@@ -140,6 +185,7 @@
       {/if}
     </section>
     <section class="time" aria-label={t.timeline} inert={isPredicting || opened.course?.race === "running"}>
+      {#if place === "below"}{@render narration()}{/if}
       <Timeline {player} hasChart={!isPredicting} />
     </section>
     <div class="right">
@@ -165,15 +211,12 @@
               onclose={() => opened.closePage()}
             />{/each}
         {/await}
-      {:else if !reader}
-        <section class="notices" aria-label={t.notices}>
-          {#await noticesPart then { default: Notices }}<Notices player={active} />{/await}
-        </section>
+      {:else if place === "aside"}{@render narration()}
       {/if}
       <section
         class="side"
         class:current={tab === "events" && (active.selected !== null || reader?.shows("console") !== false)}
-        class:unwanted={(lesson ?? reader) !== null && active.selected === null}
+        class:unwanted={((lesson ?? reader) !== null || isFolded) && active.selected === null}
         aria-label={t.events}
       >
         <Side player={active} isPlain={experiment !== null} />
@@ -184,6 +227,10 @@
           {player}
           bind:this={work}
           bind:tab
+          {isFolded}
+          {onempty}
+          stack={opened.stack}
+          onreview={(files) => opened.review(files)}
           {isNarrow}
           isLesson={lesson !== null}
           onread={(markdown) => opened.read(markdown)}
@@ -222,7 +269,9 @@
     {/await}
   {/if}
   <Drop ontake={take} />
-  {#await announcerPart then { default: Announcer }}<Announcer player={active} />{/await}
+  {#if lesson}{#await import("./parts/Announcer.svelte") then { default: Announcer }}<Announcer
+        player={active}
+      />{/await}{/if}
 </div>
 
 <style>
@@ -235,7 +284,7 @@
     display: none;
   }
   /* Which panes there will be is not known yet. */
-  .waiting :global(:is(header > :not(h1, .kind), .head, .legend, .time, .right, .work)) {
+  .waiting :global(:is(header > :not(h1, .kind), .narrator, .head, .legend, .time, .right, .work)) {
     visibility: hidden;
   }
   .predicting :global(:is(.strips, .side, .time .sign, .speed, .legend .acts, .legend .new)) {
@@ -258,7 +307,7 @@
     min-height: 0;
     display: grid;
     grid-template-columns: minmax(0, 1fr) var(--side, clamp(280px, 23vw, 420px));
-    grid-template-rows: minmax(0, 2.5fr) auto var(--work, minmax(8.5rem, 1fr));
+    grid-template-rows: minmax(0, 2.5fr) auto var(--work, minmax(clamp(8.5rem, var(--output, 0px), 46%), 1fr));
     grid-template-areas:
       "cluster side"
       "time side"
@@ -290,10 +339,9 @@
   .learning main {
     grid-template-columns: minmax(0, 1fr) var(--side, clamp(320px, 31vw, 500px));
   }
-  .notices {
-    flex: none;
-    max-height: 50%;
-    overflow: auto;
+
+  main:has(:global(.editor.current)) {
+    grid-template-rows: minmax(0, 1fr) auto var(--work, 46%);
   }
   .work {
     grid-area: work;
@@ -320,13 +368,10 @@
     .right {
       display: contents;
     }
-    .cluster,
-    .notices {
+    .cluster {
       order: -1;
     }
-    .notices {
-      max-height: none;
-    }
+
     .work {
       order: 1;
     }

@@ -6,6 +6,8 @@ import { isOver, type Task } from "./tasks";
 export interface Action {
   label: string;
   line: string;
+  /** Whether a menu folds the action away at first. */
+  isRare?: boolean;
 }
 
 /** How commands name a node. */

@@ -19,6 +19,8 @@ export interface Options {
   label: string;
   /** Says what is wrong with a scenario. Other files have none that could say so. */
   check?: (yaml: string) => Promise<Diagnostic[]>;
+  /** Whether lines are marked from outside. */
+  hasMarks?: boolean;
   change: (yaml: string) => void;
   play: () => void;
 }
@@ -29,10 +31,12 @@ export interface Handle {
   show(found: Diagnostic[]): void;
   reveal(one: Diagnostic): void;
   focus(): void;
+  mark(lines: { line: number; severity: Lint["severity"]; message: string }[]): void;
+  revealLine(line: number): void;
 }
 
 const look = EditorView.theme({
-  "&": { height: "100%", backgroundColor: "transparent", color: "var(--ink)", fontSize: "12.5px" },
+  "&": { height: "100%", backgroundColor: "transparent", color: "var(--ink)", fontSize: "max(var(--least), 12.5px)" },
   "&.cm-focused": { outline: "none" },
   ".cm-scroller": { fontFamily: "var(--mono)", lineHeight: "1.5" },
   ".cm-content": { caretColor: "var(--accent)" },
@@ -111,7 +115,9 @@ export function create(host: HTMLElement, options: Options): Handle {
               linter(async (it) => lint(await check(it.state.doc.toString()), it.state.doc.length), { delay: 250 }),
               autocompletion({ override: [completeScenario], icons: false }),
             ]
-          : []),
+          : options.hasMarks
+            ? [lintGutter()]
+            : []),
         EditorView.contentAttributes.of({ "aria-label": options.label, tabindex: "0" }),
         EditorView.updateListener.of((update) => {
           if (update.docChanged) options.change(update.state.doc.toString());
@@ -127,7 +133,24 @@ export function create(host: HTMLElement, options: Options): Handle {
       ],
     }),
   });
+  /** Returns the range of a line without its indentation. */
+  function rangeOf(line: number) {
+    const { to, text } = view.state.doc.line(Math.min(line, view.state.doc.lines));
+    return { from: to - text.trimStart().length, to };
+  }
   return {
+    mark(lines) {
+      view.dispatch(
+        setDiagnostics(
+          view.state,
+          lines.map((one) => ({ ...one, ...rangeOf(one.line) })),
+        ),
+      );
+    },
+    revealLine(line) {
+      view.dispatch({ selection: { anchor: rangeOf(line).from }, scrollIntoView: true });
+      view.focus();
+    },
     text: () => view.state.doc.toString(),
     replace(text) {
       view.dispatch({ changes: { from: 0, to: view.state.doc.length, insert: text } });

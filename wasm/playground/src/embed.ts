@@ -1,5 +1,6 @@
 /** The page inside an `<iframe>`: it leaves the focus and the scroll position of its host alone. */
 import { mount } from "svelte";
+import { isFigure } from "./layout.svelte";
 import type { Opened } from "./opened.svelte";
 import type { Player } from "./player.svelte";
 import Embed from "./parts/Embed.svelte";
@@ -43,5 +44,6 @@ export function embed(player: Player, opened: Opened) {
   history.pushState = history.replaceState;
   stayWide();
   document.documentElement.classList.add("embedded");
+  document.documentElement.classList.toggle("figure", isFigure);
   mount(Embed, { target: document.body, anchor: document.body.firstChild as Node, props: { player, opened } });
 }

@@ -6,7 +6,10 @@ import { alert, withdraw } from "./alerts.svelte";
 import { importCluster } from "./cluster/import";
 import { offerPlan, runningStack } from "./cluster/plan";
 import { deployLine, freeName, isFile, isInspected, isMarkdown, isScenario, isStack, type Named } from "./files";
+import { isEmbedded } from "./layout.svelte";
 import type { Player } from "./player.svelte";
+import { first } from "./scenarios";
+import type { OwnStack } from "./stack/own.svelte";
 import { texts } from "./texts";
 
 /** Files, folders that were dropped, or a pasted text. */
@@ -17,6 +20,12 @@ export interface Page {
   leave: () => Promise<void>;
   /** Opens a Markdown page. */
   read: (markdown: string) => Promise<boolean>;
+  /** Opens stack files on a cluster of their own. */
+  review: (files: Named[]) => Promise<void>;
+  /** The stack files that are open in that way. */
+  stack: OwnStack | null;
+  /** Whether the first minute was open, whose steps are not the user's work. */
+  isFirstPage: boolean;
   /** Shows a scenario with its mistakes. */
   edit(yaml: string): Promise<void>;
   prefill: (line: string, select: string) => void;
@@ -114,7 +123,7 @@ export async function take(player: Player, brought: Brought, page: Page) {
   withdraw("page");
   const refused: string[] = [];
   const given = isText
-    ? [{ name: freeName(pastedName(brought), player.active.files), text: brought }]
+    ? [{ name: freeName(pastedName(brought), page.stack ? [] : player.active.files), text: brought }]
     : await read(brought, refused);
   // Among the files of a project, a README is only a file.
   const markdown = given.find(
@@ -132,8 +141,21 @@ export async function take(player: Player, brought: Brought, page: Page) {
   // Among other files, one that only has a `version` is the configuration of some program.
   const scenario = loose.find(({ text }) => isScenario(text) && (files.length === 1 || /^cluster:/m.test(text)));
   if (scenario && !(await openOrEdit(scenario.text))) refused.push(texts.notOpened(scenario.name));
+  // The demo has its own images and ports. A stack goes to it only if the user has prepared it, as with a secret.
+  const isDemo = page.isFirstPage || (player.yaml === first.yaml && !player.history?.undoCount);
+  const own = loose.filter(({ text }) => isStack(text));
+  const isReviewed =
+    !scenario &&
+    !markdown &&
+    inspected.length === 0 &&
+    !isEmbedded &&
+    !player.experiment &&
+    (page.stack !== null || (isDemo && own.length > 0));
+  if (isReviewed && own.length > 0) await page.review([...new Set([...own, ...files])]);
+  else if (isReviewed) page.stack?.write(files);
+
   const written: Named[] = [];
-  for (const file of files.filter((one) => one !== scenario)) {
+  for (const file of files.filter((one) => one !== scenario && !isReviewed)) {
     if (await player.write(file)) written.push(file);
     else refused.push(texts.notWritten(file.name));
   }

@@ -1,12 +1,13 @@
 /** Keys that work wherever no text is typed. `messages/help.ts` lists them. */
+import { projector } from "./mechanism/projector.svelte";
 import type { Player } from "./player.svelte";
 
 const JUMP_NS = 10e9;
 
 /** What keys do beyond the swarm. */
 export interface Acts {
-  /** Switches between picture and table. */
-  table: () => void;
+  /** Goes on to the next turning point or block, or back. */
+  move: (direction: 1 | -1) => void;
   /** Moves into the console. */
   console: () => void;
   /** Opens or closes the help. */
@@ -15,34 +16,35 @@ export interface Acts {
 
 const isTyping = (element: HTMLElement) =>
   element.isContentEditable ||
-  (["INPUT", "TEXTAREA", "SELECT"].includes(element.tagName) && (element as HTMLInputElement).type !== "range");
+  (["INPUT", "TEXTAREA", "SELECT"].includes(element.tagName) &&
+    !["range", "checkbox"].includes((element as HTMLInputElement).type));
 
 export function onKey(event: KeyboardEvent, player: Player, acts: Acts) {
   if (isTyping(event.composedPath()[0] as HTMLElement) || event.ctrlKey || event.metaKey || event.altKey) return;
-  const isButton = (event.target as HTMLElement).closest("button, a, [role=menuitem]") !== null;
+  if (event.defaultPrevented || (event.key !== "?" && (event.target as HTMLElement).closest("dialog, [role=menu]")))
+    return;
+  const isButton = (event.target as HTMLElement).closest("button, a, summary, [type=checkbox]") !== null;
   const move = (direction: 1 | -1) =>
-    event.shiftKey ? player.seek(player.now + direction * JUMP_NS) : player.step(direction);
+    event.shiftKey ? player.seek(player.now + direction * JUMP_NS) : acts.move(direction);
   const keys: Record<string, () => void> = {
-    a: () => player.experiment?.chooseNext(),
+    ",": () => player.step(-1),
+    ".": () => player.step(1),
     ArrowRight: () => move(1),
     ArrowLeft: () => move(-1),
     Home: () => player.seek(0),
     End: () => player.seek(player.end),
     "[": () => player.faster(-1),
     "]": () => player.faster(1),
-    u: () => void player.type("undo"),
-    r: () => void player.type("redo"),
-    t: acts.table,
+
     "?": acts.help,
   };
-  // A button is pressed with it.
-  if (!isButton) keys[" "] = () => player.toggle();
+  // These two keys also press a button.
+  if (!isButton) Object.assign(keys, { " ": () => player.toggle(), Enter: () => player.isLesson || move(1) });
+  // A presenter's remote control sends these.
+  if (projector.isWhole) Object.assign(keys, { PageDown: () => move(1), PageUp: () => move(-1) });
   const act = keys[event.key];
-  // A letter begins a command, and lands in the console. In a lesson, all do.
-  if (/^[a-z@]$/.test(event.key) && (!act || player.isLesson)) {
-    if (!(event.target as HTMLElement).closest("dialog, [role=menu]")) acts.console();
-    return;
-  }
+  // A letter begins a command, and lands in the console.
+  if (/^[a-z@]$/.test(event.key)) return acts.console();
   if (!act) return;
   event.preventDefault();
   act();

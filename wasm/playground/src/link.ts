@@ -1,4 +1,5 @@
 /** The link to what is open, and the values in it that its maker may not want to pass on. */
+import type { Named } from "./files";
 import type { Reader } from "./pages/reader.svelte";
 import type { Player } from "./player.svelte";
 import { load, OWN, PAGE } from "./scenarios";
@@ -11,7 +12,7 @@ export interface Link {
 }
 
 /** It names a lesson or a scenario of the project, and contains a scenario that was changed. */
-export async function link(player: Player, name: string, reader: Reader | null): Promise<Link> {
+export async function link(player: Player, name: string, reader: Reader | null, stack?: Named[]): Promise<Link> {
   if (player.isLesson) return { fragment: location.hash.slice(1), values: [] };
   const page = reader?.reading;
   if (page && "name" in page.source && page.log.length === 0) return { fragment: PAGE + page.source.name, values: [] };
@@ -20,20 +21,23 @@ export async function link(player: Player, name: string, reader: Reader | null):
   // The log also has the lines that were undone.
   const typed = page?.log.map(({ line, text }) => text ?? line) ?? [];
   const markdown = page && "markdown" in page.source ? page.source.markdown : "";
-  return { fragment: await pack({ yaml, at, page }), values: valuesIn([yaml, markdown, ...typed].join("\n")) };
+  return {
+    fragment: await pack({ yaml, at, page, stack }),
+    values: valuesIn([yaml, markdown, ...typed, ...(stack ?? []).map(({ text }) => text)].join("\n")),
+  };
 }
 
 /** The address of the page with a fragment, as a page of its own or as a part of another. */
-export function addressOf(fragment: string, isEmbedded = false): string {
+export function addressOf(fragment: string, embed = ""): string {
   const address = new URL(location.href);
-  if (isEmbedded) address.search = "embed";
+  if (embed) address.search = embed;
   else address.searchParams.delete("embed");
   address.hash = fragment;
   return address.href;
 }
 
-export const iframe = (fragment: string) =>
-  `<iframe src="${addressOf(fragment, true)}" title="swarmlab" width="720" height="480" loading="lazy" ` +
+export const iframe = (fragment: string, isFigure = false) =>
+  `<iframe src="${addressOf(fragment, isFigure ? "embed=picture" : "embed")}" title="swarmlab" width="720" height="480" loading="lazy" ` +
   `allow="fullscreen" style="border: 1px solid #8884; max-width: 100%"></iframe>`;
 
 const PLACES = [

@@ -1,8 +1,9 @@
 import { mount } from "svelte";
 import "./style.css";
 import App from "./App.svelte";
+import { isEmbedded } from "./layout.svelte";
 import { language } from "./messages";
-import { isEmbedded, Opened } from "./opened.svelte";
+import { Opened } from "./opened.svelte";
 import { Player } from "./player.svelte";
 import { settled } from "./sim";
 import { begun } from "./start";

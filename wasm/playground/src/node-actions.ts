@@ -25,6 +25,7 @@ function faults(node: NodeView, cuts: CutView[]): Action[] {
     })),
     ...NODE_FAULTS.filter(isPossible).map(({ word, help }) => ({
       label: (texts.faults as Record<string, string>)[word] ?? help,
+      isRare: !["crash", "partition"].includes(word),
       line: `${word} ${node.name}`,
     })),
   ];

@@ -2,6 +2,7 @@
  * What is open: a scenario of the project, a link, or a work of the user. It is saved when it changes, and the
  * address and the browser's history follow it.
  */
+import { isEmbedded, layout } from "./layout.svelte";
 import type { Course } from "./lessons/course.svelte";
 import { isReading, openPage, unread } from "./pages/open";
 import { TOUR, type Reader, type Reading } from "./pages/reader.svelte";
@@ -9,27 +10,16 @@ import type { Shared } from "./share";
 import type { Player } from "./player.svelte";
 import { address, first, load, OWN, PAGE, wanted } from "./scenarios";
 import { settled } from "./sim";
+import { areFiles, OwnStack } from "./stack/own.svelte";
+import type { Named } from "./files";
 import { t } from "./messages";
 import { keepMoment, takeMoment, works, type Work } from "./works";
 
 /** How long after a change it is saved. */
 const SAVE_MS = 400;
 
-/** Whether the page is a part of another one, and shows only what its address names. */
-export const isEmbedded = new URLSearchParams(location.search).has("embed");
-
-/** Set once the user has asked for all panes. */
-const LAYOUT = "swarmlab.layout";
-
 /** What is opened if nothing else is asked for. */
-function front(): string {
-  try {
-    if (isEmbedded || localStorage.getItem(LAYOUT)) return first.name;
-  } catch {
-    // With a closed store, every visit is the first.
-  }
-  return PAGE + TOUR;
-}
+const front = () => (layout.isFirstVisit ? PAGE + TOUR : first.name);
 
 /** What an entry of the browser's history stores. */
 interface Entry {
@@ -53,6 +43,9 @@ export class Opened {
   isReady = $state(false);
   /** The lessons, once they are wanted. */
   course = $state.raw<Course | null>(null);
+
+  /** The stack files that are being reviewed, on a cluster of their own. */
+  stack = $state.raw<OwnStack | null>(null);
 
   #player: Player;
   #reader = $state.raw<Reader | null>(null);
@@ -94,11 +87,20 @@ export class Opened {
   async #read(reading: Reading, at?: number): Promise<boolean> {
     const reader = await openPage(this.#player, reading, at);
     this.#reader = reader ?? this.#reader;
+    if (reader) this.stack = null;
     return reader !== null;
   }
 
+  /** Opens stack files as a new work. */
+  async review(files: Named[]) {
+    await this.part(true);
+    this.stack = new OwnStack(files, false);
+    this.name = OWN;
+  }
+
   /** Opens a link or a work, with its page if it has one. */
-  async #unfold({ yaml, page }: Shared, at: number): Promise<boolean> {
+  async #unfold({ yaml, page, stack }: Shared, at: number): Promise<boolean> {
+    this.stack = areFiles(stack) ? new OwnStack(stack, true) : null;
     this.#reader = null;
     return (isReading(page) && (await this.#read(page, at))) || this.#player.open(yaml, at);
   }
@@ -112,11 +114,7 @@ export class Opened {
       this.name = reader?.page.example ?? OWN;
       history.replaceState({}, "", address(OWN));
     }
-    try {
-      if (reader?.isTour) localStorage.setItem(LAYOUT, "all");
-    } catch {
-      // It lasts for this visit.
-    }
+    if (reader?.isTour) layout.showAll(layout.showsAll);
   }
 
   /** Opens what the address or the history names, now and whenever the user goes back or forward. */
@@ -170,7 +168,10 @@ export class Opened {
   async #attend(): Promise<Course> {
     if (!this.course) {
       const { Course } = await import("./lessons/course.svelte");
-      this.course = new Course(() => this.#player);
+      this.course = new Course(
+        () => this.#player,
+        (name) => this.learn(name),
+      );
     }
     await this.course.prepare();
     return this.course;
@@ -194,7 +195,7 @@ export class Opened {
     if (isList === undefined && !isOwn) return false;
     const course = await this.#attend();
     if (isOwn ? await course.openText(yaml) : !isList && (await course.open(name))) {
-      this.#work = this.#reader = null;
+      this.#work = this.#reader = this.stack = null;
       this.before = null;
       this.name = OWN;
       return true;
@@ -237,7 +238,7 @@ export class Opened {
     const player = this.#player;
     player.isPlaying = false;
     if (!(await player.open(yaml, at ?? (name === first.name ? first.at : 0)))) return false;
-    this.#work = this.#reader = null;
+    this.#work = this.#reader = this.stack = null;
     this.name = name;
     if (at === undefined) player.begin();
     return true;
@@ -276,7 +277,8 @@ export class Opened {
     // Writing a scenario needs the second half of the core.
     const [{ keep }] = await Promise.all([import("./keep"), settled]);
     const [title, at, page] = [this.title || t.untitled, this.#player.now, this.reader?.reading];
-    keep({ id, title, at, page, yaml: await this.#player.file() }, this.#stored, (kept) => {
+    const stack = this.stack?.files;
+    keep({ id, title, at, page, stack, yaml: await this.#player.file() }, this.#stored, (kept) => {
       this.mine = works();
       if (this.#work !== id) return;
       this.#work = kept.id;
@@ -293,7 +295,7 @@ export class Opened {
   async part(isNew: boolean) {
     await this.save();
     this.course?.leave();
-    this.#reader = null;
+    this.#reader = this.stack = null;
     if (isNew) this.#work = null;
   }
 }

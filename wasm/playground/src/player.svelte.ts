@@ -3,16 +3,22 @@ import { settled, Sim } from "./sim";
 import { leading, takesChanges } from "./actions";
 import { Clock } from "./clock.svelte";
 import type { Experiment } from "./experiment/experiment.svelte";
-import type { LessonView, Line, Mechanism, Pulse, Requests, View } from "./core";
+import type { LessonView, Line, Mechanism, Pulse, Requests, TurningPoint, View } from "./core";
 import type { Ahead, Answer, Diagnostic, Frame, Questions, Series } from "./protocol";
 import type { Named } from "./files";
+import { layout } from "./layout.svelte";
 import { t } from "./messages";
+import { pointAt } from "./narrator/sentences";
 import { renew } from "./news";
 import { AFTERGLOW_MS, all, isOver, type Task } from "./tasks";
 
 /** Seconds of the simulation in a second. */
 export const SPEEDS = [0.25, 0.5, 1, 2, 5, 10, 30, 60] as const;
 const SECOND = 1e9;
+/** The way to the next turning point takes at most so many seconds on the screen. */
+const GO_ON_SECONDS = 4;
+/** The picture marks what a turning point names for this long. */
+const MARKED_NS = 2.5 * SECOND;
 /** How long after the last seek the files of that moment are requested. */
 const FILES_MS = 150;
 /** Lines that only wait for the swarm: the next one is typed meanwhile, as in a second terminal. */
@@ -98,6 +104,15 @@ export class Player {
   );
   /** While one is open, its columns are shown. This player then keeps the time, and hands lines on to them. */
   experiment = $state.raw<Experiment | null>(null);
+  /** The last turning point up to the frame that is shown. */
+  turningPoint = $derived(pointAt(this.ahead?.turningPoints ?? [], this.frame?.now ?? 0));
+  /** The same while the picture marks its nodes and tasks. A lesson points nothing out. */
+  marked = $derived.by(() => {
+    const point = this.turningPoint;
+    return point && !this.isLesson && (this.frame?.now ?? 0) < point.at_ns + MARKED_NS ? point : undefined;
+  });
+  /** Called after a line has become a step at a moment, which discards the lines that were to follow. */
+  onstep: ((at: number) => Promise<void>) | null = null;
   speed = $state<number>(1);
   /** Whether a learner is at work: nothing that is judged or proposed is shown. */
   isLesson = $state(false);
@@ -134,6 +149,8 @@ export class Player {
   #isStale = false;
   #wantsJump = true;
   #last = 0;
+  /** Whether a turning point at this very moment is still to be stopped at, as after a line that has caused it. */
+  #isFresh = false;
   /** Until when it plays faster than the user has chosen, and what that was. */
   #haste: { until: number; speed: number } | null = null;
   #id = 0;
@@ -221,6 +238,20 @@ export class Player {
     return this.ahead?.lines ?? [];
   }
 
+  get turningPoints(): TurningPoint[] {
+    return this.future?.turningPoints ?? [];
+  }
+
+  get nextPoint(): TurningPoint | undefined {
+    return this.turningPoints.find((one) => one.at_ns > this.now);
+  }
+
+  /** The turning point before the one that is shown. */
+  get previousPoint(): TurningPoint | undefined {
+    const shown = pointAt(this.turningPoints, this.now);
+    return shown && pointAt(this.turningPoints, shown.at_ns - 1);
+  }
+
   get series(): Series[] {
     return this.ahead?.series ?? [];
   }
@@ -271,7 +302,8 @@ export class Player {
     if (!frame) return false;
     this.yaml = yaml;
     this.said = [];
-    this.selected = this.visit = null;
+    this.selected = this.visit = this.onstep = null;
+    this.#isFresh = false;
     this.#slowDown();
     this.ahead = null;
     this.files = [];
@@ -288,6 +320,7 @@ export class Player {
 
   /** Goes to a moment. */
   seek(at: number) {
+    this.#isFresh = false;
     this.returnsAt = this.clock.queuedUntil = 0;
     this.now = Math.max(0, at);
     this.#wantsJump = true;
@@ -320,6 +353,25 @@ export class Player {
     this.isPlaying = !this.isPlaying;
   }
 
+  /** Plays to the next turning point. A clock that is on its way already skips the rest of the wait. */
+  goOn() {
+    const at = this.nextPoint?.at_ns;
+    if (at === undefined) this.isPlaying = true;
+    else if (this.isPlaying) {
+      this.seek(at);
+      this.#isFresh = true;
+    } else {
+      this.hurry(this.now, at, GO_ON_SECONDS);
+      this.#isFresh = false;
+    }
+  }
+
+  goBack() {
+    this.pause();
+    this.#slowDown();
+    this.seek(this.previousPoint?.at_ns ?? 0);
+  }
+
   /** To the next or previous moment at which something happens. */
   step(direction: 1 | -1) {
     this.isPlaying = false;
@@ -337,6 +389,7 @@ export class Player {
 
   /** Plays from a moment on. */
   playFrom(at: number) {
+    this.#isFresh = at !== this.turningPoint?.at_ns;
     this.now = at;
     this.#wantsJump = false;
     this.#isStale = true;
@@ -393,6 +446,7 @@ export class Player {
     const { answer, isStep, now } = this.experiment
       ? await this.experiment.enter(line, at)
       : this.#note(line, at, await this.#sim.ask("type", line, at));
+    if (isStep && !this.isLesson && !this.experiment) await this.onstep?.(at);
     // A lesson has its own patience with a line that does not return.
     this.clock.queuedUntil = isMove(line) ? 0 : this.isLesson || (!isPasted && ONLY_WAITS.test(line)) ? at : answer.to;
     // A step has run to its end; the page plays it from its beginning.
@@ -428,7 +482,10 @@ export class Player {
       },
     ];
     // The rest of the run changes, and is not computed yet.
-    if (this.ahead && (isTraced || answer.from !== answer.to)) this.ahead = { ...this.ahead, complete: false };
+    if (this.ahead && (isTraced || answer.from !== answer.to)) {
+      const turningPoints = this.ahead.turningPoints.filter((one) => one.at_ns <= at);
+      this.ahead = { ...this.ahead, complete: false, turningPoints };
+    }
     this.log = [...this.log, { at, to: answer.to, line, undoCount: frame.undoCount }];
     this.changes += 1;
     this.#later = isStep ? this.lines.filter((one) => one.kind === "command" && one.at_ns > at) : [];
@@ -497,6 +554,19 @@ export class Player {
     this.#filesTimer = setTimeout(() => void this.#askFiles(), FILES_MS);
   }
 
+  /** Returns how far the clock gets on its way to a moment, and stops it if that is a turning point. */
+  #stopped(wanted: number, { turningPoints, complete }: Ahead): number {
+    const next = turningPoints.find(({ at_ns }) => (this.#isFresh ? at_ns >= this.now : at_ns > this.now));
+    const isLast = !next || next === turningPoints.at(-1);
+    // The clock must not pass a turning point that is still being computed.
+    if (isLast && !complete) return this.now;
+    this.#isFresh = false;
+    // No sentence follows the last one, so there is nothing to hold back.
+    if (isLast || wanted < next.at_ns) return wanted;
+    this.isPlaying = false;
+    return next.at_ns;
+  }
+
   /** Moves the clock, once in every animation frame. */
   protected turn(time: number) {
     const passed = Math.min(100, time - this.#last);
@@ -504,6 +574,7 @@ export class Player {
     if (this.isPlaying && this.active.frame) {
       const ahead = this.future;
       let now = this.now + (passed / 1000) * this.speed * SECOND;
+      if (ahead && !layout.playsThrough && !this.isLesson) now = this.#stopped(now, ahead);
       if (ahead?.complete && now >= ahead.end) {
         if (ahead.quiet || ahead.tooLarge) {
           now = Math.max(this.now, ahead.end);

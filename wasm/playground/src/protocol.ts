@@ -22,10 +22,13 @@ import type {
   Prediction,
   Pulse,
   RemedyView,
+  ReportView,
   Requests,
   Sheet,
+  StackMistake,
   StoriesView,
   TaskView,
+  TurningPoint,
   Why,
 } from "./core";
 
@@ -86,6 +89,7 @@ export interface Ahead {
   tooLarge: boolean;
   lines: Line[];
   series: Series[];
+  turningPoints: TurningPoint[];
   /** What became of requests. */
   pulse: Pulse[];
 }
@@ -162,7 +166,11 @@ export interface Questions {
   searchStories(yaml: string, depth: number, runs: number): number;
   /** Plays some of them, and says how many have been played. */
   searchOn(most?: number): number;
-  /** What has been found when all have been played, and its causes, the worst first. */
+  /** Prepares the search for stack files, on a generated cluster. */
+  searchStack(name: string, files: [string, string][]): { count: number; yaml: string } | StackMistake;
+  /** The short report, when all runs have been played. */
+  report(triesRemedies: boolean): ReportView;
+  /** After the report: each requirement with the failures that violate it, and the same by failure. */
   found(): [Sheet, CauseView[]];
   /** Tests a more careful client against a broken promise; null unless that helps. */
   clientRemedy(promise: number): ClientRemedy | null;
@@ -189,6 +197,8 @@ export interface Questions {
   experiment(yaml: string): number;
   /** What they have shown so far. Each variant must have been played once. */
   outcomes(): ExperimentResult;
+  /** The run of a variant with a seed, as a scenario. */
+  replay(variant: string, seed: number): string | undefined;
   /** Reads a Markdown page. */
   page(markdown: string): MarkdownPage;
   /** Reads a page on the scenario that was stored with it. Version 0.3 stored none. */
@@ -201,6 +211,8 @@ export interface Questions {
   joins(at: number): PageRepair[];
   /** The texts of a lesson. */
   lesson(yaml: string, language: string): LessonView;
+  /** The moment that is shown while the question of a lesson is open. */
+  questionAt(yaml: string): number;
   /** The run that answers the question of a lesson, if it has one. */
   prediction(yaml: string): Prediction | null;
   /** Which goals of the lesson will be reached if nothing more is typed after a moment. */

@@ -8,6 +8,8 @@ export interface Shared {
   at: number;
   /** The page that is read beside it: a `Reading`. Older releases open the scenario without it. */
   page?: unknown;
+  /** The stack files that the scenario was generated for. Older releases open the scenario without them. */
+  stack?: unknown;
 }
 
 /** Raised when older pages could not read it. */
@@ -40,7 +42,11 @@ async function through(bytes: Uint8Array<ArrayBuffer>, stream: GenericTransformS
 
 export async function pack(shared: Shared): Promise<string> {
   const bytes = new TextEncoder().encode(
-    JSON.stringify([shared.yaml, shared.at, ...(shared.page ? [shared.page] : [])]),
+    JSON.stringify([
+      shared.yaml,
+      shared.at,
+      ...(shared.stack ? [null, shared.stack] : shared.page ? [shared.page] : []),
+    ]),
   );
   const packed = await through(bytes, new CompressionStream("deflate-raw"));
   let text = "";
@@ -55,8 +61,8 @@ export async function unpack(fragment: string): Promise<Shared | null> {
     const text = atob(fragment.slice(1).replaceAll("-", "+").replaceAll("_", "/"));
     const packed = Uint8Array.from(text, (one) => one.charCodeAt(0));
     const bytes = await through(packed, new DecompressionStream("deflate-raw"));
-    const [yaml, at, page] = JSON.parse(new TextDecoder().decode(bytes)) as unknown[];
-    return typeof yaml === "string" && typeof at === "number" ? { yaml, at, page } : null;
+    const [yaml, at, page, stack] = JSON.parse(new TextDecoder().decode(bytes)) as unknown[];
+    return typeof yaml === "string" && typeof at === "number" ? { yaml, at, page, stack } : null;
   } catch {
     return null;
   }

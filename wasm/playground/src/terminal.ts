@@ -21,6 +21,9 @@ export const brief = (line: string) => line.replace(/(printf %s )(.{40,}|.*\n.*)
 /** An exit code is no word of the command. */
 export const isExitCode = (line: Line) => line.terminal != null && /^exit code \d+$/.test(line.text);
 
+/** Whether what a line has written to standard error is an error. Docker also writes routine notices there. */
+export const hasFailed = ({ terminal, said }: Entry) => terminal === null || said.some(({ kind }) => kind === "code");
+
 /** What `clear` prints. */
 export const CLEAR_SCREEN = "\u001b[H\u001b[2J\u001b[3J";
 

@@ -16,11 +16,12 @@ import {
   importCluster,
   lesson,
   prediction,
+  questionAtNs,
   readPage,
   readStoredPage,
   variants,
 } from "../../pkg/swarmlab_wasm_bg.js";
-import type { Line, Mechanism, Message, News, Pulse, Requests } from "./core";
+import type { Line, Mechanism, Message, News, Pulse, Requests, TurningPoint } from "./core";
 import type { Ahead, Diagnostic, Frame, Method, Questions, Reply, Request, Series } from "./protocol";
 
 /** How long a step of the computation may take, in milliseconds, before requests are answered. */
@@ -96,6 +97,8 @@ function mechanism(it: Console): string | null {
 function frame(): Frame {
   const it = need();
   const news = it.news();
+  // The counts in the narrator's sentence must never lag behind the cards.
+  if (news !== undefined) known = null;
   const sent = it.requests();
   const requests = sent === lastRequests ? null : (JSON.parse(sent) as Requests[]);
   lastRequests = sent;
@@ -128,6 +131,7 @@ function tell(quiet: boolean, complete: boolean, tooLarge: boolean) {
     tooLarge,
     lines: JSON.parse(it.lines()) as Line[],
     series: services.flatMap(({ id, uptime }) => (uptime ? [{ id, ...uptime }] : [])),
+    turningPoints: JSON.parse(it.turningPoints()) as TurningPoint[],
     pulse: JSON.parse(it.pulse()) as Pulse[],
   };
   post({ ahead });
@@ -323,6 +327,16 @@ const questions: { [M in Method]: (...args: Parameters<Questions[M]>) => ReturnT
     while (played < Math.min(most, search.runCount) && performance.now() < until) played = search.play();
     return played;
   },
+  searchStack(name, files) {
+    try {
+      runs = Search.ofStack(name, JSON.stringify(files));
+    } catch (why) {
+      if (typeof why === "string") return JSON.parse(why);
+      throw why;
+    }
+    return { count: runs.runCount, yaml: runs.baseline() };
+  },
+  report: (triesRemedies) => JSON.parse(runs.report(triesRemedies) ?? ""),
   found: () => [JSON.parse(runs.sheet()), JSON.parse(runs.causes())],
   foundRun: (promise, way) => ({
     yaml: runs.scenario(promise, way) ?? "",
@@ -344,12 +358,14 @@ const questions: { [M in Method]: (...args: Parameters<Questions[M]>) => ReturnT
     return (experiment = next).runCount;
   },
   outcomes: () => JSON.parse(experiment?.result() ?? ""),
+  replay: (variant, seed) => experiment?.replay(variant, BigInt(seed)),
   page: (markdown) => JSON.parse(readPage(markdown)),
   storedPage: (markdown, scenario) => JSON.parse(readStoredPage(markdown, scenario)),
   step: (block, index, at) => JSON.parse(standing(at).pageStep(JSON.stringify(block), index)),
   repairs: (machine, line, at) => JSON.parse(standing(at).pageRepairs(machine, line)),
   joins: (at) => JSON.parse(standing(at).pageJoins()),
   lesson: (yaml, language) => JSON.parse(lesson(yaml, language)),
+  questionAt: (yaml) => Number(questionAtNs(yaml)),
   prediction: (yaml) => JSON.parse(prediction(yaml)),
   goals: (language, at) => JSON.parse(standing(at).goals(language)),
   isRepairable: (at) => standing(at).isRepairable(),

@@ -119,7 +119,9 @@ for (const [nodes, tasks] of [
   [1_000, 10_000],
 ]) {
   const { context, page, session } = await load();
+  await page.getByRole("button", { name: "Free play" }).click();
   await page.getByRole("button", { name: "Show everything" }).click();
+  await page.getByRole("switch").check();
   await page.getByRole("tab", { name: "Scenario" }).click();
   await page.getByRole("textbox", { name: "The scenario as YAML" }).waitFor();
   const buffer = Buffer.from(scenario(nodes, tasks));

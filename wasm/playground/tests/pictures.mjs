@@ -10,6 +10,7 @@ async function take(name, fragment, prepare) {
   await page.goto(server.resolvedUrls.local[0] + fragment);
   await page.locator(".page[data-known=true]").waitFor();
   await prepare(page);
+  await page.mouse.move(0, 0);
   // Cards take their size once nothing has changed for a while.
   await page.waitForTimeout(2_500);
   await page.screenshot({ path: `../../docs/images/${name}.png` });
@@ -21,13 +22,18 @@ async function press(page, button) {
   await page.locator(".page[data-busy=false]").waitFor();
 }
 
-await take("playground", "#page=course-day", async (page) => {
+await take("playground", "#playground@10", async (page) => {
+  await page.getByRole("button", { name: "What to do with swarm-worker1" }).click();
+  await press(page, page.getByRole("menuitem", { name: "Cut its power" }));
+  await page.locator(".card .wait").waitFor();
+  await page.getByRole("slider").fill(String(12e9));
+  await page.getByRole("slider").blur();
+});
+await take("page", "#page=course-day", async (page) => {
   const next = page.locator(".block.next");
   while (!(await next.innerText()).includes("service ps cache")) await press(page, next.locator(".go"));
-  await page.getByRole("button", { name: "Pause", exact: true }).click();
-  while (!(await page.locator(".in-batch.is-new").isVisible())) {
-    await press(page, page.getByRole("button", { name: "Next event" }));
-  }
+  await page.locator(".page[data-playing=false]").waitFor();
+  while (!(await page.locator(".in-batch.is-new").isVisible())) await page.keyboard.press(".", { delay: 300 });
   await page.getByRole("heading", { name: "A rolling update" }).evaluate((it) => it.scrollIntoView());
 });
 await take("experiment", "#what-if-two-managers-fail@60", (page) =>

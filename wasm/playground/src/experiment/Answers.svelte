@@ -1,12 +1,14 @@
 <script lang="ts">
   /** Above the columns: their names, their answers in large type, and the rows that differ, each with its cause. */
   import type { Message } from "../core";
+
   import { words } from "../messages";
   import Prose from "../parts/Prose.svelte";
   import { place } from "./causes";
   import Cell from "./Cell.svelte";
   import type { Experiment } from "./experiment.svelte";
   import Head from "./Head.svelte";
+  import Spread from "./Spread.svelte";
   import { texts } from "./texts";
 
   let { experiment, leave, ondetails }: { experiment: Experiment; leave: () => Promise<void>; ondetails: () => void } =
@@ -14,6 +16,8 @@
 
   /** So many rows that are the same are named, the bad ones first. The details have all. */
   const SAME_COUNT_MAX = 3;
+  /** So many rows that differ, and those with a distribution, are shown until the user asks for everything. */
+  const FOLDED_COUNT_MAX = 2;
 
   let { columns, outcomes, isHidden } = $derived(experiment);
   let { result } = $derived(outcomes);
@@ -30,6 +34,14 @@
       .slice(0, SAME_COUNT_MAX),
   );
 
+  /** For each column, the rows whose distribution is drawn: the first that depends on chance, and that of an update. */
+  let spread = $derived(
+    columns.map(({ index }) =>
+      differing
+        .filter(({ cells }) => (cells[index]?.outcomes.length ?? 0) > 1)
+        .filter((row, rank) => rank === 0 || row.topic === "update"),
+    ),
+  );
   const say = (message: Message) => words(message.text, message);
 
   const LINKS = { "experiment.and": texts.and, "experiment.but": texts.but, "experiment.or": texts.or };
@@ -93,14 +105,18 @@
     {/each}
   </div>
   {#each differing as row, rank (rank)}
-    <div class="differs" role="rowgroup">
+    <div class="differs" class:extra={rank >= FOLDED_COUNT_MAX && !spread.flat().includes(row)} role="rowgroup">
       <div class="across" role="row">
         <div role="rowheader">
           <Prose text={say(row.title)} />
           {#if row.gap === "small"}<small class="muted">{texts.smallDifference}</small>{/if}
         </div>
         {#each row.cells.slice(0, columns.length) as cell, index (index)}
-          <div class="value" role="cell"><Cell {cell} most={2} /></div>
+          {@const column = columns[index]}
+          <div class="value" role="cell">
+            <Cell {cell} most={2} seed={column?.seed ?? null} />
+            {#if column && spread[index]?.includes(row)}<Spread {experiment} {column} {cell} />{/if}
+          </div>
         {/each}
       </div>
       {#if row.cause}
@@ -175,7 +191,7 @@
     color: var(--tone);
   }
   .answer small {
-    font-size: max(11px, 0.55em);
+    font-size: max(var(--least), 11px, 0.55em);
   }
   .further {
     display: block;
@@ -186,7 +202,7 @@
   }
   .checks {
     padding: 0;
-    font-size: 0.85em;
+    font-size: max(var(--least), 0.85em);
     text-decoration: underline;
   }
   .differs {
@@ -210,14 +226,14 @@
     color: var(--trouble);
   }
   .cause {
-    font-size: 0.93em;
+    font-size: max(var(--least), 0.93em);
   }
   p {
     display: flex;
     flex-wrap: wrap;
     gap: 0 1em;
     margin: 0.3em 0 0;
-    font-size: 0.93em;
+    font-size: max(var(--least), 0.93em);
   }
   b {
     font-weight: 600;
@@ -231,7 +247,7 @@
   }
   @media (max-width: 760px) {
     .cause {
-      font-size: 0.87em;
+      font-size: max(var(--least), 0.87em);
     }
     .across > :first-child:not(.cause) {
       grid-column: 1 / -1;

@@ -2,6 +2,7 @@
   /** An experiment on the page: the question, the answers, and the swarms that give them. */
   import { untrack } from "svelte";
   import FullScreen from "../mechanism/FullScreen.svelte";
+  import { layout } from "../layout.svelte";
   import { t } from "../messages";
   import { shownTitle } from "../scenarios";
   import Told from "../search/Told.svelte";
@@ -10,6 +11,7 @@
   import { COLUMN_COUNT_MAX, type Experiment } from "./experiment.svelte";
   import { fit } from "./fit";
   import Pictures from "./Pictures.svelte";
+  import { premise } from "./premises";
   import Questions from "./Questions.svelte";
   import Rename from "./Rename.svelte";
   import { texts } from "./texts";
@@ -63,6 +65,7 @@
           onchange={(question) => experiment.edit({ question })}
           {onclose}
         />
+      {:else if !layout.showsAll}{question}
       {:else}<button title={texts.editQuestion} onclick={() => (opened = "question")}>{question}</button>{/if}
     </h2>
     <div class="controls">
@@ -72,23 +75,31 @@
         <button class="outlined desk" onclick={onsearch}>{texts.moreFailures}</button>
       {:else}
         <button
-          class="muted author"
+          class="muted author extra"
           aria-pressed={view.hides_outcomes}
           title={texts.hideAbout}
           onclick={() => experiment.hide(!view.hides_outcomes)}
         >
           {texts.hide}
         </button>
-        {#if columns.length < COLUMN_COUNT_MAX}<button class="muted desk author" onclick={() => (opened = "variant")}>
+        {#if columns.length < COLUMN_COUNT_MAX}<button
+            class="muted desk author extra"
+            onclick={() => (opened = "variant")}
+          >
             {texts.addVariant}
           </button>{/if}
       {/if}
-      <button class="muted desk wide" aria-pressed={experiment.hasEvents} onclick={() => experiment.toggleEvents()}>
+      <button
+        class="muted desk wide extra"
+        aria-pressed={experiment.hasEvents}
+        onclick={() => experiment.toggleEvents()}
+      >
         {t.events}
       </button>
       <FullScreen />
     </div>
   </div>
+  {#if premise(view.question)}<p class="premise">{premise(view.question)}</p>{/if}
   {#if watched?.story}<p class="controls"><Told story={watched.story} player={lead} /></p>{/if}
   {#if view.variants.length > columns.length}<p class="muted" role="note">{texts.unseen(view.variants.length)}</p>{/if}
   <Answers {experiment} {leave} ondetails={() => (opened = "details")} />
@@ -124,10 +135,13 @@
     flex-wrap: wrap;
     align-items: center;
     gap: 0.3rem;
-    font-size: max(12.5px, 0.7em);
+    font-size: max(var(--least), 12.5px, 0.7em);
   }
   p {
     margin: 0 0 0.5em;
+  }
+  .premise {
+    margin-top: -0.4em;
   }
   .primary {
     padding-inline: 1.2em;

@@ -5,8 +5,8 @@
   import Prose from "../parts/Prose.svelte";
   import { texts } from "./texts";
 
-  /** `most` limits the number of outcomes. */
-  let { cell, most = Infinity }: { cell: OutcomeCell; most?: number } = $props();
+  /** `most` limits the number of outcomes. `seed` is that of the run which the column plays. */
+  let { cell, most = Infinity, seed = null }: { cell: OutcomeCell; most?: number; seed?: number | null } = $props();
 
   let runs = $derived(cell.outcomes.reduce((sum, one) => sum + one.runs, 0));
   const say = (message: Message) => words(message.text, message);
@@ -17,7 +17,7 @@
     {#if index > 0}{texts.or}{/if}
     <Prose text={say(outcome.value)} />
     {#if outcome.runs < runs}<small class="muted">{Math.round((100 * outcome.runs) / runs)}%</small>{/if}
-    {#if index > 0 && outcome.seed === null}<small class="muted">{texts.shownRun}</small>{/if}
+    {#if index > 0 && outcome.seed === seed}<small class="muted">{texts.shownRun}</small>{/if}
   </span>
 {/each}
 
@@ -27,13 +27,13 @@
   }
   .other {
     margin-left: 0.5em;
-    font-size: 0.85em;
+    font-size: max(var(--least), 0.85em);
   }
   .other,
   small {
     font-weight: 400;
   }
   small {
-    font-size: max(11px, 0.85em);
+    font-size: max(var(--least), 11px, 0.85em);
   }
 </style>

@@ -1,6 +1,7 @@
 <script lang="ts">
   /** The name of a column, which chooses it, and the menu of its variant. */
   import { open } from "../intake";
+  import { layout } from "../layout.svelte";
   import Popup from "../parts/Popup.svelte";
   import type { Column } from "./column.svelte";
   import type { Experiment } from "./experiment.svelte";
@@ -30,6 +31,7 @@
       onchange={(name) => experiment.edit({ rename: [column.index, name] })}
       onclose={() => (isRenaming = false)}
     />
+  {:else if !layout.showsAll && !isChosen}{column.name}
   {:else}
     <button
       class="name"
@@ -87,7 +89,7 @@
   small {
     padding: 0.1em 0.5em;
     border-radius: 1em;
-    font-size: 0.7em;
+    font-size: max(var(--least), 0.7em);
     white-space: nowrap;
   }
   .more {

@@ -34,15 +34,17 @@
     ["update", "var(--accent)", -0.35, 0.2],
     ["quorum", "var(--ink)", 0.35, 0.2],
   ] as const;
-  const periods = ({ index }: Column, topic: string) =>
-    (experiment.outcomes.isStale ? [] : (experiment.outcomes.result?.variants[index]?.periods ?? []))
+  const periods = ({ index, seed }: Column, topic: string) =>
+    (experiment.outcomes.isStale || seed !== null ? [] : (experiment.outcomes.result?.variants[index]?.periods ?? []))
       .filter((one) => one.topic === topic)
       .map((one) => span(one.from_ns, one.until_ns ?? Infinity));
 
   function cut(name: string): string {
     const wide = name.match(/[가-힣]/g)?.length ?? 0;
     const room = Math.floor((left - 10) / size / (0.52 + (0.45 * wide) / name.length));
-    return name.length > room ? `${name.slice(0, room - 1)}…` : name;
+    // Variants often begin alike, so the end of a name stays.
+    const head = Math.floor((room - 1) / 3);
+    return name.length > room ? `${name.slice(0, head)}…${name.slice(head + 1 - room)}` : name;
   }
 </script>
 

@@ -1,12 +1,18 @@
 <script lang="ts">
   /** The items of a menu that make a variant, each from the present moment or from the start. */
+  import { onMount } from "svelte";
   import { alert } from "../alerts.svelte";
   import { t } from "../messages";
   import type { Player } from "../player.svelte";
   import { offers, wish, type Offer, type Subject, type Time } from "./offers";
   import { reason, texts } from "./texts";
+  import { tryOffers } from "./trial";
 
   let { player, subject, onclose }: { player: Player; subject: Subject; onclose: () => void } = $props();
+
+  /** The offers that were found to change nothing. */
+  let idle = $state<string[]>([]);
+  onMount(() => tryOffers(player, offers(player, subject), ({ what }) => idle.push(what)));
 
   async function make(offer: Offer, time: Time) {
     const [swarm, wished] = [player, wish(player, offer, time)];
@@ -27,7 +33,7 @@
   {#each offers(player, subject) as offer (offer.what)}
     <div class="offer">
       <span aria-hidden="true">{offer.what}</span>
-      {#each offer.times as time (time)}
+      {#each idle.includes(offer.what) ? [] : offer.times as time (time)}
         <button
           role="menuitem"
           class="outlined"
@@ -36,8 +42,15 @@
           onclick={() => make(offer, time)}
         >
           {texts.times[time]}
-        </button>
-      {/each}
+        </button>{:else}<i
+          class="muted"
+          role="menuitem"
+          tabindex="-1"
+          aria-disabled="true"
+          aria-label="{offer.what}: {texts.noEffect}"
+        >
+          {texts.noEffect}
+        </i>{/each}
     </div>
   {/each}
 </div>
@@ -47,13 +60,14 @@
     padding: 0.5rem 0.7rem;
     border-radius: 6px;
     background: var(--wash);
-    font-size: 13.5px;
+    font-size: max(var(--least), 13.5px);
   }
   .offer {
     display: flex;
     align-items: center;
     gap: 0.35rem;
     margin-top: 0.3rem;
+    min-height: 1.9em;
   }
   span {
     flex: auto;

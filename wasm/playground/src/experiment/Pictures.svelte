@@ -95,7 +95,7 @@
     grid-template-columns: repeat(auto-fit, minmax(min(100%, var(--tile)), 1fr));
     grid-auto-rows: 1fr;
     gap: 0.3em;
-    font-size: max(9.5px, 1em * var(--tiles, 1));
+    font-size: max(var(--least), 9.5px, 1em * var(--tiles, 1));
   }
   .many {
     position: relative;

@@ -1,6 +1,7 @@
 <script lang="ts">
   /** The steps of all columns. Each leads to its moment. */
   import { clock } from "../format";
+  import { layout } from "../layout.svelte";
   import { eventText } from "../messages";
   import { brief } from "../terminal";
   import type { Experiment } from "./experiment.svelte";
@@ -18,18 +19,22 @@
   let current = $derived(steps.findLastIndex(({ line }) => line.at_ns <= lead.now));
   let list: HTMLElement | undefined = $state();
 
+  let height = $state(0);
   const moment = (index: number) => clock(steps[index]?.line.at_ns ?? 0).replace(".0", "");
 
   $effect(() => {
+    void height;
     const first = steps.findIndex((_, index) => moment(index) === moment(current));
     list?.scrollTo({ top: list.querySelectorAll("li")[first]?.offsetTop ?? 0 });
   });
 </script>
 
 <div class="script">
-  <ol bind:this={list} aria-label={texts.script}>
+  <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
+  <ol bind:this={list} bind:clientHeight={height} tabindex="0" aria-label={texts.script}>
     {#each steps as { line, columns: having }, index (index)}
       {@const text = line.kind === "command" ? brief(command(line)) : eventText(line)}
+      {@const short = text.replace(/^docker | --detach(?= )/g, "")}
       {@const when = moment(index)}
       <li class:past={index <= current}>
         {#if index === 0 || when !== moment(index - 1)}
@@ -38,9 +43,10 @@
             <WhatIf player={columns[having[0] ?? 0] ?? lead} subject={{ step: line }} name={when} />
           </div>
         {/if}
-        <button class={line.kind} title={text} onclick={() => lead.seek(line.at_ns)}>
-          {text.replace(/^docker | --detach(?= )/g, "")}
-        </button>
+        {#if layout.showsAll}<button class="step {line.kind}" title={text} onclick={() => lead.seek(line.at_ns)}>
+            {short}
+          </button>
+        {:else}<div class="step {line.kind}" title={text}>{short}</div>{/if}
         {#if having.length < columns.length}<i>{texts.only(having.map((one) => one + 1).join(", "))}</i>{/if}
       </li>
     {/each}
@@ -58,7 +64,7 @@
     flex-direction: column;
     height: 0;
     min-height: 100%;
-    font-size: 0.87em;
+    font-size: max(var(--least), 0.87em);
   }
   ol {
     flex: 1;
@@ -81,7 +87,7 @@
     display: flex;
     justify-content: space-between;
   }
-  button {
+  .step {
     display: -webkit-box;
     -webkit-box-orient: vertical;
     -webkit-line-clamp: 2;
@@ -101,7 +107,7 @@
   /* The key to the lanes of the timeline below it. */
   p {
     margin: 0.3em 0 0;
-    font-size: 0.85em;
+    font-size: max(var(--least), 0.85em);
   }
   span {
     display: inline-block;

@@ -66,7 +66,7 @@
 <style>
   .status {
     padding-left: 0.4em;
-    font-size: 0.93em;
+    font-size: max(var(--least), 0.93em);
     font-variant-numeric: tabular-nums;
     overflow-wrap: anywhere;
   }
@@ -88,6 +88,6 @@
   }
   .ask {
     margin-left: auto;
-    font-size: 0.93em;
+    font-size: max(var(--least), 0.93em);
   }
 </style>

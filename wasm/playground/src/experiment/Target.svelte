@@ -13,7 +13,7 @@
   {#each experiment.columns as { index, name } (index)}<option value={index}>{name}</option>{/each}
 {/snippet}
 
-<div class="target muted">
+<div class="target muted extra">
   <label>
     {texts.linesGoTo}
     <select value={experiment.chosen?.index ?? -1} onchange={(event) => experiment.choose(picked(event))}>
@@ -47,7 +47,7 @@
     display: flex;
     flex-wrap: wrap;
     gap: 0 1rem;
-    font-size: 12px;
+    font-size: max(var(--least), 12px);
   }
   select {
     max-width: max(8rem, 12vw);

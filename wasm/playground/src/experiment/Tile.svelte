@@ -35,6 +35,7 @@
 
 <article
   class="tile {trouble ? 'down' : isAway ? node.availability : ''}"
+  class:named={column.marked?.nodes.includes(node.id)}
   bind:this={card}
   aria-label="{node.name}, {rank || node.role}, {word || node.state}"
 >
@@ -60,6 +61,7 @@
       {@const label = `${name} ${isLost(task, node) ? t.lastSeen(how) : how} ${mark?.tag ?? ""}`.trim()}
       <button
         class="task {mark?.kinds ?? ''}"
+        class:named={column.marked?.tasks.includes(task.id)}
         class:faded={isOver(task) || isLost(task, node)}
         aria-label={label}
         title={label}
@@ -122,7 +124,7 @@
   }
   b,
   small {
-    font-size: 0.87em;
+    font-size: max(var(--least), 0.87em);
   }
   .tasks {
     display: flex;
@@ -138,7 +140,10 @@
   }
   .task-name {
     padding-right: 0.3em;
-    font-size: 0.87em;
+    font-size: max(var(--least), 0.87em);
+  }
+  .named {
+    box-shadow: 0 0 0 1.5px var(--accent);
   }
   .faded {
     color: var(--muted);

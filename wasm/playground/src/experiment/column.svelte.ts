@@ -8,6 +8,8 @@ export class Column extends Player {
   name = $state("");
   /** Whether its outcome is still to be guessed. */
   isHidden = $state(false);
+  /** The seed of the run that is played in place of the file's own. */
+  seed = $state<number | null>(null);
   readonly sight = new Sight(this);
 
   /** The moment for which a frame was last requested. */

@@ -56,6 +56,7 @@ export class Experiment {
       tooLarge: all.some((one) => one.tooLarge),
       lines: all.flatMap((one) => one.lines).sort((a, b) => a.at_ns - b.at_ns),
       series: [],
+      turningPoints: all.flatMap((one) => one.turningPoints).sort((a, b) => a.at_ns - b.at_ns),
       pulse: [],
     };
   });
@@ -166,6 +167,7 @@ export class Experiment {
     const loads = variants.slice(0, COLUMN_COUNT_MAX).map(async ({ yaml }, index) => {
       const column = this.columns[index] ?? new Column(this.lead, index);
       column.typed = this.lead.typed;
+      column.seed = null;
       return { column, isLoaded: await column.load(yaml, at) };
     });
     const all = await Promise.all(loads);
@@ -229,8 +231,27 @@ export class Experiment {
     this.chosen &&= column;
   }
 
-  chooseNext() {
-    this.choose(this.columns[(this.chosen?.index ?? -1) + 1] ?? null);
+  /** Plays a run with some outcome in its column. Without a seed, that is the run of the file. */
+  replay(column: Column, seed: number | null) {
+    return this.attempt(async () => {
+      const { lead, opening } = this;
+      lead.pause();
+      if (column.seed !== null) await this.#endReplays();
+      const yaml = seed === null ? undefined : await this.outcomes.replay(column.index, seed);
+      if (yaml && (await column.load(yaml, opening))) column.seed = seed;
+      lead.seek(opening);
+      lead.isPlaying = true;
+    });
+  }
+
+  /** Returns all columns to the runs of the file, which are the only ones that lines may change. */
+  async #endReplays() {
+    if (this.columns.every((one) => one.seed === null)) return;
+    const { yaml, sim, now } = this.lead;
+    const view = await sim.ask("variants", yaml);
+    await this.#load(view, now);
+    this.#unseen = view.variants.slice(COLUMN_COUNT_MAX).map((one) => one.yaml);
+    this.#opened = yaml;
   }
 
   /** Gives a line to the chosen column, or to all at the same moment. It has returned when it has in all. */
@@ -290,6 +311,7 @@ export class Experiment {
   /** Does the same in each swarm that lines go to, and puts what that has changed into the file. */
   async #each<T>(act: (swarm: Player) => Promise<T>, isChange: (result: T) => boolean): Promise<T[]> {
     const { lead, chosen } = this;
+    await this.#endReplays();
     const results = await Promise.all((chosen ? [chosen] : this.columns).map(act));
     if (!results.some(isChange)) return results;
     const sessions = await Promise.all(this.columns.map((one) => one.file()));

@@ -13,6 +13,8 @@ const SIZES = [
   [0.87, 1, "names causes"],
   [0.87, 0.93, "names causes"],
   [0.87, 0.85, "names causes"],
+  [0.87, 0.85, "names causes cause"],
+  [0.87, 0.78, "names causes cause"],
 ] as const;
 /** The size on narrow pages, which grow downwards. */
 const NARROW = 5;

@@ -6,7 +6,7 @@ import Board from "./Board.svelte";
 import { Column } from "./column.svelte";
 import { COLUMN_COUNT_MAX, Experiment, LEAD_NS } from "./experiment.svelte";
 import Lanes from "./Lanes.svelte";
-import type { Wish } from "./offers";
+import { editsOf, type Wish } from "./offers";
 import Target from "./Target.svelte";
 import { reason, texts } from "./texts";
 import "./layout.css";
@@ -44,8 +44,7 @@ export function vary(player: Player, wish: Wish): Promise<void> {
     // A variant of a variant says what it has kept.
     const name = like ? `${columns[like]?.name} + ${wish.what}` : wish.what;
     await experiment.apply([
-      { add: { name, set: wish.set, like, first_name: texts.asItIs } },
-      ...(wish.share ? [{ share: wish.share }] : []),
+      ...editsOf(wish, like, name),
       ...(like === null ? [{ question: texts.question(wish.what) }] : []),
     ]);
     // A copy is made to be typed into.

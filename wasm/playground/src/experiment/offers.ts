@@ -1,5 +1,5 @@
 /** What "What if…" offers for a node, a service, a step or the whole swarm, as changes in the words of `--set`. */
-import type { Line, NodeView, ServiceView } from "../core";
+import type { ExperimentEdit, Line, NodeView, ServiceView } from "../core";
 import { clock } from "../format";
 import type { Player } from "../player.svelte";
 import { texts } from "./texts";
@@ -23,6 +23,8 @@ export interface Offer {
   times: Time[];
   /** The service whose update shows the difference. */
   updated?: string;
+  /** The nodes whose failure shows the difference. */
+  failing?: string[];
 }
 
 export type Time = "now" | "start" | "then";
@@ -31,6 +33,8 @@ const { ifs } = texts;
 const BOTH: Time[] = ["now", "start"];
 /** A step is offered with the failure of so many nodes. */
 const NODE_COUNT_MAX = 4;
+/** A failure that an offer brings comes this long after the present moment. */
+const LOSS_AFTER_NS = 3e9;
 
 const duration = (ns: number) => `${(ns / 1e9).toFixed(9).replace(/\.?0+$/, "")}s`;
 const offer = (what: string, change: string | null, ...times: Time[]): Offer => ({ what, change, times });
@@ -51,8 +55,21 @@ function forNode(player: Player, { name, role, is_up, availability, labels: { zo
 
 const managerCount = ({ view }: Player) => view?.nodes.filter(({ role }) => role === "manager").length ?? 0;
 
+const named = ({ view }: Player, wanted: string) =>
+  view?.nodes.flatMap(({ role, name }) => (role === wanted ? name : [])) ?? [];
+
+/** Each count comes with the loss of half of the smaller group of managers. */
 const forManagers = (player: Player) =>
-  [3, 4, 5].map((count) => count !== managerCount(player) && offer(ifs.managers(count), `managers=${count}`, "start"));
+  [3, 5].map(
+    (count) =>
+      count !== managerCount(player) && {
+        ...offer(ifs.managers(count), `managers=${count}`, "start"),
+        failing: named(player, "manager").slice(0, Math.ceil(Math.min(count, managerCount(player)) / 2)),
+      },
+  );
+
+/** Where tasks run, and how fast they start, matters once a worker is lost. */
+const withLoss = (player: Player, one: Offer): Offer => ({ ...one, failing: named(player, "worker").slice(0, 1) });
 
 function forService({ view }: Player, { name, replicas, constraints }: ServiceView) {
   const set = (what: string, change: string) => offer(what, `${name}.${change}`, ...BOTH);
@@ -65,7 +82,7 @@ function forService({ view }: Player, { name, replicas, constraints }: ServiceVi
     inUpdate(ifs.order(name, "stop-first"), "update-order=stop-first"),
     inUpdate(ifs.twoAtOnce(name), "update-parallelism=2"),
     set(ifs.rollsBack(name), "update-failure-action=rollback"),
-    set(ifs.healthCheck(name), "health-check=on"),
+    inUpdate(ifs.healthCheck(name), "health-check=on"),
     !constraints.some((one) => one.includes("node.role")) && set(ifs.onWorkers(name), "constraint=node.role==worker"),
     replicas !== null && set(ifs.onePerNode(name), "max-per-node=1"),
     replicas !== null && hasZones && set(ifs.spread(name), "spread=node.labels.zone"),
@@ -84,10 +101,11 @@ function forStep({ view }: Player, { at_ns: at }: Line) {
 
 const forSwarm = (player: Player) => [
   ...forManagers(player),
-  offer(ifs.moreWorkers, "workers=+1", "start"),
-  player.view?.nodes.some(({ role }) => role === "worker") && offer(ifs.fewerWorkers, "workers=-1", "start"),
-  player.requests.length > 0 && offer(ifs.traffic, "traffic=10x", "start"),
-  offer(ifs.slowImage, "slow-image=30s", "start"),
+  withLoss(player, offer(ifs.moreWorkers, "workers=+1", "start")),
+  player.view?.nodes.some(({ role }) => role === "worker") &&
+    withLoss(player, offer(ifs.fewerWorkers, "workers=-1", "start")),
+  player.requests.length > 0 && withLoss(player, offer(ifs.traffic, "traffic=10x", "start")),
+  withLoss(player, offer(ifs.slowImage, "slow-image=30s", "start")),
   offer(ifs.typed, null, "now"),
 ];
 
@@ -99,16 +117,26 @@ export function offers(player: Player, subject: Subject): Offer[] {
 }
 
 /** The variant that an offer makes at the present moment. */
-export function wish(player: Player, { what, change, updated }: Offer, time: Time): Wish {
+export function wish(player: Player, { what, change, updated, failing = [] }: Offer, time: Time): Wish {
   // A tenth of a second reads better in the file.
   const now = Math.ceil(player.now / 1e8) * 1e8;
   const from = time === "now" ? now : 0;
   // A way to update shows nothing without an update, so all columns get one.
   const lacksUpdate =
     updated && !updates(player).some((one) => one.at_ns >= from && one.text.split(/\s/).includes(updated));
+  // A run that has a failure of its own needs no further one.
+  const losses = player.lines.some(({ kind }) => kind === "fault")
+    ? []
+    : failing.map((node) => `down=${node}@${duration(now + LOSS_AFTER_NS)}`);
   return {
     what,
     set: change === null ? [] : [time === "now" ? `${change}@${duration(now)}` : change],
-    share: lacksUpdate ? [`update=${updated}@${duration(now + 1e9)}`] : undefined,
+    share: lacksUpdate ? [`update=${updated}@${duration(now + 1e9)}`] : losses.length > 0 ? losses : undefined,
   };
 }
+
+/** Returns the edits that add a variant to a file. `like` is the column that the variant starts from. */
+export const editsOf = ({ what, set, share }: Wish, like: number | null = null, name = what): ExperimentEdit[] => [
+  { add: { name, set, like, first_name: texts.asItIs } },
+  ...(share ? [{ share }] : []),
+];

@@ -40,6 +40,11 @@ export class Outcomes {
     }
   }
 
+  /** Returns the run of a variant with a seed, as a scenario. */
+  replay(index: number, seed: number) {
+    return this.#sim?.ask("replay", this.result?.variants[index]?.name ?? "", seed);
+  }
+
   close() {
     this.#sim?.close();
   }

@@ -76,7 +76,10 @@ export class Course {
   /** The player's count of changes when the attempt was opened or last saved. */
   #changes = 0;
 
-  constructor(player: () => Player) {
+  constructor(
+    player: () => Player,
+    private onopen: (name: string) => void,
+  ) {
     this.#player = player;
     addEventListener("pagehide", () => this.save());
     addEventListener("storage", () => this.#refresh());
@@ -118,9 +121,15 @@ export class Course {
     if (!(await this.#begin(lesson))) return false;
     this.isAsking = lesson.question !== "" && !attempt?.isAnswered;
     this.hintCount = attempt?.hints ?? 0;
+    await this.#showQuestion(lesson);
     if (!attempt || attempt.log.length === 0) return true;
     await this.#resume(attempt);
     return true;
+  }
+
+  /** Turns the clock back to before the event that the question is about. */
+  async #showQuestion({ yaml }: Lesson) {
+    if (this.isAsking) this.#player().seek(await this.#player().sim.ask("questionAt", yaml));
   }
 
   /** Types an attempt again, and goes to where it was left. */
@@ -146,6 +155,7 @@ export class Course {
     if (!(await this.#begin(lesson))) return false;
     this.isAsking = view.question !== "" && !attempt?.isAnswered;
     this.hintCount = attempt?.hints ?? 0;
+    await this.#showQuestion(lesson);
     if (!attempt?.log.length) return true;
     await this.#resume(attempt);
     return true;
@@ -184,6 +194,11 @@ export class Course {
     if (line === "solution") {
       this.showSolution();
       return lesson.solution.join("\n");
+    }
+    if (line === "next") {
+      if (this.next) this.onopen(this.next.name);
+      else this.isListed = true;
+      return "";
     }
     if (line === "reset") {
       this.restart();
@@ -247,8 +262,17 @@ export class Course {
     const markdown = demonstration(lesson.demo, lesson.captions, language);
     const page = await player.inTurn(() => player.sim.ask("page", markdown));
     if (this.current !== lesson || this.demo) return;
+    // The demonstration needs the cluster as the lesson gives it. The learner's work comes back afterwards.
+    this.save();
+    if (player.log.length > 0) await player.change(() => this.#begin(lesson));
     this.demo = new Reader(player, page, { markdown });
     await this.demo.run(0, null, lesson.demo.slice(0, 1));
+  }
+
+  /** Ends the demonstration, and returns to what the learner had typed. */
+  endShow() {
+    const lesson = this.current;
+    if (lesson) void this.#player().change(() => (lesson.name ? this.open(lesson.name) : this.openText(lesson.yaml)));
   }
 
   /** From the beginning of the newest revision, without what was typed. */
@@ -288,7 +312,7 @@ export class Course {
     if (!lesson) return;
     const found = await player.sim.ask("prediction", lesson.yaml);
     if (!found || this.current !== lesson) return;
-    await player.change(() => player.open(found.yaml, lesson.begins_ns));
+    await player.change(() => player.open(found.yaml, player.now));
     this.guess = { ...found, chosen };
     player.playUntil(found.ends_ns, SHOW_SECONDS);
   }

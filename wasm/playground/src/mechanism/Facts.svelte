@@ -2,6 +2,8 @@
   /** What a card shows below its tasks, each only while it matters. */
   import type { NodeView } from "../core";
   import { bytes, cpus } from "../format";
+  import { t } from "../messages";
+  import Timer from "../narrator/Timer.svelte";
   import type { Sight } from "./sight.svelte";
   import { left, texts } from "./texts";
   import Verdict from "./Verdict.svelte";
@@ -14,6 +16,7 @@
   const THING_COUNT_MAX = 3;
 
   let { quorum } = $derived(sight.facts);
+  let timer = $derived(sight.player.isLesson ? undefined : sight.facts.timers.find((one) => one.node === node.id));
   let voter = $derived(sight.voter(node.id));
   /** Votes stay in the managers for the whole term; they are news until the swarm has settled. */
   let hasVotes = $derived(sight.hasDetails || quorum?.state !== "held" || node.state !== "ready");
@@ -47,6 +50,15 @@
     {texts.timeout(left(until_ns, now))}
   </p>
 {/if}
+{#if timer && !voter?.timeout}
+  <p>
+    <Timer
+      player={sight.player}
+      {timer}
+      label={timer.message.code === "narration.awaits_boot" ? t.booting : t.narrator.heartbeat}
+    />
+  </p>
+{/if}
 {#each volumes.slice(0, THING_COUNT_MAX) as { name, is_used, is_left_behind } (name)}
   <p class="thing" class:behind={is_left_behind} title={name}>
     {texts.volume}
@@ -71,7 +83,7 @@
 <style>
   p {
     margin: 0.15em 0.4em 0 0;
-    font-size: 0.88em;
+    font-size: max(var(--least), 0.88em);
     line-height: 1.35;
     color: var(--muted);
   }

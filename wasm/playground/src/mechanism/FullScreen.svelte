@@ -45,14 +45,4 @@
       display: none;
     }
   }
-  :global(.whole) {
-    --strip: max(13px, 1.25vw);
-  }
-  :global(html.whole .page > header),
-  :global(html.whole .page main > :not(.cluster, .time)) {
-    display: none;
-  }
-  :global(html.whole .page main) {
-    grid-template: "cluster" minmax(0, 1fr) "time" auto / minmax(0, 1fr);
-  }
 </style>

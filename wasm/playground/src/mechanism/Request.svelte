@@ -67,10 +67,10 @@
     border-radius: 0.35em;
     background: var(--raised);
     font-family: var(--mono);
-    font-size: 0.88em;
+    font-size: max(var(--least), 0.88em);
   }
   small {
-    font-size: 0.92em;
+    font-size: max(var(--least), 0.92em);
     color: var(--muted);
   }
   .picked,

@@ -47,7 +47,7 @@
 <style>
   .strips {
     padding: 0 0.9rem 0 1.25rem;
-    font-size: var(--strip, 13px);
+    font-size: max(var(--least), var(--strip, 13px));
     font-variant-numeric: tabular-nums;
   }
   .networks {

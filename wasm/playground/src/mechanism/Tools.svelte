@@ -8,7 +8,7 @@
 </script>
 
 <button
-  class="muted"
+  class="muted extra"
   aria-pressed={sight.hasDetails}
   title={texts.detailsAbout}
   onclick={() => (sight.hasDetails = !sight.hasDetails)}

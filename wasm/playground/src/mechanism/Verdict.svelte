@@ -10,8 +10,15 @@
   let row = $derived(why.matrix.find((one) => one.name === name));
   /** The filter that refused the node: the first that it fails. */
   let filter = $derived(row?.counted_under ?? null);
-  let place = $derived(why.ranking.findIndex((one) => one.name === name));
-  let ranked = $derived(why.ranking[place]);
+  let ranked = $derived(why.ranking.find((one) => one.name === name));
+  /** Nodes with equal numbers share a rank. */
+  let place = $derived(
+    why.ranking.findIndex((one) =>
+      (["failures", "service_tasks", "active_tasks", "is_candidate"] as const).every(
+        (key) => one[key] === ranked?.[key],
+      ),
+    ),
+  );
 </script>
 
 {#if why.node === name}
@@ -39,7 +46,7 @@
     padding: 0.1em 0.45em;
     border-left: 3px solid var(--line-strong);
     background: var(--wash);
-    font-size: 0.88em;
+    font-size: max(var(--least), 0.88em);
     line-height: 1.3;
     overflow-wrap: anywhere;
   }

@@ -57,7 +57,7 @@
   }
   .inside {
     gap: 0 0.5em;
-    font-size: 0.92em;
+    font-size: max(var(--least), 0.92em);
   }
   i {
     width: 1em;

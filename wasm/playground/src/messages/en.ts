@@ -150,12 +150,13 @@ export const en = {
 
   events: "Events",
   noEvents: "Nothing has happened yet.",
-  notices: "Right now",
+
   requestsOf: (client: string, what: string) => `Requests from ${client} in the last second: ${what}`,
   moreNotices: (count: number) => `and ${count} more`,
   nowhere: "no node",
 
   stopping: "stopping",
+  readyTask: "ready, waits",
   lastSeen: (state: string) => `was ${state}`,
   looks: {
     waiting: "waiting for a node",
@@ -178,7 +179,20 @@ export const en = {
   },
 
   pages: { "first-minute": "The first minute", "course-day": "A day with Docker Swarm" },
+  narrator: {
+    name: "Narrator",
+    next: "Go on",
+    again: "Watch again",
+    through: "Play through",
+    runBlock: (number: number) => `Go on with block ${number}`,
+    left: (seconds: number) => `${seconds} s left`,
+    heartbeat: "heartbeat timeout:",
+    more: "More",
+    less: "Less",
+  },
   tour: {
+    freePlay: "Free play",
+    showLess: "Show less",
     group: "Guided pages",
     showAll: "Show everything",
     back: "Back",

@@ -5,14 +5,15 @@ export const en = {
   keysTitle: "Keys",
   keys: [
     ["Space", "play or pause"],
-    ["← →", "previous and next event"],
+    ["→, Enter", "go on to the next turning point or block"],
+    ["←", "go back"],
+    [", .", "previous and next event"],
     ["Shift + ← →", "ten seconds"],
     ["Home, End", "beginning and end"],
     ["[ ]", "slower, faster"],
-    ["u, r", "undo, redo"],
-    ["c, d, …", "begin a command in the console; in a lesson, any letter does"],
-    ["t", "picture or table"],
-    ["a", "in an experiment: the column that lines go to"],
+
+    ["a … z", "begin a command in the console"],
+
     ["?", "this list"],
     ["Tab", "in the console: complete"],
     ["Ctrl-C", "in the console: leave a line that waits"],
@@ -28,14 +29,15 @@ export const ko: typeof en = {
   keysTitle: "단축키",
   keys: [
     ["Space", "재생 또는 일시 정지"],
-    ["← →", "이전, 다음 이벤트"],
+    ["→, Enter", "다음 전환점이나 블록으로"],
+    ["←", "뒤로"],
+    [", .", "이전, 다음 이벤트"],
     ["Shift + ← →", "10초"],
     ["Home, End", "처음과 끝"],
     ["[ ]", "느리게, 빠르게"],
-    ["u, r", "실행 취소, 다시 실행"],
-    ["c, d, …", "콘솔에 명령 입력 (레슨에서는 모든 글자)"],
-    ["t", "그림 또는 표"],
-    ["a", "실험에서: 명령을 보낼 열 고르기"],
+
+    ["a … z", "콘솔에 명령 입력"],
+
     ["?", "이 목록"],
     ["Tab", "콘솔에서: 자동 완성"],
     ["Ctrl-C", "콘솔에서: 실행 중인 명령에서 빠져나오기"],

@@ -147,7 +147,7 @@ export const ko: Messages = {
   manager: "매니저",
   ranks: { leader: "리더", reachable: "매니저", unreachable: "연결 안 됨" },
   raft: (role: string, term: number, end: number) => `raft: ${role}, ${term}번째 임기, 로그 ${end}까지`,
-  actions: (node) => `${node}에 할 일`,
+  actions: (node) => `${node} 노드에 할 일`,
   drain: (node) => `${node} 드레인`,
   activate: (node) => `${node} 다시 활성화`,
   frozen: "엔진 응답 없음",
@@ -228,12 +228,13 @@ export const ko: Messages = {
 
   events: "이벤트",
   noEvents: "아직 아무 일도 없습니다.",
-  notices: "지금 상태",
+
   requestsOf: (client, what) => `최근 1초 동안 ${client}의 요청: ${what}`,
   moreNotices: (count) => `그 밖에 ${count}개`,
   nowhere: "노드 없음",
 
   stopping: "중지 중",
+  readyTask: "ready, 대기",
   lastSeen: (state) => `직전 ${state}`,
   looks: {
     waiting: "노드 대기 중",
@@ -256,7 +257,20 @@ export const ko: Messages = {
   },
 
   pages: { "first-minute": "첫 1분", "course-day": "Docker Swarm 하루 실습" },
+  narrator: {
+    name: "해설",
+    next: "계속",
+    again: "다시 보기",
+    through: "멈추지 않기",
+    runBlock: (number) => `블록 ${number} 진행`,
+    left: (seconds) => `${seconds}초 남음`,
+    heartbeat: "하트비트 제한 시간:",
+    more: "더 보기",
+    less: "접기",
+  },
   tour: {
+    freePlay: "자유 실습",
+    showLess: "간단히",
     group: "따라 하기",
     showAll: "모두 보기",
     back: "뒤로",

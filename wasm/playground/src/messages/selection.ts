@@ -21,7 +21,7 @@ const en = {
   },
   reverts: { recover: "Start it again", thaw: "Resume its engine", heal: "Repair the network" },
 
-  back: "Back to the events",
+  back: "Close the task",
   asking: "Asking the scheduler…",
   undecided: "The scheduler has not decided about this task.",
   placedOn: (node: string, when: string) => `Placed on ${node} at ${when}`,
@@ -65,7 +65,7 @@ export const ko: typeof en = {
   },
   reverts: { recover: "다시 시작", thaw: "엔진 재개", heal: "네트워크 복구" },
 
-  back: "이벤트로 돌아가기",
+  back: "태스크 닫기",
   asking: "스케줄러에 묻는 중…",
   undecided: "스케줄러가 아직 이 태스크의 노드를 정하지 않았습니다.",
   placedOn: (node, when) => `${when}에 ${node}에 배치됨`,

@@ -43,6 +43,19 @@
     return start([...commands, rest].filter(Boolean));
   }
 
+  $effect(() => {
+    reader.starters.set(index, () => {
+      button?.scrollIntoView({ block: "center" });
+      void begin();
+    });
+  });
+
+  $effect(() => {
+    if (!stop) return;
+    reader.asking = index;
+    return () => (reader.asking = null);
+  });
+
   function rewind() {
     stop = undefined;
     button?.focus();
@@ -55,7 +68,8 @@
     const place = chosen === null ? {} : { node: chosen || null, is_node_guessed: false };
     const from = stop;
     [stop, failure] = [undefined, ""];
-    button?.focus({ preventScroll: true });
+    // The picker goes away, and must not take the focus with it.
+    if (from) button?.focus({ preventScroll: true });
     void reader.record(index, async (keyboard) => {
       stop = await typeSteps(player, keyboard, { ...block, ...place, values }, from);
       if (stop?.step.lacks_container) failure = texts.noContainer;
@@ -64,7 +78,13 @@
   }
 </script>
 
-<div class="block" class:next={reader.next === index} role="group" aria-label={texts.block(index + 1)}>
+<div
+  class="block"
+  class:present={index === (reader.asking ?? Math.max(0, reader.next - 1))}
+  class:next={reader.next === index}
+  role="group"
+  aria-label={texts.block(index + 1)}
+>
   {#if edited === null}
     <pre>{block.text.trimEnd()}</pre>
   {:else}
@@ -133,7 +153,7 @@
     padding: 0.6em 0.8em;
     border: 0;
     background: var(--wash);
-    font: 13px/1.5 var(--mono);
+    font: 14px/1.5 var(--mono);
     white-space: pre-wrap;
     outline-offset: -2px;
     field-sizing: content;

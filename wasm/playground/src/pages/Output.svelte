@@ -2,10 +2,13 @@
   /** What one run of a block has printed up to the moment on the clock. */
   import { untrack } from "svelte";
   import { isAboutClock } from "../player.svelte";
+  import Printed from "../console/Printed.svelte";
+  import { entries, hasFailed as endsBadly } from "../terminal";
   import type { PageBlock, PageRepair } from "../core";
   import type { Named } from "../files";
   import { words } from "../messages";
   import Prose from "../parts/Prose.svelte";
+  import type { Answer } from "../protocol";
   import { linesOf, type Reader, type Run } from "./reader.svelte";
   import { texts } from "./texts";
 
@@ -26,9 +29,27 @@
   /** Without the lines that go to the block's machine and back. */
   let commands = $derived(
     typed.flatMap(({ line, answer }) =>
-      answer && (answer.text || !line.startsWith("on ")) ? { line, ...answer } : [],
+      answer && (answer.text || !line.startsWith("on ")) ? { line, ...answer, ...revised(answer) } : [],
     ),
   );
+  /** A line that has landed while a command ran can change how the command ends. The trace then has its output. */
+  function revised({ from, to }: Answer): Partial<Answer> & { terminal?: number | null } {
+    if (!player.log.slice(run.end).some(({ at }) => from <= at && at < to)) return {};
+    const entry = entries(player.lines).find(({ at }) => from <= at && at <= to);
+    if (!entry) return {};
+    const text = entry.said.flatMap((part) => (part.kind === "code" ? [] : part.text)).join("\n");
+    const isWaiting = player.frame?.screens.some(({ terminal }) => terminal === entry.terminal);
+    const endsAt = entry.said.at(-1)?.at ?? to;
+    return {
+      text,
+      terminal: entry.terminal,
+      hasFailed: endsBadly(entry),
+      to: isWaiting && endsAt <= now ? player.end + 1 : endsAt,
+    };
+  }
+  const screen = (own?: number | null) =>
+    player.frame?.screens.findLast(({ terminal }) => terminal === (own ?? terminal))?.text ?? "";
+
   let file = $derived(typed.find(({ text }) => text !== undefined));
   let now = $derived(player.frame?.now ?? 0);
   let end = $derived(commands.at(-1)?.to ?? 0);
@@ -66,12 +87,14 @@
     <p class="muted">{texts.saved(file.line)}</p>
     {#if block.file === null || block.extended_file}<pre class="echo muted">{file.text}</pre>{/if}
   {/if}
-  {#each commands as { line, text, from, to, hasFailed }, place (place)}
+  {#each commands as { line, text, from, to, hasFailed, terminal }, place (place)}
     {#if from <= now}
-      {@const shown = (to <= now ? text : (player.frame?.screens.at(-1)?.text ?? "")).trimEnd()}
+      {@const shown = (to <= now ? text : screen(terminal)).trimEnd()}
       {#if hasEcho}<pre class="echo muted">$ {line}</pre>{/if}
       <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-      {#if shown || hasFailed}<pre tabindex="0" class:failed={hasFailed && to <= now}>{shown || "…"}</pre>
+      {#if shown || hasFailed}<pre tabindex="0" class:failed={hasFailed && to <= now}><Printed
+            text={shown || "…"}
+          /></pre>
       {:else if isOver && !hasEcho}<p class="muted">{texts.done}</p>{/if}
     {/if}
   {/each}
@@ -102,9 +125,10 @@
     margin: 0.15em 0;
   }
   pre {
-    max-height: 20em;
+    max-height: 60vh;
+    white-space: pre-wrap;
     overflow: auto;
-    font: 12.5px/1.5 var(--mono);
+    font: 13px/1.4 var(--mono);
   }
   .echo {
     max-height: none;

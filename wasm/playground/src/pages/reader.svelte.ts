@@ -41,12 +41,19 @@ export const TOUR = "first-minute";
 export const linesOf = (block: PageBlock, values = block.values) =>
   block.commands.map((pieces) => pieces.map(({ text, placeholder }) => (placeholder && values[text]) || text).join(""));
 
+/** Whether a line only takes the console to another machine. */
+const isMove = ({ line }: Typed) => line.startsWith("on ");
+
 export class Reader {
   /** The panes that the user has asked for or put away. */
   panes = $state<Partial<Record<PagePane, boolean>>>({});
   /** The answers to its commands, by their places in the log. */
   answers = $state<(Answer | undefined)[]>([]);
   isBusy = $state(false);
+  /** The block that waits for the value of a placeholder. */
+  asking = $state<number | null>(null);
+  /** What the button of each block does, by the index of the block. */
+  readonly starters = new Map<number, () => void>();
   /** Those that were not undone, in their order. */
   readonly runs: Run[];
   /** The scenario that it is read on. */
@@ -132,8 +139,10 @@ export class Reader {
         player.pause();
         const isRun = (await type({ now, enter })) && player.log.length > start;
         if (isRun) this.#runs = [...runs, { block, line, start, end: player.log.length }];
-        // A line that is typed meanwhile must not cut the block short.
-        player.clock.queuedUntil = now();
+        // A line from before the block replaces the block, as it does any later line.
+        player.onstep = async (at) => (at < moment ? undefined : this.#resumeBlock(at));
+        // In a lesson, a line waits for the one before it, as in a terminal.
+        player.clock.queuedUntil = player.isLesson ? now() : 0;
         player.hurry(moment, this.#restsAt, SHOW_SECONDS);
         // In a lesson, time stands still while the learner reads.
         if (player.isLesson) player.stopAt = this.#restsAt;
@@ -141,6 +150,27 @@ export class Reader {
         this.isBusy = false;
       }
     });
+  }
+
+  /** Types the rest of the last block again, after a line of the user has landed within the block. */
+  async #resumeBlock(at: number) {
+    const { player, runs } = this;
+    const run = runs.at(-1);
+    if (!run) return;
+    const own = player.log.slice(run.start, run.end);
+    const cut = own.findIndex((one) => one.at > at && !isMove(one));
+    if (cut < 0) return;
+    const [start, move] = [player.log.length, own.slice(0, cut).findLast(isMove)];
+    let now = own[cut]?.at ?? at;
+    for (const { line, text } of [...(move ? [move] : []), ...own.slice(cut)]) {
+      if (text === undefined) {
+        const { answer } = await player.enter(line, now);
+        this.answers[player.log.length - 1] = answer;
+      } else await player.put({ name: line, text }, now);
+      now = player.log.at(-1)?.to ?? now;
+    }
+    const done = cut > 0 ? [{ ...run, end: run.start + cut }] : [];
+    this.#runs = [...runs.slice(0, -1), ...done, { ...run, start, end: player.log.length }];
   }
 
   /** Takes back a block and all that came after it. */

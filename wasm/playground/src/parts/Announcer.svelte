@@ -1,5 +1,5 @@
 <script lang="ts">
-  /** Tells screen readers what happens while the run plays. */
+  /** Tells screen readers what happens while a lesson plays. Elsewhere the narrator does. */
   import { eventText } from "../messages";
   import type { Player } from "../player.svelte";
 

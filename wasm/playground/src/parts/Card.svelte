@@ -49,6 +49,8 @@
 
   function how(task: Task): string {
     if (isLost(task, node)) return t.lastSeen(stateName(task));
+    // Docker's word alone would read like that for a node that works.
+    if (stateName(task) === "ready" && look(task) !== "leaving") return t.readyTask;
     // It hears no order to stop.
     if (task.state === RUNNING && (!node.is_up || node.state === "down")) return t.runsOn;
     return look(task) === "leaving" ? t.stopping : stateName(task);
@@ -96,7 +98,7 @@
 
 <article
   class="card {kind}"
-  class:lit={lit.includes(node.name)}
+  class:lit={lit.includes(node.name) || player.marked?.nodes.includes(node.id)}
   data-node={node.id}
   bind:this={card}
   aria-label="{node.name}, {node.role === 'manager' ? rank : node.role}, {words}"
@@ -152,6 +154,7 @@
           class:over={isOver(task)}
           class:lost={isLost(task, node)}
           class:lit={lit.includes(service)}
+          class:named={player.marked?.tasks.includes(task.id)}
           data-task={task.id}
           aria-pressed={player.selected === task.id}
           onclick={() => (player.selected = player.selected === task.id ? null : task.id)}
@@ -165,7 +168,7 @@
               <span class="rate" data-rate={t.perSecond(rates.get(task.id) ?? 0)}></span>
             {/if}
             <span class="how">{state}</span>
-            {#if mark?.tag}<span class="tag">{mark.tag}</span>{/if}
+            {#if mark?.tag}<span class="tag" data-tag={mark.tag}></span>{/if}
           {/if}
         </button>
       </li>
@@ -211,6 +214,9 @@
     background: color-mix(in srgb, var(--accent) 7%, transparent);
     font-weight: 600;
   }
+  .task.named {
+    box-shadow: inset 0 0 0 1.5px var(--accent);
+  }
   .card.left,
   .card.unsure {
     background: var(--wash);
@@ -251,7 +257,7 @@
     align-items: center;
     gap: 0.25em;
     min-width: 0;
-    font-size: 0.88em;
+    font-size: max(var(--least), 0.88em);
     font-weight: 600;
     line-height: 1.3;
     color: var(--ready);
@@ -306,7 +312,7 @@
   p {
     margin: 0;
     color: var(--muted);
-    font-size: 0.92em;
+    font-size: max(var(--least), 0.92em);
     line-height: 1.4;
   }
   .down .message {
@@ -321,7 +327,7 @@
   }
   .labels {
     font-family: var(--mono);
-    font-size: 0.85em;
+    font-size: max(var(--least), 0.85em);
     overflow: hidden;
     text-overflow: ellipsis;
     white-space: nowrap;
@@ -380,12 +386,12 @@
     flex: 1;
     min-width: 0;
     font-family: var(--mono);
-    font-size: 0.96em;
+    font-size: max(var(--least), 0.96em);
     white-space: nowrap;
   }
   .rate {
     color: var(--muted);
-    font-size: 0.88em;
+    font-size: max(var(--least), 0.88em);
     font-variant-numeric: tabular-nums;
     white-space: nowrap;
   }
@@ -393,8 +399,12 @@
   .rate::after {
     content: attr(data-rate);
   }
+  /* Where the state is hidden, the visible text would otherwise be no part of the button's name. */
+  .tag::after {
+    content: attr(data-tag);
+  }
   .how {
-    font-size: 0.92em;
+    font-size: max(var(--least), 0.92em);
     font-weight: 600;
     white-space: nowrap;
     color: var(--muted);

@@ -228,7 +228,12 @@
   }}
 />
 
-<div class="map" class:animated={placed.size <= ANIMATED_COUNT_MAX} bind:this={map}>
+<div
+  class="map"
+  class:crowded={nodes.length > LINK_COUNT_MAX}
+  class:animated={placed.size <= ANIMATED_COUNT_MAX}
+  bind:this={map}
+>
   <svg class="links" aria-hidden="true">
     {#each links as link (link.id)}
       <path d={link.path} class:down={!link.isUp || link.cut} />
@@ -281,7 +286,11 @@
   .map {
     position: relative;
     min-height: 100%;
-    font-size: calc(12.5px * var(--scale, 1));
+    font-size: max(var(--least), 12.5px * var(--scale, 1));
+  }
+  /* Many nodes are a map to look at, and large letters would leave no room for it. */
+  .crowded {
+    --least: 0px;
   }
   .content {
     width: var(--room);

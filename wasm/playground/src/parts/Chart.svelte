@@ -3,6 +3,7 @@
   import type { Player } from "../player.svelte";
   import type { Line, Pulse } from "../core";
   import { axis, clock, tick } from "../format";
+  import { layout } from "../layout.svelte";
   import { eventText, t } from "../messages";
   import { colour } from "../palette";
 
@@ -21,11 +22,13 @@
   let pageHeight = $state(900);
   /** Low pages need their room for the cluster. */
   let isLow = $derived(pageHeight < 800);
-  let chart = $derived(experiment ? experiment.columns.length * (isLow ? 13 : 18) + 2 : isLow ? 30 : 40);
+  let chart = $derived(
+    experiment ? experiment.columns.length * (isLow ? (layout.showsAll ? 13 : 16) : 18) + 2 : isLow ? 30 : 40,
+  );
   /** The lane of requests: those that were answered rise from its middle, those that failed hang from it. */
-  let requestLane = $derived(isLow ? 20 : 25);
+  let requestLane = $derived(isLow ? 26 : 32);
   /** On the left stands what the lanes are, if there is room. */
-  let left = $derived(experiment ? Math.min(170, width / 4) : width > 640 ? 62 : PAD);
+  let left = $derived(experiment ? Math.min(170, width / 4) : width > 640 ? 78 : PAD);
 
   let hasRequests = $derived(!experiment && player.pulse.length > 0);
   let lane = $derived(hasRequests ? requestLane : 0);
@@ -143,15 +146,7 @@
   let answered = $derived(bars(player.pulse, (one) => one.ok, requestLane - 11));
   let failed = $derived(bars(player.pulse, (one) => one.failed, -6));
 
-  let status = $derived(
-    !future?.complete
-      ? t.lookingAhead
-      : future.tooLarge
-        ? t.tooLarge
-        : future.quiet && player.now >= future.end
-          ? t.quietFrom
-          : "",
-  );
+  let status = $derived(!future?.complete ? t.lookingAhead : future.tooLarge ? t.tooLarge : "");
   /** The tooltip at the pointer. */
   let hovered = $state.raw<{ text: string; at: number } | null>(null);
 
@@ -290,7 +285,7 @@
   .said,
   .corner {
     position: absolute;
-    font-size: 12px;
+    font-size: max(var(--least), 12px);
   }
   .said {
     bottom: calc(100% - 2px);
@@ -336,7 +331,7 @@
   }
   text {
     fill: var(--muted);
-    font-size: 10.5px;
+    font-size: max(var(--least), 10.5px);
     font-family: var(--mono);
   }
   .lane {

@@ -46,10 +46,10 @@
     max-width: 100%;
   }
   .mono {
-    font-size: 0.92em;
+    font-size: max(var(--least), 0.92em);
   }
   .worth {
-    font-size: 0.92em;
+    font-size: max(var(--least), 0.92em);
     padding-left: 2.4em;
   }
   .counts {
@@ -57,7 +57,7 @@
     display: flex;
     flex-wrap: wrap;
     gap: 0 0.6em;
-    font-size: 0.92em;
+    font-size: max(var(--least), 0.92em);
     font-variant-numeric: tabular-nums;
   }
   .failed {

@@ -1,6 +1,6 @@
 <script lang="ts">
   import type { Player } from "../player.svelte";
-  import { at, create, entrance, proposal, remove, scale, update } from "../actions";
+  import { at, create, entrance, remove, scale, update } from "../actions";
   import type { ServiceView } from "../core";
   import { clock } from "../format";
   import { t } from "../messages";
@@ -55,8 +55,7 @@
 
   let tallies = $derived(tally(player.view, player.tasks));
   let { view, canChange } = $derived(player);
-  let isEmpty = $derived(player.ahead?.complete === true && player.series.length === 0);
-  let attempt = $derived(player.isLesson || reader || !view ? null : proposal(view, canChange, isEmpty));
+
   /** A service that was removed by click, as long as nothing was done after that. */
   let removed = $state.raw<{ name: string; after: number } | null>(null);
 
@@ -80,14 +79,11 @@
   <div class="head">
     <span class="muted">{t.nodes(nodes.length)}, {t.tasks(shown)}</span>
     <span class="space"></span>
-    {#if attempt}
-      <code class="mono muted">{attempt.line}</code>
-      <button class="primary" onclick={() => attempt && run(attempt.line)}>{attempt.label}</button>
-    {/if}
+
     {#if !player.isLesson && !reader}<button class="outlined" onclick={onsearch} title={t.searchAbout}>
         {t.search}
       </button>{/if}
-    <button class="muted" aria-pressed={isTable} onclick={() => (isTable = !isTable)} aria-keyshortcuts="t">
+    <button class="muted extra" aria-pressed={isTable} onclick={() => (isTable = !isTable)}>
       {isTable ? t.picture : t.table}
     </button>
     <span class="tools">
@@ -230,12 +226,10 @@
     gap: 0.7rem;
     align-items: center;
     padding: 0.45rem 0.9rem 0.2rem 1.25rem;
-    font-size: 12.5px;
+    font-size: max(var(--least), 12.5px);
     min-width: 0;
   }
-  .head .primary {
-    font-weight: 600;
-  }
+
   .space {
     flex: 1;
   }
@@ -251,12 +245,7 @@
   .head > button {
     white-space: nowrap;
   }
-  code {
-    overflow: hidden;
-    text-overflow: ellipsis;
-    white-space: nowrap;
-    font-size: 11.5px;
-  }
+
   .stage {
     flex: 1;
     min-height: 0;
@@ -269,14 +258,15 @@
   .legend {
     padding: 0.2rem 1.25rem 0.3rem;
     border-top: 1px solid var(--line);
-    max-height: 6.4rem;
+    /* This is the height of four whole rows. */
+    max-height: 7.3rem;
     overflow: auto;
   }
   .services {
     list-style: none;
     margin: 0;
     padding: 0;
-    font-size: 12.5px;
+    font-size: max(var(--least), 12.5px);
     display: flex;
     flex-wrap: wrap;
     column-gap: 1.6rem;
@@ -302,7 +292,7 @@
     display: contents;
   }
   .image {
-    font-size: 11.5px;
+    font-size: max(var(--least), 11.5px);
   }
   .services strong,
   .count,
@@ -323,7 +313,7 @@
   .low {
     padding: 0 0.35rem;
     color: var(--muted);
-    font-size: 12px;
+    font-size: max(var(--least), 12px);
   }
   .acts {
     display: flex;
@@ -350,9 +340,6 @@
     }
   }
   @media (max-width: 1000px) {
-    code {
-      display: none;
-    }
     .head {
       flex-wrap: wrap;
       padding-inline: 1.25rem;
@@ -362,11 +349,6 @@
     }
     .legend {
       max-height: none;
-    }
-    .head .primary {
-      order: 1;
-      flex: 1 0 100%;
-      padding: 0.55rem;
     }
   }
 </style>

@@ -3,9 +3,11 @@
   import type { Player } from "../player.svelte";
   import { clock } from "../format";
   import type { Input } from "../console/input.svelte";
+  import { spareHeight } from "../console/room";
+  import Printed from "../console/Printed.svelte";
   import { t, words as worded } from "../messages";
   import { painted } from "../sim";
-  import { cleared, entries, host, transcript, type Entry } from "../terminal";
+  import { cleared, entries, hasFailed, host, transcript, type Entry } from "../terminal";
   import Prose from "./Prose.svelte";
   interface Props {
     player: Player;
@@ -13,11 +15,14 @@
     onedit: (name: string) => void;
     /** The text of a scenario or a stack file was pasted. */
     onfile: (text: string) => void;
+    /** Enter was pressed on an empty line. */
+    onempty: () => void;
   }
-  let { player, onedit, onfile }: Props = $props();
+  let { player, onedit, onfile, onempty }: Props = $props();
 
   /** Only the last so many entries are written out. */
   const COUNT_MAX = 150;
+  const MARGIN_PX = 8;
 
   let line = $state("");
   let field: HTMLTextAreaElement | undefined = $state();
@@ -56,8 +61,20 @@
   );
   $effect(() => {
     void length;
-    void tick().then(() => log?.scrollTo({ top: log.scrollHeight }));
+    void tick().then(reveal);
   });
+
+  /** Asks the layout for room for what the user's last line has printed, and shows long output from its start. */
+  function reveal() {
+    const [last, pane] = [log?.lastElementChild as HTMLElement | null, log?.closest<HTMLElement>(".work")];
+    if (!log || !pane || !log.offsetParent) return;
+    const isOwn = last && player.said.length > 0;
+    const height = isOwn ? last.offsetHeight + pane.offsetHeight - log.clientHeight + MARGIN_PX : 0;
+    pane.parentElement?.style.setProperty("--output", `${Math.min(height, pane.offsetHeight + spareHeight())}px`);
+    // Of output that keeps coming, the newest part matters.
+    const isWhole = last && !last.querySelector(".live") && last.querySelectorAll("pre:not(.code)").length <= 1;
+    log.scrollTo({ top: last && (isWhole || !isOwn) ? last.offsetTop : log.scrollHeight });
+  }
 
   export function focus() {
     void tick().then(() => field?.focus());
@@ -98,6 +115,7 @@
     if (key === "Enter" && words.length === 0 && !shiftKey && !line.endsWith("\\")) {
       const typed = line;
       line = "";
+      if (!typed && player.typing === 0) onempty();
       use((it) => it.enter(typed));
     } else if (key === "Tab" && words.length === 0 && !shiftKey && line.trim()) use((it) => void it.complete());
     else if (code === "KeyC" && ctrlKey && field?.selectionStart === field?.selectionEnd) {
@@ -123,7 +141,9 @@
       <div class="entry">
         <div class="typed"><span class="muted" title={clock(entry.at, 3)}>{entry.prompt}</span> {entry.line}</div>
         {#each entry.said as part, index (index)}
-          {#if part.at <= now}<pre class={part.kind}>{part.text}</pre>{/if}
+          {#if part.at <= now}<pre class={part.kind === "error" && !hasFailed(entry) ? "output" : part.kind}><Printed
+                text={part.text}
+              /></pre>{/if}
         {/each}
         {#if screen !== undefined}
           <pre class="live">{screen.trimEnd()}</pre>
@@ -192,7 +212,7 @@
     position: absolute;
     right: 0.9rem;
     top: -1.9rem;
-    font-size: 12px;
+    font-size: max(var(--least), 12px);
   }
   .tools select {
     padding-block: 0;
@@ -200,7 +220,7 @@
   .tip {
     margin: 0;
     padding: 0.3rem 0.8rem;
-    font-size: 13px;
+    font-size: max(var(--least), 13px);
     color: var(--muted);
   }
   .tip a {
@@ -208,7 +228,7 @@
   }
   .dropped {
     margin: 0.3rem 1.25rem 0;
-    font-size: 12.5px;
+    font-size: max(var(--least), 12.5px);
     color: var(--drain);
   }
   .dropped .mono {
@@ -220,11 +240,12 @@
     color: var(--ink);
   }
   .log {
+    position: relative;
     flex: 1;
     min-height: 0;
     overflow: auto;
     padding: 0 1.25rem;
-    font-size: 12px;
+    font-size: max(var(--least), 12px);
   }
   .entry {
     margin-top: 0.35rem;
@@ -240,14 +261,15 @@
   pre {
     margin: 0;
     font: inherit;
-    white-space: pre;
+    white-space: pre-wrap;
+    overflow-wrap: anywhere;
   }
   .leave {
     border: 1px solid var(--line-strong);
     padding: 0 0.4rem;
     margin: 0.15rem 0;
     color: var(--muted);
-    font-size: 11px;
+    font-size: max(var(--least), 11px);
   }
   pre.error {
     color: var(--trouble);
@@ -280,7 +302,7 @@
     border-bottom: 1px solid var(--line-strong);
     border-radius: 0;
     font-family: var(--mono);
-    font-size: 13px;
+    font-size: max(var(--least), 13px);
   }
   textarea:placeholder-shown {
     white-space: nowrap;

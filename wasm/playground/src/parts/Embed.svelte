@@ -1,5 +1,6 @@
 <script lang="ts">
   /** What stands in place of the header inside another page, and the layout for a frame of 720 by 480. */
+  import { isFigure } from "../layout.svelte";
   import { addressOf, link } from "../link";
   import { t } from "../messages";
   import type { Opened } from "../opened.svelte";
@@ -28,7 +29,7 @@
 <header>
   <h1>{opened.course?.current?.title ?? shownTitle((!player.experiment && opened.title) || t.name)}</h1>
   <button disabled={!player.history?.undoCount} onclick={() => player.type("undo")}>{t.undo}</button>
-  {#if !player.isLesson && !player.experiment && !opened.reader}
+  {#if !isFigure && !player.isLesson && !player.experiment && !opened.reader}
     <button aria-pressed={hasEvents} onclick={() => (hasEvents = !hasEvents)}>{t.events}</button>
   {/if}
   <a href={addressOf(location.hash)} target="_blank" rel="noopener" onclick={openWhole}>{texts.openWhole}</a>
@@ -68,7 +69,6 @@
       height: calc(100% - 1.8rem);
       overflow: auto;
       .page > header,
-      .head code,
       .legend .image {
         display: none;
       }
@@ -77,7 +77,7 @@
       .embedded #app {
         main {
           grid-template-columns: minmax(0, 1fr) auto;
-          grid-template-rows: minmax(0, 1fr) auto 26%;
+          grid-template-rows: minmax(0, 1fr) auto 22%;
         }
         .page:not(.reading) .right {
           width: 31vw;
@@ -87,7 +87,10 @@
           display: none;
         }
         .head {
-          padding-block: 0.2rem 0;
+          padding-block: 0;
+        }
+        .legend .new {
+          display: none;
         }
         .lesson {
           padding: 0.4rem 0.8rem;

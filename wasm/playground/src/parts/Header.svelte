@@ -1,5 +1,6 @@
 <script lang="ts">
   import type { Player } from "../player.svelte";
+  import { layout } from "../layout.svelte";
   import { language, speak, t } from "../messages";
   import type { Opened } from "../opened.svelte";
   import { OWN, PAGE, shownTitle } from "../scenarios";
@@ -100,11 +101,19 @@
       />{/await}
   {/if}
   <span class="space"></span>
-  {#if isBrief}<button class="outlined" onclick={() => opened.closePage()}>{t.tour.showAll}</button>{:else}
-    <button disabled={!player.history?.undoCount} onclick={() => player.type("undo")} aria-keyshortcuts="u">
+  {#if isBrief}<button class="outlined" onclick={() => opened.closePage()}>{t.tour.freePlay}</button>{:else}
+    <button
+      disabled={!player.history?.undoCount}
+      onclick={() => player.type("undo")}
+      class:extra={!player.history?.undoCount}
+    >
       {t.undo}
     </button>
-    <button disabled={!player.history?.redoCount} onclick={() => player.type("redo")} aria-keyshortcuts="r">
+    <button
+      disabled={!player.history?.redoCount}
+      onclick={() => player.type("redo")}
+      class:extra={!player.history?.redoCount}
+    >
       {t.redo}
     </button>
     <span class="rule"></span>
@@ -120,6 +129,11 @@
         {#await savesPart then { default: SaveMenu }}<SaveMenu {player} onclose={() => (isSaving = false)} />{/await}
       {/if}
     </span>
+  {/if}
+  {#if !isBrief && !player.isLesson && !opened.stack}
+    <button class="unfold outlined" onclick={() => layout.showAll(!layout.showsAll)}>
+      <span>{layout.showsAll ? t.tour.showLess : t.tour.showAll}</span>
+    </button>
   {/if}
   <button class="sign" onclick={switchTheme} aria-label={t.theme} title={t.theme}>
     <svg width="15" height="15" viewBox="0 0 16 16" aria-hidden="true">
@@ -137,7 +151,7 @@
   >
     {t.language}
   </button>
-  {#if !isBrief}<button class="sign" onclick={onhelp} aria-label={t.help} title={t.help}>?</button>{/if}
+  {#if !isBrief}<button class="sign extra" onclick={onhelp} aria-label={t.help} title={t.help}>?</button>{/if}
 </header>
 
 <style>
@@ -217,6 +231,21 @@
     }
     .space {
       flex: 0 0 100%;
+    }
+    /* A phone has room only for the sign of this button. */
+    .unfold {
+      order: -2;
+      border: 0;
+    }
+    .unfold::before {
+      content: "☰" / "";
+    }
+    .unfold span {
+      position: absolute;
+      clip-path: inset(50%);
+      width: 1px;
+      overflow: hidden;
+      white-space: nowrap;
     }
     .brief h1 {
       flex: 1;

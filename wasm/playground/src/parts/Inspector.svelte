@@ -180,7 +180,7 @@
     height: 100%;
     overflow: auto;
     padding: 0.6rem 1.1rem 1.5rem;
-    font-size: 13px;
+    font-size: max(var(--least), 13px);
   }
   .back {
     margin-left: -0.55rem;
@@ -195,7 +195,7 @@
     margin-top: 0.5rem;
   }
   .name .muted {
-    font-size: 13px;
+    font-size: max(var(--least), 13px);
     font-weight: 400;
   }
   p {
@@ -221,12 +221,12 @@
   }
   thead th {
     color: var(--muted);
-    font-size: 11.5px;
+    font-size: max(var(--least), 11.5px);
     border-bottom: 1px solid var(--line);
   }
   tbody th {
     font-family: var(--mono);
-    font-size: 11.5px;
+    font-size: max(var(--least), 11.5px);
     white-space: nowrap;
   }
   .good {
@@ -239,7 +239,7 @@
   .reason td {
     color: var(--muted);
     padding: 0 0 0.35rem 0.75rem;
-    font-size: 12px;
+    font-size: max(var(--least), 12px);
   }
   .chosen th,
   .chosen td {
@@ -263,7 +263,7 @@
     list-style: none;
     padding: 0;
     font-family: var(--mono);
-    font-size: 12px;
+    font-size: max(var(--least), 12px);
   }
   .level1 {
     padding-left: 1rem;

@@ -77,13 +77,13 @@
       {#if lesson.concept}
         <p class="concept"><Commands text={lesson.concept} {prefill} /></p>
       {/if}
-      {#if lesson.demo.length > 0 && player.log.length === 0 && isWorking && course.race === "off"}
+      {#if lesson.demo.length > 0 && !course.isSolved && isWorking && course.race === "off"}
         <button class="outlined" onclick={() => course.show()}>{texts.show}</button>
       {/if}
       {#if course.demo}
         <p class="muted">{texts.showing}</p>
         <Article reader={course.demo} {prefill} />
-        <button class="outlined" onclick={() => course.restart()}>{texts.shown}</button>
+        <button class="outlined" onclick={() => course.endShow()}>{texts.shown}</button>
       {:else if course.isAsking}
         {#if !course.guess}<p class="muted">{texts.question}</p>{/if}
         <p><Commands text={lesson.question} {prefill} /></p>
@@ -326,7 +326,7 @@
     }
     .said {
       order: -2;
-      padding: 0 1.25rem 1.25rem;
+      padding: 0 1.25rem 0.2rem;
     }
   }
 </style>

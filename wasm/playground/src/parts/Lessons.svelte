@@ -14,8 +14,9 @@
 
   let dialog: HTMLDialogElement | undefined = $state();
   $effect(() => {
-    if (course.isListed) dialog?.showModal();
-    else dialog?.close();
+    if (!course.isListed) return dialog?.close();
+    dialog?.showModal();
+    dialog?.querySelector<HTMLElement>(".primary")?.focus();
   });
 
   function open(lesson: string) {

@@ -44,6 +44,6 @@
     border-radius: 8px;
     background: var(--raised);
     color: var(--ink);
-    font: 12.5px/1.45 var(--sans);
+    font: max(var(--least), 12.5px)/1.45 var(--sans);
   }
 </style>

@@ -19,7 +19,7 @@
   const opener = document.activeElement as HTMLElement | null;
 
   onMount(async () => {
-    made = await link(player, opened.name, opened.reader);
+    made = await link(player, opened.name, opened.reader, opened.stack?.files);
     if (made.values.length === 0) await copyLink(made);
   });
 
@@ -66,6 +66,12 @@
       >
         {texts.embed}
       </button>
+      {#if !player.isLesson && !opened.reader}<button
+          class="outlined"
+          onclick={() => copy((code = iframe(shared.fragment, true)), texts.embedCopied, texts.embedFailed)}
+        >
+          {texts.figure}
+        </button>{/if}
     {:else}
       <p role="alert">{texts.holdsValues(shared.values)}</p>
       <button class="outlined" onclick={() => copyLink(shared)}>{texts.shareAnyway}</button>

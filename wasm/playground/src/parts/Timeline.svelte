@@ -13,7 +13,8 @@
 </script>
 
 {#snippet button(sign: Sign, label: string, act: () => void)}
-  <button class="sign" class:play={sign === "play" || sign === "pause"} onclick={act} aria-label={label} title={label}>
+  {@const isMain = sign === "play" || sign === "pause"}
+  <button class="sign" class:play={isMain} class:extra={!isMain} onclick={act} aria-label={label} title={label}>
     <Icon {sign} />
   </button>
 {/snippet}
@@ -24,7 +25,7 @@
     {@render button("previous", t.previous, () => player.step(-1))}
     {@render button(player.isPlaying ? "pause" : "play", player.isPlaying ? t.pause : t.play, () => player.toggle())}
     {@render button("next", t.next, () => player.step(1))}
-    <label class="speed">
+    <label class="speed extra">
       <span class="hidden">{t.speed}</span>
       <select bind:value={player.speed}>
         {#each SPEEDS as speed (speed)}<option value={speed}>{speed}×</option>{/each}

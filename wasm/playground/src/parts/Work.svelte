@@ -7,10 +7,12 @@
   /** The console, the scenario, and the files at the node of the console, as tabs. */
   import { tick } from "svelte";
   import type { Drafts } from "../drafts.svelte";
+  import type { Named } from "../files";
   import type { Brought } from "../intake";
   import { t } from "../messages";
   import type { Player } from "../player.svelte";
   import { settled } from "../sim";
+  import type { OwnStack } from "../stack/own.svelte";
   import Console from "./Console.svelte";
   import type Editor from "./Editor.svelte";
 
@@ -18,6 +20,14 @@
     player: Player;
     tab: Tab;
     isNarrow: boolean;
+    /** Whether the tabs are folded away while there is only the console to show. */
+    isFolded: boolean;
+    /** The stack files that are being reviewed. */
+    stack: OwnStack | null;
+    /** Opens stack files on a cluster of their own. */
+    onreview: (files: Named[]) => Promise<void>;
+    /** Enter was pressed on an empty line. */
+    onempty: () => void;
     /** The scenario of a lesson holds its solution, and is not shown. */
     isLesson: boolean;
     /** Another text is about to be played; `isNew` if it is no other state of what was there. */
@@ -27,7 +37,19 @@
     /** It is about to be used, and must be seen. */
     onneeded: () => void;
   }
-  let { player, tab = $bindable(), isNarrow, isLesson, onplay, onread, onneeded }: Props = $props();
+  let {
+    player,
+    tab = $bindable(),
+    isNarrow,
+    isFolded,
+    stack,
+    onreview,
+    onempty,
+    isLesson,
+    onplay,
+    onread,
+    onneeded,
+  }: Props = $props();
 
   let { active } = $derived(player);
   let panel = $derived((tab === "events" && !isNarrow) || (tab === "scenario" && isLesson) ? "console" : tab);
@@ -59,7 +81,7 @@
     void tick().then(() => terminal?.prefill(line, select));
   }
 
-  export async function take(brought: Brought) {
+  export async function take(brought: Brought, isFirstPage = false) {
     player.typing += 1;
     try {
       await (
@@ -67,6 +89,9 @@
       ).take(player, brought, {
         leave: () => onplay(true),
         read: onread,
+        review: onreview,
+        stack,
+        isFirstPage,
         prefill,
         paste(text) {
           focus();
@@ -92,7 +117,12 @@
   }
 </script>
 
-<div class="tabs" role="tablist" aria-label={t.panels}>
+<div
+  class="tabs"
+  class:extra={isFolded && panel === "console" && (names.size === 0 || stack !== null)}
+  role="tablist"
+  aria-label={t.panels}
+>
   {#each [["console", t.console], ["scenario", t.scenario], ["events", t.events]] as const as [name, label] (name)}
     {#if !isLesson || name !== "scenario"}
       <button role="tab" aria-selected={panel === name} class={name} onclick={() => (tab = name)}>{label}</button>
@@ -117,7 +147,7 @@
 {#if player.experiment && panel === "console"}<player.experiment.parts.Target experiment={player.experiment} />{/if}
 {#key active}
   <section class:current={panel === "console"} class:short={isLesson} aria-label={t.console}>
-    <Console player={active} bind:this={terminal} onedit={(name) => (tab = `/${name}`)} onfile={take} />
+    <Console player={active} bind:this={terminal} onedit={(name) => (tab = `/${name}`)} onfile={take} {onempty} />
   </section>
   {#if panel.startsWith("/")}
     {@const name = panel.slice(1)}
@@ -159,7 +189,7 @@
   .tabs button {
     border-radius: 5px 5px 0 0;
     color: var(--muted);
-    font-size: 12.5px;
+    font-size: max(var(--least), 12.5px);
     white-space: nowrap;
   }
   .tabs [aria-selected="true"] {

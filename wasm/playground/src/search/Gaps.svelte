@@ -6,7 +6,7 @@
   import Races from "../parts/Races.svelte";
   import { withoutFlags } from "./advice";
 
-  /** What another search on the page has assumed too is not repeated. */
+  /** What another search on the page has assumed too is not repeated. The first search lists its findings itself. */
   let { verdict, told }: { verdict: Verdict; told?: Verdict } = $props();
 
   let assumed = $derived(verdict.assumed.filter(({ kind }) => !told?.assumed.some((one) => one.kind === kind)));
@@ -16,7 +16,7 @@
   const isOwn = ({ fails, message, kind }: RatedFinding) =>
     !fails || (kind === "data-left-behind" && !message.code.startsWith("finding.after"));
   let others = $derived(
-    (verdict.findings ?? []).filter((one) => isOwn(one) && !told?.findings?.some((known) => isLike(known, one))),
+    (verdict.findings ?? []).filter((one) => told && isOwn(one) && !told.findings?.some((known) => isLike(known, one))),
   );
 </script>
 
@@ -35,6 +35,6 @@
 
 <style>
   .muted {
-    font-size: 12.5px;
+    font-size: max(var(--least), 12.5px);
   }
 </style>

@@ -7,12 +7,12 @@
   /** "Break it": single failures, the worst first, and then sequences of operations. */
   import { onDestroy, untrack } from "svelte";
   import { withdraw } from "../alerts.svelte";
-  import type { StoryView } from "../core";
+  import type { FindingView, StoryView } from "../core";
   import { open } from "../intake";
   import { t, words } from "../messages";
   import type { Player } from "../player.svelte";
   import Prose from "../parts/Prose.svelte";
-  import Causes from "./Causes.svelte";
+  import Findings from "./Findings.svelte";
   import Gaps from "./Gaps.svelte";
   import { Job } from "./job.svelte";
   import Remedies from "./Remedies.svelte";
@@ -36,7 +36,7 @@
   const yaml = untrack(() => player.file());
   const job = new Job(
     async (sim) => sim.ask("search", await yaml, isRemedied),
-    (sim) => sim.ask("found"),
+    async (sim) => [await sim.ask("report", false), ...(await sim.ask("found"))] as const,
   );
   // It would cover what a failure does.
   withdraw("import");
@@ -51,6 +51,12 @@
   async function watch(promise: number, way: number, what: string) {
     const run = await job.sim.ask("foundRun", promise, way);
     await play(run.yaml, run.at, what);
+  }
+
+  function watchFinding({ run }: FindingView) {
+    if (!run) return;
+    const row = job.result?.[1].promises[run.requirement]?.rows.find(({ way }) => way === run.counterexample);
+    void watch(run.requirement, run.counterexample, row ? words(row.what, row.messages.what) : texts.thisFailure);
   }
 
   /** Opens the changed scenario shortly before the change. The one without it stays among the user's works. */
@@ -83,7 +89,7 @@
   {:else if !job.result}
     <progress max={job.count || 1} value={job.played} aria-label={texts.title}></progress>
   {:else}
-    {@const [sheet, causes] = job.result}
+    {@const [{ findings }, sheet, causes] = job.result}
     {@const isTested = sheet.promises.some((one) => one.is_tested)}
     {#if sheet.problems.length > 0}
       <h3 class="trouble">{texts.problems}</h3>
@@ -95,8 +101,15 @@
     {/if}
     {#if !isTested}<p>{texts.nothing}</p>
     {:else if sheet.verdict.passes}<p>{texts.allHolds}</p>{/if}
-    {#if causes.length > 0}<Causes {sheet} {causes} {watch} />
-      <Remedies {sheet} {causes} sim={job.sim} isSmall={job.count <= SMALL_COUNT} apply={applyToClient} />
+    {#if causes.length > 0}<p>{texts.worstFirst}</p>{/if}
+    <Findings {findings} watch={watchFinding} />
+    {#if causes.length > 0}<Remedies
+        {sheet}
+        {causes}
+        sim={job.sim}
+        isSmall={job.count <= SMALL_COUNT}
+        apply={applyToClient}
+      />
     {/if}
     {#if isTested}<Requirements {sheet} isOpen={causes.length === 0} {watch} />{/if}
     <p class="muted">{words(sheet.tried, sheet.message)}</p>

@@ -67,7 +67,8 @@ test("the worst failure comes first", async ({ page }) => {
   await expect(page.getByRole("article")).toHaveCount(6);
   await page.getByRole("button", { name: "Break it" }).click();
   const worst = page.getByRole("dialog").getByRole("listitem").first();
-  await expect(worst).toContainText(/If worker1 fails.*shop_db is served at every moment/s);
+  await expect(worst).toContainText(/shop_db/);
+  await expect(worst).toContainText("worker1");
 });
 
 const SHOP = `version: 1

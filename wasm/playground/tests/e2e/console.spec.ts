@@ -146,7 +146,7 @@ test("failed requests are worded as those of a second", async ({ page }) => {
   await type(page, "docker service scale --detach web-alb=0");
   await pause(page);
   await seek(page, 30);
-  await expect(page.getByRole("region", { name: "Right now" })).toContainText("in the last second: 12 arrived while");
+  await expect(page.getByRole("region", { name: "Narrator" })).toContainText("in the last second: 12 found no node");
 });
 
 test("a file that is refused is named, and the others are taken", async ({ page }) => {

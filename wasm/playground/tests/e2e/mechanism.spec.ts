@@ -57,7 +57,7 @@ test("an update waits for a health check, or is paused", async ({ page }) => {
   await act(page, 10, update, 20);
   await expect(doing(page)).toContainText(/Waits for the health check of web-alb\.\d/);
   await expect(task(page, /starting new 1\.27$/)).toHaveCount(1);
-  await expect(task(page, /running old latest$/)).toHaveCount(3);
+  await expect(task(page, /running old 1\.26$/)).toHaveCount(3);
   await act(page, 9, "docker service update -d --image nginx:typo web-alb", 30);
   await expect(doing(page)).toContainText("Paused");
 });
@@ -129,7 +129,7 @@ test("each card says what the scheduler made of it for the selected task", async
   await task(page, "web-alb.2 running").click();
   await expect(card(page, "swarm-worker2")).toContainText("✓ Chosen");
   await expect(card(page, "swarm-worker1")).toContainText(/Passed, rank 2:\s+had 1 of this service/);
-  await page.getByRole("button", { name: "Back to the events" }).click();
+  await page.getByRole("button", { name: "Close the task" }).click();
   await expect(page.locator(".decision")).toHaveCount(0);
 });
 

@@ -43,6 +43,10 @@ async function compare(page: Page) {
     nodes: core.view.nodes.map((one) => `${one.name} ${count(one.id)}`).sort(),
   };
   await expect.poll(() => shown(page), { message: yaml }).toEqual(expected);
+  const said = await page.locator(".situation").innerText();
+  expect(said).not.toBe("");
+  for (const [, name, running, wanted] of said.matchAll(/(\S+) has (\d+) of (\d+)/g))
+    expect(expected.services).toContain(`${name} ${running}/${wanted}`);
 }
 
 test("a service that is removed and created again is counted again", async ({ page }) => {
@@ -87,7 +91,7 @@ for (const seed of SEEDS) {
     await open(page);
     for (let step = 0; step < 14; step += 1) {
       if (roll(4) === 0) {
-        const buttons = page.locator(".head .primary, .acts button:not([disabled], .what-if)");
+        const buttons = page.locator(".narrator .primary, .acts button:not([disabled], .what-if)");
         const button = buttons.nth(roll(Math.max(1, await buttons.count())));
         if ((await buttons.count()) > 0) await button.click();
         await expect(state(page)).toHaveAttribute("data-busy", "false");

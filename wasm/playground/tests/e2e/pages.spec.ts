@@ -7,7 +7,10 @@ import { open, pause, state, violations, watch } from "./page";
 watch(test);
 test.use({
   viewport: { width: 1280, height: 720 },
-  storageState: { cookies: [], origins: [] },
+  storageState: {
+    cookies: [],
+    origins: [{ origin: "http://127.0.0.1:4187", localStorage: [{ name: "swarmlab.pace", value: "through" }] }],
+  },
   permissions: ["clipboard-read", "clipboard-write"],
 });
 
@@ -75,16 +78,18 @@ test("half of the core is enough for the first step", async ({ page }) => {
   expect(needed).toEqual([]);
 });
 
-test("an experiment is two clicks away, and one click shows everything for good", async ({ page }) => {
+test("an experiment is two clicks away, and everything can be shown for good", async ({ page }) => {
   await open(page);
   await press(page, "What if…");
   await press(page, /worker dies during the update/);
   await expect(page.locator(".column").first()).toBeVisible();
   await page.goBack();
+  await press(page, "Free play");
   await press(page, "Show everything");
   await expect(page.getByRole("log")).toBeVisible();
   await page.reload();
   await expect(page.getByRole("log")).toBeVisible();
+  await expect(page.getByRole("region", { name: "Events" })).toBeVisible();
   await expect(page.getByText("Docker Swarm simulator")).toBeVisible();
 });
 

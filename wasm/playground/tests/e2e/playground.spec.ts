@@ -56,21 +56,19 @@ test("people are served while a node is drained", async ({ page }) => {
   const worker1 = page.getByRole("article", { name: /swarm-worker1/ });
   await expect(worker1.getByRole("button", { name: /web-alb\.\d running/ })).toHaveCount(4);
   await pause(page);
-  await page.locator("body").press("t");
+  await page.getByRole("button", { name: "Table", exact: true }).click();
   const row = page.getByRole("row", { name: /people 8081 12\/s 0 \d+ answered$/ });
   await expect(row).toBeVisible();
 });
 
 test("people notice a node without power", async ({ page }) => {
-  await open(page);
-  await pause(page);
+  await open(page, "#playground@10");
   await type(page, "crash swarm-worker2");
   await pause(page);
   const people = page.getByRole("group", { name: "Requests from people to 8081" });
-  const at = Number(await state(page).getAttribute("data-at")) / 1e9;
-  await seek(page, Math.ceil(at) + 6);
+  await seek(page, 16);
   await expect(people).toContainText("timed out");
-  await expect(page.getByText("docker still reports 4")).toBeVisible();
+  await expect(page.getByText("docker still reports 4", { exact: true })).toBeVisible();
   await expect(page.locator(".chart .failed").last()).toHaveAttribute("d", /M/);
 });
 
@@ -265,7 +263,7 @@ test("why a task fits nowhere", async ({ page }) => {
 test("a swarm without its manager says what that means, and what helps", async ({ page }) => {
   await open(page);
   await act(page, "swarm-manager", /power/);
-  const notices = page.getByRole("region", { name: "Right now" });
+  const notices = page.getByRole("region", { name: "Narrator" });
   await expect(notices).toContainText("swarm-manager, the only manager, is unreachable. Running tasks keep running");
   await notices.getByRole("button", { name: "recover swarm-manager" }).click();
   await page.getByRole("combobox", { name: "Speed" }).selectOption("10×");
@@ -288,12 +286,12 @@ steps:
   await expect(page.getByText("4 of 4 running")).toBeVisible();
   await type(page, "docker service update --image nginx:typo web");
   await page.getByRole("combobox", { name: "Speed" }).selectOption("10×");
-  const notices = page.getByRole("region", { name: "Right now" });
+  const notices = page.getByRole("region", { name: "Narrator" });
   await expect(notices).toContainText("web.1 failed: No such image: nginx:typo");
   await expect(notices).toContainText("its update is paused");
   await notices.getByRole("button", { name: "docker service rollback web" }).click();
   await expect(page.getByText("4 of 4 running")).toBeVisible();
-  await expect(notices).toBeEmpty();
+  await expect(notices.locator(".notice")).toHaveCount(0);
 });
 
 test("output stands below its line, however late it comes", async ({ page }) => {
@@ -412,7 +410,7 @@ test("a run can be taken away", async ({ page }) => {
 test("what happens is read out, and nothing moves for those who do not want it", async ({ page }) => {
   await open(page);
   await page.getByRole("button", { name: "Drain swarm-worker2" }).click();
-  await expect(page.locator("[aria-live=polite].hidden")).toContainText("web-alb.2, web-alb.4");
+  await expect(page.locator(".narrator [aria-live=polite]")).toContainText("web-alb.2, web-alb.4");
   expect(await page.evaluate(() => document.getAnimations().length)).toBe(0);
 });
 
@@ -432,7 +430,7 @@ test("a mistake in a scenario is shown at its line", async ({ page }) => {
   await write(page, "version: 1\ncluster: {managers: 1, workers: 40}\n");
   await expect(page.getByRole("button", { name: /^Run/ })).toBeEnabled();
   await page.getByRole("button", { name: /^Run/ }).click();
-  await expect(page.getByText("41 nodes")).toBeVisible();
+  await expect(page.getByText("41 nodes,")).toBeVisible();
   await expect(page.locator("canvas")).toBeVisible();
 });
 
@@ -448,7 +446,7 @@ steps:
 `,
   );
   await page.getByRole("button", { name: /^Run/ }).click();
-  await expect(page.getByText("21 nodes")).toBeVisible();
+  await expect(page.getByText("21 nodes,")).toBeVisible();
   await type(page, "status");
   await expect(terminal(page)).toContainText("service x");
 });
@@ -477,9 +475,9 @@ test("everything by keyboard", async ({ page }) => {
   await expect(page.getByRole("button", { name: "Play", exact: true })).toBeVisible();
   await page.locator("body").press("Home");
   await expect(page.locator(".clock")).toHaveText("0.000 s");
-  await page.locator("body").press("ArrowRight");
+  await page.locator("body").press(".");
   await expect(page.locator(".clock")).toHaveText("1.000 s");
-  await page.locator("body").press("t");
+  await page.getByRole("button", { name: "Table", exact: true }).press("Enter");
   await expect(page.getByRole("columnheader", { name: "Availability" })).toBeVisible();
   await page.keyboard.type("docker service ls");
   await expect(line(page)).toHaveValue("docker service ls");

@@ -21,6 +21,7 @@ test.afterAll(() => void blog.close());
 
 test("a link with environment values is only made after a warning", async ({ page }) => {
   await open(page);
+  await type(page, "docker network create -d overlay mine");
   await drop(page, { "a.yml": "services:\n  db:\n    environment:\n      api_key: abc\n    image: redis\n" });
   await type(page, "docker service create --detach --name db -e POSTGRES_PASSWORD=hunter2 postgres");
   await page.evaluate(() => navigator.clipboard.writeText("before"));

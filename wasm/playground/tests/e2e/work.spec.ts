@@ -14,8 +14,9 @@ services:
     deploy: {replicas: 3}
 `;
 
-test("a stack file that is pasted becomes a file of the swarm, ready to deploy", async ({ page }) => {
+test("a stack file that is pasted into a prepared swarm becomes a file of it, ready to deploy", async ({ page }) => {
   await open(page);
+  await type(page, "docker network create -d overlay mine");
   await paste(page, STACK);
   await expect(line(page)).toHaveValue("docker stack deploy -c compose.yml app");
   await expect(page.getByRole("tab", { name: "compose.yml" })).toBeVisible();
@@ -39,6 +40,7 @@ test("a stack file that is pasted becomes a file of the swarm, ready to deploy",
 
 test("several files are dropped at once", async ({ page }) => {
   await open(page);
+  await type(page, "docker network create -d overlay mine");
   await page.evaluate((stack) => {
     const data = new DataTransfer();
     data.items.add(new File([stack], "base.yml"));
@@ -81,7 +83,7 @@ test("the last worker that takes tasks is not offered for draining", async ({ pa
   await page.getByRole("button", { name: "Drain swarm-worker2" }).click();
   await expect(page.getByRole("button", { name: "Bring swarm-worker2 back" })).toBeVisible();
   await type(page, "docker node update --availability drain swarm-worker1");
-  await expect(page.locator(".head .primary")).toHaveText(/^Bring/);
+  await expect(page.locator(".narrator .primary")).toHaveText(/^Bring/);
 });
 
 test("a line that is typed at an earlier moment says what it replaces", async ({ page }) => {

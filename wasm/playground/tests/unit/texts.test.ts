@@ -1,6 +1,9 @@
 /** What the page recognises in texts that users bring. */
 import { expect, test } from "vitest";
 import { isCommands, placeholder } from "../../src/console/lines";
+import { cells } from "../../src/console/table";
+import { PREMISES } from "../../src/experiment/premises";
+import { menu } from "../../src/topics";
 import { freeName, isInspected, isScenario, isStack } from "../../src/files";
 import { valuesIn } from "../../src/link";
 import { withoutFlags } from "../../src/search/advice";
@@ -57,4 +60,14 @@ test.each([
   ["web: no run has a failure while it applies", "; allow more `--runs` or another `--kind`"],
 ])("the page advises no option of the command line after %j", (gap, advice) => {
   expect(withoutFlags(gap + advice)).toBe(gap);
+});
+
+test("a table is split at the columns of its heading, and other text is left alone", () => {
+  expect(cells("ID   MY NAME   ERROR\na              b c")?.[1]).toEqual(["a    ", "          ", "b c"]);
+  expect(cells("ID   NAME   ERROR\nsomething else follows")).toBeNull();
+});
+
+test("every bundled experiment has a premise", () => {
+  const names = menu.find(({ topic }) => topic === "experiments")?.entries.map(({ name }) => name);
+  expect(Object.keys(PREMISES).sort()).toEqual(names?.sort());
 });

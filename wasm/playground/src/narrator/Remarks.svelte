@@ -1,0 +1,90 @@
+<script lang="ts">
+  /** What the swarm waits for, and what stays wrong unless somebody acts. All but the first remark can be folded. */
+  import { at } from "../actions";
+  import { eventText, t, told } from "../messages";
+  import Prose from "../parts/Prose.svelte";
+  import type { Player } from "../player.svelte";
+  import { shownDescription } from "../scenarios";
+  import { taskName } from "../tasks";
+  import { sentence } from "./sentences";
+  import Timer from "./Timer.svelte";
+
+  /** `isBrief` leaves out all that can be clicked. `hasRoom` unfolds the remarks. */
+  let { player, isBrief, hasRoom }: { player: Player; isBrief: boolean; hasRoom: boolean } = $props();
+
+  /** Further notices are only counted. */
+  const COUNT_MAX = 4;
+
+  let isOpen = $state(false);
+  let timer = $derived(player.mechanism?.timers[0]);
+  let notices = $derived([
+    ...(player.view?.notices ?? []).map(told),
+    ...player.requests.flatMap(({ client, notices }) =>
+      notices.map(told).map((one) => ({ ...one, what: t.requestsOf(client, one.what) })),
+    ),
+  ]);
+  let shown = $derived(notices.slice(0, isOpen || hasRoom ? COUNT_MAX : 1));
+  /** The author's note on the step that has led here. It need not hold once the user has changed the run. */
+  let note = $derived.by(() => {
+    const point = player.turningPoint;
+    if (!point || player.log.length > 0 || hasRoom) return undefined;
+    const from = player.turningPoints.findLast((one) => one.at_ns < point.at_ns)?.at_ns ?? -1;
+    return player.lines.findLast(({ kind, at_ns }) => kind === "note" && from < at_ns && at_ns <= point.at_ns);
+  });
+  let title = $derived(player.view?.title ?? "");
+  let description = $derived(player.view?.description ?? "");
+
+  /** A line in backticks does what it says. One that explains a task selects the task. */
+  function run(line: string) {
+    const name = /^explain (.*)$/.exec(line)?.[1];
+    const task = name && player.tasks.findLast((one) => taskName(one, player.serviceNames) === name);
+    if (task) player.selected = task.id;
+    else void player.type(at(line, player.manager, ""));
+  }
+</script>
+
+{#if timer}<p><Timer {player} {timer} label={sentence(timer.message)} /></p>{/if}
+{#each shown as { what, wayOut }, index (index)}
+  <p class="notice">
+    {what}.
+    {#each isBrief || (timer && !isOpen && !hasRoom) ? [] : wayOut.split("`") as part, place (place)}{#if place % 2 === 1}<button
+          class="line-to-run"
+          onclick={() => run(part)}
+        >
+          {part}
+        </button>{:else}{part}{/if}{/each}
+  </p>
+{:else}
+  {#if note}<p><Prose text={eventText(note)} /></p>{:else if player.future?.quiet && player.now >= player.future.end}<p>
+      {t.quietFrom}
+    </p>{/if}
+{/each}
+{#if shown.length === COUNT_MAX && notices.length > COUNT_MAX}<p>{t.moreNotices(notices.length - COUNT_MAX)}</p>{/if}
+{#if isOpen && !hasRoom}
+  {#await shownDescription(title, description) then text}<p class="about"><Prose {text} /></p>{/await}
+{/if}
+{#if !isBrief && !hasRoom && (description || notices.length > 1 || isOpen)}
+  <button class="unfold" aria-expanded={isOpen} onclick={() => (isOpen = !isOpen)}>
+    {isOpen ? t.narrator.less : t.narrator.more}
+  </button>
+{/if}
+
+<style>
+  p {
+    margin: 0.15em 0 0;
+  }
+  p:has(+ [aria-expanded="false"]) {
+    display: inline;
+  }
+  .about {
+    color: var(--ink);
+  }
+  button {
+    padding: 0 0.15em;
+    color: var(--accent);
+    text-align: left;
+  }
+  .line-to-run {
+    font-family: var(--mono);
+  }
+</style>

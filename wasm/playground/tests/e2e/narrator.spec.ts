@@ -1,0 +1,230 @@
+/** The narrator and its frame, as a new visitor gets them. */
+import { expect, test, type Page } from "@playwright/test";
+import { drop, finish } from "./bring";
+import { line, open, pause, seek, state, type, violations, watch } from "./page";
+
+watch(test);
+test.use({ viewport: { width: 1280, height: 720 }, storageState: { cookies: [], origins: [] } });
+
+const button = (page: Page, name: string) => page.getByRole("button", { name, exact: true });
+const narrator = (page: Page) => page.locator(".narrator");
+const happened = (page: Page) => page.locator(".happened");
+const moment = async (page: Page) => Number(await state(page).getAttribute("data-at"));
+
+/** Presses the one key until the narrator says something. A second press skips a wait. */
+async function goOnTo(page: Page, text: RegExp) {
+  await expect(async () => {
+    if (!text.test(await happened(page).innerText())) await page.keyboard.press("ArrowRight");
+    await expect(happened(page)).toContainText(text, { timeout: 500 });
+  }).toPass({ intervals: [0], timeout: 60_000 });
+}
+
+test("a crash stops at each turning point, with its cause, its marks and its countdown", async ({ page }) => {
+  await open(page, "#playground@10");
+  await button(page, "What to do with swarm-worker1").click();
+  await expect(page.getByRole("menuitem", { name: /Cut its power/ })).toBeVisible();
+  await expect(page.getByRole("menuitem", { name: /gossip/ })).toHaveCount(0);
+  await page.getByRole("menuitem", { name: /Cut its power/ }).click();
+  await expect(narrator(page)).toContainText(
+    /swarm-worker1 lost power\.\s+web-alb has 2 of 4 tasks running, but Docker still reports 4/,
+  );
+  await expect(state(page)).toHaveAttribute("data-playing", "false");
+  await expect(page.locator(".card.lit")).toContainText(/swarm-worker1.*heartbeat timeout: \d+ s left/s);
+  await line(page).press("Enter");
+  await expect(happened(page)).toContainText(
+    "The managers marked swarm-worker1 as down because swarm-worker1 lost power",
+  );
+  await expect(state(page)).toHaveAttribute("data-playing", "false");
+  await line(page).blur();
+  await page.keyboard.press("ArrowLeft");
+  await expect(happened(page)).not.toContainText("marked");
+  await page.getByRole("switch").check();
+  await seek(page, 20);
+  await button(page, "Play").click();
+  await expect(happened(page)).toContainText(/Replacements for .* started on swarm-worker2/);
+  // The demo's client has stopped calling the dead node.
+  await seek(page, 55);
+  await expect(page.locator("[data-client]")).toContainText("12/s answered");
+});
+
+test("one key leads through a lost quorum and a failed update", async ({ page }) => {
+  await open(page, "#quorum-lost@0");
+  await goOnTo(page, /lost their quorum/);
+  await goOnTo(page, /became the leader/);
+  await open(page, "?lang=en#bad-image@0");
+  await goOnTo(page, /An update of \S+ began/);
+  await goOnTo(page, /paused the update/);
+  await expect(page.getByRole("button", { name: /^Drain/ })).toHaveCount(0);
+});
+
+test("the first minute says what the run does when the visitor leaves its script", async ({ page }) => {
+  await open(page);
+  await button(page, "What to do with swarm-worker1").click();
+  await page.getByRole("menuitem", { name: /Cut its power/ }).click();
+  await expect(happened(page)).toContainText("lost power");
+  await goOnTo(page, /was drained/);
+  await expect(narrator(page)).toContainText(/no suitable node.*0 of 4 tasks running/s);
+});
+
+/** The texts that are drawn smaller than 14 px. */
+const smallTexts = (page: Page) =>
+  page.locator(".page *").evaluateAll((all) =>
+    all
+      .filter(
+        (one) => one.checkVisibility() && !one.closest(".hidden") && parseFloat(getComputedStyle(one).fontSize) < 14,
+      )
+      .filter((one) => [...one.childNodes].some((node) => node.nodeType === Node.TEXT_NODE && node.textContent?.trim()))
+      .map((one) => one.outerHTML.slice(0, 100)),
+  );
+
+for (const [address, width, height, colorScheme] of [
+  ["#bad-image@40", 1280, 720, "light"],
+  ["?lang=ko#quorum-lost@45", 390, 844, "dark"],
+  ["#what-if-a-worker-dies-during-the-update@25", 1280, 720, "dark"],
+  ["?lang=ko#what-if-two-managers-fail@60", 1920, 1080, "light"],
+] as const) {
+  test(`${address} has few controls and no small text`, async ({ page }) => {
+    await page.setViewportSize({ width, height });
+    await page.emulateMedia({ colorScheme });
+    await open(page, address);
+    if (address.includes("what-if")) {
+      await expect(page.locator(".board .end")).toHaveText(/^\s*(Details|자세히)\s*$/);
+      await expect(page.locator(".premise")).toBeVisible();
+    }
+    await expect(happened(page)).not.toBeEmpty();
+    expect(
+      await page.locator(":is(button, a, select, input, textarea, summary):not(article *, .hidden):visible").count(),
+    ).toBeLessThanOrEqual(25);
+    expect(await smallTexts(page)).toEqual([]);
+    expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBeLessThanOrEqual(width);
+    expect(await violations(page)).toEqual([]);
+  });
+}
+
+test("an embed can be only the picture and the sentence", async ({ page }) => {
+  await page.setViewportSize({ width: 720, height: 480 });
+  await open(page, "?embed=picture#node-lost@0");
+  await goOnTo(page, /lost power/);
+  await expect(page.getByRole("article").last()).toBeInViewport({ ratio: 1 });
+  await expect(line(page)).toBeHidden();
+  expect(await violations(page)).toEqual([]);
+});
+
+const sh = (code: string) => `\n\`\`\`sh\n${code}\n\`\`\`\n`;
+const NOTES = `<!-- swarmlab example=playground begins=10s -->\n\nList the tasks.${sh("docker node ls\ndocker service ps web-alb")}
+Update them.${sh("docker service update --force web-alb\ndocker service scale -d web-alb=5")}`;
+const cut = (page: Page, selector: string) =>
+  page.locator(selector).evaluateAll((all) => all.filter((one) => one.scrollWidth > one.clientWidth).length);
+
+test("a page is taught in full screen with one key, and its tables are whole", async ({ page }) => {
+  await open(page);
+  await drop(page, { "a.md": NOTES });
+  await expect(page.getByText("List the tasks.")).toBeVisible();
+  await page.keyboard.press("Enter");
+  await expect(page.locator(".block .table")).toHaveCount(2);
+  expect(await cut(page, ".output pre")).toBe(0);
+  await page.setViewportSize({ width: 1920, height: 1080 });
+  await button(page, "Full screen").click();
+  await expect(page.getByText("Update them.")).toBeHidden();
+  expect(await cut(page, ".output pre")).toBe(0);
+  await expect(button(page, "Go on with block 2")).toBeFocused();
+  await page.keyboard.press("Enter");
+  await expect(page.getByText("Update them.")).toBeVisible();
+  await expect(page.getByText("List the tasks.")).toBeHidden();
+  expect(
+    await page.locator(".present > pre").evaluate((it) => parseFloat(getComputedStyle(it).fontSize)),
+  ).toBeGreaterThan(24);
+  expect(await violations(page)).toEqual([]);
+});
+
+test("a line lands within a running block, and the rest of the block still runs", async ({ page }) => {
+  await open(page);
+  await drop(page, { "a.md": NOTES });
+  await button(page, "Run").last().click();
+  await expect(happened(page)).toContainText("An update of web-alb began");
+  await expect(state(page)).toHaveAttribute("data-playing", "false");
+  const before = await moment(page);
+  await button(page, "Console").click();
+  for (let count = 1; count <= 2; count += 1) {
+    await type(page, "docker service ps web-alb");
+    await expect(page.getByRole("log").locator(".table")).toHaveCount(count);
+  }
+  const typedAt = await page.locator(".typed", { hasText: "service ps" }).first().locator("span").getAttribute("title");
+  expect(parseFloat(typedAt ?? "")).toBeCloseTo(before / 1e9, 1);
+  await finish(page);
+  await expect(page.getByText("5 of 5 running")).toBeVisible();
+  await expect(page.locator(".block").last()).toContainText(/converged.*scaled to 5/s);
+});
+
+test("the console grows with its output, cuts nothing, and shows long output from its start", async ({ page }) => {
+  await open(page, "#lesson=find-the-fault");
+  const log = page.getByRole("log");
+  const low = (await log.boundingBox())?.height ?? 0;
+  await type(page, "docker service ps --no-trunc web");
+  await expect(log.getByText(/No such image/).first()).toBeInViewport({ ratio: 1 });
+  expect(await cut(page, ".log")).toBe(0);
+  await type(page, "help");
+  await expect(log.locator(".typed").last()).toBeInViewport();
+  expect((await log.boundingBox())?.height).toBeGreaterThan(low);
+});
+
+test("letters go to the console, a notice of docker is not red, and a tie is called one", async ({ page }) => {
+  await open(page, "#playground@10");
+  await page.getByRole("button", { name: /web-alb\.1 running/ }).click();
+  await expect(page.locator(".decision.chosen")).toContainText("a tie with swarm-worker2");
+  await expect(page.getByText("rank 1")).toBeVisible();
+  await page.keyboard.press("Escape");
+  await expect(page.getByRole("region", { name: "Events" })).toBeHidden();
+  await page.keyboard.type("uptime");
+  await expect(line(page)).toHaveValue("uptime");
+  await type(page, "echo 'services: {a: {image: nginx}}' | docker stack deploy -c - s");
+  await expect(page.locator(".log pre.output", { hasText: "--detach" })).toBeVisible();
+});
+
+test("a click on an outcome plays such a run", async ({ page }) => {
+  await open(page, "#what-if-a-node-dies@0");
+  for (const [name, running] of [
+    [/% stays up/, "1 of 1"],
+    [/% down for/, "0 of 1"],
+  ] as const) {
+    const outcome = page.getByRole("button", { name }).first();
+    await outcome.click();
+    await expect(outcome).toHaveAttribute("aria-pressed", "true");
+    await expect(happened(page)).toContainText("lost power");
+    await pause(page);
+    await expect(page.locator(".column").first()).toContainText(`${running} running`);
+  }
+});
+
+test("an offer brings the failure that makes it matter, or is withdrawn", async ({ page }) => {
+  await open(page, "#playground@10");
+  await page.locator(".pick").click();
+  await button(page, "What if… (web-alb)").click();
+  await expect(page.getByRole("menuitem", { name: "stop-first: no difference here" })).toBeVisible();
+  await page.keyboard.press("Escape");
+  await button(page, "What if…").click();
+  await page.getByRole("menuitem", { name: "there are 3 managers" }).click();
+  await expect(page.getByRole("row", { name: /^quorum lost.*kept/ })).toBeVisible();
+});
+
+test("a prediction is asked before its event", async ({ page }) => {
+  await open(page, "#lesson=no-majority");
+  await expect(state(page)).toHaveAttribute("data-at", String(19e9));
+  await expect(page.getByRole("article", { name: /no power/ })).toHaveCount(0);
+  await button(page, "All four").click();
+  await expect(page.getByRole("article", { name: /no power/ })).toHaveCount(2);
+});
+
+test("a learner who is stuck can be shown, keeps their work, and goes on with one key", async ({ page }) => {
+  await open(page, "#lessons");
+  await expect(page.locator("dialog .primary")).toBeFocused();
+  await open(page, "?lang=en#lesson=first-service");
+  await type(page, "docker service create -d --name web nginx");
+  await page.getByRole("button", { name: "Show me" }).click();
+  await page.locator(".lesson .article + button").click();
+  await expect(state(page)).toHaveAttribute("data-busy", "false");
+  await type(page, "docker service scale -d web=2");
+  await expect(page.locator(".verdict.solved")).toBeVisible();
+  await line(page).press("Enter");
+  await expect(page).not.toHaveURL(/first-service/);
+});

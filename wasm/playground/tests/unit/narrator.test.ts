@@ -1,0 +1,194 @@
+/**
+ * The law of the narrator: after random actions at random moments, each number and name in its sentences agrees with the
+ * cards. The cards come from the store, and the sentences from the log of causes. `SEEDS=4,5 npx vitest run narrator`
+ * tries other actions.
+ */
+import { readFileSync } from "node:fs";
+import { expect, test } from "vitest";
+import { Console } from "../../../pkg/swarmlab_wasm_bg.js";
+import { at, leading } from "../../src/actions";
+import type { Mechanism, Message, News, NodeView, TurningPoint } from "../../src/core";
+import { say } from "../../src/messages/words.ko";
+import { sentences } from "../../src/narrator/sentences";
+import { nodeActions } from "../../src/node-actions";
+import { isLost } from "../../src/standing";
+import { all, isOver, isWanted, RUNNING, taskName } from "../../src/tasks";
+import { dice } from "../dice";
+import "../e2e/core";
+
+const SEEDS = (process.env["SEEDS"] ?? "1,2,3,4,5,6,7,8,9,10").split(",").map(Number);
+const NAMES = ["playground", "node-lost", "quorum-lost", "bad-image", "global-service", "stack-deploy", "leader-lost"];
+
+const open = (name: string) =>
+  new Console(readFileSync(new URL(`../../../../scenarios/${name}.yaml`, import.meta.url), "utf8"));
+const pointsOf = (swarm: Console) => JSON.parse(swarm.turningPoints()) as TurningPoint[];
+
+/** What the page draws at a moment. */
+function cardsAt(swarm: Console, now: number) {
+  swarm.standAtNs(BigInt(now));
+  swarm.lookAnew();
+  const { view } = JSON.parse(swarm.news() ?? "") as News;
+  const services = new Map(view.services.map(({ id, name }) => [id, name]));
+  const tasks = all(swarm.tasks() ?? new Uint32Array()).map((task) => {
+    const card = view.nodes.find(({ id }) => id === task.node);
+    const name = taskName(task, services) + (task.slot === 0 ? `.${card?.name}` : "");
+    return { ...task, name, host: card?.name ?? "", runs: task.state === RUNNING && !!card && !isLost(task, card) };
+  });
+  return { view, tasks, ...(JSON.parse(swarm.mechanism()) as Mechanism) };
+}
+type Cards = ReturnType<typeof cardsAt>;
+
+/** Whether the cards show what a message says. Undefined if cards cannot show it. */
+function agrees(message: Message, cards: Cards): boolean | undefined {
+  const { view, tasks, quorum } = cards;
+  const nodes = (names: string[], holds: (node: NodeView) => boolean) =>
+    names.every((name) => view.nodes.some((one) => one.name === name && holds(one)));
+  const named = (names: string[], holds: (task: Cards["tasks"][number]) => boolean) =>
+    names.every((name) => tasks.some((one) => one.name === name && holds(one)));
+  const service = (name: string) => view.services.find((one) => one.name === name);
+  const own = (name: string) => tasks.filter((one) => one.service === service(name)?.id);
+  const running = (name: string) => own(name).filter((one) => one.runs && isWanted(one)).length;
+  const wanted = (name: string) => service(name)?.replicas ?? own(name).filter(isWanted).length;
+  const { code, args } = message;
+  switch (code) {
+    case "narration.happened":
+      return agrees(args.event, cards);
+    case "cause.because":
+      return agrees(args.effect, cards);
+    case "narration.running":
+      return args.running === running(args.service) && args.wanted === wanted(args.service);
+    case "narration.stopping":
+    case "narration.still_reported": {
+      if (args.state.code !== "narration.running") return false;
+      const counted = own(args.state.args.service).filter((one) =>
+        code === "narration.stopping" ? one.runs && !isWanted(one) : one.state === RUNNING,
+      );
+      return agrees(args.state, cards) && args.count === counted.length;
+    }
+    case "narration.all_running":
+      return args.count === view.services.length && view.services.every(({ name }) => running(name) >= wanted(name));
+    case "narration.more_lacking":
+      return args.count + 2 === view.services.filter(({ name }) => running(name) < wanted(name)).length;
+    case "narration.no_service":
+      return view.services.length === 0 && args.count === view.nodes.length;
+    case "narration.awaits_heartbeat":
+      return nodes([args.node], (one) => one.state !== "down");
+    case "narration.awaits_boot":
+      return nodes([args.node], (one) => one.is_booting);
+    case "narration.awaits_restart":
+      return named([args.task], (one) => one.state !== RUNNING);
+    case "cause.power_lost":
+      return nodes(args.nodes, (one) => !one.is_up);
+    case "cause.frozen":
+      return nodes(args.nodes, (one) => one.is_frozen);
+    case "cause.drained":
+      return nodes(args.nodes, (one) => one.availability === "drain");
+    case "cause.node_paused":
+      return nodes(args.nodes, (one) => one.availability === "pause");
+    case "narration.activated":
+      return nodes(args.nodes, (one) => one.availability === "active");
+    case "cause.marked_down":
+      return nodes(args.nodes, (one) => one.state === "down");
+    case "narration.marked_ready":
+      return nodes(args.nodes, (one) => one.state === "ready");
+    case "narration.engine_started":
+      return nodes(args.nodes, (one) => one.is_up);
+    case "narration.elected":
+      return nodes(args.nodes, (one) => one.id === quorum?.leader);
+    case "narration.quorum_lost":
+      return quorum?.state !== "held";
+    case "narration.started":
+    case "narration.replaced":
+      return (
+        named(args.tasks, (one) => one.state >= RUNNING && args.nodes.includes(one.host)) &&
+        args.nodes.every((host) => tasks.some((one) => one.host === host && args.tasks.includes(one.name)))
+      );
+    case "narration.given_up":
+      return named(args.tasks, (one) => !isWanted(one));
+    case "cause.failed":
+      return named(args.tasks, isOver);
+    case "narration.update_paused":
+      return args.services.every((name) => service(name)?.update?.endsWith("paused"));
+    case "narration.update_completed":
+      return args.services.every((name) => (service(name)?.update ?? "completed") === "completed");
+    default:
+      return undefined;
+  }
+}
+
+/** The numbers and the names that contain one. */
+const figures = (text: string) => [...new Set(text.match(/[\w.-]*\d/g))].sort();
+
+test.each(SEEDS)("the sentences agree with the cards (%i)", { timeout: 600_000 }, (seed) => {
+  const roll = dice(seed);
+  const pick = <T>(from: T[]) => from[roll(from.length)] as T;
+  const [wrong, checked] = [[] as string[], new Set<string>()];
+  for (const name of NAMES) {
+    const [swarm, typed] = [open(name), [] as string[]];
+    for (let count = 0; count < 5; count += 1) {
+      const { view, quorum } = cardsAt(swarm, Number(swarm.nowNs) + (2_000 + roll(20_000)) * 1e6);
+      const [node, service] = [pick(view.nodes), view.services[roll(view.services.length || 1)]?.name];
+      const line = pick([
+        pick(nodeActions(node, view, quorum?.state === "held")).line,
+        `${node.is_up ? "crash" : "recover"} ${node.name}`,
+        pick([`docker service scale -d ${service}=${1 + roll(6)}`, `docker service update -d --force ${service}`]),
+      ]);
+      typed.push(`${swarm.nowNs} ${line}`);
+      swarm.typeLine(at(line, leading(view)?.name ?? null, ""));
+    }
+    swarm.standAtNs(swarm.nowNs + 40_000_000_000n);
+    for (const point of pointsOf(swarm)) {
+      for (const now of [point.at_ns, point.at_ns + (1 + roll(5_000)) * 1e6]) {
+        const cards = cardsAt(swarm, now);
+        for (const message of [
+          ...(now === point.at_ns ? point.sentences : []),
+          ...cards.situation,
+          ...cards.timers.map((one) => one.message),
+        ]) {
+          const verdict = agrees(message, cards);
+          if (verdict) checked.add(message.code);
+          if (verdict === false || message.text.includes("?"))
+            wrong.push(`${name} at ${now}: ${message.text} (${typed.join("; ")})`);
+          expect(figures(say(message)), message.text).toEqual(figures(message.text));
+        }
+      }
+    }
+    swarm.free();
+  }
+  expect(wrong).toEqual([]);
+  // A narrator that says nothing must not pass.
+  expect([...checked]).toEqual(
+    expect.arrayContaining(["narration.happened", "cause.because", "narration.still_reported"]),
+  );
+});
+
+test("the law refuses a sentence of another moment, and a countdown ends when its event comes", () => {
+  const swarm = open("playground");
+  const before = cardsAt(swarm, 10e9);
+  swarm.typeLine("crash swarm-worker1");
+  const after = cardsAt(swarm, 11e9);
+  expect(before.situation.map((one) => agrees(one, after))).toEqual([false]);
+  expect(
+    pointsOf(swarm)
+      .at(-1)
+      ?.sentences.map((one) => agrees(one, before)),
+  ).toEqual([false]);
+  expect(sentences(after.situation)).toBe("web-alb has 2 of 4 tasks running, but Docker still reports 4.");
+  const end = after.timers[0]?.until_ns ?? 0;
+  expect([end - 1, end].map((now) => cardsAt(swarm, now).view.nodes[1]?.state)).toEqual(["ready", "down"]);
+});
+
+test("a restart loop does not stop the clock for ever", () => {
+  const swarm = open("playground");
+  swarm.typeLine("docker service create -d --name loop nginx:typo");
+  swarm.standAtNs(300_000_000_000n);
+  expect(pointsOf(swarm).at(-1)?.at_ns).toBeLessThan(30e9);
+});
+
+test("a leader that is demoted is not said to have become the leader", () => {
+  const swarm = open("quorum-lost");
+  swarm.standAtNs(8_644_000_000n);
+  swarm.typeLine("docker node demote manager1");
+  swarm.standAtNs(9_500_000_000n);
+  expect(sentences(pointsOf(swarm).at(-1)?.sentences ?? [])).toContain(". manager2 became the leader");
+});
