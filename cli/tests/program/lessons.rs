@@ -396,3 +396,27 @@ fn a_lesson_is_tested_with_a_larger_budget() {
     let (text, error, code) = run(&["lesson", "test", "--budget", "2", path], "");
     assert_eq!(code, Some(0), "{text}{error}");
 }
+
+#[test]
+fn feedback_marks_the_future_and_says_how_to_remove_a_leftover() {
+    let said = |lesson, typed| run(&["learn", lesson, "--language", "en"], typed).0;
+    let text = said("roll-back-by-itself", "docker service ls\n");
+    assert!(text.contains("will be the result. `shop` has 2"), "{text}");
+    let typed = "docker service create -d --name old web\ndocker service create --name web --replicas 2 nginx\n";
+    let text = said("first-service", typed);
+    assert!(text.contains("`docker service rm old`"), "{text}");
+}
+
+#[test]
+fn one_more_variable_is_harmless_unless_it_changes_the_program() {
+    for (variable, is_solved) in [("TZ=UTC", true), ("PATH=/nowhere", false)] {
+        let typed = format!(
+            "docker service update --env-add DB_HOST=pg-7c41.internal --env-add {variable} billing"
+        );
+        assert_eq!(
+            verdict("read-inspect", &typed).is_solved(),
+            is_solved,
+            "{variable}"
+        );
+    }
+}

@@ -3,12 +3,13 @@
 //! `files` groups the files into stacks, `refusals` handles stacks that docker refuses, and `cluster` generates a
 //! swarm. `review` relates each finding to the files, `changes` repeats a command with a remedy, and `stack_edits`
 //! writes the remedy as YAML. `plans` plans several stacks. `conclusion` has [`conclude_reviewed`], which gives a
-//! library's search the same review.
+//! library's search the same review. `page_report` has the report of a check for the playground.
 
 mod changes;
 mod cluster;
 mod conclusion;
 mod files;
+mod page_report;
 mod plans;
 mod refusals;
 mod review;
@@ -16,6 +17,7 @@ mod stack_edits;
 
 pub use conclusion::conclude_reviewed;
 pub use files::{ProjectFile, is_stack_candidate, is_stack_file};
+pub use page_report::{CheckedInput, FindingRun, FindingView, ReportView, StackMistake};
 pub use plans::ProjectPlans;
 pub use review::{ReportSubject, StackReview};
 
