@@ -42,7 +42,7 @@ pub(super) fn judge(
     if !lines.is_empty() {
         let (plural, lines) = (if lines.len() == 1 { "" } else { "s" }, listed(&lines));
         verdict.cut_short.push(format!(
-            "what failures do to line{plural} {lines}: `at` and `eventually` are judged only without any"
+            "failures were not tested against the expectation{plural} in line{plural} {lines}. Only `always` and `at: end` are checked under failures"
         ));
     }
     Ok(())

@@ -113,7 +113,7 @@ pub(super) fn singles(
     let spared: Vec<&str> = spared.into_iter().collect();
     let unknown = (spared_count > 0 && search.fault_count_max > 0).then(|| {
         format!(
-            "what a failure of {} does at {spared_count} of {} moments: a command is typed there before it would be repaired",
+            "a failure of {} was not tested at {spared_count} of {} moments, because a command runs on that node before it would be back",
             listed(&spared),
             run.moments.len()
         )

@@ -12,6 +12,7 @@ use super::requirement::Requirement;
 use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::Simulation;
 use crate::state::chance::{Choice, Tape};
+use crate::state::message::finding::violated;
 
 /// The short report names this many other kinds of failures below a counterexample.
 const OTHER_FAILURE_COUNT: usize = 2;
@@ -220,6 +221,19 @@ impl Findings {
                     .map(|it| format!("It can also break if {} ({}).", it.what, it.cost)),
             );
             details.attach(&mut self.verdict, &finding.promise);
+            // With fewer choices, the effect can differ from that in the search. The finding quotes the run that is shown.
+            for own in self
+                .verdict
+                .findings
+                .iter_mut()
+                .filter(|it| finding.promise.is_violated_by(it))
+            {
+                if let Some(effect) = &counterexample.cost {
+                    own.message = violated(finding.promise.title(), effect.clone());
+                    own.text = own.message.to_string().replace('\n', " / ");
+                }
+            }
+            self.verdict.count_findings();
         }
     }
 }

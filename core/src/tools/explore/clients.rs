@@ -55,7 +55,7 @@ pub(super) fn add(
     };
     let left_out = wanted.split_off(wanted.len().min(most));
     unknown.extend(left_out.first().map(|first| {
-        format!("what becomes of {} routes, from {} on: only {most} get a client; choose others under `traffic`", left_out.len(), first.name)
+        format!("{} routes, from {} on, were not tested, because only {most} get a client. Choose others under `traffic`", left_out.len(), first.name)
     }));
     let last = rests_at + proxy_wait_ns(ended.swarm()) + SECOND;
     let rounds = search.fault_count_max.clamp(1, 2) as u64;
@@ -86,7 +86,7 @@ pub(super) fn add(
     }
     unknown.extend(wanted.iter().map(|it| {
         format!(
-            "what becomes of {}: its services never have all their tasks",
+            "{} was not tested, because its services never have all their tasks",
             it.name
         )
     }));

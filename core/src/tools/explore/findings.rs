@@ -216,12 +216,12 @@ impl Findings {
             rating::note_untested(&mut verdict, &finding.promise);
         }
         if requirements.is_empty() {
-            verdict.cut_short.push("what a failure would break: there is no requirement, which takes a running service or an expectation with `always` or `at: end`".to_owned());
+            verdict.cut_short.push("there is no requirement to check. A check needs a running service or an expectation with `always` or `at: end`".to_owned());
         }
         let runs = runs_by_fault_count(&check);
         if let Some(tried) = runs.get(1).filter(|&&tried| tried < check.single_count) {
             verdict.cut_short.push(format!(
-                "only {tried} of {} single failures were tried: `--runs` allows more",
+                "only {tried} of {} single failures were tried, so raise `--runs` to try more",
                 check.single_count
             ));
         }

@@ -77,7 +77,7 @@ pub(super) fn certify<'r>(
         let titles = listed(&titles);
         verdict.cut_short.push(match gap {
             ProofGap::Choices => continue,
-            ProofGap::Moments => "what failures do at the moments that `--moments` has left out".to_owned(),
+            ProofGap::Moments => "failures were tested only at some moments. Raise `--moments` to test more".to_owned(),
             ProofGap::SplitVotes => format!("whether an election with split votes exceeds the time limit of {titles}"),
             ProofGap::LaterStep => format!("whether a failure whose effect lasts into a later step exceeds the time limit of {titles}"),
         });

@@ -108,7 +108,7 @@ const fn former_severity(requirement: &Requirement, cost: &Cost) -> FindingSever
 /// Notes in the verdict that `count` runs were only checked against the requirements, as in a resumed older search.
 pub(super) fn note_unobserved(verdict: &mut Verdict, count: usize) {
     verdict.cut_short.extend((count > 0).then(|| {
-        format!("what else goes wrong in {count} of the runs, such as lost data: they were only asked for their requirements")
+        format!("{count} of the runs were checked only for their requirements, and not for other problems such as lost data")
     }));
 }
 

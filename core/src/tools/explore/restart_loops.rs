@@ -48,7 +48,7 @@ impl RestartLoops {
     pub(super) fn gap(&self) -> String {
         let names: Vec<&String> = self.services.iter().collect();
         format!(
-            "the recovery of {}, whose tasks keep restarting: a run with a failure ends once the others are back",
+            "the recovery of {}, whose tasks keep restarting, was not checked",
             listed(&names)
         )
     }

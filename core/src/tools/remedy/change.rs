@@ -311,7 +311,7 @@ fn assumption(swarm: &Swarm, name: &str, edit: &SpecEdit) -> Option<String> {
             Some(may_repeat(name))
         }
         SpecEdit::ContinueOnFailure => Some(format!(
-            "no new version of {name} is bad: it would replace all tasks"
+            "every new version of {name} works, since a bad one would replace all tasks"
         )),
         SpecEdit::HealthCheck(_) => Some(format!(
             "{name} answers on that port within a minute of its start"

@@ -25,8 +25,7 @@ use crate::tools::explore::proof::{self, ProofGap, SearchEvidence};
 use crate::tools::explore::rating;
 use crate::tools::explore::requirement::{Cost, Requirement};
 
-const NOTHING_TESTED: &str =
-    "nothing was tested: it takes an operation, and an expectation with `always` or `at: end`";
+const NOTHING_TESTED: &str = "nothing was tested, because a search needs an operation, and an expectation with `always` or `at: end`";
 
 /// The result of a search for sequences.
 #[derive(Clone, Debug, Serialize)]
@@ -435,7 +434,7 @@ impl SequenceBatch {
             && requirements.iter().any(|it| it.counterexample.is_none())
         {
             verdict.cut_short.push(
-                "what the other sequences do: this is a sample, and `--runs` allows more"
+                "only a sample of the sequences was tested, so raise `--runs` to test more"
                     .to_owned(),
             );
         }
