@@ -158,7 +158,7 @@ impl Findings {
 
     /// Returns the index of the [`Way`] whose run the verdict describes. If the verdict describes no run, as for an
     /// expectation, this is the likeliest of the ways with the fewest failures.
-    pub(super) fn reported_way(&self, requirement: usize) -> usize {
+    pub(crate) fn reported_way(&self, requirement: usize) -> usize {
         let finding = &self.promises[requirement];
         let origin = self.origins.iter().find(|it| it.explains(&finding.promise));
         let described = origin.and_then(|it| {

@@ -134,7 +134,7 @@ impl Findings {
     }
 
     /// Returns the index of the broken requirement that a finding violates.
-    pub(super) fn violated_by(&self, finding: &RatedFinding) -> Option<usize> {
+    pub(crate) fn violated_by(&self, finding: &RatedFinding) -> Option<usize> {
         self.promises
             .iter()
             .position(|it| !it.ways.is_empty() && it.promise.is_violated_by(finding))

@@ -7,6 +7,7 @@ use super::{StackProject, StackReview};
 use crate::run::report::verdict::Verdict;
 use crate::run::scenario::ParsedScenario;
 use crate::tools::explore::conclusion::{PlayedSearch, ReportRequest, ReviewedInput, conclude};
+use crate::tools::explore::document::Extent;
 use crate::tools::explore::sequences::GoOn;
 
 /// Returns the findings of a search. Remedies are tested if `remedies` is given, until it returns false.
@@ -16,18 +17,32 @@ pub fn conclude_reviewed<S: PlayedSearch>(
 
     remedies: Option<GoOn<'_>>,
 ) -> S::Findings {
-    let (scenario, budget) = search.subject();
-    let no_stacks = StackProject::default();
-    let request = ScenarioRequest {
-        scenario,
-        review: no_stacks.review(scenario, &budget.into()).ok(),
-        remedies,
-    };
-    let Ok(findings) = conclude(search, results, &request);
-    findings
+    StackProject::default().conclude(search, results, Extent::FULL, remedies)
+}
+
+impl StackProject {
+    /// Returns the findings of a search, related to the stack files that its scenario deploys.
+    pub(super) fn conclude<S: PlayedSearch>(
+        &self,
+        search: &S,
+        results: &[S::Run],
+        extent: Extent,
+        remedies: Option<GoOn<'_>>,
+    ) -> S::Findings {
+        let (scenario, budget) = search.subject();
+        let request = ScenarioRequest {
+            extent,
+            scenario,
+            review: self.review(scenario, &budget.into()).ok(),
+            remedies,
+        };
+        let Ok(findings) = conclude(search, results, &request);
+        findings
+    }
 }
 
 struct ScenarioRequest<'a> {
+    extent: Extent,
     scenario: &'a ParsedScenario,
     review: Option<StackReview<'a>>,
     remedies: Option<GoOn<'a>>,
@@ -35,6 +50,10 @@ struct ScenarioRequest<'a> {
 
 impl ReportRequest for ScenarioRequest<'_> {
     type Error = Infallible;
+
+    fn extent(&self) -> Extent {
+        self.extent
+    }
 
     fn tries_remedies(&self) -> bool {
         self.remedies.is_some()

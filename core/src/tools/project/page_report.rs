@@ -1,27 +1,22 @@
 //! The report of `check` as data for the playground: each finding with its line, its run, and the files with its fix.
 
-use std::convert::Infallible;
-
 use serde::Serialize;
 
-use super::{ProjectFile, StackProject, StackReview, is_stack_file};
+use super::{ProjectFile, StackProject, is_stack_file};
 use crate::base::collections::{BTreeMap, FlatMap};
 use crate::docker::compose::{self, Purpose};
 use crate::run::report::cause::CauseChain;
-use crate::run::report::finding::{Advice, FindingKind, RatedFinding};
+use crate::run::report::finding::{Advice, RatedFinding};
 use crate::run::report::verdict::Verdict;
 use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::RunOptions;
 use crate::shell::{WORKING_DIRECTORY, absolute};
 use crate::state::message::Message;
 use crate::tools::explore::check::{CaseResult, Check, Search};
-use crate::tools::explore::conclusion::{
-    ReportRequest, ReviewedInput, SearchReport as _, conclude,
-};
 use crate::tools::explore::document::Extent;
 use crate::tools::explore::fault::Kind;
 use crate::tools::explore::findings::Findings;
-use crate::tools::explore::requirement::Requirement;
+use crate::tools::explore::sequences::GoOn;
 
 /// A scenario that the playground checks, with the stack files that it deploys.
 #[derive(Clone, Debug)]
@@ -161,20 +156,10 @@ impl CheckedInput {
         results: &[Option<CaseResult>],
         tries_remedies: bool,
     ) -> (Findings, ReportView) {
-        let review = self
+        let remedies = tries_remedies.then_some::<GoOn<'_>>(&|_, _| true);
+        let all = self
             .project
-            .review(&self.scenario, &RunOptions::default())
-            .ok();
-        let Ok(all) = conclude(
-            check,
-            results,
-            &PageRequest {
-                input: self,
-                review,
-                tries_remedies,
-            },
-        );
-        let runs = reported_runs(&all);
+            .conclude(check, results, Extent::BRIEF, remedies);
         let findings = all
             .verdict
             .finding_list()
@@ -188,10 +173,10 @@ impl CheckedInput {
                     is_minor,
                     cause: finding.cause.as_deref().map(CauseChain::summary),
                     untested: finding.fitting_remedy().filter(|_| !is_tested).cloned(),
-                    run: runs
-                        .iter()
-                        .find(|it| is_about(&all.promises[it.requirement].promise, finding))
-                        .cloned(),
+                    run: all.violated_by(finding).map(|requirement| FindingRun {
+                        requirement,
+                        counterexample: all.reported_way(requirement),
+                    }),
                     fixed_files: fix.and_then(|it| self.fixed_files(it)).unwrap_or_default(),
                 }
             });
@@ -222,83 +207,5 @@ impl CheckedInput {
             files.insert(edit.file.clone(), text);
         }
         Some(files)
-    }
-}
-
-/// Returns the run that the verdict describes for each violated requirement.
-fn reported_runs(all: &Findings) -> Vec<FindingRun> {
-    let violated = all
-        .promises
-        .iter()
-        .enumerate()
-        .filter(|(_, it)| !it.ways.is_empty());
-    let runs =
-        violated
-            .zip(all.counterexamples())
-            .filter_map(|((requirement, it), (_, reported))| {
-                let is_reported = |&index: &usize| {
-                    all.kept(requirement, index)
-                        .is_some_and(|it| it.steps == reported.steps)
-                };
-                Some(FindingRun {
-                    requirement,
-                    counterexample: (0..it.ways.len()).find(is_reported)?,
-                })
-            });
-    runs.collect()
-}
-
-fn is_about(requirement: &Requirement, finding: &RatedFinding) -> bool {
-    use FindingKind as Kind;
-    match (requirement, finding.kind) {
-        (Requirement::Expected { claim: name, .. }, Kind::Expected)
-        | (Requirement::Served { service: name }, Kind::Outage | Kind::Loop)
-        | (Requirement::Alone { service: name }, Kind::RunsTwice | Kind::TwoWriters)
-        | (
-            Requirement::Recovers { service: name },
-            Kind::Short | Kind::RestartsUsedUp | Kind::Loop | Kind::UpdateStuck,
-        )
-        | (
-            Requirement::Updated { service: name },
-            Kind::UpdatePaused | Kind::UpdateStuck | Kind::RolledBack,
-        )
-        | (Requirement::Answered { client: name }, Kind::Requests)
-        | (Requirement::KeepsData { service: name }, Kind::DataLeftBehind) => {
-            *name == finding.subject.name
-        }
-        _ => false,
-    }
-}
-
-struct PageRequest<'i> {
-    input: &'i CheckedInput,
-    review: Option<StackReview<'i>>,
-    tries_remedies: bool,
-}
-
-impl ReportRequest for PageRequest<'_> {
-    type Error = Infallible;
-
-    fn extent(&self) -> Extent {
-        Extent::BRIEF
-    }
-
-    fn tries_remedies(&self) -> bool {
-        self.tries_remedies
-    }
-
-    fn goes_on(&self, _: usize, _: usize) -> bool {
-        true
-    }
-
-    fn review(&self, verdict: &mut Verdict) -> Result<(), Infallible> {
-        if let Some(review) = &self.review {
-            review.judge(verdict, &self.input.scenario);
-        }
-        Ok(())
-    }
-
-    fn input(&self) -> Option<ReviewedInput<'_>> {
-        self.review.as_ref().map(StackReview::as_input)
     }
 }
