@@ -298,7 +298,10 @@ fn imported(service: &str) -> Project {
         .expect("a lab");
     let lines = "docker stack deploy -d -c s.yml s > /dev/null; sleep 150; docker node inspect $(docker node ls -q); \
         docker service inspect s_a; docker network inspect s_default ingress; docker inspect $(docker service ps -q s_a)";
-    let project = Project::of(&[("all.json", &session.docker(lines).expect("a snapshot"))]);
+    let project = Project::of(&[(
+        "all.json",
+        &session.docker(lines).expect("a snapshot").stdout,
+    )]);
     let (out, code) = project.run("import all.json -o c.yaml");
     assert_eq!(code, Some(0), "{out}");
     project
@@ -372,6 +375,30 @@ fn a_task_without_restarts_is_not_told_to_run_again() {
     );
     for harmful in ["Fix, tested", "--force", "replicas: 2"] {
         assert!(!report.contains(harmful), "{report}");
+    }
+}
+
+#[test]
+fn a_mistyped_label_is_corrected_and_a_database_that_must_stay_is_pinned() {
+    for (flags, command, setting) in [
+        (
+            "--constraint node.labels.disks==ssd",
+            "check --faults 0",
+            "db.constraint-add=node.labels.disk==ssd",
+        ),
+        (
+            "--mount src=rows,dst=/data",
+            "check --depth 1 --only-expected",
+            "db.constraint-add=node.labels.rows==true",
+        ),
+    ] {
+        let scenario = format!(
+            "cluster: {{managers: 1, workers: [{{count: 2, labels: {{disk: ssd}}}}]}}\n\
+             steps:\n- run: docker service create -d --name db {flags} redis\n\
+             expect: [{{always: {{from: 10s}}, service: db, stays: true}}]"
+        );
+        let followed = follow_settings(&Project::of(&[("c.yaml", &scenario)]), command);
+        assert!(followed.concat().contains(setting), "{followed:?}");
     }
 }
 

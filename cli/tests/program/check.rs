@@ -164,3 +164,23 @@ fn the_format_does_not_change_the_exit_code() {
         }
     }
 }
+
+#[test]
+fn the_short_report_says_what_a_proof_covers() {
+    let scenario = "\
+cluster: {managers: [{count: 3, availability: drain}], workers: 2}
+steps: [run: docker service create -d --name web --mode global nginx]
+expect: [{always: {from: 1m}, service: web, serving: {at_most: 4}}]
+";
+    let (stdout, ..) = run(
+        &["check", "--only-expected", "--kind", "power", "-"],
+        scenario,
+    );
+    for said in [
+        "for every choice",
+        "one failure (power), repaired after 1m",
+        "at most one worker",
+    ] {
+        assert!(stdout.contains(said), "{stdout}");
+    }
+}

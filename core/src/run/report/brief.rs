@@ -330,8 +330,13 @@ impl Verdict {
             .assumed
             .iter()
             .filter(|it| !it.is(AssumptionKind::Cluster));
+        // This assumption bounds the choices that a proof covers.
+        let is_proof = self
+            .certainty
+            .is_some_and(|it| it.kind == CertaintyKind::EveryChoice);
+        let bounds_proof = |it: &Assumption| is_proof && it.is(AssumptionKind::Straggler);
         let (unusual, routine): (Vec<_>, Vec<_>) =
-            assumed.partition(|one| NEVER_FOLDED.iter().any(|&it| one.is(it)));
+            assumed.partition(|one| bounds_proof(one) || NEVER_FOLDED.iter().any(|&it| one.is(it)));
         lines.extend(
             unusual
                 .iter()

@@ -218,7 +218,7 @@ impl Findings {
             details.lines.extend(
                 others
                     .take(OTHER_FAILURE_COUNT)
-                    .map(|it| format!("It can also break if {} ({}).", it.what, it.cost)),
+                    .map(|it| format!("In other runs, it breaks if {} ({}).", it.what, it.cost)),
             );
             details.attach(&mut self.verdict, &finding.promise);
             // With fewer choices, the effect can differ from that in the search. The finding quotes the run that is shown.

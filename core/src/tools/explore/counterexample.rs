@@ -11,7 +11,7 @@ use crate::base::time::{SimTime, briefly, format_duration};
 use crate::run::report::cause::CauseChain;
 use crate::run::report::verdict::{Odds, Verdict};
 use crate::run::scenario::{Operation, ParsedScenario, Scenario, When};
-use crate::run::simulation::{Budget, Halt, RunLimit, RunOptions, Simulation};
+use crate::run::simulation::{Budget, RunLimit, RunOptions, Simulation};
 use crate::state::chance::Choice;
 use crate::state::message::Message;
 use crate::swarm::Swarm;
@@ -55,6 +55,9 @@ pub struct Counterexample {
     /// The effect as data.
     #[serde(skip)]
     pub(super) cost: Option<Message>,
+    /// A sentence with the scheduler's reason, if a task of the requirement has found no node.
+    #[serde(skip)]
+    pending: Option<String>,
 }
 
 /// An operation, and where the tasks are after it.
@@ -175,6 +178,7 @@ impl Counterexample {
             kept: scenario,
             begins: Vec::new(),
             cost: None,
+            pending: None,
         }
     }
 
@@ -187,14 +191,14 @@ impl Counterexample {
         budget: Budget,
     ) -> Self {
         const LOST: &str = "the scenario of these steps does not show it again";
-        let Some((run, has_waited)) = replay(&scenario, monitored, budget) else {
+        let Some((run, pending)) = replay(&scenario, monitored, budget) else {
             return Self::new(steps, &[], LOST.to_owned(), scenario);
         };
         let (named, cost) = (
             monitored.main_services(run.swarm()),
             monitored.cost(0, &run),
         );
-        if !has_waited && !named.is_empty() {
+        if pending.is_none() && !named.is_empty() {
             // Other services only explain why a task found no node.
             for step in &mut steps {
                 step.placement
@@ -212,6 +216,7 @@ impl Counterexample {
             cause: cost.as_ref().and_then(|_| monitored.chain_in(&run)),
             choices: choices.iter().map(ToString::to_string).collect(),
             cost: cost.map(|it| it.message),
+            pending,
             ..Self::new(steps, &named, effect, scenario)
         }
     }
@@ -250,6 +255,7 @@ impl Counterexample {
         lines
             .chain([self.effect.clone()])
             .chain(cause)
+            .chain(self.pending.clone().filter(|_| self.cause.is_none()))
             .chain(odds)
             .collect()
     }
@@ -309,25 +315,34 @@ impl FindingDetails {
     }
 }
 
-/// Runs a scenario to its end. Also returns whether a task that the requirement is about has ever found no node.
+/// Runs a scenario to its end. Also describes the first task of the requirement that has found no node.
 fn replay(
     scenario: &ParsedScenario,
     monitored: &MonitoredRequirement,
     budget: Budget,
-) -> Option<(Simulation, bool)> {
+) -> Option<(Simulation, Option<String>)> {
     let options = RunOptions {
         forget_past: true,
         ..budget.into()
     };
     let mut run = Simulation::start(scenario, &options).ok()?;
     let last_at = scenario.steps.last().map(|it| it.at).unwrap_or_default();
-    let halt = run.run_while(RunLimit::until(scenario.until.unwrap_or(last_at)), |run| {
+    let mut pending = None;
+    run.run_while(RunLimit::until(scenario.until.unwrap_or(last_at)), |run| {
         let store = &run.swarm().kernel.store;
         let named = monitored.main_services(run.swarm());
         let services = named.iter().filter_map(|name| store.service_by_name(name));
         let mut tasks = services.flat_map(|service| store.tasks_of_service(service.id));
-        !tasks.any(|task| task.node_id.is_none() && !task.status.err.is_empty())
+        let task = tasks.find(|task| task.node_id.is_none() && !task.status.err.is_empty());
+        pending = task.map(|it| {
+            format!(
+                "{} was pending with \"{}\".",
+                store.task_name(it),
+                it.shown_error(run.mask())
+            )
+        });
+        pending.is_none()
     });
     run.run_to_end();
-    Some((run, halt == Halt::Condition))
+    Some((run, pending))
 }

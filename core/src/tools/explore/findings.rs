@@ -14,7 +14,7 @@ use super::fault::{Kind, Mishap};
 use super::proof::{self, SearchEvidence};
 use super::rating;
 use super::requirement::{Cost, Requirement};
-use crate::base::collections::{FlatMap, StableSort as _};
+use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::base::units::Duration;
 use crate::run::report::document::text;
 use crate::run::report::finding::SwarmObserver;
@@ -284,6 +284,23 @@ impl Findings {
     /// problems. A command that the cluster refuses is not a problem of the scenario.
     pub fn hold(&self) -> bool {
         self.verdict.passes
+    }
+
+    /// Says which failures were tried, so that a passing report states what it covers. None if there were none.
+    pub(super) fn bounds(&self) -> Option<String> {
+        let failures = self.check.cases.iter().flat_map(|it| &it.faults);
+        let kinds: FlatSet<Kind> = failures.map(|it| it.mishap.kind).collect();
+        let kinds: Vec<&str> = kinds.iter().map(|it| it.as_str()).collect();
+        let count = match self.runs.len() {
+            0 | 1 => return None,
+            2 => "one failure".to_owned(),
+            length => format!("up to {} failures", length - 1),
+        };
+        Some(format!(
+            "A run has {count} ({}), repaired after {}.",
+            kinds.join(", "),
+            Duration(self.lasting_ns)
+        ))
     }
 
     /// The line of the scenario that a requirement is about, if there is one.

@@ -12,6 +12,7 @@ use crate::state::model::{
     FailureAction, NodeRole, RestartCondition, Service, SpecEdit, SpecRepair, UpdateOrder,
 };
 use crate::swarm::ServiceStatus;
+use crate::swarm::local_data::has_local_data;
 use crate::tools::rehearse::{
     database_mount, is_meant, late_check_ns, may_be_one_off, may_run_twice, replicas, zone_keys,
 };
@@ -174,13 +175,20 @@ impl TrialCluster<'_> {
             .into_iter()
             .find(|it| *it == SpecEdit::RestartAlways);
         let of_image = || vec![repairs::of_image(service)];
+        let must_stay = has_local_data(&service.spec.task)
+            && matches!(need.claim.map(Claim::strict), Some(Claim::Placement(it)) if it.stays);
         let edits = match need.finding.kind {
             Kind::DataLeftBehind
                 if let Some(old) = repairs::former_volume(service, self.before) =>
             {
                 each([SpecEdit::Repair(old)])
             }
-            Kind::DataLeftBehind | Kind::LocalVolume | Kind::HostData => {
+            kind if must_stay
+                || matches!(
+                    kind,
+                    Kind::DataLeftBehind | Kind::LocalVolume | Kind::HostData
+                ) =>
+            {
                 return Vec::from_iter(repairs::pin(service, [self.before, swarm]));
             }
             // The spec asks for old and new tasks to overlap, and `stop-first` would only trade that for downtime.

@@ -232,6 +232,19 @@ fn corrected(swarm: &Swarm, text: &str) -> Option<String> {
         nearest(value, ["manager", "worker"])?
     } else {
         let label = strip_prefix_fold(key, "node.labels.")?;
+        let labels = || {
+            swarm
+                .kernel
+                .store
+                .nodes()
+                .flat_map(|it| &it.spec.annotations.labels)
+        };
+        if labels().all(|(own, _)| own != label) {
+            let keys = labels()
+                .filter(|(_, own)| *own == value)
+                .map(|(own, _)| own.as_str());
+            return Some(format!("node.labels.{}=={value}", nearest(label, keys)?));
+        }
         let values = swarm
             .kernel
             .store

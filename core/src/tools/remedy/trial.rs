@@ -101,13 +101,12 @@ impl TrialCluster<'_> {
                     return Err(TrialFailure::RejectedFor(why.to_owned()));
                 }
                 for added in self.added(need.finding, &change, &after)? {
-                    let is_sample = after
-                        .certainty
-                        .is_some_and(|it| it.kind == CertaintyKind::Sample);
+                    // A search for sequences also ends early if the set-up breaks everything.
+let may_be_old = self.verdict.certainty.is_some_and(|it| it.kind == CertaintyKind::Sample || added.kind == FindingKind::Quorum);
                     let is_of_other =
                         change.service().is_some() && added.service() != change.service();
                     let note = match added.kind {
-                        _ if is_sample && is_of_other => ". The first sample may only have missed that",
+                        _ if may_be_old && is_of_other => ". The first search may only have missed that",
                         FindingKind::TwoWriters if added.is_obvious() => ". A node that comes back starts the new task while the old one stops, so the program has to lock its files",
                         FindingKind::Outage if matches!(change, RemedyChange::Pin { .. }) && !is_of_other && added.lasting_ns > 0 => ". It waits for that node, however long that takes",
                         _ => "",

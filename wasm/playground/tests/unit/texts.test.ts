@@ -55,8 +55,8 @@ test("the output of docker inspect is told from commands that hold JSON", () => 
 });
 
 test.each([
-  ["only 3 of 9 single failures were tried", ": `--runs` allows more"],
-  ["what the other sequences do: this is a sample", ", and `--runs` allows more"],
+  ["only 3 of 9 single failures were tried", ", so raise `--runs` to try more"],
+  ["only a sample of the sequences was tested", ", so raise `--runs` to test more"],
   ["web: no run has a failure while it applies", "; allow more `--runs` or another `--kind`"],
 ])("the page advises no option of the command line after %j", (gap, advice) => {
   expect(withoutFlags(gap + advice)).toBe(gap);

@@ -126,7 +126,7 @@ impl SequenceBatch {
             Some(_) => "with every choice, unless they turn out to take more than --runs",
         };
         let some = if sequences > search.run_count_max as u64 {
-            "as many as --runs allows of "
+            "up to "
         } else {
             ""
         };

@@ -10,6 +10,7 @@ use crate::base::time::format_duration;
 use crate::run::report::certainty::grouped;
 use crate::run::report::document::{Document, DocumentPart, ListItem, Rating, text};
 use crate::run::report::finding::RatedFinding;
+use crate::run::report::verdict::CertaintyKind;
 use crate::state::context::Ties;
 use crate::state::message::listed;
 use crate::tools::explore::document::{Extent, rare_item};
@@ -117,11 +118,20 @@ impl SequenceFindings {
         if is_ended && (self.coverage.depth == 0 || self.coverage.covered < self.coverage.sequences)
         {
             return format!(
-                "The search has ended after {runs} run{plural}, with nothing left to break."
+                "The search has ended after {runs} run{plural}, because every requirement was broken."
             );
         }
+        let is_sample = self
+            .verdict
+            .certainty
+            .is_some_and(|it| it.kind == CertaintyKind::Sample);
+        let limit = if is_sample {
+            ", but not every placement and timing"
+        } else {
+            ""
+        };
         format!(
-            "In {runs} run{plural}, the search covers {}.",
+            "In {runs} run{plural}, the search covers {}{limit}.",
             self.coverage
         )
     }
