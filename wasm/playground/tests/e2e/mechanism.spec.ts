@@ -44,7 +44,10 @@ test("an update shows old and new tasks, its batch, and what it waits for", asyn
   await expect(task(page, /running old$/)).toHaveCount(2);
   await seek(page, 28);
   await expect(doing(page)).toContainText("Waits for the old my-database.2 to stop");
-  await expect(page.locator(".in-batch")).toHaveText([/my-database\.2.*old/s, /my-database\.2.*new/s]);
+  const batch = page.locator(".in-batch");
+  await expect(batch).toHaveCount(2);
+  await expect(batch.first()).toHaveAccessibleName(/my-database\.2.*old/);
+  await expect(batch.last()).toHaveAccessibleName(/my-database\.2.*new/);
   await seek(page, 53);
   await expect(doing(page)).toContainText("Monitors the new tasks");
   await seek(page, 10);
