@@ -57,7 +57,7 @@ pub struct Counterexample {
     pub(super) cost: Option<Message>,
     /// A sentence with the scheduler's reason, if a task of the requirement has found no node.
     #[serde(skip)]
-    pending: Option<String>,
+    pub(super) pending: Option<String>,
 }
 
 /// An operation, and where the tasks are after it.
