@@ -220,11 +220,11 @@ fn an_entry_has_an_owner_and_a_ticket_and_expires() {
     expect![[r#"
         Some(0)
               owner: ops, ticket: 4711, expires: 2999-03-01
-        ✓ db is down for 1m33s. It takes 1m35s. Findings: 1 accepted.
+        ✓ db is down for 1m32.8s. It takes 1m35s. Findings: 1 accepted.
         {"expires":"2999-03-01","is_expired":false,"owner":"ops","ticket":"4711"}
         Some(1)
               no longer accepted; owner: ops, ticket: 4711, expired: 2020-03-01
-        ✗ db is down for 1m33s. It takes 1m35s. Findings: 1 failing, 1 no longer accepted.
+        ✗ db is down for 1m32.8s. It takes 1m35s. Findings: 1 failing, 1 no longer accepted.
         {"expires":"2020-03-01","is_expired":true,"owner":"ops","ticket":"4711"}
         Some(2)
         a.yml:1:65: error[E0007]: `[0].expires`: `2027-02-30` is not a date: expected year, month and day, such as 2027-03-01

@@ -362,7 +362,13 @@ fn a_pin_and_a_repair_are_printed_as_settings() {
             followed.extend(follow_settings(&project, "check --depth 1 --runs 12"));
         }
     }
-    expect_test::expect![[""]].assert_eq(&followed.join("\n"));
+    expect_test::expect![[r#"
+        --set node-label=manager1:s_data=true --set s_a.constraint-add=node.labels.s_data==true
+        --set managers=+2
+        --set node-label=manager1:s_data=true --set s_a.constraint-add=node.labels.s_data==true
+        --set managers=+2
+        --set 's_a.constraint-rm=node.platform.arch == amd64' --set s_a.constraint-add=node.platform.arch==x86_64
+        --set 's_a.constraint-rm=node.platform.arch == amd64' --set s_a.constraint-add=node.platform.arch==x86_64"#]].assert_eq(&followed.join("\n"));
 }
 
 #[test]
@@ -587,7 +593,7 @@ services:
 
           ! s.yml:7: s_db keeps its data in ./rows on the host, and may move to another node. Unless all
             nodes share that path, it is rejected there or starts without its data.
-              → Fix, tested in a sample of 1 draw: pin s_db to the node that has its data.
+              → Fix, tested in a sample of 1 seed: pin s_db to the node that has its data.
               First label that node. If no service of this name runs, write the node in place of `$(…)`.
                   docker node update --label-add s_db_data=true "$(docker service ps -f desired-state=running --format '{{.Node}}' s_db)"
               Under `services.db.deploy.placement.constraints` (s.yml:10), between the brackets, add:
@@ -597,7 +603,7 @@ services:
               → Not tested: dump the data, mount a named volume there, and restore the data into it.
           ! s.yml:2: `max_attempts` of s_web has no `window`, so a task gets 1 restart in all and then stays
             down.
-              → Fix, tested in a sample of 1 draw: count only the restarts of s_web in the last 30s.
+              → Fix, tested in a sample of 1 seed: count only the restarts of s_web in the last 30s.
               Under `services.web.deploy.restart_policy` (s.yml:2), set:
                   window: 30s
               This part comes from a YAML anchor. Copy it into the service first.
@@ -608,6 +614,6 @@ services:
 
           `--all` shows the whole report, with 1 routine assumption.
 
-        ! The check passes with 3 warnings, in a sample of 1 draw.
+        ! The check passes with 3 warnings, in a sample of 1 seed.
     "#]].assert_eq(&out);
 }

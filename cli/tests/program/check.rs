@@ -31,8 +31,8 @@ fn everything_goes_wrong_once() {
               ✗ if manager1 is cut off, web runs twice for 250ms.
                   → Not tested: swarm cannot stop a task on an unreachable node, so the storage has to lock out
                     the second one.
-              ! if manager1 loses power, the quorum is lost for 1m1.4s, with manager1 unreachable (0 of 1 left):
-                nothing can be changed, and no task is replaced.
+              ! if manager1 loses power, the quorum is lost for 1m1.4s, with manager1 unreachable (0 of 1 left),
+                so nothing can be changed and no task is replaced.
                   because manager1 lost power at 2.1s
                   1m1.4s until manager1 was back
                   → Fix, tested in a sample of 298 runs: run 3 managers.
@@ -56,11 +56,12 @@ fn everything_goes_wrong_once() {
         &expect![[r#"
             What breaks if something fails
 
+            A run has one failure (freeze), repaired after 1m0s.
             `--depth 2` tries updates, drains and power losses in a row instead.
 
               `--all` shows the whole report.
 
-            ✓ Nothing breaks: 2 of 2 requirements hold for every choice of ties and timing
+            ✓ Every requirement holds for every choice of ties and timing
         "#]],
     );
 }

@@ -89,7 +89,7 @@ fn more_traffic_says_what_it_does_not_know() {
                 nginx:latest
                   → `images.NAME.capacity` and `service_time`
 
-            ✓ Nothing differs. The table has one run of each variant: a real swarm may decide otherwise.
+            ✓ Nothing differs. The table has one run of each variant, and a real swarm may decide otherwise.
         "#]],
     );
 }
@@ -208,7 +208,8 @@ variants: [{name: a}, {name: b, set: [slow-image=30s]}]";
           expected manager1: tasks 1, but seen — in a typical such run, tasks 0
 
         Not known:
-          ! b: what a slow image does: no task starts after the first ones; add an update or a failure
+          ! b: a slow image was not tested, because no task starts after the first ones. Add an update or a
+            failure
 
         Assumed:
           these images start within a second and keep running: app:latest

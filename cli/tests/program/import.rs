@@ -101,12 +101,12 @@ fn a_change_to_a_real_cluster_is_rehearsed() {
               Image: shop/web:1 → shop/web:2
 
         Fewer tasks than before for a while:
-          shop_web: as few as 1 of 2, for 5.65s in total
+          shop_web drops to 1 of 2 tasks, and lacks tasks for 5.65s in total
 
         Existing risks:
           Runs on one node only
               shop_web: alpha
-          The only manager, so nothing can be changed and no task is replaced while it is away: alpha
+          The only manager, so nothing can be changed and no task is replaced while it is down: alpha
           Managers that run tasks: alpha
 
         Also found:

@@ -47,22 +47,22 @@ fn a_maintenance_says_what_is_interrupted() {
               manager1         6m48s          5s  1m48s            1                2
 
             Does not recover:
-              ✗ once: 0 of 1 run
-                  once.1 is not replaced: the restart condition is none
+              ✗ once has 0 of 1 tasks running
+                  once.1 is not replaced, because the restart condition is none
                   → Not tested: `docker service update --force once` starts them again.
 
             Down for a while:
-              ✗ db: 1m33s, with worker1
+              ✗ db is down for 1m32.8s during the maintenance of worker1
                   no suitable node (scheduling constraints not satisfied on 4 nodes; 1 node not available for
                     new tasks)
-              ✗ once: 1m32s, with worker2
+              ✗ once is down for 1m31.8s during the maintenance of worker2
 
             Fewer tasks than before for a while:
-              web: as few as 2 of 3, for 8s in total
+              web drops to 2 of 3 tasks, and lacks tasks for 8s in total
 
             Requests that fail:
               ! web:8080: 6 of 5157
-                  4 went to a node whose engine was away or had just started
+                  4 went to a node whose engine was down or had just started
                   2 went to a node that was down or cut off
 
             Available tasks over time:
@@ -95,8 +95,8 @@ fn a_maintenance_says_what_is_interrupted() {
               say "All nodes are done."
               )
 
-            ✗ 1 service does not recover; db is down for 1m33s and 1 other service for a shorter time; 6 of 5157
-              requests fail. It takes 8m36s.
+            ✗ 1 service does not recover. db is down for 1m32.8s and 1 other service for a shorter time. 6 of
+              5157 requests fail. It takes 8m36s.
         "#]],
     );
 }
@@ -123,13 +123,7 @@ fn only_some_nodes_are_maintained() {
               manager3            0s          1s   5m7s            0
               manager2          5m7s          1s  5m13s            0
 
-            Commands:
-              ...
-              maintain manager3 manager3 manager active ''
-              maintain manager2 manager2 manager active ''
-              rm -f "$PROGRESS"
-              say "All nodes are done."
-              )
+            `--script FILE` writes a script that does this maintenance.
 
             ✓ It takes 10m20s. Every service keeps a running task.
         "#]],
@@ -145,7 +139,7 @@ fn only_some_nodes_are_maintained() {
 #[test]
 fn a_single_manager_takes_the_quorum_with_it() {
     let (text, _, code) = run(&["maintain", "-"], "cluster: {managers: 1}\n");
-    expect!["✗ 1 node costs the quorum while it is away. It takes 1m32s."]
+    expect!["✗ 1 node takes the quorum down when it reboots. It takes 1m32s."]
         .assert_eq(text.lines().last().unwrap_or_default());
     assert_eq!(code, Some(1));
 }
@@ -231,13 +225,13 @@ fn a_size_names_its_limit() {
               db1                      2              1     1             2GiB  14GiB
 
             What fails with one worker less:
-              ! if db1 fails, shop_web.3 finds no place: no suitable node (insufficient resources on 2 nodes; 1
-                node not available for new tasks)
+              ! if db1 fails, shop_web.3 cannot be scheduled: no suitable node (insufficient resources on 2
+                nodes; 1 node not available for new tasks)
                   → Not tested: free 1 CPU on manager2.
 
             No number of workers helps:
-              ✗ if db1 fails, shop_db.1 finds no place: no suitable node (scheduling constraints not satisfied
-                on 3 nodes; 1 node not available for new tasks)
+              ✗ if db1 fails, shop_db.1 cannot be scheduled: no suitable node (scheduling constraints not
+                satisfied on 3 nodes; 1 node not available for new tasks)
                   → Not tested: drop the constraint node.hostname==db1.
 
             Assumed:

@@ -131,8 +131,8 @@ fn a_missing_stack_file_fails_a_run_and_a_check() {
             Hint: shop.yml: put it beside the scenario file, or into `files` in it
             `--depth 2` tries updates, drains and power losses in a row instead.
 
-              Not known: what a failure would break: there is no requirement, which takes a running service or
-                an expectation with `always` or `at: end`
+              Not known: there is no requirement to check. A check needs a running service or an expectation
+                with `always` or `at: end`
               `--all` shows the whole report.
 
             ✗ 1 finding fails the check.
@@ -149,7 +149,7 @@ fn a_check_tells_what_never_runs() {
         &expect![[r#"
             What breaks if something fails
 
-              ✗ nowhere: 0 of 1 task running; nowhere.1 waits for a node: no suitable node (scheduling
+              ✗ nowhere has 0 of 1 task running; nowhere.1 waits for a node: no suitable node (scheduling
                 constraints not satisfied on 3 nodes).
                   250ms so far, and nowhere.1 is pending with "no suitable node (scheduling constraints not
                     satisfied on 3 nodes)"
@@ -157,8 +157,8 @@ fn a_check_tells_what_never_runs() {
                     nowhere.
                       docker service update --detach --constraint-rm node.labels.gpu==1 nowhere
                   In a stack file, that is `deploy: {placement: {constraints: []}}`.
-                  In the scenario, create the service with this change. A later step leaves the time before it
-                    unprotected.
+                  To try it in the simulator, add:
+                      --set nowhere.constraint-rm=node.labels.gpu==1
                   Cost: during an update, nowhere is down for 600ms.
                   The fix assumes that nowhere works without `node.labels.gpu==1`.
 
@@ -184,8 +184,8 @@ fn a_check_tells_what_never_runs() {
             daemon: service wbe not found
             `--depth 2` tries updates, drains and power losses in a row instead.
 
-              Not known: what a failure would break: there is no requirement, which takes a running service or
-                an expectation with `always` or `at: end`
+              Not known: there is no requirement to check. A check needs a running service or an expectation
+                with `always` or `at: end`
               `--all` shows the whole report.
 
             ✗ 2 findings fail the check.
@@ -204,7 +204,7 @@ fn a_service_that_lacks_tasks_fails_a_strict_run() {
         1,
         &expect![[r#"
             Untitled  -
-            ! nowhere: 0 of 1 task running
+            ! nowhere has 0 of 1 task running
             ! nowhere: nowhere.1 waits for a node: no suitable node (scheduling constraints not satisfied on 3 nodes)
                 → Not tested: add a node that fits; `explain nowhere.1` shows what is missing.
             ✗ 1 of 1 expectations hold, but the run has failed
@@ -225,7 +225,7 @@ fn endless_rejection_is_told() {
         0,
         &expect![[r#"
             Untitled  -
-            ! two: 0 of 3 tasks running
+            ! two has 0 of 3 tasks running
             ! two: two.manager1, two.worker1, two.worker2 are rejected every 5s, indefinitely: assigned node no longer meets constraints
                 → add a node that fits, or let the service ask for less
             ! two has never been available because two.manager1, two.worker1, two.worker2 failed with "assigned node no longer meets constraints" at 9s

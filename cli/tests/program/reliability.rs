@@ -94,7 +94,7 @@ fn a_plan_fails_if_the_deployment_is_rolled_back() {
         &[],
     );
     assert!(
-        code == Some(1) && output.contains("1 of 1 run: invalid signal: X"),
+        code == Some(1) && output.contains("1 of 1 run: a task failed with \"invalid signal: X\""),
         "{output}"
     );
     std::fs::remove_dir_all(&folder).expect("the folder");

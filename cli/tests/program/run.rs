@@ -110,7 +110,7 @@ steps:
     let (stdout, ..) = run(&["run", "--quiet", "-"], update);
     expect![[r#"
         Untitled  -
-        ! web: 1 of 2 tasks running
+        ! web has 1 of 2 tasks running
         ! the update of web is stuck because the scheduler answered "no suitable node (scheduling constraints not satisfied on 3 nodes)" for web.1 at 10s
         ! web: its update waits for web.1: no suitable node (scheduling constraints not satisfied on 3 nodes)
             → Not tested: add a node that fits, or let the service ask for less.

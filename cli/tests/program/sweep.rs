@@ -38,19 +38,19 @@ fn what_depends_on_the_values_is_a_table() {
         &expect![[r#"
             Twelve tasks  -
 
-            cluster.workers  REPLICAS  web at the end  web at worst     placement of web
-            2                8         4/8             4/8 available    4 on worker1
-            2                12        4/12            4/12 available   4 on worker1
-            3                8         8/8             6/8 available    4 on worker1, 4 on worker3
-            3                12        8/12            8/12 available   4 on worker1, 4 on worker3
-            4                8         8/8             6/8 available    3 on worker1, 3 on worker3,
-                                                                        2 on worker4
-            4                12        12/12           9/12 available   4 on worker1, 4 on worker3,
-                                                                        4 on worker4
-            5                8         8/8             6/8 available    2 on worker1, 2 on worker3,
-                                                                        2 on worker4, 2 on worker5
-            5                12        12/12           10/12 available  3 on worker1, 3 on worker3,
-                                                                        3 on worker4, 3 on worker5
+            cluster.workers  REPLICAS  web at the end  web, fewest replicas  placement of web
+            2                8         4/8             4/8 available         4 on worker1
+            2                12        4/12            4/12 available        4 on worker1
+            3                8         8/8             6/8 available         4 on worker1, 4 on worker3
+            3                12        8/12            8/12 available        4 on worker1, 4 on worker3
+            4                8         8/8             6/8 available         3 on worker1, 3 on worker3,
+                                                                             2 on worker4
+            4                12        12/12           9/12 available        4 on worker1, 4 on worker3,
+                                                                             4 on worker4
+            5                8         8/8             6/8 available         2 on worker1, 2 on worker3,
+                                                                             2 on worker4, 2 on worker5
+            5                12        12/12           10/12 available       3 on worker1, 3 on worker3,
+                                                                             3 on worker4, 3 on worker5
 
             cluster.workers  REPLICAS  expected web: pending 0 (line  expected web: pending 0 (line
                                        11)                            12)
@@ -70,8 +70,8 @@ fn what_depends_on_the_values_is_a_table() {
               web: stays up
 
             Findings:
-              short of web (high) for cluster.workers 2 with any REPLICAS; cluster.workers 3 with REPLICAS 12,
-                in 3 of 8 runs
+              web stays under-replicated (high) for cluster.workers 2 with any REPLICAS; cluster.workers 3 with
+                REPLICAS 12, in 3 of 8 runs
 
             For example:
               cluster.workers=2, REPLICAS=8, web at the end: 4/8
@@ -103,12 +103,12 @@ fn what_depends_on_the_values_is_a_table() {
         &expect![[r#"
             Twelve tasks  -
 
-            quorum  web       web at the end  web at worst    expected web: pending 0 (line
-                                                              12)
-            kept    stays up  8/12            8/12 available  fails
+            quorum  web       web at the end  web, fewest replicas  expected web: pending 0 (line
+                                                                    12)
+            kept    stays up  8/12            8/12 available        fails
 
             Findings:
-              short of web (high), in 5 of 5 runs
+              web stays under-replicated (high), in 5 of 5 runs
 
             For example:
               web at the end: 8/12
@@ -176,7 +176,7 @@ fn a_variant_can_be_played_alone() {
             Twelve tasks  -
             ✗ line 11: web: pending 0: seen pending 4
             ✗ line 12: web: pending 0: seen pending 8
-            ! web: 4 of 12 tasks running
+            ! web has 4 of 12 tasks running
             ! web: web.2, web.3, web.5 and 5 more wait for a node: no suitable node (2 nodes not available for new tasks; insufficient resources on 1 node)
                 → Not tested: add a node that fits; `explain web.2` shows what is missing.
             ✗ 2 of 3 expectations fail

@@ -137,7 +137,7 @@ steps:
 - run: docker service create -d --name job --mode replicated-job app",
         20,
         &expect![[r#"
-            web: short of tasks for 10.9s in 2 periods (the longest 5.6s), and still short; lowest 0 of 1, first at 5.100s
+            web: short of tasks for 10.9s in 2 periods (the longest 5.6s), and still under-replicated; lowest 0 of 1, first at 5.100s
               0.000s 0 of 1
               1.100s 1 of 1
               5.100s 0 of 1

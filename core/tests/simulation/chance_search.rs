@@ -167,13 +167,13 @@ fn the_last_line_says_for_which_choices_it_holds() {
     ];
     expect![[r#"
         ✓ Every requirement holds for every choice of ties and timing
-        ✓ Nothing breaks: 1 of 1 requirements hold for every choice of ties and timing
+        ✓ Every requirement holds for every choice of ties and timing
         ! Every requirement holds in a sample of 11 runs
-        ! Nothing breaks: 1 of 1 requirements hold in a sample of 9 runs
+        ! Every requirement holds in a sample of 9 runs
         ✗ 1 of 1 requirements break
-        ✗ 1 of 1 requirements do not hold in every run
-        ! Every requirement holds in a sample of 1 draw
-        ! Nothing breaks: 1 of 1 requirements hold in a sample of 1 draw
+        ✗ 1 of 1 requirements break
+        ! Every requirement holds in a sample of 1 seed
+        ! Every requirement holds in a sample of 1 seed
         ✗ No requirement was tested: not decided
         ! No requirement was tested"#]]
     .assert_eq(&all.join("\n"));
@@ -204,7 +204,7 @@ expect: [{always: {from: 10s}, service: web, serving: {at_least: 1}}]",
               web: serving at least 1: serving 0 for 22s (in 9 of 100 random runs)
 
         What helps:
-          web: serving at least 1
+          `web: serving at least 1` does not hold
               → Fix, tested for every choice of ties and timing: spread web over node.labels.zone.
                   docker service update --detach --force --placement-pref-add spread=node.labels.zone web
               In a stack file, that is `deploy: {placement: {preferences: [{spread: "node.labels.zone"}]}}`.
@@ -216,7 +216,7 @@ expect: [{always: {from: 10s}, service: web, serving: {at_least: 1}}]",
 
         Only single failures were tried. `--depth 2` also tries one operation after another.
 
-        ✗ 1 of 1 requirements do not hold in every run
+        ✗ 1 of 1 requirements break
     "#]].assert_eq(&text(&document(&findings, "", Extent::SHORT), 100));
 }
 
@@ -243,7 +243,7 @@ steps:
             (
                 "go on with an update of web if a task fails",
                 Some(
-                    "no new version of web is bad: it would replace all tasks",
+                    "every new version of web works, since a bad one would replace all tasks",
                 ),
             ),
         ]

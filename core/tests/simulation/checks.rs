@@ -55,28 +55,28 @@ fn one_thing_at_a_time() {
                   the update does not complete: shop (paused) [network]
 
             Also found:
-              ! if m loses power, the quorum is lost for 1m1.4s, with m unreachable (0 of 1 left): nothing can
-                be changed, and no task is replaced
-                  → Not tested: three managers survive the loss of one, and five that of two; put them into
-                    three zones.
+              ! if m loses power, the quorum is lost for 1m1.4s, with m unreachable (0 of 1 left), so nothing
+                can be changed and no task is replaced
+                  → Not tested: three managers survive the loss of one, and five the loss of two. Spread them
+                    over three zones.
 
             What helps:
               no task serves (not tested): its tasks end up on one node, so allow more nodes and set
                 `max_replicas_per_node`
               the update does not complete (not tested): `docker service update` resumes it;
                 --update-failure-action and --update-max-failure-ratio keep it from pausing
-              requests fail (not tested): clients that retry, or a load balancer with health checks for its
-                nodes
+              requests fail (not tested): let clients retry, or use a load balancer that checks the health of
+                the nodes
 
             54 runs, 53 of them with one failure that lasts 1m0s
 
             Only single failures were tried. `--depth 2` also tries one operation after another.
 
             Not known:
-              ! what other choices of ties and timing do: `ties` or `--seeds` has fixed them
-              ! what failures do at the moments that `--moments` has left out
+              ! other placements and timings were not tested, because `ties` or `--seeds` fixes them
+              ! failures were tested only at some moments. Raise `--moments` to test more
 
-            ✗ 3 of 4 requirements do not hold; the others do in a sample of 1 draw
+            ✗ 3 of 4 requirements break; the others hold in a sample of 1 seed
         "#]],
     );
 }
@@ -115,13 +115,14 @@ expect:
             Only single failures were tried. `--depth 2` also tries one operation after another.
 
             Not known:
-              ! what a failure of m does at 1 of 16 moments: a command is typed there before it would be
-                repaired
-              ! what failures do to line 9: `at` and `eventually` are judged only without any
-              ! what other choices of ties and timing do: `ties` or `--seeds` has fixed them
-              ! what failures do at the moments that `--moments` has left out
+              ! a failure of m was not tested at 1 of 16 moments, because a command runs on that node before it
+                would be back
+              ! failures were not tested against the expectation in line 9. Only `always` and `at: end` are
+                checked under failures
+              ! other placements and timings were not tested, because `ties` or `--seeds` fixes them
+              ! failures were tested only at some moments. Raise `--moments` to test more
 
-            ✗ 1 of 2 requirements do not hold; the others do in a sample of 1 draw
+            ✗ 1 of 2 requirements break; the others hold in a sample of 1 seed
         "#]],
     );
 }
@@ -208,9 +209,9 @@ expect:
             20 runs without a failure
 
             Not known:
-              ! what other choices of ties and timing do: `ties` or `--seeds` has fixed them
+              ! other placements and timings were not tested, because `ties` or `--seeds` fixes them
 
-            ✗ 1 of 4 requirements do not hold; the others do in a sample of 20 draws
+            ✗ 1 of 4 requirements break; the others hold in a sample of 20 seeds
         "#]],
     );
 }
@@ -325,7 +326,7 @@ expect: [{always: {from: 30s}, service: web, serving: {at_least: 3}}]
 
             Only single failures were tried. `--depth 2` also tries one operation after another.
 
-            ✗ 1 of 1 requirements do not hold in every run
+            ✗ 1 of 1 requirements break
         "#]],
     );
     wanted.kinds = vec![Kind::Zone];
@@ -341,7 +342,7 @@ expect: [{always: {from: 30s}, service: web, serving: {at_least: 3}}]
               ✗ line 3: web: serving at least 3: no run has a failure while it applies; allow more `--runs` or
                 another `--kind`
 
-            ✗ 1 of 1 requirements were not tested: not decided
+            ✗ No requirement was tested: not decided
         "#]],
     );
 }

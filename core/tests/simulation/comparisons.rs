@@ -78,7 +78,7 @@ fn an_additional_worker() {
             A  one
             B  other
 
-            Above all, placement of web: 2 on worker1, 2 on worker2, 1 on worker3 in A; 1 on worker1, 1 on worker2, 1 on worker3, 2 on worker4 in B.
+            The main difference is in "placement of web". A: 2 on worker1, 2 on worker2, 1 on worker3. B: 1 on worker1, 1 on worker2, 1 on worker3, 2 on worker4.
 
             How the scenarios differ:
               + node worker4
@@ -111,7 +111,7 @@ fn another_constraint() {
             A  one
             B  other
 
-            Above all, placement of web: 2 on worker1, 2 on worker2, 1 on worker3 in A; 2 on manager1, 2 on worker1, 1 on worker3 in B.
+            The main difference is in "placement of web". A: 2 on worker1, 2 on worker2, 1 on worker3. B: 2 on manager1, 2 on worker1, 1 on worker3.
 
             How the scenarios differ:
               ~ at 1.000s  docker service create: --constraint node.role==worker → --constraint node.hostname!=worker2
@@ -150,7 +150,7 @@ fn a_service_that_uses_up_the_resources() {
             A  one
             B  other
 
-            Above all, placement of web: 2 on worker1, 2 on worker2, 1 on worker3 in A; 1 on worker1, 2 on worker2, 2 on worker3 in B.
+            The main difference is in "placement of web". A: 2 on worker1, 2 on worker2, 1 on worker3. B: 1 on worker1, 2 on worker2, 2 on worker3.
 
             How the scenarios differ:
               + at 10.000s  docker service create -d --name db --reserve-memory 3GiB --constraint node.role==worker postgres
@@ -189,7 +189,7 @@ fn a_task_that_cannot_be_scheduled() {
             A  one
             B  other
 
-            Above all, web at the end: 5/5 in A; 3/5 in B.
+            The main difference is in "web at the end". A: 5/5. B: 3/5.
 
             How the scenarios differ:
               ~ at 1.000s  docker service create: --reserve-memory 1GiB → --reserve-memory 3GiB
@@ -232,7 +232,7 @@ fn a_task_that_cannot_be_scheduled() {
             A  one
             B  other
 
-            Above all, web at worst: loses no replica in A; 4/5 available in B.
+            The main difference is in "web, fewest replicas". A: loses no replica. B: 4/5 available.
 
             How the scenarios differ:
               + at 30.000s  docker node update --availability drain worker3
@@ -252,13 +252,14 @@ fn a_task_that_cannot_be_scheduled() {
               B   30.050s  worker2: it has fewer tasks of the service (1) than worker1 (2)
 
             Results:
-                                A                            B
-              web at worst      loses no replica             4/5 available
-              placement of web  2 on worker1, 2 on worker2,  3 on worker1, 2 on worker2
-                                1 on worker3
+                                    A                            B
+              web, fewest replicas  loses no replica             4/5 available
+              placement of web      2 on worker1, 2 on worker2,  3 on worker1, 2 on worker2
+                                    1 on worker3
 
             Why:
-              web at worst — B: web had 4/5 replicas available for 550ms because worker3 was drained at 30s
+              web, fewest replicas — B: web had 4/5 replicas available for 550ms because worker3 was drained at
+                30s
                   550ms until web.3 had started on worker1
         "#]],
     );
@@ -286,7 +287,7 @@ fn a_label_that_comes_in_one_alone() {
             A  one
             B  other
 
-            Above all, db: never up in A; up only after 11s in B.
+            The main difference is in "db". A: never up. B: up only after 11s.
 
             How the scenarios differ:
               + at 20.000s  docker node update --label-add disk=ssd worker2
@@ -331,7 +332,7 @@ fn a_node_that_crashes() {
             A  one
             B  other
 
-            Above all, web at worst: loses no replica in A; 3/5 available in B.
+            The main difference is in "web, fewest replicas". A: loses no replica. B: 3/5 available.
 
             How the scenarios differ:
               + at 40.000s  crash worker1
@@ -348,7 +349,7 @@ fn a_node_that_crashes() {
 
             Results:
                                              A                            B
-              web at worst                   loses no replica             3/5 available
+              web, fewest replicas           loses no replica             3/5 available
               placement of web               2 on worker1, 2 on worker2,  2 on worker2, 3 on worker3
                                              1 on worker3
               expected web: running 5 (line  holds                        fails
@@ -415,7 +416,7 @@ fn a_different_end() {
             A  one
             B  other
 
-            Above all, web at the end: 5/5 in A; 3/3 in B.
+            The main difference is in "web at the end". A: 5/5. B: 3/3.
 
             How the scenarios differ:
               ~ until: nothing is left to do → 20s

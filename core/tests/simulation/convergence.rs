@@ -84,14 +84,14 @@ fn the_error_says_what_is_missing() {
     };
     expect![[r#"
         not converged:
-          app: 0 of 2 tasks running; app.1, app.2: no suitable node (2 nodes not available for new tasks; scheduling constraints not satisfied on 1 node)"#]].assert_eq(&after(&["worker1", "worker2"], "true"));
+          app has 0 of 2 tasks running. app.1, app.2: no suitable node (2 nodes not available for new tasks; scheduling constraints not satisfied on 1 node)"#]].assert_eq(&after(&["worker1", "worker2"], "true"));
     expect![[r#"
         not converged:
-          app: 1 of 2 tasks running; app.2: its container no longer runs"#]]
+          app has 1 of 2 tasks running. app.2: its container no longer runs"#]]
     .assert_eq(&after(&["manager1", "worker2"], "true"));
     let update =
         "docker service update -d --update-order start-first --constraint-add node.labels.a==b app";
     expect![[r#"
         not converged:
-          app: 2 of 2 tasks running; its update is not complete: 2 outdated; its update waits for app.1: no suitable node (scheduling constraints not satisfied on 3 nodes)"#]].assert_eq(&after(&[], update));
+          app has 2 of 2 tasks running. Its update is not complete (2 outdated). its update waits for app.1: no suitable node (scheduling constraints not satisfied on 3 nodes)"#]].assert_eq(&after(&[], update));
 }

@@ -54,7 +54,7 @@ fn a_difference_that_chance_makes_is_not_blamed_on_the_change() {
         [
             "web: stays up (in 55 of 100 runs) or down for 15s to 21.3s (in 45 of 100 runs)",
             "web: down for 14.7s to 21.1s (in 55 of 100 runs)",
-            "chance, not the change: in 100 runs of each, the variants do alike",
+            "the difference is due to chance. In 100 runs of each, the variants behave alike",
         ]
     "#]]
     .assert_debug_eq(&answers.map(ToString::to_string).collect::<Vec<_>>());

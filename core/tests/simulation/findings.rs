@@ -55,12 +55,12 @@ fn a_lost_quorum_is_a_finding_and_an_election_is_none() {
     expect![""].assert_eq(&with("{at: 30s, partition: manager1}"));
     expect![""].assert_eq(&with("{at: 30s, run: docker node demote manager3}"));
     expect![[r#"
-        run/quorum/swarm (high): the quorum is lost for 2m29s, with manager1, manager2 unreachable (1 of 3 left): nothing can be changed, and no task is replaced
+        run/quorum/swarm (high): the quorum is lost for 2m29s, with manager1, manager2 unreachable (1 of 3 left), so nothing can be changed and no task is replaced
     "#]].assert_eq(&with(
         "{at: 30s, crash: manager1}, {at: 31s, crash: manager2}",
     ));
     expect![[r#"
-        run/quorum/swarm (high): the quorum is lost for 40s, with manager1, manager2 unreachable (1 of 3 left): nothing can be changed, and no task is replaced
+        run/quorum/swarm (high): the quorum is lost for 40s, with manager1, manager2 unreachable (1 of 3 left), so nothing can be changed and no task is replaced
     "#]].assert_eq(&with(
         "{at: 30s, freeze: manager1}, {at: 30s, freeze: manager2}, {at: 70s, thaw: manager2}",
     ));
@@ -82,8 +82,8 @@ fn data_is_left_behind_also_when_a_task_returns_to_an_old_copy() {
     "#]].assert_eq(&of_run(&text));
     let maintenance = Lab::new(text).maintain(Duration::from_mins(1));
     expect![[r#"
-        maintain/data-left-behind/db (critical) fails: db.1 finds an older volume rows on worker1: what it had last is on worker2
-        maintain/outage/db (low) fails: db is down for 510ms, while worker2 is away
+        maintain/data-left-behind/db (critical) fails: db.1 finds an older volume rows on worker1, while its latest data is on worker2
+        maintain/outage/db (low) fails: db is down for 510ms, while worker2 is out of service
     "#]].assert_eq(&listed(&maintenance.expect("a maintenance").verdict));
 }
 
@@ -125,15 +125,15 @@ fn two_containers_of_one_replica_are_worse_with_one_volume() {
 #[test]
 fn what_does_not_end_by_itself_has_its_kind() {
     expect![[r#"
-        run/loop/looping (critical): looping: 0 of 1 task running; its tasks keep exiting and restarting; task: non-zero exit (1)
-        run/loop/paused (critical): paused: 0 of 2 tasks running; its tasks keep exiting and restarting; task: non-zero exit (1)
-        run/restarts-used-up/tired (critical): tired: 0 of 1 task running; task: non-zero exit (1); tired.1 is not replaced: the restart condition is any, with at most 1 attempt
-        run/short/big (critical): big: 0 of 1 task running; big.1 waits for a node: no suitable node (3 nodes not available for new tasks; insufficient resources on 2 nodes)
-        run/outage/tired (high): tired is down: no task is available
-        run/rolled-back/back (high): back: task: non-zero exit (1); the new version fails, so the update is rolled back
-        run/update-paused/paused (high): paused: task: non-zero exit (1); its update is paused, and every task is replaced
-        run/update-stuck/stuck (high): stuck: its update waits for stuck.1: no suitable node (3 nodes not available for new tasks; max replicas per node limit exceed)
-        run/requests/people (medium): people: 6 of 45 requests fail
+        run/loop/looping (critical): looping has 0 of 1 task running; its tasks keep exiting and restarting; a task failed with "task: non-zero exit (1)"
+        run/loop/paused (critical): paused has 0 of 2 tasks running; its tasks keep exiting and restarting; a task failed with "task: non-zero exit (1)"
+        run/restarts-used-up/tired (critical): tired has 0 of 1 task running; a task failed with "task: non-zero exit (1)"; tired.1 is not replaced, because the restart condition is any, with at most 1 attempt
+        run/short/big (critical): big has 0 of 1 task running; big.1 waits for a node: no suitable node (3 nodes not available for new tasks; insufficient resources on 2 nodes)
+        run/outage/tired (high): tired is down, with no task available
+        run/rolled-back/back (high): in back, a task failed with "task: non-zero exit (1)"; the new version fails, so the update is rolled back
+        run/update-paused/paused (high): in paused, a task failed with "task: non-zero exit (1)"; its update is paused, and every task is replaced
+        run/update-stuck/stuck (high): in stuck, its update waits for stuck.1: no suitable node (3 nodes not available for new tasks; max replicas per node limit exceed)
+        run/requests/people (medium): 6 of 45 requests fail for people
         run/outage/back (low): back is down for 2.8s
     "#]].assert_eq(&of_run(&format!(
         "{WORKERS}images: {{bad: {{exits: {{code: 1, after: 1s}}}}}}
@@ -218,10 +218,10 @@ fn five_commands_have_five_ids_for_one_weakness() {
     expect![[r#"
         check/served/app_db (high) fails: if worker1 loses power, app_db is down for 1m2.5s
         sequences/served/app_db (high) fails: after outage worker1, app_db is down for 1m2.5s
-        maintain/outage/app_db (high) fails: app_db is down for 1m4.6s, while worker1 is away
-        size/loss/app_db (high): app_db is down: no task is available, while worker1 is away
+        maintain/outage/app_db (high) fails: app_db is down for 1m4.6s, while worker1 is out of service
+        size/loss/app_db (high): app_db is down, with no task available, while worker1 is out of service
         size/nothing-reserved/swarm (low): nothing is reserved, so the scheduler puts any number of tasks on a node
-        plan/app/one-node/app_db (high): app_db can run on worker1 only: it is unavailable while that node is away
+        plan/app/one-node/app_db (high): app_db can run on worker1 only, so it is unavailable while that node is down
         plan/app/nothing-reserved/swarm (low): nothing is reserved, so the scheduler puts any number of tasks on a node
     "#]].assert_eq(&verdicts.iter().map(listed).collect::<String>());
     let ids = verdicts.iter().map(|it| &*it.findings[0].id);
@@ -271,10 +271,10 @@ fn an_expectation_that_repeats_a_requirement_is_shown_once() {
         Only single failures were tried. `--depth 2` also tries one operation after another.
 
         Not known:
-          ! what other choices of ties and timing do: `ties` or `--seeds` has fixed them
-          ! what failures do at the moments that `--moments` has left out
+          ! other placements and timings were not tested, because `ties` or `--seeds` fixes them
+          ! failures were tested only at some moments. Raise `--moments` to test more
 
-        ✗ 2 of 4 requirements do not hold; the others do in a sample of 1 draw
+        ✗ 1 of 3 requirements break; the others hold in a sample of 1 seed
     "#]]
     .assert_eq(&lab.check(&power()).expect("a check").to_string());
     let mut search = SequenceSearch::new(1);
@@ -282,7 +282,7 @@ fn an_expectation_that_repeats_a_requirement_is_shown_once() {
     expect![[r#"
         Search for sequences of operations
 
-          ✗ app_db: serving at least 1
+          ✗ `app_db: serving at least 1` does not hold
               at first app_db on worker1
               1. maintain worker1, then app_db on worker1
               during step 1: serving 0 (1 running but not available) for 59.5s
@@ -291,15 +291,15 @@ fn an_expectation_that_repeats_a_requirement_is_shown_once() {
                 available for new tasks; scheduling constraints not satisfied on 1 node)"
               1s until app_db.1 had started on worker1
 
-        In 13 runs, the search covers all 12 sequences of up to 1 operation. Its operations: maintain
-        worker1, worker2, new-node; outage m1, m2, m3 and 3 more; update app_db; rollback app_db; scale
-        app_db; join new-node; grow app_db. A node is away for 1m0s. The scheduler's ties are broken by
-        name, which a real one never does.
+        In 13 runs, the search covers all 12 sequences of up to 1 operation, but not every placement and
+        timing. Its operations: maintain worker1, worker2, new-node; outage m1, m2, m3 and 3 more; update
+        app_db; rollback app_db; scale app_db; join new-node; grow app_db. A node is drained or down for
+        1m0s. The scheduler's ties are broken by name, which a real one never does.
 
         Not known:
-          ! what other choices of ties and timing do: `ties` or `--seeds` has fixed them
+          ! other placements and timings were not tested, because `ties` or `--seeds` fixes them
 
-        ✗ 2 of 5 requirements break; the others hold in a sample of 1 draw
+        ✗ 1 of 4 requirements break; the others hold in a sample of 1 seed
     "#]].assert_eq(&lab.search(&search).expect("a search").to_string());
 }
 
@@ -313,7 +313,7 @@ steps: [{{at: 1s, run: 'docker service create -d --name db --mount src=rows,dst=
     expect![[r#"
         Search for sequences of operations
 
-          ✗ db is served at every moment
+          ✗ db goes down
               at first db on worker1
               1. maintain worker1, then db on worker2
               during step 1: no task serves for 550ms
@@ -321,7 +321,7 @@ steps: [{{at: 1s, run: 'docker service create -d --name db --mount src=rows,dst=
               550ms until db.1 had started on worker2
               → No fix was found. Tried: update db after each maintenance and outage (`maintain worker1`
                 still breaks it).
-          ✗ db keeps its data
+          ✗ db leaves its data behind
               at first db on worker1
               1. maintain worker1, then db on worker2
               during step 1: db.1 finds an empty volume rows on worker2: what it had is on worker1
@@ -330,14 +330,14 @@ steps: [{{at: 1s, run: 'docker service create -d --name db --mount src=rows,dst=
               → Fix, tested for every choice of ties and timing: pin db to the node that has its data.
                   docker node update --label-add rows=true "$(docker service ps -f desired-state=running --format '{{.Node}}' db)" && docker service update --detach --constraint-add node.labels.rows==true db
               In a stack file, that is `deploy: {placement: {constraints: ["node.labels.rows==true"]}}`.
-              In the scenario, create the service with this change. A later step leaves the time before it
-                unprotected.
+              To try it in the simulator, add:
+                  --set node-label=worker1:rows=true --set db.constraint-add=node.labels.rows==true
               Cost: a task of db does not run while its node (the test has labelled worker1) is drained.
               Cost: after maintain worker1, db is down for 59.6s. It waits for that node, however long that
                 takes.
 
         In 3 runs, the search covers all 2 sequences of up to 1 operation. Its operations: maintain worker1,
-        worker2. A node is away for 1m0s.
+        worker2. A node is drained or down for 1m0s.
 
         ✗ 2 of 4 requirements break; the others hold for every choice of ties and timing
     "#]].assert_eq(&findings.to_string());
@@ -366,9 +366,9 @@ expect:
     };
     expect![[r#"
         [
-            "what a failure of m, zone=a does at 1 of 1 moments: a command is typed there before it would be repaired",
-            "what failures do to line 7: `at` and `eventually` are judged only without any",
-            "what failures do at the moments that `--moments` has left out",
+            "a failure of m, zone=a was not tested at 1 of 1 moments, because a command runs on that node before it would be back",
+            "failures were not tested against the expectation in line 7. Only `always` and `at: end` are checked under failures",
+            "failures were tested only at some moments. Raise `--moments` to test more",
         ]
     "#]].assert_debug_eq(&lab.check(&search).expect("a check").verdict.cut_short);
 }

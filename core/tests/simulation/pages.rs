@@ -122,7 +122,7 @@ fn notices_name_the_problem_and_a_fix() {
           w1 does not answer: the managers count its tasks as running until it has missed three heartbeats
             `recover w1` starts it again
         40.000s
-          web: docker shows 5/3 replicas: 2 tasks ran on w1 when it went down, and count as running until it is back or removed
+          web: docker shows 5/3 replicas, because 2 tasks ran on w1 when it went down, and count as running until that node is back or removed
             `docker node rm --force w1` removes the node for good
           big: big.1 waits for a node: no suitable node (2 nodes not available for new tasks; insufficient resources on 1 node)
             add a node that fits; `explain big.1` shows what is missing
@@ -185,12 +185,12 @@ steps:
           web.1 failed: No such image: app:typo
             the restart policy decides when it is tried again; `docker service ps web` lists every attempt
           web: its update is paused, and 2 of 3 tasks are not replaced yet
-            `docker service update web` continues, `docker service rollback web` returns to the previous version
+            `docker service update web` resumes it, and `docker service rollback web` returns to the previous version
         30s
           web.1 failed: No such image: app:typo
             the restart policy decides when it is tried again; `docker service ps web` lists every attempt
           web: its update is paused, and 2 of 3 tasks are not replaced yet
-            `docker service update web` continues, `docker service rollback web` returns to the previous version
+            `docker service update web` resumes it, and `docker service rollback web` returns to the previous version
         59s
         80s
           loop.1 failed: task: non-zero exit (1)

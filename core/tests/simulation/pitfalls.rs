@@ -43,17 +43,17 @@ fn a_health_check_that_stops_a_slow_starter_for_ever() {
         120,
         &web.replace("IMAGE", "starts-slowly"),
         &expect![[r#"
-        ! web: web.1 is stopped by the health check 15s after the start and replaced, again and again: the process needs 50s until it is ready
-          → `docker service update --health-start-period 50s web` gives it the time
-    "#]],
+            ! web: web.1 is stopped by the health check 15s after the start and replaced, again and again, because the process needs 50s until it is ready
+              → `docker service update --health-start-period 50s web` gives the process time to start
+        "#]],
     );
     check(
         120,
         &web.replace("IMAGE", "never-well"),
         &expect![[r#"
-        ! web: web.1 is stopped by the health check 15s after the start and replaced, again and again: the check never passes
-          → check the command of the health check, and that the image contains it
-    "#]],
+            ! web: web.1 is stopped by the health check 15s after the start and replaced, again and again, because the check never passes
+              → check the command of the health check, and that the image contains it
+        "#]],
     );
     check(
         120,
@@ -71,9 +71,9 @@ fn two_tasks_of_a_slot_run_at_once() {
         100,
         &web.replace("GRACE", "5m"),
         &expect![[r#"
-        ! web: web.1 ran twice at once: its old process had 5m0s to stop, but SwarmKit starts the new task after a minute at the latest
-          → `docker service update --stop-grace-period 1m web` ends the old process in time, or let it exit sooner on SIGTERM
-    "#]],
+            ! web: web.1 ran twice at once. Its old process had 5m0s to stop, but SwarmKit starts the new task after a minute at the latest
+              → `docker service update --stop-grace-period 1m web` ends the old process in time, or let it exit sooner on SIGTERM
+        "#]],
     );
     check(100, &web.replace("GRACE", "50s"), &expect![""]);
 }
@@ -86,17 +86,17 @@ fn a_limit_of_restarts_that_is_never_reached() {
         120,
         &web.replace("WINDOW", "4s"),
         &expect![[r#"
-        ! web: web.1 is restarted indefinitely: with a restart delay of 5s, the limit of 2 attempts in 4s is never reached
-          → `docker service update --restart-window 0s web` counts every attempt
-    "#]],
+            ! web: web.1 is restarted indefinitely. With a restart delay of 5s, the limit of 2 attempts in 4s is never reached
+              → `docker service update --restart-window 0s web` counts every attempt
+        "#]],
     );
     check(
         120,
         &web.replace("WINDOW", "0s"),
         &expect![[r#"
-        ! web: web.1 is not replaced: the restart condition is any, with at most 2 attempts
-          → `docker service update --force web` starts them again
-    "#]],
+            ! web: web.1 is not replaced, because the restart condition is any, with at most 2 attempts
+              → `docker service update --force web` starts them again
+        "#]],
     );
 }
 
@@ -120,20 +120,20 @@ fn a_rollback_that_leads_back_to_the_broken_version() {
         70,
         steps,
         &expect![[r#"
-        ! web: its update is paused, and every task is replaced
-          → `docker service update web` continues
-        ! web: a rollback would lead to fails:latest again, which fails: an update without changes, such as the one that resumes a paused update, makes the present version the previous one
-          → update the service to the settings that worked
-    "#]],
+            ! web: its update is paused, and every task is replaced
+              → `docker service update web` resumes it
+            ! web: a rollback would lead to fails:latest again, which fails. An update without changes, such as the one that resumes a paused update, makes the present version the previous one
+              → update the service to the settings that worked
+        "#]],
     );
     let rollback = format!("{steps}\n- {{at: 70s, run: docker service rollback -d web}}");
     check(
         100,
         &rollback,
         &expect![[r#"
-        ! web: its rollback led to fails:latest again: an update without changes, such as the one that resumes a paused update, had made it the previous version
-          → update the service to the settings that worked
-    "#]],
+            ! web: its rollback led to fails:latest again, because an update without changes, such as the one that resumes a paused update, had made it the previous version
+              → update the service to the settings that worked
+        "#]],
     );
 }
 
@@ -145,7 +145,7 @@ fn more_replicas_than_asked_for() {
 - run: docker service create -d --name web --replicas 3 app:1
 - {at: 10s, crash: worker1}",
         &expect![[r#"
-            ! web: docker shows 4/3 replicas: 1 task ran on worker1 when it went down, and counts as running until it is back or removed
+            ! web: docker shows 4/3 replicas, because 1 task ran on worker1 when it went down, and counts as running until that node is back or removed
               → `docker node rm --force worker1` removes the node for good
         "#]],
     );
@@ -195,7 +195,7 @@ steps:
         let failures = views[0].failures.iter().map(ToString::to_string);
         failures.collect::<Vec<_>>().join("\n")
     };
-    expect!["57 arrived while no task accepted connections (more replicas, on several nodes)"]
+    expect!["57 arrived while no task accepted connections (run more replicas, on several nodes)"]
         .assert_eq(&told("docker node update --availability drain worker1"));
-    expect!["58 arrived while no task accepted connections (more replicas, or `--update-order start-first`)"].assert_eq(&told("docker service update -d --force web"));
+    expect!["58 arrived while no task accepted connections (run more replicas, or use `--update-order start-first`)"].assert_eq(&told("docker service update -d --force web"));
 }

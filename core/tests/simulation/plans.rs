@@ -100,27 +100,30 @@ steps:
               to place it: label worker2 x=y
 
         Lack tasks:
-          ✗ x_updated: 1 of 3 run: its tasks keep exiting and restarting; task: non-zero exit (1)
+          ✗ x_updated: 1 of 3 run: its tasks keep exiting and restarting; a task failed with "task: non-zero
+            exit (1)"
               → Not tested: the restart policy decides when it is tried again; `docker service ps --no-trunc
                 x_updated` lists every attempt.
-          ✗ x_updated: 1 of 3 run: task: non-zero exit (1); its update is paused, and 1 of 3 tasks is not
-            replaced yet
-              → Not tested: `docker service update x_updated` continues, `docker service rollback x_updated`
-                returns to the previous version.
-          ✗ x_crashing: 0 of 1 run: its tasks keep exiting and restarting; task: non-zero exit (1)
+          ✗ x_updated: 1 of 3 run: a task failed with "task: non-zero exit (1)"; its update is paused, and 1
+            of 3 tasks is not replaced yet
+              → Not tested: `docker service update x_updated` resumes it, and `docker service rollback
+                x_updated` returns to the previous version.
+          ✗ x_crashing: 0 of 1 run: its tasks keep exiting and restarting; a task failed with "task:
+            non-zero exit (1)"
               → Not tested: the restart policy decides when it is tried again; `docker service ps --no-trunc
                 x_crashing` lists every attempt.
-          ✗ x_lost: 0 of 1 run: task: non-zero exit (1); x_lost.1 is not replaced: the restart condition is
-            none
+          ✗ x_lost: 0 of 1 run: a task failed with "task: non-zero exit (1)"; x_lost.1 is not replaced,
+            because the restart condition is none
               → Not tested: `docker service update --force x_lost` starts them again.
-          ✗ x_mistyped: 0 of 1 run: its tasks are rejected again and again; No such image: app:tow
+          ✗ x_mistyped: 0 of 1 run: its tasks are rejected again and again; a task failed with "No such
+            image: app:tow"
               → Not tested: the restart policy decides when it is tried again; `docker service ps --no-trunc
                 x_mistyped` lists every attempt.
 
         Fewer tasks than before for a while:
-          ! x_lost: as few as 0 of 1, for 14m58s in total
-          ! x_crashing: as few as 0 of 1, for 12m42s in total
-          x_updated: as few as 1 of 3, for 14m57.65s in total"#]].assert_eq(text);
+          ! x_lost drops to 0 of 1 tasks, and lacks tasks for 14m58s in total
+          ! x_crashing drops to 0 of 1 tasks, and lacks tasks for 12m42s in total
+          x_updated drops to 1 of 3 tasks, and lacks tasks for 14m57.65s in total"#]].assert_eq(text);
 }
 
 /// The loss of one of three managers is tested, but not that of one of two, which would stop the
@@ -243,13 +246,13 @@ steps:
               Placement.Constraints: - node.labels.x==y
 
         Fewer tasks than before for a while:
-          shop_web: as few as 1 of 3, for 2.1s in total
+          shop_web drops to 1 of 3 tasks, and lacks tasks for 2.1s in total
 
         Risks:
           Managers that run tasks: manager1
 
         Existing risks:
-          The only manager, so nothing can be changed and no task is replaced while it is away: manager1
+          The only manager, so nothing can be changed and no task is replaced while it is down: manager1
 
         Also found:
           ! nothing is reserved, so the scheduler puts any number of tasks on a node

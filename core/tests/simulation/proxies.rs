@@ -285,7 +285,7 @@ fn a_plan_fails_if_a_service_leaves_the_network_of_its_proxy() {
     let plan = planned(&shop("", ""));
     expect![[r#"
         [
-            "shop.example.com is out: shop_web was not on the network of its caller",
+            "shop.example.com is unreachable, because shop_web was not on the network of its caller",
         ]
         [
             RouteResult {
@@ -355,47 +355,47 @@ fn a_plan_compares_the_routes() {
         passes: team: sales
           shop_db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set
         passes: traefik.enable: 'false'
-          shop.example.com is out: port 80 no longer leads to shop_web
+          shop.example.com is unreachable, because port 80 no longer leads to shop_web
           shop_db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set
         fails: traefik.http.routers.web.entrypoints: http
-          shop.example.com is out: the router web needs the entry point http, which Traefik lacks
+          shop.example.com is unreachable, because the router web needs the entry point http, which Traefik lacks
           shop_db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set
         fails: traefik.http.routers.web.middlewares: auth
-          shop.example.com is out: the router web needs the middleware auth, which Traefik lacks
+          shop.example.com is unreachable, because the router web needs the middleware auth, which Traefik lacks
           shop_db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set
         fails: traefik.http.routers.web.entrypoint: web
-          shop.example.com is out: Traefik skips shop_web because of the unknown label traefik.http.routers.web.entrypoint
+          shop.example.com is unreachable, because Traefik skips shop_web because of the unknown label traefik.http.routers.web.entrypoint
           shop_db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set
         passes: traefik.http.services.web.loadbalancer.server.scheme: h2c
           shop_db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set
           ? shop_traefik (the label traefik.http.services.web.loadbalancer.server.scheme of shop_web)
         passes: store.example.com
-          shop.example.com is out: port 80 no longer leads to shop_web
+          shop.example.com is unreachable, because port 80 no longer leads to shop_web
           shop_db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set
         passes: HostRegexp(`shop`)
           shop_db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set
           ? shop_traefik (the rule HostRegexp(`shop`) of shop_web)
         fails:     labels:
-          shop.example.com is out: the labels of shop_web are on its containers, and Traefik reads those under `deploy`
+          shop.example.com is unreachable, because the labels of shop_web are on its containers, and Traefik reads those under `deploy`
           shop_db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set
         passes: address=:81
-          shop.example.com is out: port 80 no longer leads to shop_web
+          shop.example.com is unreachable, because port 80 no longer leads to shop_web
           shop_db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set
         passes: '81:80'
-          shop.example.com is out: port 80 no longer leads to shop_web
+          shop.example.com is unreachable, because port 80 no longer leads to shop_web
           shop_db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set
         fails: role==worker
-          shop.example.com is out: Traefik finds no routes through the socket of worker2, which is not a manager
+          shop.example.com is unreachable, because Traefik finds no routes through the socket of worker2, which is not a manager
           shop_db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set
         fails: swarm.exposedbydefault=false,
-          shop.example.com is out: no Traefik reads the labels of shop_web; see `traefik.enable`, and the provider with its constraints
+          shop.example.com is unreachable, because no Traefik reads the labels of shop_web; see `traefik.enable`, and the provider with its constraints
           shop_db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set
         fails: v2.11
-          shop_traefik: 0 of 1 task running; its tasks keep exiting and restarting; task: non-zero exit (1); Traefik 2 has no option providers.swarm.network
-          shop_traefik: task: non-zero exit (1); Traefik 2 has no option providers.swarm.network; its update is paused, and every task is replaced
+          shop_traefik has 0 of 1 task running; its tasks keep exiting and restarting; a task failed with "task: non-zero exit (1)"; Traefik 2 has no option providers.swarm.network
+          in shop_traefik, a task failed with "task: non-zero exit (1)"; Traefik 2 has no option providers.swarm.network; its update is paused, and every task is replaced
           shop_db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set
         fails: a, deploy: {labels: [traefik.http.routers.web.priority=1, traefik.http.services.a.loadbalancer.server.port=1]},
-          shop.example.com is out: shop_web and shop_db define the router web differently
+          shop.example.com is unreachable, because shop_web and shop_db define the router web differently
     "#]].assert_eq(&told);
 }
 
@@ -471,16 +471,16 @@ fn a_maintenance_reports_each_route_and_each_global_service_that_is_out() {
     expect![[r#"
         shop.example.com: [
             "260 found no node that answered on the published port",
-            "6 arrived while no task accepted connections (more replicas, on several nodes)",
+            "6 arrived while no task accepted connections (run more replicas, on several nodes)",
             "3 went to a node that was down or cut off",
-            "2 went to a node whose engine was away or had just started",
+            "2 went to a node whose engine was down or had just started",
             "shop.example.com: 404 for 15s, because shop_web had no serving task",
             "shop.example.com: no answer for 12s, because of the calls to shop_web, 116 went to a node that was down or cut off",
             "shop.example.com: 502 for 500ms, because of the calls to shop_web, 5 went to a task that was shutting down",
         ]
         edge:81: [
             "250 found no node that answered on the published port",
-            "5 arrived while no task accepted connections (more replicas, on several nodes)",
+            "5 arrived while no task accepted connections (run more replicas, on several nodes)",
             "2 went to a task that was shutting down",
         ]
     "#]].assert_eq(&told);
@@ -517,9 +517,9 @@ fn a_check_sends_clients_to_the_routes() {
 
         Also found:
           ! if the engine of manager1 shuts down, the quorum is lost for 1m1.4s, with manager1 unreachable
-            (0 of 1 left): nothing can be changed, and no task is replaced
-              → Not tested: three managers survive the loss of one, and five that of two; put them into
-                three zones.
+            (0 of 1 left), so nothing can be changed and no task is replaced
+              → Not tested: three managers survive the loss of one, and five the loss of two. Spread them
+                over three zones.
 
         What helps:
           no task serves (not tested): replicas on several nodes would keep serving
@@ -529,15 +529,15 @@ fn a_check_sends_clients_to_the_routes() {
         Only single failures were tried. `--depth 2` also tries one operation after another.
 
         Not known:
-          ! what other choices of ties and timing do: this is a sample; more `--runs` may cover them
-          ! what failures do at the moments that `--moments` has left out
+          ! only a sample of placements and timings was tested, so raise `--runs` to test more
+          ! failures were tested only at some moments. Raise `--moments` to test more
 
         Assumed:
           these likely mistakes have no effect: shop_db runs postgres, which exits at its first start unless
             POSTGRES_PASSWORD is set
               → correct them, or see their effect with `well_known_images: true`
 
-        ✗ 4 of 10 requirements do not hold; the others do in a sample of 139 runs
+        ✗ 4 of 10 requirements break; the others hold in a sample of 139 runs
     "#]]
     .assert_eq(&findings.to_string());
 }

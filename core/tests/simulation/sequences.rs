@@ -71,32 +71,33 @@ fn a_search_says_what_it_has_covered() {
 
         In 142 runs, the search covers all 91 sequences of up to 2 operations. Its operations: maintain w1,
         w2, new-node; outage m, w1, w2, new-node; update web; rollback web; scale web; join new-node. A node
-        is away for 1m0s.
+        is drained or down for 1m0s.
 
         ✓ Every requirement holds for every choice of ties and timing
 
         Search for sequences of operations
 
-        In 40 runs, the search covers 279 of 847 sequences (32.9 %) of up to 3 operations. Its operations:
-        maintain w1, w2, new-node; outage m, w1, w2, new-node; update web; rollback web; scale web; join
-        new-node. A node is away for 1m0s.
+        In 40 runs, the search covers 279 of 847 sequences (32.9 %) of up to 3 operations, but not every
+        placement and timing. Its operations: maintain w1, w2, new-node; outage m, w1, w2, new-node; update
+        web; rollback web; scale web; join new-node. A node is drained or down for 1m0s.
 
         Not known:
-          ! what the other sequences do: this is a sample, and `--runs` allows more
-          ! what other choices of ties and timing do: this is a sample; more `--runs` may cover them
+          ! only a sample of the sequences was tested, so raise `--runs` to test more
+          ! only a sample of placements and timings was tested, so raise `--runs` to test more
 
         ! Every requirement holds in a sample of 40 runs
 
         Search for sequences of operations
 
-        In 276 runs, the search covers all 273 sequences of up to 2 operations. Its operations: maintain w1,
-        w2, new-node; outage m, w1, w2, new-node; update web; rollback web; scale web; join new-node. A node
-        is away for 1m0s. The scheduler's ties are broken by the seeds 1 to 3.
+        In 276 runs, the search covers all 273 sequences of up to 2 operations, but not every placement and
+        timing. Its operations: maintain w1, w2, new-node; outage m, w1, w2, new-node; update web; rollback
+        web; scale web; join new-node. A node is drained or down for 1m0s. The scheduler's ties are broken
+        by the seeds 1 to 3.
 
         Not known:
-          ! what other choices of ties and timing do: `ties` or `--seeds` has fixed them
+          ! other placements and timings were not tested, because `ties` or `--seeds` fixes them
 
-        ! Every requirement holds in a sample of 3 draws
+        ! Every requirement holds in a sample of 3 seeds
     "#]].assert_eq(&told.join("\n"));
 }
 

@@ -62,7 +62,7 @@ fn tasks_that_the_scheduler_has_forgotten() {
 - {at: 10s, run: docker service scale -d web=3}
 - {at: 20s, run: docker node update --label-add x=y worker1}",
         &expect![[r#"
-            ! web: web.1, web.2 are never scheduled: the service was changed while no node fitted, and the scheduler tries tasks of an earlier version only once
+            ! web: web.1, web.2 are never scheduled, because the service was changed while no node fitted, and the scheduler tries tasks of an earlier version only once
               → `docker service update --force web` creates new tasks
         "#]],
     );
@@ -78,7 +78,7 @@ fn an_update_whose_new_task_has_lost_its_node() {
         &expect![[r#"
             ! web: its update waits for web.1, which was starting on worker1 when worker1 went down
               → worker1 has to come back or be removed (after a day without it, SwarmKit gives the task up); any change of the service restarts the update
-            ! web: docker shows 4/3 replicas: 1 task ran on worker1 when it went down, and counts as running until it is back or removed
+            ! web: docker shows 4/3 replicas, because 1 task ran on worker1 when it went down, and counts as running until that node is back or removed
               → `docker node rm --force worker1` removes the node for good
         "#]],
     );
@@ -95,10 +95,10 @@ fn an_update_that_has_lost_its_status() {
 - {at: 11s, run: docker service update -d web}",
         &expect![[r#"
             ! web: 1 of 3 tasks runs an earlier version, and no update is in progress
-              → `docker service update web` continues
-            ! web: web.1, web.2 are not replaced: the restart condition is none
+              → `docker service update web` resumes it
+            ! web: web.1, web.2 are not replaced, because the restart condition is none
               → `docker service update --force web` starts them again
-            ! web: a rollback would lead to bad:latest again, which fails: an update without changes, such as the one that resumes a paused update, makes the present version the previous one
+            ! web: a rollback would lead to bad:latest again, which fails. An update without changes, such as the one that resumes a paused update, makes the present version the previous one
               → `docker service update --image app:1 web` returns to the version before
         "#]],
     );
@@ -117,7 +117,7 @@ fn an_update_that_leaves_two_tasks_in_one_place() {
 - {at: 30s, run: docker service update -d --image slow web}
 - {at: 30s, run: docker service update -d --image slow web}",
         &expect![[r#"
-            ! web: 1 task too many: an update left two in one slot
+            ! web: it has 1 task too many, because an update left two in one slot
               → the next `docker service update web` clears it
         "#]],
     );
@@ -131,8 +131,8 @@ fn an_update_that_is_paused() {
 - {at: 10s, run: docker service update -d --image bad web}",
         &expect![[r#"
             ! web: its update is paused, and 1 of 3 tasks is not replaced yet
-              → `docker service update web` continues, `docker service rollback web` returns to the previous version
-            ! web: web.1, web.2 are not replaced: the restart condition is any, with at most 1 attempt
+              → `docker service update web` resumes it, and `docker service rollback web` returns to the previous version
+            ! web: web.1, web.2 are not replaced, because the restart condition is any, with at most 1 attempt
               → `docker service update --force web` starts them again
         "#]],
     );
@@ -163,7 +163,7 @@ fn a_paused_node_keeps_what_it_has() {
 - {at: 10s, run: docker node update --availability pause worker2}
 - {at: 11s, run: docker service update -d --image app:2 all}",
         &expect![[r#"
-            ! all: all.worker2 runs an earlier version: updates leave paused nodes alone
+            ! all: all.worker2 runs an earlier version, because updates skip paused nodes
               → `docker node update --availability active worker2` lets updates replace its tasks
         "#]],
     );
@@ -179,11 +179,11 @@ fn tasks_that_are_given_up() {
 - {at: 10s, run: docker node update --availability drain worker2}
 - {at: 20s, run: docker node update --availability active worker2}",
         &expect![[r#"
-            ! web: web.2 is not replaced: the restart condition is none
+            ! web: web.2 is not replaced, because the restart condition is none
               → `docker service update --force web` starts them again
-            ! all: all.worker2 is not replaced: the restart condition is none
+            ! all: all.worker2 is not replaced, because the restart condition is none
               → `docker service update --force all` starts them again
-            ! done: done.1 is not replaced: the restart condition is on-failure
+            ! done: done.1 is not replaced, because the restart condition is on-failure
               → `docker service update --force done` starts them again
         "#]],
     );
@@ -198,9 +198,9 @@ fn jobs_that_never_complete() {
 - run: docker service create -d --name nowhere --mode replicated-job --reserve-cpu 99 app:1
 - {at: 40s, crash: worker1}",
         &expect![[r#"
-            ! lost: lost.0 was on worker1, which is down: jobs do not replace lost tasks
+            ! lost: lost.0 was on worker1, which is down, and jobs do not replace lost tasks
               → worker1 has to come back or be removed (after a day without it, SwarmKit gives the task up)
-            ! failed: failed.0 is not replaced, so the job never completes: the restart condition is any, with at most 2 attempts
+            ! failed: failed.0 is not replaced, so the job never completes. The restart condition is any, with at most 2 attempts
               → `docker service update --force failed` starts them again
             ! nowhere: nowhere.0 waits for a node: no suitable node (2 nodes not available for new tasks; insufficient resources on 2 nodes)
               → add a node that fits; `explain nowhere.0` shows what is missing
@@ -255,7 +255,7 @@ fn a_swarm_that_is_too_large_for_its_routing_mesh() {
         exit 0
         1|inside 2/2
         1|web 0/3
-        ! web: web.1, web.2, web.3 wait for an address: the network ingress (10.0.0.0/24) has none left, because each of the 261 nodes uses one
+        ! web: web.1, web.2, web.3 wait for an address, but the network ingress (10.0.0.0/24) has none left, because each of the 261 nodes uses one
           → make it larger: remove the services that publish ports, then `echo y | docker network rm ingress` and `docker network create -d overlay --ingress --subnet 10.255.0.0/16 ingress`, and create the services again
         $ docker network rm ingress
         exit 0

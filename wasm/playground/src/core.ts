@@ -140,7 +140,7 @@ export interface CauseTrigger {
 
 /** Something that fails, with all that it breaks. */
 export interface CauseView {
-  /** What it breaks, the worst first. */
+  /** The effects of the failure, the worst first. */
   effects: EffectView[];
   /** What fails: a node, a zone or a process. */
   what: Message;
@@ -181,13 +181,13 @@ export type CertaintyKind = "every-choice" | "sample" | "not-decided";
 
 /** The changes that were tested against a violated requirement. */
 export interface CheckRemedy {
-  /** For which choices it does. */
+  /** For which choices of ties and timing that change removes the finding. */
   certainty: Certainty | null;
   /** The smallest change that removes the finding. */
   found: Advice | null;
   /** The index of the requirement. */
   promise: number;
-  /** The changes that do not. */
+  /** The changes that were tested and rejected. */
   rejected: string[];
   /** The changes for which no run was left. */
   untried: string[];
@@ -195,13 +195,13 @@ export interface CheckRemedy {
 
 /** A change of a client with which none of its requests fails in the same check, and nothing else breaks. */
 export interface ClientRemedy {
-  /** Whether most requests fail because it keeps calling a lost node: checking its nodes alone saves them. */
+  /** Whether most requests fail because the client keeps calling a lost node, so that checking its nodes saves them without retries. */
   calls_lost_nodes: boolean;
-  /** How often it checks its nodes with the change, if it did not before. */
+  /** How often the changed client checks its nodes, if it did not check them before. */
   check_every_ns: number | null;
   /** The client. */
   client: string;
-  /** How often it retries with the change. */
+  /** How many times the changed client retries a request. */
   retries: number;
   /** The scenario with the change. */
   yaml: string;
@@ -275,13 +275,13 @@ export interface Counts {
 
 /** How much of all sequences a search has covered. */
 export interface Coverage {
-  /** How many of them were played, or equal one that was. */
+  /** The number of sequences that were simulated, or are equivalent to one that was. */
   covered: number;
   /** The greatest number of operations. A search ends early once every requirement is broken. */
   depth: number;
-  /** The number of runs: one draw of an operation each, or of the set-up. */
+  /** The number of runs. Each simulates one operation, or the set-up, with one set of choices. */
   runs: number;
-  /** The number of sequences up to that length, for all seeds. */
+  /** The number of sequences of up to `depth` operations, for all seeds. */
   sequences: number;
 }
 
@@ -360,11 +360,11 @@ export type EffectKind = "outage" | "late-start" | "shortfall" | "update" | "quo
 export interface EffectView {
   /** The effect. */
   cost: Message;
-  /** The failure in that case. */
+  /** The failure with the worst effect. */
   fault: Message;
   /** The index of the requirement in the [`Sheet`]. */
   promise: number;
-  /** The index of its way with that case. */
+  /** The index of the set of faults with the worst effect, among the `ways` of the requirement. */
   way: number;
 }
 
@@ -714,7 +714,7 @@ export interface MessageArgs {
    * @example replicas on several nodes would keep serving */
   "check.spread_replicas": Record<never, never>;
   /** The same for a service whose data is on its node.
-   * @example its data is on one node: another can serve only with storage that both reach, or if the program replicates it */
+   * @example its data is on one node. To serve from another, use shared storage or let the program replicate the data */
   "check.share_data": Record<never, never>;
   /** The same for a service that has several tasks on one node.
    * @example its tasks end up on one node, so allow more nodes and set `max_replicas_per_node` */
@@ -726,7 +726,7 @@ export interface MessageArgs {
    * @example `docker service update` resumes it; --update-failure-action and --update-max-failure-ratio keep it from pausing */
   "check.continue_update": Record<never, never>;
   /** What helps against `answered`.
-   * @example clients that retry, or a load balancer with health checks for its nodes */
+   * @example let clients retry, or use a load balancer that checks the health of the nodes */
   "check.retry_requests": Record<never, never>;
   /** What helps if an expectation about `running` fails.
    * @example `running` counts as docker does, with tasks on lost nodes; `serving` counts containers that really run */
@@ -1210,7 +1210,7 @@ export interface MessageArgs {
    * @example {service} at the end */
   "experiment.tasks_of": { service: string };
   /** A row: its tasks at the worst moment.
-   * @example {service} at worst */
+   * @example {service}, fewest replicas */
   "experiment.fewest_of": { service: string };
   /** A row: the time until a service was first available.
    * @example start of {service} */
@@ -1378,7 +1378,7 @@ export interface MessageArgs {
    * @example {node} is paused, so it keeps the tasks that it has and gets no new ones */
   "experiment.node_is_paused": { node: string };
   /** A difference that other seeds do not show.
-   * @example chance, not the change: in {runs} runs of each, the variants do alike */
+   * @example the difference is due to chance. In {runs} runs of each, the variants behave alike */
   "experiment.only_chance": { runs: number };
   /** A row: the tasks of a service by the label of their nodes.
    * @example {service} by {label} */
@@ -1623,11 +1623,14 @@ export interface MessageArgs {
   /** The error of a task, in docker's words.
    * @example {error} */
   "finding.task_error": { error: string };
+  /** The error of the task of a service that has failed last.
+   * @example a task failed with "{error}" */
+  "finding.task_failed": { error: string };
   /** An expectation does not hold.
-   * @example expected {claim}; seen {seen} */
+   * @example the expectation `{claim}` does not hold (the run has {seen}) */
   "finding.unmet": { claim: Message; seen: Message };
   /** A requirement is violated, and no more is known.
-   * @example {requirement}: {cost} */
+   * @example the requirement `{requirement}` does not hold (the run has {cost}) */
   "finding.violated": { requirement: Message; cost: Message };
   /** A finding of a check, with the failure in its worst run.
    * @example if {failure}, {what} */
@@ -1639,7 +1642,7 @@ export interface MessageArgs {
    * @example {service} is down for {lasting_ns} */
   "finding.outage": { service: string; lasting_ns: number };
   /** It still has none.
-   * @example {service} is down: no task is available */
+   * @example {service} is down, with no task available */
   "finding.still_down": { service: string };
   /** The one replica of a service had two containers.
    * @example {service} runs twice for {lasting_ns} */
@@ -1651,19 +1654,19 @@ export interface MessageArgs {
    * @example two tasks of {service} write to {storage} at once for {lasting_ns} */
   "finding.two_writers": { service: string; storage: string; lasting_ns: number };
   /** No majority of the managers could agree.
-   * @example the quorum is lost for {lasting_ns}, with {managers} unreachable ({left} of {total} left): nothing can be changed, and no task is replaced */
+   * @example the quorum is lost for {lasting_ns}, with {managers} unreachable ({left} of {total} left), so nothing can be changed and no task is replaced */
   "finding.quorum_lost": { lasting_ns: number; managers: string[]; left: number; total: number };
   /** A task has moved to a node that has an earlier state of its volume.
-   * @example {task} finds an older volume {volume} on {new}: what it had last is on {old} */
+   * @example {task} finds an older volume {volume} on {new}, while its latest data is on {old} */
   "finding.data_outdated": { task: string; volume: string; new: string; old: string };
   /** Requests of a client have failed.
-   * @example {client}: {failed} of {sent} requests fail */
+   * @example {failed} of {sent} requests fail for {client} */
   "finding.requests_fail": { client: string; failed: number; sent: number };
   /** Requests still fail when the cluster has settled.
    * @example {route} keeps failing requests */
   "finding.route_broken": { route: string };
   /** The same with the reason.
-   * @example {route} is out: {why} */
+   * @example {route} is unreachable, because {why} */
   "finding.route_cut": { route: string; why: Message };
   /** A manager waits for the unlock key.
    * @example {node} stays locked after its reboot and needs `docker swarm unlock` */
@@ -1672,7 +1675,7 @@ export interface MessageArgs {
    * @example {node} does not become ready again */
   "finding.not_back": { node: string };
   /** What happens while a node or a zone is away.
-   * @example {what}, while {away} is away */
+   * @example {what}, while {away} is out of service */
   "finding.while_away": { what: Message; away: string };
   /** The managers that are left cannot agree.
    * @example the quorum is lost ({left} of {total} left), so no task is replaced */
@@ -1774,7 +1777,7 @@ export interface MessageArgs {
    * @example say what each task needs under `deploy.resources.reservations` */
   "finding.reserve": Record<never, never>;
   /** What helps against a lost quorum.
-   * @example three managers survive the loss of one, and five that of two; put them into three zones */
+   * @example three managers survive the loss of one, and five the loss of two. Spread them over three zones */
   "finding.more_managers": Record<never, never>;
   /** What helps against data that is left behind.
    * @example label the node that has the data and pin the service to that label, or use storage that all nodes reach */
@@ -1984,13 +1987,13 @@ export interface MessageArgs {
    * @example line {line}: {claim}: seen {seen} */
   "problem.expectation": { line: number; claim: Message; seen: Message };
   /** A service has fewer running tasks than it wants.
-   * @example {service}: {running} of {wanted} {wanted?task|tasks} running */
+   * @example {service} has {running} of {wanted} {wanted?task|tasks} running */
   "problem.tasks_missing": { service: string; running: number; wanted: number };
   /** A job has fewer complete tasks than it wants.
-   * @example {service}: {complete} of {wanted} {wanted?task|tasks} complete */
+   * @example {service} has {complete} of {wanted} {wanted?task|tasks} complete */
   "problem.job_incomplete": { service: string; complete: number; wanted: number };
   /** The same, with what the missing tasks say.
-   * @example {what}; {reason} */
+   * @example {what}. {reason} */
   "problem.with_reason": { what: Message; reason: string };
   /** Tasks fail, and so do those that replace them.
    * @example {service}: {tasks} {tasks?fails|fail} every {every_ns}, indefinitely */
@@ -2041,31 +2044,31 @@ export interface MessageArgs {
    * @example {left} of {total} tasks {left?runs|run} an earlier version, and no update is in progress */
   "service.outdated_tasks": { left: number; total: number };
   /** Tasks of an earlier version on paused nodes.
-   * @example {tasks} {tasks?runs|run} an earlier version: updates leave paused nodes alone */
+   * @example {tasks} {tasks?runs|run} an earlier version, because updates skip paused nodes */
   "service.outdated_tasks_on_paused_node": { tasks: string[] };
   /** More tasks than slots.
-   * @example {surplus} {surplus?task|tasks} too many: an update left two in one slot */
+   * @example it has {surplus} {surplus?task|tasks} too many, because an update left two in one slot */
   "service.surplus_tasks": { surplus: number };
   /** Tasks that no node can take. The reason is the scheduler's.
    * @example {tasks} {tasks?waits|wait} for a node: {reason} */
   "service.waits_for_node": { tasks: string[]; reason: string };
   /** Tasks that the scheduler does not look at again.
-   * @example {tasks} {tasks?is|are} never scheduled: the service was changed while no node fitted, and the scheduler tries tasks of an earlier version only once */
+   * @example {tasks} {tasks?is|are} never scheduled, because the service was changed while no node fitted, and the scheduler tries tasks of an earlier version only once */
   "service.never_scheduled": { tasks: string[] };
   /** The network of a service has no address left.
-   * @example {tasks} {tasks?waits|wait} for an address: the network {network} ({subnets}) has none left */
+   * @example {tasks} {tasks?waits|wait} for an address, but the network {network} ({subnets}) has none left */
   "service.network_full": { tasks: string[]; network: string; subnets: string };
   /** The network of the routing mesh has no address left.
-   * @example {tasks} {tasks?waits|wait} for an address: the network {network} ({subnets}) has none left, because each of the {nodes} nodes uses one */
+   * @example {tasks} {tasks?waits|wait} for an address, but the network {network} ({subnets}) has none left, because each of the {nodes} nodes uses one */
   "service.ingress_full": { tasks: string[]; network: string; subnets: string; nodes: number };
   /** The restart policy replaces no task.
-   * @example {tasks} {tasks?is|are} not replaced: the {policy} */
+   * @example {tasks} {tasks?is|are} not replaced, because the {policy} */
   "service.not_replaced": { tasks: string[]; policy: Message };
   /** The same for a job, which cannot end then.
-   * @example {tasks} {tasks?is|are} not replaced, so the job never completes: the {policy} */
+   * @example {tasks} {tasks?is|are} not replaced, so the job never completes. The {policy} */
   "service.job_gives_up": { tasks: string[]; policy: Message };
   /** Tasks of a job on a node that is DOWN.
-   * @example {tasks} {tasks?was|were} on {node}, which is down: jobs do not replace lost tasks */
+   * @example {tasks} {tasks?was|were} on {node}, which is down, and jobs do not replace lost tasks */
   "service.job_waits_for_lost_node": { tasks: string[]; node: string };
   /** When tasks are replaced.
    * @example restart condition is {condition} */
@@ -2080,31 +2083,31 @@ export interface MessageArgs {
    * @example {tasks} failed: {error} */
   "service.tasks_fail": { tasks: string[]; error: string };
   /** A health check that gives up before the process is ready, every time.
-   * @example {tasks} {tasks?is|are} stopped by the health check {stopped_ns} after the start and replaced, again and again: the process needs {ready_ns} until it is ready */
+   * @example {tasks} {tasks?is|are} stopped by the health check {stopped_ns} after the start and replaced, again and again, because the process needs {ready_ns} until it is ready */
   "service.stopped_before_ready": { tasks: string[]; stopped_ns: number; ready_ns: number };
   /** A health check that passed at first.
    * @example {tasks} {tasks?was|were} stopped because the health check began to fail */
   "service.turned_unhealthy": { tasks: string[] };
   /** A health check that no container passes.
-   * @example {tasks} {tasks?is|are} stopped by the health check {stopped_ns} after the start and replaced, again and again: the check never passes */
+   * @example {tasks} {tasks?is|are} stopped by the health check {stopped_ns} after the start and replaced, again and again, because the check never passes */
   "service.never_healthy": { tasks: string[]; stopped_ns: number };
   /** An old task that stops for longer than SwarmKit waits.
-   * @example {task} ran twice at once: its old process had {grace_ns} to stop, but SwarmKit starts the new task after a minute at the latest */
+   * @example {task} ran twice at once. Its old process had {grace_ns} to stop, but SwarmKit starts the new task after a minute at the latest */
   "service.two_in_slot": { task: string; grace_ns: number };
   /** A restart policy whose attempts never add up.
-   * @example {tasks} {tasks?is|are} restarted indefinitely: with a restart delay of {delay_ns}, the limit of {attempts} {attempts?attempt|attempts} in {window_ns} is never reached */
+   * @example {tasks} {tasks?is|are} restarted indefinitely. With a restart delay of {delay_ns}, the limit of {attempts} {attempts?attempt|attempts} in {window_ns} is never reached */
   "service.attempts_never_reached": { tasks: string[]; attempts: number; window_ns: number; delay_ns: number };
   /** A failing version that is its own predecessor, because a paused update was resumed.
-   * @example a rollback would lead to {image} again, which fails: an update without changes, such as the one that resumes a paused update, makes the present version the previous one */
+   * @example a rollback would lead to {image} again, which fails. An update without changes, such as the one that resumes a paused update, makes the present version the previous one */
   "service.rollback_changes_nothing": { image: string };
   /** The same after the rollback.
-   * @example its rollback led to {image} again: an update without changes, such as the one that resumes a paused update, had made it the previous version */
+   * @example its rollback led to {image} again, because an update without changes, such as the one that resumes a paused update, had made it the previous version */
   "service.rolled_back_to_same_version": { image: string };
   /** More tasks than replicas in docker's lists.
-   * @example docker shows {running}/{replicas} replicas: {lost} {lost?task|tasks} ran on {node} when it went down, and {lost?counts|count} as running until it is back or removed */
+   * @example docker shows {running}/{replicas} replicas, because {lost} {lost?task|tasks} ran on {node} when it went down, and {lost?counts|count} as running until that node is back or removed */
   "service.lost_tasks_counted": { running: number; replicas: number; lost: number; node: string };
   /** Docker counts the tasks of several nodes that are down.
-   * @example {first}; so {count?does|do} {count} more on other nodes that are down */
+   * @example {first}. So {count?does|do} {count} more on other nodes that are down */
   "service.more_lost_tasks": { first: Message; count: number };
   /** A line of docker's client waits for something that cannot happen any more.
    * @example {line} has not returned */
@@ -2122,10 +2125,10 @@ export interface MessageArgs {
    * @example add a node that fits, or let the service ask for less */
   "service.make_room_for_update": Record<never, never>;
   /** What continues a paused update.
-   * @example {line} continues */
+   * @example {line} resumes it */
   "service.resume_update": { line: string };
   /** What continues a paused update, and what takes it back.
-   * @example {resume} continues, {roll_back} returns to the previous version */
+   * @example {resume} resumes it, and {roll_back} returns to the previous version */
   "service.resume_or_roll_back": { resume: string; roll_back: string };
   /** What clears the status of an update.
    * @example the next {line} clears it */
@@ -2152,7 +2155,7 @@ export interface MessageArgs {
    * @example the restart policy decides when it is tried again; {line} lists every attempt */
   "service.list_attempts": { line: string };
   /** What makes a health check wait for the process.
-   * @example {line} gives it the time */
+   * @example {line} gives the process time to start */
   "service.start_period": { line: string };
   /** What to do about a health check that fails every time.
    * @example check the command of the health check, and that the image contains it */
@@ -2326,7 +2329,7 @@ export interface MessageArgs {
    * @example {requests} were dropped on the overlay network between two nodes */
   "traffic.data_path": { requests: number };
   /** A node without its tables or its DNS server.
-   * @example {requests} went to a node whose engine was away or had just started */
+   * @example {requests} went to a node whose engine was down or had just started */
   "traffic.no_engine": { requests: number };
   /** A task that runs, and that gossip has dropped.
    * @example {requests} found no task, because gossip with its node had stopped */
@@ -2338,7 +2341,7 @@ export interface MessageArgs {
    * @example `docker service update --force` brings them back; Docker 29.7 does not lose them */
   "traffic.update_again": Record<never, never>;
   /** What helps against `idle`.
-   * @example TCP keepalive below 900s, or `--endpoint-mode dnsrr` */
+   * @example set TCP keepalive below 900s, or use `--endpoint-mode dnsrr` */
   "traffic.send_keepalives": Record<never, never>;
   /** What helps against `data_path`.
    * @example open the data path port (4789/udp) between all nodes */
@@ -2350,10 +2353,10 @@ export interface MessageArgs {
    * @example a health check keeps a task out until it is ready */
   "traffic.add_health_check": Record<never, never>;
   /** What helps against `no_task` when a node is drained or lost.
-   * @example more replicas, on several nodes */
+   * @example run more replicas, on several nodes */
   "traffic.spread_replicas": Record<never, never>;
   /** What helps against `no_task` during an update.
-   * @example more replicas, or `--update-order start-first` */
+   * @example run more replicas, or use `--update-order start-first` */
   "traffic.add_replicas_or_start_first": Record<never, never>;
   /** What helps against `process_ended`.
    * @example let the process finish its requests on SIGTERM, within `--stop-grace-period` */
@@ -2365,16 +2368,16 @@ export interface MessageArgs {
    * @example {what} */
   "risk.data_left_behind": { what: string };
   /** A service mounts another volume at the same place, or none.
-   * @example starts without its data: the volume {volume} is no longer mounted at {target} */
+   * @example starts without its data, because the volume {volume} is no longer mounted at {target} */
   "risk.volume_replaced": { volume: string; target: string };
   /** A task returns to a node that it has left.
-   * @example finds an older volume {volume} on {new}: what it had last is on {old} */
+   * @example finds an older volume {volume} on {new}, while its latest data is on {old} */
   "risk.volume_outdated": { volume: string; new: string; old: string };
   /** A task moves to a node that does not have its volume yet.
-   * @example finds an empty volume {volume} on {new}: what it had is on {old} */
+   * @example finds an empty volume {volume} on {new}, while its data is on {old} */
   "risk.volume_empty": { volume: string; new: string; old: string };
   /** A volume without a name, which no other task gets.
-   * @example starts without its data: each task gets a new volume at {target}, as it has no name */
+   * @example starts without its data, because each task gets a new anonymous volume at {target} */
   "risk.anonymous_volume": { target: string };
   /** A service is removed, and nothing takes over its volume.
    * @example is removed, and no task uses its volume {volume} on {node} any more */
@@ -2383,31 +2386,31 @@ export interface MessageArgs {
    * @example the volume {volume} exists on {nodes} with another driver or other driver_opts, and keeps them. Give it another name */
   "risk.volume_kept": { volume: string; nodes: string[] };
   /** A name that two services answer to.
-   * @example answers to {name} on {network}, as {other} does: callers of that name reach either */
+   * @example answers to {name} on {network}, as {other} does, so callers of that name reach either */
   "risk.name_taken": { name: string; network: string; other: string };
   /** A network that docker does not update.
-   * @example exists already, and the file describes it differently ({keys}): docker does not change it. Remove it first, or choose another name */
+   * @example exists already, and the file describes it differently ({keys}), but docker does not change it. Remove it first, or choose another name */
   "risk.network_kept": { keys: string[] };
   /** Published ports that change while old tasks run.
-   * @example its published ports change, and on {nodes} {nodes?node|nodes} with Docker before 29.7 the routing mesh misses the tasks that start beside old ones: `docker service update --force` afterwards brings them back */
+   * @example its published ports change, and on {nodes} {nodes?node|nodes} with Docker before 29.7 the routing mesh misses the tasks that start beside old ones. Run `docker service update --force` afterwards to add them */
   "risk.port_change": { nodes: number };
   /** Tasks that cannot move.
    * @example if it fails, {tasks} cannot run elsewhere: {reason} */
   "risk.node_loss": { tasks: string; reason: string };
   /** A service that only one node can run.
-   * @example can run on {node} only: it is unavailable while that node is away */
+   * @example can run on {node} only, so it is unavailable while that node is down */
   "risk.one_node": { node: string };
   /** A service with one task.
-   * @example has one task: if its node fails, the service is unavailable until the managers have noticed it and the task runs elsewhere */
+   * @example has one task. If its node fails, the service is unavailable until the managers have noticed it and the task runs elsewhere */
   "risk.one_task": Record<never, never>;
   /** A service whose tasks share a node.
    * @example all {replicas} tasks are on {node} and fail together with it */
   "risk.same_node": { replicas: number; node: string };
   /** A volume of a node, of a service that may move.
-   * @example the volume {volume} at {target} is local to a node, and {nodes} nodes may run the task: a task that moves finds an empty volume */
+   * @example the volume {volume} at {target} is local to a node, and {nodes} nodes may run the task. A task that moves finds an empty volume */
   "risk.local_volume": { volume: string; target: string; nodes: number };
   /** The same of several tasks.
-   * @example the volume {volume} at {target} is local to a node, and {nodes} nodes may run the tasks: a task that moves finds an empty volume, and tasks on different nodes do not share it */
+   * @example the volume {volume} at {target} is local to a node, and {nodes} nodes may run the tasks. A task that moves finds an empty volume, and tasks on different nodes do not share it */
   "risk.local_volume_not_shared": { volume: string; target: string; nodes: number };
   /** A path that has to exist on several nodes.
    * @example {path} at {target} has to exist on all {nodes} nodes that may run the task, or the task is rejected */
@@ -2416,40 +2419,40 @@ export interface MessageArgs {
    * @example an update stops all {replicas} tasks at once; a lower `parallelism` or `order: start-first` avoids that */
   "risk.update_stops_all": { replicas: number };
   /** An old task that may stop for longer than SwarmKit waits.
-   * @example may take {grace_ns} to stop, but SwarmKit starts the next task after a minute at the latest: both run at once, with the same volumes */
+   * @example may take {grace_ns} to stop, but SwarmKit starts the next task after a minute at the latest, so both run at once, with the same volumes */
   "risk.two_in_slot": { grace_ns: number };
   /** A restart policy whose attempts never add up.
-   * @example a task that fails is restarted indefinitely: with a restart delay of {delay_ns}, the limit of {attempts} {attempts?attempt|attempts} in {window_ns} is never reached */
+   * @example a task that fails is restarted indefinitely. With a restart delay of {delay_ns}, the limit of {attempts} {attempts?attempt|attempts} in {window_ns} is never reached */
   "risk.attempts_never_reached": { attempts: number; window_ns: number; delay_ns: number };
   /** More tasks than nodes with the port.
    * @example host port {port} is available once per node, but there are {replicas} tasks and {nodes} nodes */
   "risk.host_port_taken": { port: number; replicas: number; nodes: number };
   /** An update that waits for its own old task.
-   * @example with `order: start-first` a new task waits for host port {port}, which the old task still holds: an update never ends */
+   * @example with `order: start-first` a new task waits for host port {port}, which the old task still holds, so an update never ends */
   "risk.host_port_blocks_update": { port: number };
   /** An update that waits for its own old task.
-   * @example with `order: start-first` a new task starts before the old one stops, but every node has its {limit} {limit?task|tasks} already (`max_replicas_per_node`): an update never ends */
+   * @example with `order: start-first` a new task starts before the old one stops, but every node has its {limit} {limit?task|tasks} already (`max_replicas_per_node`), so an update never ends */
   "risk.max_replicas_blocks_update": { limit: number };
   /** An update that waits for room.
-   * @example with `order: start-first` a new task starts before the old one stops, but none of the {nodes} {nodes?node|nodes} that may run it has room for both: an update never ends */
+   * @example with `order: start-first` a new task starts before the old one stops, but none of the {nodes} {nodes?node|nodes} that may run it has room for both, so an update never ends */
   "risk.no_room_for_update": { nodes: number };
   /** An update during which two tasks write.
    * @example with `order: start-first` the old and the new task write to {volume} at the same time during an update */
   "risk.two_writers": { volume: string };
   /** A service that stays away.
-   * @example has the restart condition `none`: a task is not started again, not even after its node failed or was drained */
+   * @example has the restart condition `none`, so a task is not started again, not even after its node failed or was drained */
   "risk.never_restarts": Record<never, never>;
   /** A key without effect.
-   * @example does not wait for {services}: `depends_on` has no effect in a swarm */
+   * @example does not wait for {services}, because `depends_on` has no effect in a swarm */
   "risk.depends_on": { services: string[] };
   /** A service without a health check.
-   * @example publishes a port without a health check in the stack file: a task counts as running as soon as its process has started */
+   * @example publishes a port without a health check in the stack file, so a task gets requests as soon as its process has started */
   "risk.no_health_check": Record<never, never>;
   /** A swarm with one manager.
-   * @example is the only manager: while it is away, nothing can be changed and no task is replaced */
+   * @example is the only manager. While it is down, nothing can be changed and no task is replaced */
   "risk.single_manager": Record<never, never>;
   /** A majority that cannot lose a manager.
-   * @example {alive} of {managers} managers answer, and {quorum} must: if one more fails, nothing can be changed and no task is replaced */
+   * @example {alive} of {managers} managers answer, and {quorum} are needed for a quorum. If one more fails, nothing can be changed and no task is replaced */
   "risk.quorum_at_risk": { managers: number; alive: number; quorum: number };
   /** A manager that runs tasks.
    * @example is a manager and runs {tasks} {tasks?task|tasks}, which compete with it for CPU and memory */
@@ -3328,7 +3331,7 @@ export interface Prediction {
 
 /** A requirement and the faults that violate it, in words. */
 export interface PromiseView {
-  /** Whether a run has put it to the test. */
+  /** Whether any run has tested the requirement. */
   is_tested: boolean;
   /** `promise` as data. */
   message: Message;
@@ -3336,7 +3339,7 @@ export interface PromiseView {
   promise: string;
   /** `way_out` as data. */
   remedy: Message | null;
-  /** The faults that violate it; empty if none does. */
+  /** The faults that violate the requirement; empty if none does. */
   rows: Row[];
   /** What helps, if known. */
   way_out: string | null;
@@ -3423,19 +3426,19 @@ export interface RatedFinding {
 export interface RemedyTrial {
   /** The smallest change that removes the finding. */
   found: TestedRemedy | null;
-  /** The changes that do not. */
+  /** The changes that were tested and rejected. */
   rejected: string[];
   /** The changes for which no run was left. */
   untried: string[];
 }
 
-/** The changes that were tried against a story. */
+/** The changes that were tested against a counterexample. */
 export interface RemedyView {
-  /** When that scenario makes the change. */
+  /** When the scenario in `yaml` makes the change. */
   at_ns: number;
   /** What helps and what does not. */
   trial: RemedyTrial;
-  /** The scenario with the change that helps, unless that has to be repeated. */
+  /** The scenario with the change that helps, unless the change has to be repeated after each maintenance. */
   yaml: string | null;
 }
 
@@ -3626,7 +3629,7 @@ export interface Sheet {
   promises: PromiseView[];
   /** A sentence about the runs that were made. */
   tried: string;
-  /** Whether it passes, and what that rests on. */
+  /** Whether the check passes, with its findings and assumptions. */
   verdict: Verdict;
 }
 
@@ -3700,29 +3703,29 @@ export interface StoriesView {
   coverage: Coverage;
   /** What breaks, the most surprising first. */
   stories: StoryView[];
-  /** Whether it passes, and what that rests on. */
+  /** Whether the search passes, with its findings and assumptions. */
   verdict: Verdict;
 }
 
 /** An operation, and where the tasks are after it. */
 export interface StoryStepView {
-  /** When it begins. */
+  /** When the operation begins. */
   at_ns: number;
   /** The word of the operation, such as `maintain`; empty for the start. */
   kind: string;
   /** By service, the node of each task; none while it waits for one. */
   placement: Record<string, (string | null)[]>;
-  /** Its node, zone, service or command. */
+  /** The node, zone, service or command of the operation. */
   subject: string;
 }
 
 /** The shortest sequence that breaks a requirement. */
 export interface StoryView {
-  /** The effect; none if the run of the story does not show it again. */
+  /** The effect; none if replaying the counterexample does not show it again. */
   cost: Message | null;
   /** The index of the requirement. */
   index: number;
-  /** How often it happens, if that depends on chance. */
+  /** How often the sequence breaks the requirement, if that depends on chance. */
   odds: Odds | null;
   /** The requirement. */
   promise: Message;
@@ -3779,17 +3782,17 @@ export interface TaskView {
 
 /** A change with which a requirement holds. */
 export interface TestedRemedy {
-  /** What has to be true of the program for it to be safe. */
+  /** What has to be true of the service's program for the change to be safe. */
   assumes: string | null;
-  /** For which choices it holds. */
+  /** For which choices of ties and timing the requirement holds with the change. */
   certainty: Certainty;
-  /** The command that makes it; none for new nodes. */
+  /** The command that makes the change; none for new nodes. */
   command: string | null;
-  /** What it takes, and what is worse with it. */
+  /** The resources that the change needs, and its side effects. */
   costs: string[];
-  /** What was searched with it. */
+  /** How many sequences were searched with the change. */
   coverage: Coverage;
-  /** The same in the service's entry of a stack file. */
+  /** The change as keys for the service's entry in a stack file. */
   stack_line: string | null;
   /** The change in words. */
   what: string;

@@ -124,14 +124,14 @@ fn what_depends_on_the_values_is_a_table() {
         &["REPLICAS=2..8..2"],
         None,
         &expect![[r#"
-            REPLICAS  web at the end  web at worst   update of web  placement of web
-            2         2/2             1/2 available  takes 13.2s    1 on manager1, 1 on worker1
-            4         4/4             3/4 available  takes 21.1s    1 on manager1, 2 on worker1,
-                                                                    1 on worker2
-            6         6/6             5/6 available  takes 32s      2 on manager1, 2 on worker1,
-                                                                    2 on worker2
-            8         6/8             5/8 available  stuck          2 on manager1, 2 on worker1,
-                                                                    2 on worker2
+            REPLICAS  web at the end  web, fewest replicas  update of web  placement of web
+            2         2/2             1/2 available         takes 13.2s    1 on manager1, 1 on worker1
+            4         4/4             3/4 available         takes 21.1s    1 on manager1, 2 on worker1,
+                                                                           1 on worker2
+            6         6/6             5/6 available         takes 32s      2 on manager1, 2 on worker1,
+                                                                           2 on worker2
+            8         6/8             5/8 available         stuck          2 on manager1, 2 on worker1,
+                                                                           2 on worker2
 
             REPLICAS  expected web: running at least 4  requests
                                                         (small difference)
@@ -148,9 +148,9 @@ fn what_depends_on_the_values_is_a_table() {
               expected requests of people: failed at most 10: fails
 
             Findings:
-              short of web (high) for REPLICAS 8, in 1 of 4 runs
-              update-stuck of web (high) for REPLICAS 8, in 1 of 4 runs
-              requests of people (medium), in 4 of 4 runs
+              web stays under-replicated (high) for REPLICAS 8, in 1 of 4 runs
+              web has a stuck update (high) for REPLICAS 8, in 1 of 4 runs
+              requests fail for people (medium), in 4 of 4 runs
 
             For example:
               REPLICAS=2, requests: 11 of 250 fail
@@ -166,13 +166,13 @@ fn what_depends_on_the_values_is_a_table() {
         &both,
         None,
         &expect![[r#"
-            cluster.workers  REPLICAS  requests        web at the end  web at worst   update of web
-            1                4         9 of 250 fail   4/4             3/4 available  takes 23s
-            1                6         12 of 250 fail  4/6             3/6 available  stuck
-            2                4         12 of 250 fail  4/4             3/4 available  takes 21.1s
-            2                6         12 of 250 fail  6/6             5/6 available  takes 32s
-            3                4         10 of 250 fail  4/4             3/4 available  takes 21.4s
-            3                6         9 of 250 fail   6/6             5/6 available  takes 29.1s
+            cluster.workers  REPLICAS  requests        web at the end  web, fewest replicas  update of web
+            1                4         9 of 250 fail   4/4             3/4 available         takes 23s
+            1                6         12 of 250 fail  4/6             3/6 available         stuck
+            2                4         12 of 250 fail  4/4             3/4 available         takes 21.1s
+            2                6         12 of 250 fail  6/6             5/6 available         takes 32s
+            3                4         10 of 250 fail  4/4             3/4 available         takes 21.4s
+            3                6         9 of 250 fail   6/6             5/6 available         takes 29.1s
 
             cluster.workers  REPLICAS  placement of web              expected requests of people:
                                                                      failed at most 10
@@ -194,9 +194,9 @@ fn what_depends_on_the_values_is_a_table() {
               web: stays up
 
             Findings:
-              short of web (high) for cluster.workers 1 with REPLICAS 6, in 1 of 6 runs
-              update-stuck of web (high) for cluster.workers 1 with REPLICAS 6, in 1 of 6 runs
-              requests of people (medium), in 6 of 6 runs
+              web stays under-replicated (high) for cluster.workers 1 with REPLICAS 6, in 1 of 6 runs
+              web has a stuck update (high) for cluster.workers 1 with REPLICAS 6, in 1 of 6 runs
+              requests fail for people (medium), in 6 of 6 runs
 
             For example:
               cluster.workers=1, REPLICAS=4, requests: 9 of 250 fail
@@ -219,7 +219,7 @@ fn seeds_give_ranges() {
         &["images.shop/web:2.warm_up=0s,2s"],
         Some(5),
         &expect![[r#"
-            images.shop/web:2.warm_up  web                      requests              web at worst
+            images.shop/web:2.warm_up  web                      requests              web, fewest replicas
             0s                         stays up                 none fail             1/2 available
             2s                         down for 550ms to 600ms  23 to 24 of 250 fail  0/2 available
 
@@ -237,8 +237,8 @@ fn seeds_give_ranges() {
               expected web: running at least 4: fails
 
             Findings:
-              requests of people (medium) for images.shop/web:2.warm_up 2s, in 5 of 10 runs
-              outage of web (low) for images.shop/web:2.warm_up 2s, in 5 of 10 runs
+              requests fail for people (medium) for images.shop/web:2.warm_up 2s, in 5 of 10 runs
+              web goes down (low) for images.shop/web:2.warm_up 2s, in 5 of 10 runs
 
             For example:
               images.shop/web:2.warm_up=2s, web: down for 550ms
