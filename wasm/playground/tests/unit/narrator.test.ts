@@ -192,3 +192,15 @@ test("a leader that is demoted is not said to have become the leader", () => {
   swarm.standAtNs(9_500_000_000n);
   expect(sentences(pointsOf(swarm).at(-1)?.sentences ?? [])).toContain(". manager2 became the leader");
 });
+
+test("a node that returns just after its timeout is down at the turning point that says so", () => {
+  const swarm = open("playground");
+  swarm.standAtNs(10_000_000_000n);
+  swarm.typeLine("crash swarm-worker1");
+  const timeout = cardsAt(swarm, 11e9).timers[0]?.until_ns ?? 0;
+  swarm.standAtNs(BigInt(timeout - 1.3e9));
+  swarm.typeLine("recover swarm-worker1");
+  swarm.standAtNs(40_000_000_000n);
+  const point = pointsOf(swarm).find(({ at_ns }) => at_ns >= timeout);
+  expect(cardsAt(swarm, point?.at_ns ?? 0).view.nodes[1]?.state).toBe("down");
+});

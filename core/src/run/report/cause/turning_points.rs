@@ -22,6 +22,8 @@ use crate::swarm::cause_log::{CauseEntry, NodeRepair, ShutdownReason, SpecEvent,
 
 /// An event belongs to the turning point before it if it follows within this time.
 const GAP_MAX_NS: u64 = 400 * MILLISECOND;
+/// The same for a failure or a command. The steps of one typed line are this close.
+const STEP_GAP_MAX_NS: u64 = 5 * MILLISECOND;
 /// A turning point covers at most this much time.
 const SPAN_MAX_NS: u64 = SECOND;
 /// A turning point has at most this many sentences.
@@ -128,8 +130,24 @@ pub fn turning_points(simulation: &Simulation) -> Vec<TurningPoint> {
     events.order_by_key(|it| it.at);
     let (mut points, mut rest) = (Vec::new(), &mut events[..]);
     while let Some(from) = rest.first().map(|it| it.at) {
+        let mut is_down = false;
         let close = rest.windows(2).take_while(|pair| {
-            pair[1].at.since(pair[0].at) <= GAP_MAX_NS && pair[1].at.since(from) <= SPAN_MAX_NS
+            let gap_ns = pair[1].at.since(pair[0].at);
+            is_down |= pair[0].kind == NarratedKind::Trigger(TriggerKind::MarkedDown);
+            // An event that can undo the ones before it begins a new turning point, so that the cards still show those.
+            let gap_max_ns = match pair[1].kind {
+                NarratedKind::MarkedReady | NarratedKind::EngineStarted | NarratedKind::Healed
+                    if is_down =>
+                {
+                    0
+                }
+                NarratedKind::Trigger(TriggerKind::Node(_) | TriggerKind::Spec(_))
+                | NarratedKind::Activated
+                | NarratedKind::Thawed
+                | NarratedKind::Removed => STEP_GAP_MAX_NS,
+                _ => GAP_MAX_NS,
+            };
+            gap_ns <= gap_max_ns && pair[1].at.since(from) <= SPAN_MAX_NS
         });
         let count = 1 + close.count();
         let (group, later) = rest.split_at_mut(count);
