@@ -210,8 +210,11 @@ fn plain_run() -> impl Strategy<Value = PlainRun> {
 
 fn config() -> ProptestConfig {
     let mut config = crate::cases(10);
-    if let Ok(count) = std::env::var("SWARMLAB_PROOF_CASES") {
-        config.cases = count.parse().expect("a number of clusters");
+    if let Some(count) = std::env::var_os("SWARMLAB_PROOF_CASES") {
+        config.cases = count
+            .to_string_lossy()
+            .parse()
+            .expect("a number of clusters");
     }
     ProptestConfig {
         max_shrink_iters: 0,

@@ -68,7 +68,7 @@ fn losses(simulation: &Simulation) -> (Vec<Loss>, Vec<String>) {
             }
             Aftermath::NoQuorum(_) => {}
             Aftermath::Unknown(why) => {
-                unknown.push(format!("the loss of {node} could not be tested: {why}"))
+                unknown.push(format!("the loss of {node} could not be tested: {why}"));
             }
         }
     }

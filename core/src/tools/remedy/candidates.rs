@@ -57,6 +57,18 @@ impl<'n> RemedyNeed<'n> {
             client: None,
         }
     }
+
+    /// Whether the finding is about local data that a task of the service can leave behind.
+    fn calls_for_pin(&self, service: &Service) -> bool {
+        use FindingKind as Kind;
+        let must_stay =
+            matches!(self.claim.map(Claim::strict), Some(Claim::Placement(it)) if it.stays);
+        must_stay && has_local_data(&service.spec.task)
+            || matches!(
+                self.finding.kind,
+                Kind::DataLeftBehind | Kind::LocalVolume | Kind::HostData
+            )
+    }
 }
 
 impl TrialCluster<'_> {
@@ -175,20 +187,13 @@ impl TrialCluster<'_> {
             .into_iter()
             .find(|it| *it == SpecEdit::RestartAlways);
         let of_image = || vec![repairs::of_image(service)];
-        let must_stay = has_local_data(&service.spec.task)
-            && matches!(need.claim.map(Claim::strict), Some(Claim::Placement(it)) if it.stays);
         let edits = match need.finding.kind {
             Kind::DataLeftBehind
                 if let Some(old) = repairs::former_volume(service, self.before) =>
             {
                 each([SpecEdit::Repair(old)])
             }
-            kind if must_stay
-                || matches!(
-                    kind,
-                    Kind::DataLeftBehind | Kind::LocalVolume | Kind::HostData
-                ) =>
-            {
+            _ if need.calls_for_pin(service) => {
                 return Vec::from_iter(repairs::pin(service, [self.before, swarm]));
             }
             // The spec asks for old and new tasks to overlap, and `stop-first` would only trade that for downtime.

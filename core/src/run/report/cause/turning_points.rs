@@ -22,7 +22,7 @@ use crate::swarm::cause_log::{CauseEntry, NodeRepair, ShutdownReason, SpecEvent,
 
 /// An event belongs to the turning point before it if it follows within this time.
 const GAP_MAX_NS: u64 = 400 * MILLISECOND;
-/// The same for a failure or a command. The steps of one typed line are this close.
+/// A failure or a command only joins the turning point before it within this time, as the steps of one typed line do.
 const STEP_GAP_MAX_NS: u64 = 5 * MILLISECOND;
 /// A turning point covers at most this much time.
 const SPAN_MAX_NS: u64 = SECOND;
