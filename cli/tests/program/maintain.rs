@@ -276,7 +276,7 @@ fn reports_have_formats() {
             expect![[r###"
                 ## Maintenance of 1 node, one after the other
 
-                ❌ **db is down for 1m33s; 1 of 945 requests fail. It takes 1m35s.**
+                ❌ **db is down for 1m32.8s. 1 of 945 requests fail. It takes 1m35s.**
 
                 | node | starts after | drained in | takes | tasks moved | failed requests |
                 | --- | ---: | ---: | ---: | ---: | ---: |
@@ -284,13 +284,13 @@ fn reports_have_formats() {
 
                 ### Down for a while
 
-                - ❌ db: 1m33s, with worker1
+                - ❌ db is down for 1m32.8s during the maintenance of worker1
                   - no suitable node (scheduling constraints not satisfied on 4 nodes; 1 node not available for new tasks)
 
                 ### Requests that fail
 
                 - ⚠️ web:8080: 1 of 945
-                  - 1 went to a node whose engine was away or had just started
+                  - 1 went to a node whose engine was down or had just started
 
                 ### Available tasks over time
 
@@ -324,7 +324,7 @@ fn reports_have_formats() {
                 <testsuites name="swarmlab" tests="2" failures="1" errors="0">
                     <testsuite name="Maintenance" tests="2" disabled="0" errors="0" failures="1">
                         <testcase name="worker1" classname="Maintenance">
-                            <failure message="db is down for 1m33s, with worker1">db is down for 1m33s, with worker1
+                            <failure message="db is down for 1m32.8s during the maintenance of worker1">db is down for 1m32.8s during the maintenance of worker1
                 1 requests fail</failure>
                         </testcase>
                         <testcase name="Assumed" classname="Maintenance">
@@ -338,8 +338,8 @@ fn reports_have_formats() {
         (
             "github",
             expect![[r#"
-                ::error title=Maintenance of 1 node%2C one after the other::db is down for 1m33s; 1 of 945 requests fail. It takes 1m35s.
-                ::error title=worker1::db is down for 1m33s, with worker1%0A1 requests fail
+                ::error title=Maintenance of 1 node%2C one after the other::db is down for 1m32.8s. 1 of 945 requests fail. It takes 1m35s.
+                ::error title=worker1::db is down for 1m32.8s during the maintenance of worker1%0A1 requests fail
                 ::warning title=Assumed::these images start within a second and keep running: app:latest → `images.NAME` with `size`, `warm_up` or `exits`%0Athese likely mistakes have no effect: db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set → correct them, or see their effect with `well_known_images: true`
             "#]],
         ),

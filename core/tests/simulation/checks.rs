@@ -159,26 +159,26 @@ fn what_needs_two_faults_is_told_only_once() {
                   requests fail: people (27 of 125 fail) [power]
 
             Also found:
-              ! if m loses power, the quorum is lost for 1m1.4s, with m unreachable (0 of 1 left): nothing can
-                be changed, and no task is replaced
-                  → Not tested: three managers survive the loss of one, and five that of two; put them into
-                    three zones.
+              ! if m loses power, the quorum is lost for 1m1.4s, with m unreachable (0 of 1 left), so nothing
+                can be changed and no task is replaced
+                  → Not tested: three managers survive the loss of one, and five the loss of two. Spread them
+                    over three zones.
 
             What helps:
               no task serves (not tested): its tasks end up on one node, so allow more nodes and set
                 `max_replicas_per_node`
               the update does not complete (not tested): `docker service update` resumes it;
                 --update-failure-action and --update-max-failure-ratio keep it from pausing
-              requests fail (not tested): clients that retry, or a load balancer with health checks for its
-                nodes
+              requests fail (not tested): let clients retry, or use a load balancer that checks the health of
+                the nodes
 
             26 runs, 6 of them with one failure that lasts 1m0s, 19 with several
 
             Not known:
-              ! what other choices of ties and timing do: `ties` or `--seeds` has fixed them
-              ! what failures do at the moments that `--moments` has left out
+              ! other placements and timings were not tested, because `ties` or `--seeds` fixes them
+              ! failures were tested only at some moments. Raise `--moments` to test more
 
-            ✗ 3 of 4 requirements do not hold; the others do in a sample of 1 draw
+            ✗ 3 of 4 requirements break; the others hold in a sample of 1 seed
         "#]],
     );
 }
@@ -374,7 +374,7 @@ expect: [{at: end, service: app, serving: 1}]
 
             16 runs, 3 of them with one failure that lasts 1m0s, 12 with several; with other choices, 418 in all
 
-            ✗ 1 of 1 requirements do not hold in every run
+            ✗ 1 of 1 requirements break
         "#]],
     );
 }

@@ -449,7 +449,7 @@ fn chance() {
             A  one
             B  other
 
-            Above all, placement of web: 1 on worker1, 2 on worker2, 2 on worker3 in A; 2 on worker1, 1 on worker2, 2 on worker3 in B.
+            The main difference is in "placement of web". A: 1 on worker1, 2 on worker2, 2 on worker3. B: 2 on worker1, 1 on worker2, 2 on worker3.
 
             How the scenarios differ:
               ~ seed: 1 → 3
@@ -485,7 +485,7 @@ fn lines_that_fail_and_images_that_are_slow() {
             A  one
             B  other
 
-            Above all, start of web: takes 1s in A; takes 3.6s in B.
+            The main difference is in "start of web". A: takes 1s. B: takes 3.6s.
 
             How the scenarios differ:
               + image nginx (start 3s)
@@ -511,7 +511,7 @@ fn lines_that_fail_and_images_that_are_slow() {
             A  one
             B  other
 
-            Above all, scale web=5: works in A; refused in B.
+            The main difference is in "scale web=5". A: works. B: refused.
 
             How the scenarios differ:
               + at 20.000s  docker service rm web
@@ -559,7 +559,7 @@ fn clients_whose_requests_fail() {
             A  one
             B  other
 
-            Above all, web: down for 2.6s in A; stays up in B.
+            The main difference is in "web". A: down for 2.6s. B: stays up.
 
             How the scenarios differ:
               ~ at 20.000s  docker service update: --update-order stop-first → --update-order start-first

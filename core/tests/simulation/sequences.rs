@@ -172,7 +172,7 @@ operations: {only: [outage manager2]}";
         let _ = writeln!(told, "passes: {}; {}", verdict.passes, lines.join("; "));
     }
     expect![[r#"
-        passes: false; what failures do to line 4: `at` and `eventually` are judged only without any; nothing was tested: it takes an operation, and an expectation with `always` or `at: end`
+        passes: false; failures were not tested against the expectation in line 4. Only `always` and `at: end` are checked under failures; nothing was tested, because a search needs an operation, and an expectation with `always` or `at: end`
         passes: false; m$ docker servce ls: docker: unknown command: docker servce; in 6 of the runs docker refused a command, first at `run docker servce ls`
         passes: true; in 6 of the runs docker refused a command, first at `run docker network create -d overlay once, run docker network create -d overlay once`
         passes: true; in 4 of the runs the cluster stayed busy or a node did not come back, first at `outage manager2`
@@ -190,7 +190,7 @@ fn it_says_so_if_no_remedy_helps() {
     expect![[r#"
         Search for sequences of operations
 
-          ✗ web: serving at least 1
+          ✗ `web: serving at least 1` does not hold
               at first web on w1
               1. maintain w1, then web on w1
               during step 1: serving 0 for 59.6s
@@ -201,9 +201,9 @@ fn it_says_so_if_no_remedy_helps() {
               → No fix was found. Tried: update web after each maintenance and outage (`maintain w1` still
                 breaks it).
 
-        The search has ended after 2 runs, with nothing left to break. Its operations: maintain w1, w2,
-        new-node; outage m, w1, w2, new-node; update web; rollback web; join new-node. A node is away for
-        1m0s.
+        The search has ended after 2 runs, because every requirement was broken. Its operations: maintain
+        w1, w2, new-node; outage m, w1, w2, new-node; update web; rollback web; join new-node. A node is
+        drained or down for 1m0s.
 
         ✗ 1 of 1 requirements break
     "#]].assert_eq(&findings.to_string());
