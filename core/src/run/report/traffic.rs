@@ -298,7 +298,8 @@ pub(super) fn is_updated(swarm: &Swarm, setup: &ClientSetup) -> bool {
     })
 }
 
-/// Like [`sums`], with seconds and single requests. The simulation must keep its records.
+/// Returns the totals of [`sums`], together with the counts of each second and individual requests.
+/// The simulation must keep its records.
 pub fn of(simulation: &Simulation) -> Vec<TrafficView> {
     let mut watch = TrafficWatch::default();
     for record in simulation.records() {

@@ -57,7 +57,7 @@ pub struct ServiceOutage {
     pub isolated_nodes: Vec<String>,
 }
 
-/// The tasks of a service from a moment on.
+/// The task counts of a service, which hold until the next point in time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]

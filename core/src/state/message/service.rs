@@ -26,7 +26,7 @@ messages! {
     /// A restart loop in which no container starts.
     keeps_being_rejected() = "its tasks are rejected again and again";
     /// An update is paused, though every task is replaced.
-    update_paused_at_end(update: UpdateKind) = "its {update} is paused, and every task is replaced";
+    update_paused_at_end(update: UpdateKind) = "its {update} is paused, though no old task is left";
     /// The status of an update without tasks to replace.
     update_never_complete(update: UpdateKind) =
         "its {update} is never reported as completed, because there was no task to replace";

@@ -165,7 +165,7 @@ impl CheckPlayer {
                     let mut run = before.fork();
                     if let Some(explorer) = run.explorer().filter(|_| is_drawn) {
                         let mut own = tape.clone();
-                        // Initial states that diverge only after this point count as one.
+                        // Runs of the baseline whose choices agree up to the failure are searched only once.
                         own.note_rest(explorer.tape.effect());
                         explorer.begin(own);
                     }

@@ -14,7 +14,8 @@ use crate::swarm::Swarm;
 
 /// The number of runs of a sampled case, unless there are more initial states or a high `--runs` allows more.
 const SAMPLE_COUNT: usize = 8;
-/// The attempt at a proof takes one thread, and each shard repeats it. So it ends after this many runs.
+/// [`Check::pool_runs`] gives up its exhaustive search after this many runs, because it uses one thread and each
+/// shard repeats it.
 const POOLED_RUN_COUNT_MAX: usize = 20_000;
 /// Below this many runs per case and initial state, a complete search is unlikely.
 const POOLED_SHARE_MIN: usize = 4;
@@ -128,7 +129,7 @@ impl Check {
                 .collect();
             let case_count: usize = waiting.iter().map(|&it| counts[it]).sum();
             let missing = wanted - further[rank as usize];
-            // A rank without cases gets no more than a single case could.
+            // The runs that are left are split evenly among the waiting cases, of which there may be none.
             let granted = missing.min(left / case_count.max(1));
             for index in waiting {
                 further[index] += granted;

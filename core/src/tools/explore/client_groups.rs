@@ -98,8 +98,8 @@ impl ClientGroups {
 }
 
 impl RestingClients {
-    /// Whether a service of a stopped client has changed after all, for example because its health check calls a failed
-    /// service. The run then has to be repeated.
+    /// Whether it was wrong to stop these clients to save time. That is so if the failure has changed a service that they
+    /// call, for example through its health check. The run then has to be repeated with all clients.
     pub(super) fn have_missed(&self, run: &Simulation) -> bool {
         let store = &run.swarm().kernel.store;
         self.0

@@ -118,7 +118,8 @@ struct EditWriter<'o> {
 }
 
 impl EditWriter<'_> {
-    /// Writes keys into the mapping at a path. Typing a key that is there already would replace all that is below it.
+    /// Writes keys into the mapping at a path. It descends into keys that the file has already, because a user who pasted
+    /// such a key would lose the values below it.
     fn merge(&mut self, path: &[&str], keys: &Value) {
         let mut own = Map::new();
         for (key, value) in keys.as_object().into_iter().flatten() {
