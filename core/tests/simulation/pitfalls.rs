@@ -120,7 +120,7 @@ fn a_rollback_that_leads_back_to_the_broken_version() {
         70,
         steps,
         &expect![[r#"
-            ! web: its update is paused, and every task is replaced
+            ! web: its update is paused, though no old task is left
               → `docker service update web` resumes it
             ! web: a rollback would lead to fails:latest again, which fails. An update without changes, such as the one that resumes a paused update, makes the present version the previous one
               → update the service to the settings that worked

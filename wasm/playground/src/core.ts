@@ -2035,7 +2035,7 @@ export interface MessageArgs {
    * @example its tasks are rejected again and again */
   "service.keeps_being_rejected": Record<never, never>;
   /** An update is paused, though every task is replaced.
-   * @example its {update} is paused, and every task is replaced */
+   * @example its {update} is paused, though no old task is left */
   "service.update_paused_at_end": { update: "update" | "rollback" };
   /** The status of an update without tasks to replace.
    * @example its {update} is never reported as completed, because there was no task to replace */
@@ -3845,7 +3845,7 @@ export interface UpdateWait {
 /** What an update can wait for. */
 export type UpdateWaitKind = "node" | "stop" | "start" | "health" | "delay" | "monitor";
 
-/** The tasks of a service from a moment on. */
+/** The task counts of a service, which hold until the next point in time. */
 export interface UptimePoint {
   /** The time. The numbers include all changes at this time. */
   at_ns: SimTime;
