@@ -185,3 +185,20 @@ expect: [{always: {from: 1m}, service: web, serving: {at_most: 4}}]
         assert!(stdout.contains(said), "{stdout}");
     }
 }
+
+#[test]
+fn the_kept_file_of_a_stuck_update_passes_with_the_fix_whose_cost_is_named() {
+    let scenario = "\
+cluster: {managers: [{availability: drain}], workers: 2}
+operations: {only: [update]}
+steps: [run: docker service create -d --name web --replicas 2 --replicas-max-per-node 1 --update-order start-first nginx]
+";
+    let project = super::projects::Project::of(&[("c.yaml", scenario)]);
+    let (out, _) = project.run("check c.yaml --depth 1 --keep kept");
+    assert!(out.contains("web drop to 1 instead of 2"), "{out}");
+    let replay = "run kept/the-update-of-web-comes-to-its-end.yaml";
+    for (flags, code) in [("", 1), (" --set web.update-order=stop-first", 0)] {
+        let (out, own) = project.run(&format!("{replay}{flags}"));
+        assert_eq!(own, Some(code), "{out}");
+    }
+}

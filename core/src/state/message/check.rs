@@ -27,7 +27,7 @@ messages! {
     share_data() =
         "its data is on one node. To serve from another, use shared storage or let the program replicate the data";
     /// The same for a service that has several tasks on one node.
-    allow_more_nodes() = "its tasks end up on one node, so allow more nodes and set `max_replicas_per_node`";
+    allow_more_nodes() = "if its tasks gather on one node, allow more nodes and set `max_replicas_per_node`";
     /// What helps against `alone`.
     refuse_second() =
         "swarm cannot stop a task on an unreachable node, so the storage has to lock out the second \

@@ -65,7 +65,7 @@ messages! {
     /// An old task that may stop for longer than SwarmKit waits.
     two_in_slot(grace_ns: Duration) =
         "may take {grace_ns} to stop, but SwarmKit starts the next task after a minute at the latest, so \
-         both run at once, with the same volumes";
+         both can run at once";
     /// A restart policy whose attempts never add up.
     attempts_never_reached(attempts: u64, window_ns: Duration, delay_ns: Duration) =
         "a task that fails is restarted indefinitely. With a restart delay of {delay_ns}, the limit of \

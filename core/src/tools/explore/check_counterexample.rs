@@ -209,7 +209,7 @@ impl Findings {
                 check.options.budget,
             );
             counterexample.odds = self.odds_of((index, way));
-            let mut details = FindingDetails::of(&counterexample);
+            let mut details = FindingDetails::of(&counterexample, &finding.promise);
             // If the requirement is violated even without a failure, no other failures are listed.
             let others = finding
                 .rows()

@@ -286,7 +286,7 @@ impl SearchReport for Findings {
                 _ => Some(format!("Even without a failure, a step fails in {it}")),
             })
             .collect();
-        lines.extend(self.bounds().filter(|_| self.hold()));
+        lines.extend(self.hold().then(|| self.bounds()));
         lines.push(proved + "`--depth 2` tries updates, drains and power losses in a row instead.");
         lines.join("\n")
     }

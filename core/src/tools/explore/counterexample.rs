@@ -296,9 +296,17 @@ pub(super) struct FindingDetails {
 }
 
 impl FindingDetails {
-    pub(super) fn of(counterexample: &Counterexample) -> Self {
-        // The heading is needed because the finding itself describes the worst run, which may be longer.
-        let mut lines = vec!["The shortest counterexample:".to_owned()];
+    pub(super) fn of(counterexample: &Counterexample, requirement: &Requirement) -> Self {
+        let heading = match requirement {
+            // The findings of these requirements give the duration or the count of the worst run.
+            Requirement::Served { .. }
+            | Requirement::Alone { .. }
+            | Requirement::Answered { .. } => {
+                "That is the worst run. The shortest counterexample can be milder:"
+            }
+            _ => "The shortest counterexample:",
+        };
+        let mut lines = vec![heading.to_owned()];
         lines.extend(counterexample.lines());
         Self {
             odds: counterexample.odds,

@@ -286,21 +286,21 @@ impl Findings {
         self.verdict.passes
     }
 
-    /// Says which failures were tried, so that a passing report states what it covers. None if there were none.
-    pub(super) fn bounds(&self) -> Option<String> {
+    /// Says which failures were tried, so that a passing report states what it covers.
+    pub(super) fn bounds(&self) -> String {
         let failures = self.check.cases.iter().flat_map(|it| &it.faults);
         let kinds: FlatSet<Kind> = failures.map(|it| it.mishap.kind).collect();
         let kinds: Vec<&str> = kinds.iter().map(|it| it.as_str()).collect();
         let count = match self.runs.len() {
-            0 | 1 => return None,
+            0 | 1 => return "No failure was tried.".to_owned(),
             2 => "one failure".to_owned(),
             length => format!("up to {} failures", length - 1),
         };
-        Some(format!(
+        format!(
             "A run has {count} ({}), repaired after {}.",
             kinds.join(", "),
             Duration(self.lasting_ns)
-        ))
+        )
     }
 
     /// The line of the scenario that a requirement is about, if there is one.

@@ -18,6 +18,8 @@ pub(super) struct ServiceProbe {
     pub(super) ends: bool,
     /// The most tasks that have waited for a node during a drain.
     pub(super) waiting_count: usize,
+    /// The fewest tasks that were available during the update.
+    pub(super) fewest_available: u64,
     /// What has gone wrong during the update.
     pub(super) of_update: Vec<SwarmFinding>,
 }
@@ -39,6 +41,7 @@ impl ServiceProbe {
             ends: trouble_count(&updated) <= trouble_count(start)
                 && !of_update.iter().any(is_unfinished),
             waiting_count: 0,
+            fewest_available: fewest_available(&updated, service, start.moment().time).unwrap_or(0),
             of_update,
         };
         let (store, patience) = (&start.swarm().kernel.store, Patience::of(start));
@@ -86,6 +89,18 @@ fn tasks_of<'s>(run: &'s Simulation, service: &str) -> impl Iterator<Item = &'s 
         .into_iter()
         .flat_map(|it| store.tasks_of_service(it.id))
         .map(|it| &**it)
+}
+
+fn fewest_available(run: &Simulation, service: &str, since: SimTime) -> Option<u64> {
+    let service = run.swarm().kernel.store.service_by_name(service)?;
+    let periods = run.swarm().degraded_periods();
+    let history = periods.availability.of(service.id)?;
+    let at_start = history.changes().rfind(|(at, _)| *at <= since);
+    let later = history.changes().filter(|(at, _)| *at > since);
+    later
+        .chain(at_start)
+        .map(|(_, counts)| counts.available)
+        .min()
 }
 
 fn is_waiting(task: &Task) -> bool {

@@ -201,6 +201,13 @@ let may_be_old = self.verdict.certainty.is_some_and(|it| it.kind == CertaintyKin
             .iter()
             .filter(|it| old.of_update.iter().all(|known| !known.is_like(it)));
         costs.extend(added.map(|it| format!("during an update, {it}")));
+        // This is no finding, unless no task is left. It can still worsen an expectation that is broken already.
+        if (1..old.fewest_available).contains(&new.fewest_available) {
+            costs.push(format!(
+                "during an update, the available tasks of {service} drop to {} instead of {}",
+                new.fewest_available, old.fewest_available
+            ));
+        }
         Ok(costs)
     }
 

@@ -474,7 +474,7 @@ export const ko: Wording = {
 
   "traffic.spread_replicas": () => "레플리카를 늘려 여러 노드에 나누세요",
   "risk.two_in_slot": ({ grace_ns }) =>
-    `멈추는 데 ${duration(grace_ns)}까지 걸릴 수 있지만 SwarmKit은 늦어도 1분 뒤에 다음 태스크를 시작합니다. 둘이 같은 볼륨으로 동시에 실행됩니다`,
+    `멈추는 데 ${duration(grace_ns)}까지 걸릴 수 있지만 SwarmKit은 늦어도 1분 뒤에 다음 태스크를 시작합니다. 둘이 동시에 실행될 수 있습니다`,
   "risk.attempts_never_reached": ({ attempts, window_ns, delay_ns }) =>
     `실패한 태스크가 끝없이 재시작됩니다. 재시작 지연이 ${duration(delay_ns)}이면 ${duration(window_ns)} 안에 ${attempts}번이라는 한도에 닿지 않습니다`,
   "risk.data_left_behind": ({ what }) => what,
@@ -710,7 +710,7 @@ export const ko: Wording = {
   "check.share_data": () =>
     "데이터가 한 노드에 있습니다. 공유 스토리지나 프로그램 자체의 복제가 있어야 다른 노드가 서비스할 수 있습니다",
   "check.allow_more_nodes": () =>
-    "태스크가 한 노드에 모여 있습니다. 노드를 더 허용하고 `max_replicas_per_node`를 설정하세요",
+    "태스크가 한 노드에 모인다면 노드를 더 허용하고 `max_replicas_per_node`를 설정하세요",
   "check.spread_replicas": () => "레플리카를 여러 노드에 두면 서비스가 계속됩니다",
   "check.refuse_second": () =>
     "스웜은 닿지 않는 태스크를 멈추지 못합니다. 데이터를 보관하는 쪽에서 두 번째 태스크를 거부해야 합니다",

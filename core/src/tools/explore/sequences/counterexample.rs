@@ -9,7 +9,7 @@ use crate::state::model::UpdateState;
 use crate::tools::explore::counterexample::{Counterexample, StoryFault, StoryStep};
 use crate::tools::explore::reduction::RunRecipe;
 use crate::tools::explore::requirement::{MonitoredRequirement, Requirement, update_ends};
-use crate::tools::rehearse::next_second;
+use crate::tools::rehearse::{PATIENCE_NS, next_second};
 
 /// Returns the expectation with which `swarmlab run` judges a requirement after some operations.
 fn kept_expectation(
@@ -89,7 +89,12 @@ impl SearchSpace {
             .map(StoryStep::what)
             .filter(|it| !it.is_empty())
             .collect();
-        let until = if branch.run.is_settled() {
+        let until = if branch.run.is_settled()
+            && matches!(monitored.requirement, Requirement::Updated { .. })
+        {
+            // The file has to pass once the cause is fixed, and an update that hangs settles sooner than one that completes.
+            next_second(&branch.run) + PATIENCE_NS
+        } else if branch.run.is_settled() {
             next_second(&branch.run)
         } else {
             branch.run.moment().time

@@ -95,7 +95,8 @@ impl SequenceFindings {
     pub fn note_odds(&mut self) {
         for finding in self.requirements.iter().filter(|it| !it.is_outline) {
             if let Some(counterexample) = &finding.counterexample {
-                FindingDetails::of(counterexample).attach(&mut self.verdict, &finding.requirement);
+                FindingDetails::of(counterexample, &finding.requirement)
+                    .attach(&mut self.verdict, &finding.requirement);
             }
         }
     }
