@@ -610,6 +610,7 @@ services:
               The fix assumes that s_web may start again and again, unlike a migration.
           Note: nothing is reserved, so the scheduler puts any number of tasks on a node.
 
+        No failure was tried.
         `--depth 2` tries updates, drains and power losses in a row instead.
 
           `--all` shows the whole report, with 1 routine assumption.

@@ -61,7 +61,7 @@ fn one_thing_at_a_time() {
                     over three zones.
 
             What helps:
-              no task serves (not tested): its tasks end up on one node, so allow more nodes and set
+              no task serves (not tested): if its tasks gather on one node, allow more nodes and set
                 `max_replicas_per_node`
               the update does not complete (not tested): `docker service update` resumes it;
                 --update-failure-action and --update-max-failure-ratio keep it from pausing
@@ -165,7 +165,7 @@ fn what_needs_two_faults_is_told_only_once() {
                     over three zones.
 
             What helps:
-              no task serves (not tested): its tasks end up on one node, so allow more nodes and set
+              no task serves (not tested): if its tasks gather on one node, allow more nodes and set
                 `max_replicas_per_node`
               the update does not complete (not tested): `docker service update` resumes it;
                 --update-failure-action and --update-max-failure-ratio keep it from pausing
