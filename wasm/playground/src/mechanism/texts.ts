@@ -19,7 +19,7 @@ const en = {
   atOnce: (count: number) => (count === 0 ? "all at once" : `${count} at a time`),
   startsFirst: "start first",
   stopsFirst: "stop first",
-  paused: "Paused: it goes no further",
+  paused: "Paused: replacements already begun still go on",
   waits: {
     node: (tasks: string) => `Waits for a node for ${tasks}`,
     address: (tasks: string) => `Waits for a network address for ${tasks}`,
@@ -104,7 +104,7 @@ export const ko: typeof en = {
   atOnce: (count) => (count === 0 ? "한꺼번에" : `한 번에 ${count}개`),
   startsFirst: "먼저 시작",
   stopsFirst: "먼저 중지",
-  paused: "일시 중지됨: 더 진행하지 않습니다",
+  paused: "일시 중지됨: 이미 시작한 교체만 계속됩니다",
   waits: {
     node: (tasks) => `${tasks}의 노드 배정을 기다리는 중`,
     address: (tasks) => `${tasks}의 네트워크 주소를 기다리는 중`,

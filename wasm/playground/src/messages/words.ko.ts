@@ -141,7 +141,7 @@ export const ko: Wording = {
     `${josa(list(managers), "은/는")} 연결되지 않습니다. 매니저 ${total}대 중 ${left}대는 과반수가 아닙니다. ${FROZEN}`,
   "cluster.only_manager_unreachable": ({ manager }) =>
     `하나뿐인 매니저 ${josa(manager, "이/가")} 연결되지 않습니다. ${FROZEN}`,
-  "cluster.no_leader": () => `매니저들이 리더가 사라진 것을 알아채고 새로 뽑을 때까지 리더가 없습니다. ${FROZEN}`,
+  "cluster.no_leader": () => `매니저들이 새 리더를 뽑을 때까지 리더가 없습니다. ${FROZEN}`,
   "cluster.node_down": ({ node }) => `${josa(node, "은/는")} down 상태입니다. 태스크는 다른 노드에서 교체됩니다`,
   "cluster.node_silent": ({ node }) =>
     `${josa(node, "이/가")} 응답하지 않습니다. 하트비트를 세 번 놓칠 때까지 매니저는 태스크가 실행 중이라고 여깁니다`,
@@ -149,7 +149,7 @@ export const ko: Wording = {
     `${josa(node, "은/는")} 드레인되었습니다. 태스크는 다른 노드에서 교체되고 새 태스크를 받지 않습니다`,
   "cluster.node_paused": ({ node }) =>
     `${josa(node, "은/는")} 일시 중지되었습니다. 태스크는 그대로 두고 새 태스크를 받지 않습니다`,
-  "cluster.start_node": ({ line }) => `${code(line)} 명령으로 다시 켭니다`,
+  "cluster.start_node": ({ line }) => `${code(line)} 명령으로 해당 노드를 다시 켭니다`,
   "cluster.thaw_node": ({ line }) => `${code(line)} 명령으로 엔진을 재개합니다`,
   "cluster.heal_network": ({ line }) => `${code(line)} 명령으로 네트워크를 복구합니다`,
   "cluster.connect_majority": ({ line }) =>

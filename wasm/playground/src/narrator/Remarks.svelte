@@ -6,7 +6,7 @@
   import type { Player } from "../player.svelte";
   import { shownDescription } from "../scenarios";
   import { taskName } from "../tasks";
-  import { sentence } from "./sentences";
+  import { capitalized, sentence } from "./sentences";
   import Timer from "./Timer.svelte";
 
   /** `isBrief` leaves out all that can be clicked. `hasRoom` unfolds the remarks. */
@@ -18,7 +18,10 @@
   let isOpen = $state(false);
   let timer = $derived(player.mechanism?.timers[0]);
   let notices = $derived([
-    ...(player.view?.notices ?? []).map(told),
+    ...(player.view?.notices ?? []).map((notice) => {
+      const { what, wayOut } = told(notice);
+      return { what: notice.subject ? what : capitalized(what, notice.message), wayOut };
+    }),
     ...player.requests.flatMap(({ client, notices }) =>
       notices.map(told).map((one) => ({ ...one, what: t.requestsOf(client, one.what) })),
     ),

@@ -9,12 +9,14 @@ function argumentTexts(value: unknown): string[] {
   return value && typeof value === "object" ? argumentTexts(Object.values((value as Message).args)) : [];
 }
 
-/** Returns a message as a sentence. A name at its start keeps its small letter, since commands need that. */
-export function sentence(message: Message): string {
-  const text = words(message.text, message);
+/** Capitalizes the text of a message. A name at its start keeps its small letter, since commands need that. */
+export function capitalized(text: string, message: Message): string {
   const isName = argumentTexts(message).includes(/^[^\s,:]*/.exec(text)?.[0] ?? "") || /[가-힣]/.test(text);
-  return `${isName ? text : text.charAt(0).toUpperCase() + text.slice(1)}.`;
+  return isName ? text : text.charAt(0).toUpperCase() + text.slice(1);
 }
+
+/** Returns a message as a sentence. */
+export const sentence = (message: Message) => `${capitalized(words(message.text, message), message)}.`;
 
 export const sentences = (messages: Message[]) => messages.map(sentence).join(" ");
 

@@ -161,7 +161,7 @@
           title="{name} {state}"
           aria-label="{name} {state}{mark?.tag ? ` ${mark.tag}` : ''}"
         >
-          <Glyph look={it} colour={colour(task.service)} />
+          <Glyph look={it} colour={it === "failed" ? "var(--down)" : colour(task.service)} />
           {#if hasNames}
             <span class="name"><Name text={name} shared={shared.get(service)} /></span>
             {#if rates.has(task.id) && task.state === RUNNING}
@@ -416,6 +416,8 @@
   .leaving .how {
     color: var(--drain);
   }
+  /* A crowded card hides the state, so the name shows the failure too. */
+  .failed .name,
   .failed .how {
     color: var(--down);
   }

@@ -176,7 +176,8 @@
             </button>
           </span>
           <span class="rest">
-            {#if service.alive < listed}<span class="muted">{t.unnoticed(listed)}</span>{/if}
+            <!-- Without a leader, docker reports nothing. -->
+            {#if service.alive < listed && player.canChange}<span class="muted">{t.unnoticed(listed)}</span>{/if}
             {#if lows.has(service.id)}
               {@const low = lows.get(service.id)}
               <button class="low" onclick={() => player.seek(low?.at_ns ?? 0)} title={t.fewestAbout}>

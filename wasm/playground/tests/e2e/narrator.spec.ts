@@ -228,3 +228,29 @@ test("a learner who is stuck can be shown, keeps their work, and goes on with on
   await line(page).press("Enter");
   await expect(page).not.toHaveURL(/first-service/);
 });
+
+for (const [language, reports, noLeader, paused] of [
+  ["en", /still reports/, /^\s*The managers have no leader/, "already begun"],
+  ["ko", /docker/i, /새 리더를 뽑을 때까지/, "이미 시작한 교체"],
+] as const) {
+  test(`docker reports no count without a quorum (${language})`, async ({ page }) => {
+    await open(page, `?lang=${language}#quorum-lost@63`);
+    await expect(page.locator(".doing.is-lost")).toBeVisible();
+    await expect(page.locator(".count.short")).toBeVisible();
+    await expect(page.locator(".rest", { hasText: reports })).toHaveCount(0);
+  });
+
+  test(`the remark on an election is a sentence (${language})`, async ({ page }) => {
+    await open(page, `?lang=${language}#quorum-lost@121.5`);
+    await expect(page.locator(".notice").first()).toContainText(noLeader);
+  });
+
+  test(`a paused update shows its failed task, and says what goes on (${language})`, async ({ page }) => {
+    await open(page, `?lang=${language}#bad-image@13.1`);
+    await expect(page.locator(".doing", { hasText: paused })).toBeVisible();
+    const task = page.locator(".task.failed").first();
+    const red = await task.locator(".how").evaluate((state) => getComputedStyle(state).color);
+    await expect(task.locator(".name")).toHaveCSS("color", red);
+    expect(await violations(page)).toEqual([]);
+  });
+}
