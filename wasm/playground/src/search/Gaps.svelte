@@ -6,8 +6,14 @@
   import Races from "../parts/Races.svelte";
   import { withoutFlags } from "./advice";
 
-  /** What another search on the page has assumed too is not repeated. The first search lists its findings itself. */
-  let { verdict, told }: { verdict: Verdict; told?: Verdict } = $props();
+  interface Props {
+    verdict: Verdict;
+    /** What another search on the page has assumed too is not repeated. The first search lists its findings itself. */
+    told?: Verdict;
+    /** Leaves out how to avoid an assumption. That takes options or scenario keys, which a stack file cannot set. */
+    isStack?: boolean;
+  }
+  let { verdict, told, isStack = false }: Props = $props();
 
   let assumed = $derived(verdict.assumed.filter(({ kind }) => !told?.assumed.some((one) => one.kind === kind)));
 
@@ -29,7 +35,7 @@
 {/each}
 <Races races={verdict.races} />
 {#each assumed as { kind, what, subjects, remedy } (kind)}
-  {@const text = `${what}: ${subjects.join(", ")} → ${remedy}`}
+  {@const text = `${what}: ${subjects.join(", ")}${isStack ? "" : ` → ${remedy}`}`}
   <p class="muted">{t.assumed}: <span lang="en"><Prose {text} /></span></p>
 {/each}
 

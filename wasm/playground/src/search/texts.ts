@@ -31,6 +31,8 @@ const en = {
   testedFix: "Tested fix:",
   applyFix: "Apply the fix",
   preparation: "On your own cluster, label the node before you deploy this:",
+  firstDeployment: "On a first deployment, replace `$(…)` with the name of the node that should keep the data.",
+  watched: "Finding:",
   showMinor: (count: number) => (count === 1 ? "1 minor finding" : `${count} minor findings`),
   showMore: (count: number) => `Show ${count} more`,
   byRequirement: (count: number) => `All ${count} requirements, and what helps`,
@@ -67,7 +69,10 @@ const en = {
   findRemedy: "Find a remedy",
   trying: "Trying changes, and searching again with each…",
   thenHolds: "With this change it holds, and nothing else breaks sooner.",
-  byChance: (broken: number, runs: number) => `By chance: in ${broken} of ${runs} random runs.`,
+  byChance: (broken: number, runs: number) =>
+    broken === 0
+      ? `This is rare: the search found it, but none of ${runs} random runs had it.`
+      : `It happened in ${broken} of ${runs} random runs.`,
   costs: "It costs:",
   assumes: "It assumes that",
   inStackFile: "In the stack file:",
@@ -109,6 +114,8 @@ export const ko: typeof en = {
   testedFix: "시험한 해결책:",
   applyFix: "해결책 적용",
   preparation: "실제 클러스터에서는 배포 전에 노드에 레이블을 붙이세요:",
+  firstDeployment: "처음 배포할 때는 `$(…)` 대신 데이터를 보관할 노드의 이름을 쓰세요.",
+  watched: "발견한 문제:",
   showMinor: (count) => `사소한 문제 ${count}개`,
   showMore: (count) => `${count}개 더 보기`,
   byRequirement: (count) => `요구 사항 ${count}개 전체와 대책`,
@@ -145,7 +152,10 @@ export const ko: typeof en = {
   findRemedy: "해결책 찾기",
   trying: "변경을 하나씩 적용해 다시 찾는 중…",
   thenHolds: "이렇게 바꾸면 유지되고, 더 일찍 깨지는 것도 없습니다.",
-  byChance: (broken, runs) => `우연에 달려 있습니다: 무작위 실행 ${runs}번 중 ${broken}번.`,
+  byChance: (broken, runs) =>
+    broken === 0
+      ? `드문 경우입니다. 탐색에서는 발견했지만 무작위 실행 ${runs}번에서는 나타나지 않았습니다.`
+      : `우연에 달려 있습니다: 무작위 실행 ${runs}번 중 ${broken}번.`,
   costs: "대가:",
   assumes: "전제:",
   inStackFile: "스택 파일에서는:",

@@ -5,6 +5,7 @@
   import { create, type Handle } from "../editor";
   import { t } from "../messages";
   import { sentence } from "../narrator/sentences";
+  import Prose from "../parts/Prose.svelte";
   import type { Player } from "../player.svelte";
   import { saveText } from "../save";
   import Findings from "../search/Findings.svelte";
@@ -32,6 +33,8 @@
   let editor = $state.raw<Handle>();
   let check = $state.raw<StackCheck>();
   let isWatching = $state(false);
+  /** The sentence of the finding whose run the cluster plays. */
+  let watched = $state("");
   /** The command that the fix which was applied last needs on a real cluster. */
   let preparation = $state("");
 
@@ -40,8 +43,9 @@
   let last: ReportView | null = null;
   let report = $derived((last = check?.mistake ? null : (check?.report ?? last)));
 
-  const play = (yaml: string, at: number) =>
+  const play = (yaml: string, at: number, finding = "") =>
     player.inTurn(async () => {
+      watched = finding;
       player.pause();
       if (await player.open(yaml, at)) player.isPlaying = isWatching;
     });
@@ -105,7 +109,7 @@
   function watch({ finding }: FindingView) {
     const run = current?.runs.get(finding.id);
     isWatching = true;
-    if (run) void play(run.yaml, Math.max(0, run.at - LEAD_NS));
+    if (run) void play(run.yaml, Math.max(0, run.at - LEAD_NS), sentence(finding.message));
   }
 
   function apply({ fixed_files, finding }: FindingView) {
@@ -153,10 +157,14 @@
         aria-label={texts.checking}
       ></progress>{/if}
   </div>
-  {#if isWatching}{@render narration()}{:else}
+  {#if isWatching}
+    {#if watched}<p class="watched"><strong>{texts.watched}</strong> <Prose text={watched} /></p>{/if}
+    {@render narration()}
+  {:else}
     <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
     <div class="list" tabindex="0">
-      {#if preparation}<p>{texts.preparation} <code class="mono">{preparation}</code></p>{/if}
+      {#if preparation}<p>{texts.preparation} <code class="mono">{preparation}</code></p>
+        <p><Prose text={texts.firstDeployment} /></p>{/if}
       {#if check?.mistake}<p class="mistake" role="alert" lang="en">{check.mistake.text}</p>
       {:else if report}
         <p class="summary">{report.verdict.passes ? texts.passes : texts.fails}</p>
@@ -164,7 +172,7 @@
         <fieldset disabled={!current?.report}>
           <Findings findings={report.findings} {watch} {apply} {reveal} />
         </fieldset>
-        <Gaps verdict={report.verdict} />
+        <Gaps verdict={report.verdict} isStack />
       {/if}
     </div>
   {/if}
@@ -207,6 +215,12 @@
   .list {
     position: relative;
     padding: 0 1.25rem 1rem;
+    overflow-wrap: anywhere;
+  }
+  .watched {
+    margin: 0;
+    padding: 0.25rem 1.1rem;
+    background: var(--wash);
     overflow-wrap: anywhere;
   }
   .summary {

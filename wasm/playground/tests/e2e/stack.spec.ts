@@ -20,9 +20,12 @@ test("the loss of data comes first, is played, and is fixed in the text", async 
   await expect(worst).toContainText(/app_data.*compose\.yml:7/s);
   await expect(page.locator(".cm-lintRange", { hasText: "volumes" }).first()).toBeVisible();
   await expect(page.locator(".review")).not.toContainText(/web-alb|No such image|already in use/);
+  await expect(page.locator(".review")).toContainText("the cluster is like this generated one");
+  await expect(page.locator(".review")).not.toContainText(/--against|--image-size|--runs/);
   expect(await violations(page)).toEqual([]);
 
   await worst.getByRole("button", { name: "Watch" }).click();
+  await expect(page.locator(".review .watched")).toContainText(/Finding:.*app_data/s);
   await expect(page.locator(".card.down").first()).toBeVisible();
   expect(await violations(page)).toEqual([]);
   await finish(page);
@@ -31,6 +34,7 @@ test("the loss of data comes first, is played, and is fixed in the text", async 
   await button(page, "Findings").click();
   await worst.getByRole("button", { name: "Apply the fix" }).click();
   await expect(editor(page)).toContainText(/# keep this.*constraints/s);
+  await expect(page.locator(".review")).toContainText("On a first deployment");
   await checked(page);
   await expect(button(page, "compose.yml:7")).toHaveCount(0);
   await expect.poll(() => page.evaluate(() => localStorage.getItem("swarmlab.works"))).toContain("constraints");

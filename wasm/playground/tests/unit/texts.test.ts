@@ -7,6 +7,7 @@ import { menu } from "../../src/topics";
 import { freeName, isInspected, isScenario, isStack } from "../../src/files";
 import { valuesIn } from "../../src/link";
 import { withoutFlags } from "../../src/search/advice";
+import { ko, texts } from "../../src/search/texts";
 
 test("a command that writes a file is not that file", () => {
   expect(isStack("# mine\n\n---\nservices:\r\n  a: {}\n")).toBe(true);
@@ -57,6 +58,7 @@ test("the output of docker inspect is told from commands that hold JSON", () => 
 test.each([
   ["only 3 of 9 single failures were tried", ", so raise `--runs` to try more"],
   ["only a sample of the sequences was tested", ", so raise `--runs` to test more"],
+  ["only a sample of placements and timings was tested", ", so raise `--runs` to test more"],
   ["web: no run has a failure while it applies", "; allow more `--runs` or another `--kind`"],
 ])("the page advises no option of the command line after %j", (gap, advice) => {
   expect(withoutFlags(gap + advice)).toBe(gap);
@@ -70,4 +72,10 @@ test("a table is split at the columns of its heading, and other text is left alo
 test("every bundled experiment has a premise", () => {
   const names = menu.find(({ topic }) => topic === "experiments")?.entries.map(({ name }) => name);
   expect(Object.keys(PREMISES).sort()).toEqual(names?.sort());
+});
+
+test("a finding that no random run has is called rare", () => {
+  expect(texts.byChance(0, 100)).toContain("rare");
+  expect(ko.byChance(0, 100)).toContain("드문");
+  expect(texts.byChance(40, 100)).toBe("It happened in 40 of 100 random runs.");
 });
