@@ -35,7 +35,8 @@
 {/each}
 <Races races={verdict.races} />
 {#each assumed as { kind, what, subjects, remedy } (kind)}
-  {@const text = `${what}: ${subjects.join(", ")}${isStack ? "" : ` → ${remedy}`}`}
+  {@const list = subjects.length > 0 ? `: ${subjects.join(", ")}` : ""}
+  {@const text = `${what}${list}${isStack ? "" : ` → ${remedy}`}`}
   <p class="muted">{t.assumed}: <span lang="en"><Prose {text} /></span></p>
 {/each}
 

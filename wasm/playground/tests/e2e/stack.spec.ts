@@ -20,7 +20,7 @@ test("the loss of data comes first, is played, and is fixed in the text", async 
   await expect(worst).toContainText(/app_data.*compose\.yml:7/s);
   await expect(page.locator(".cm-lintRange", { hasText: "volumes" }).first()).toBeVisible();
   await expect(page.locator(".review")).not.toContainText(/web-alb|No such image|already in use/);
-  await expect(page.locator(".review")).toContainText("the cluster is like this generated one");
+  await expect(page.locator(".review")).toContainText(/Assumed: the cluster .*3 managers and 2 workers/);
   await expect(page.locator(".review")).not.toContainText(/--against|--image-size|--runs/);
   expect(await violations(page)).toEqual([]);
 
