@@ -717,7 +717,7 @@ export interface MessageArgs {
    * @example its data is on one node. To serve from another, use shared storage or let the program replicate the data */
   "check.share_data": Record<never, never>;
   /** The same for a service that has several tasks on one node.
-   * @example its tasks end up on one node, so allow more nodes and set `max_replicas_per_node` */
+   * @example if its tasks gather on one node, allow more nodes and set `max_replicas_per_node` */
   "check.allow_more_nodes": Record<never, never>;
   /** What helps against `alone`.
    * @example swarm cannot stop a task on an unreachable node, so the storage has to lock out the second one */
@@ -819,7 +819,7 @@ export interface MessageArgs {
    * @example {manager}, the only manager, is unreachable. Running tasks keep running, but nothing can be changed and tasks that end are not replaced */
   "cluster.only_manager_unreachable": { manager: string };
   /** A majority is there, and has not elected a leader yet.
-   * @example the managers have no leader until they notice that the old one is gone and elect another. Running tasks keep running, but nothing can be changed and tasks that end are not replaced */
+   * @example the managers have no leader until they elect one. Running tasks keep running, but nothing can be changed and tasks that end are not replaced */
   "cluster.no_leader": Record<never, never>;
   /** A worker is DOWN.
    * @example {node} is down: its tasks are replaced on other nodes */
@@ -834,7 +834,7 @@ export interface MessageArgs {
    * @example {node} is paused: it keeps its tasks and gets no new ones */
   "cluster.node_paused": { node: string };
   /** What starts a node that has lost power.
-   * @example {line} starts it again */
+   * @example {line} starts that node again */
   "cluster.start_node": { line: string };
   /** What lets a frozen engine go on.
    * @example {line} lets its engine continue */
@@ -2419,7 +2419,7 @@ export interface MessageArgs {
    * @example an update stops all {replicas} tasks at once; a lower `parallelism` or `order: start-first` avoids that */
   "risk.update_stops_all": { replicas: number };
   /** An old task that may stop for longer than SwarmKit waits.
-   * @example may take {grace_ns} to stop, but SwarmKit starts the next task after a minute at the latest, so both run at once, with the same volumes */
+   * @example may take {grace_ns} to stop, but SwarmKit starts the next task after a minute at the latest, so both can run at once */
   "risk.two_in_slot": { grace_ns: number };
   /** A restart policy whose attempts never add up.
    * @example a task that fails is restarted indefinitely. With a restart delay of {delay_ns}, the limit of {attempts} {attempts?attempt|attempts} in {window_ns} is never reached */

@@ -23,7 +23,7 @@ messages! {
          changed and tasks that end are not replaced";
     /// A majority is there, and has not elected a leader yet.
     no_leader() =
-        "the managers have no leader until they notice that the old one is gone and elect another. \
+        "the managers have no leader until they elect one. \
          Running tasks keep running, but nothing can be changed and tasks that end are not replaced";
 
     /// A worker is DOWN.
@@ -39,7 +39,7 @@ messages! {
     node_paused(node: &str) = "{node} is paused: it keeps its tasks and gets no new ones";
 
     /// What starts a node that has lost power.
-    start_node(line: CommandLine) = "{line} starts it again";
+    start_node(line: CommandLine) = "{line} starts that node again";
     /// What lets a frozen engine go on.
     thaw_node(line: CommandLine) = "{line} lets its engine continue";
     /// What repairs the network.
