@@ -709,8 +709,7 @@ export const ko: Wording = {
   "check.keeps_data": ({ service }) => `${josa(service, "이/가")} 데이터를 잃지 않습니다`,
   "check.share_data": () =>
     "데이터가 한 노드에 있습니다. 공유 스토리지나 프로그램 자체의 복제가 있어야 다른 노드가 서비스할 수 있습니다",
-  "check.allow_more_nodes": () =>
-    "태스크가 한 노드에 모인다면 노드를 더 허용하고 `max_replicas_per_node`를 설정하세요",
+  "check.allow_more_nodes": () => "태스크가 한 노드에 모인다면 노드를 더 허용하고 `max_replicas_per_node`를 설정하세요",
   "check.spread_replicas": () => "레플리카를 여러 노드에 두면 서비스가 계속됩니다",
   "check.refuse_second": () =>
     "스웜은 닿지 않는 태스크를 멈추지 못합니다. 데이터를 보관하는 쪽에서 두 번째 태스크를 거부해야 합니다",
