@@ -262,14 +262,14 @@ fn what_does_not_depend_on_them_is_told_once() {
               quorum: kept
               web: stays up
               requests: 11 of 250 fail
-              web at worst: 1/2 available
+              web, fewest replicas: 1/2 available
               update of web: takes 13.2s
               web at the end: 2/2
               expected web: running at least 4: fails
               expected requests of people: failed at most 10: fails
 
             Findings:
-              requests of people (medium), in 2 of 2 runs
+              requests fail for people (medium), in 2 of 2 runs
 
             For example:
               TAG=1, requests: 11 of 250 fail
@@ -288,14 +288,14 @@ fn what_does_not_depend_on_them_is_told_once() {
               quorum: kept
               web: stays up
               requests: 11 of 250 fail
-              web at worst: 1/2 available
+              web, fewest replicas: 1/2 available
               update of web: takes 13.2s
               web at the end: 2/2
               expected web: running at least 4: fails
               expected requests of people: failed at most 10: fails
 
             Findings:
-              requests of people (medium), in 2 of 2 runs
+              requests fail for people (medium), in 2 of 2 runs
 
             For example:
               traffic.people.timeout=5s, requests: 11 of 250 fail
