@@ -1,5 +1,5 @@
-//! Runs a scenario exactly as `swarmlab run` does. A search alters the scenario in many ways, and must not pass one
-//! that fails as written.
+//! Runs a scenario exactly as `swarmlab run` does. A search runs an altered copy of the scenario, so it needs this run
+//! to notice that the original fails.
 
 use super::requirement::is_lasting;
 use crate::base::diagnostic::Diagnostics;

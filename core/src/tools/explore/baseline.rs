@@ -46,7 +46,7 @@ pub(super) struct BaselineRun {
     pub(super) findings: Vec<SwarmFinding>,
     /// The services whose tasks could move away from a local volume.
     pub(super) stateful: Vec<String>,
-    /// Since when services have been available without interruption, once the last tasks have warmed up.
+    /// For each service, since when it has been available without interruption. Measured after the last warm-up.
     pub(super) available_since: FlatMap<ServiceId, SimTime>,
 }
 
@@ -60,7 +60,8 @@ impl BaselineRun {
         limits: MomentLimits,
         expectations: &[Expectation],
     ) -> Result<Self, Diagnostics> {
-        // Expectations must not excuse a service that lacks tasks, or change what else is required.
+        // Drop the expectations, so that they cannot excuse a service that lacks tasks or change the built-in
+        // requirements.
         let scenario = &scenario.edited(|it| it.expectations.clear());
         let mut changes: Vec<SimTime> = Vec::new();
         let (mut outcome, _) = Outcome::watched(
@@ -77,7 +78,7 @@ impl BaselineRun {
                 }
             },
         )?;
-        // Before the first service is available, a fault affects no client.
+        // Skip the changes before the first service has all its tasks running, because a fault then affects no client.
         let served_at = first_served(&outcome);
         changes.retain(|&at| at >= served_at);
         let mut simulation = Simulation::start(
@@ -97,7 +98,7 @@ impl BaselineRun {
         }
         let warm = warmed_up(&ended);
         let available_since = available_since(&warm);
-        // A failure only tests a service that is available by then.
+        // Delay the last failure until the services have warmed up, because a failure only tests an available service.
         let warm_at = available_since
             .values()
             .max()
@@ -143,7 +144,8 @@ impl BaselineRun {
     }
 }
 
-/// Returns the findings at the end of a run. Their chains of causes come from `traced`, the same run with a trace.
+/// Returns the findings at the end of a run, each with its chain of causes. The chains come from `traced`, which is the
+/// same run with a trace.
 fn explained_findings(ended: &Simulation, end: End, traced: &Outcome) -> Vec<SwarmFinding> {
     let mut findings = SwarmObserver::of(ended)
         .after_waiting(end == End::Overtime)

@@ -1,4 +1,4 @@
-//! Chooses the cases of a check: single faults, or a sample of them, and random combinations.
+//! Chooses which faults a check injects in each run: single faults, or a sample of them, and random combinations.
 
 use super::baseline;
 use super::batch::from_line;
@@ -18,12 +18,13 @@ const MISS_COUNT_MAX: usize = 200_000;
 /// The time from the repair of a fault to the next one.
 const PAUSE_NS: u64 = MINUTE;
 
-/// Which cases a check without `--depth` has. The lists of earlier versions serve only to finish their stored files.
+/// The version of the rules by which a check without `--depth` chooses its faults. The earlier versions are only used
+/// to resume batches that they have stored.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum CaseList {
-    /// The cases of version 0.1.0, which added none for expectations that begin late, and no fault after a repair.
+    /// The rules of version 0.1.0. They add no faults for expectations that begin late, and no fault after a repair.
     FirstVersion,
-    /// The cases of version 0.2.0, which kept read-only steps and took zones only from the initial node labels.
+    /// The rules of version 0.2.0. They keep read-only steps, and take zones only from the initial node labels.
     SecondVersion,
     Current,
 }
@@ -47,8 +48,8 @@ impl CaseList {
     }
 }
 
-/// Returns all single faults in order of time. Faults of a node that is about to receive a command are skipped, and the
-/// second value then says so for the verdict.
+/// Returns all single faults in order of time. Skips a fault if the scenario runs a command on its node before the
+/// repair. The second value is a note for the report that names the skipped nodes and zones.
 pub(super) fn singles(
     scenario: &Scenario,
     run: &baseline::BaselineRun,
@@ -146,8 +147,8 @@ pub(super) fn counts(singles: &[TimedFault], search: &Search) -> (u64, u64) {
     (seeds.saturating_mul(each).min(most), alone)
 }
 
-/// The runs without faults, then every single fault with every seed, or a random sample if there are too
-/// many, then random combinations.
+/// Lists the seed and the faults of each run: first no fault, then every single fault with every seed, then random
+/// combinations. If the single faults exceed the run limit, they are sampled and there are no combinations.
 pub(super) fn cases(
     singles: &[TimedFault],
     seeds: &[u64],
@@ -216,7 +217,8 @@ pub(super) fn cases(
     cases
 }
 
-/// Pairs of which the second fault follows the repair of the first: all, or a sample of `most`.
+/// Returns cases with two faults, the second after the repair of the first. Both come from the latest moment in
+/// `singles`. If there are more than `most` such cases, returns a random sample.
 fn in_a_row(singles: &[TimedFault], seeds: &[u64], most: usize, lots: &mut Stream) -> Vec<Case> {
     let last = &singles
         [singles.partition_point(|it| singles.last().is_some_and(|last| it.at_ns < last.at_ns))..];
@@ -255,8 +257,8 @@ fn in_a_row(singles: &[TimedFault], seeds: &[u64], most: usize, lots: &mut Strea
     pairs.collect()
 }
 
-/// Orders seeds with faults so that each fault comes once before any comes again. Zones are few and
-/// matter most, so they come first.
+/// Orders pairs of a seed and a fault so that each kind and target comes once before any comes again. Within each
+/// round, zone failures come first, because they are few and matter most.
 fn different_first(cases: Vec<(u64, &TimedFault)>) -> Vec<(u64, &TimedFault)> {
     let mut counts: FlatMap<&Mishap, usize> = FlatMap::new();
     let mut rounds = Vec::new();

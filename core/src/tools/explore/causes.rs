@@ -34,7 +34,7 @@ impl<'f> FailingPart<'f> {
     }
 }
 
-/// What one cause does to one requirement.
+/// The worst effect that the failure of one node, zone or process has on one requirement.
 pub(super) struct FaultEffect<'f> {
     pub(super) requirement: &'f Requirement,
     /// The index of the requirement, and the index of the [`Way`] that has the worst case.
@@ -52,7 +52,7 @@ impl<'f> FaultEffect<'f> {
     }
 }
 
-/// A cause with its effects, the worst first.
+/// A failing part of the cluster with its effects on the requirements, the worst first.
 pub(super) struct EffectGroup<'f> {
     pub(super) cause: FailingPart<'f>,
     pub(super) effects: Vec<FaultEffect<'f>>,
@@ -80,7 +80,7 @@ impl EffectGroup<'_> {
     }
 }
 
-/// The violations by cause, the worst first.
+/// Groups the violated requirements by the part of the cluster that fails, the worst group first.
 pub(super) fn groups(findings: &Findings) -> Vec<EffectGroup<'_>> {
     let mut groups: FlatMap<FailingPart<'_>, FlatMap<usize, FaultEffect<'_>>> = FlatMap::new();
     for (number, finding) in findings.promises.iter().enumerate() {

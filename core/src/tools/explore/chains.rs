@@ -11,10 +11,10 @@ use crate::run::scenario::Claim;
 use crate::run::simulation::Simulation;
 use crate::state::message::Message;
 
-/// At most this many runs are played again, so that the time does not grow with the number of findings.
+/// At most this many runs are repeated to find causes, so that the time does not grow with the number of findings.
 const REPLAY_COUNT_MAX: usize = 8;
 
-/// The worst finding of one kind and subject in a search.
+/// The worst finding of one kind about one service, node or client, with the run of the search that had it.
 #[derive(Clone, Debug)]
 pub(super) struct FindingOrigin {
     /// The index of the first run that had the finding.
@@ -32,7 +32,8 @@ impl FindingOrigin {
             && self.reported.subject.name == requirement.subject()
     }
 
-    /// Returns the worst findings of all runs. `describe` adds to a message what was done in a run.
+    /// Returns the worst finding of each kind and subject over all runs. `describe` takes the index of a run and a
+    /// message, and adds that run's failures or operations to the message.
     pub(super) fn worst_of(
         runs: &[&[SwarmFinding]],
         describe: &dyn Fn(usize, Message) -> Message,
@@ -52,11 +53,12 @@ impl FindingOrigin {
     }
 }
 
-/// A callback that receives a finished simulation and its findings. It returns true to see the run again with other choices.
+/// A callback that receives a finished simulation and its findings. It returns true to have the run repeated with other
+/// ties and timing.
 pub(super) type DrawVisitor<'v> = &'v mut dyn FnMut(&Simulation, Vec<SwarmFinding>) -> bool;
 
-/// Attaches chains of causes to the worst findings of a verdict. `replay` repeats a run with a trace, once for each set
-/// of choices. A finding only gets a chain from a repetition in which it occurs again.
+/// Attaches chains of causes to the worst findings of a verdict. `replay` repeats a run with a trace, under different
+/// ties and timings. A finding only gets a chain from a repetition in which it occurs again.
 pub(super) fn explain(
     verdict: &mut Verdict,
     origins: &[FindingOrigin],
@@ -99,7 +101,8 @@ pub(super) fn explain(
 }
 
 impl MonitoredRequirement {
-    /// Returns the chain of what has broken the requirement, in a traced run that has no other expectation.
+    /// Returns the chain of causes that led `run` to violate this requirement. `run` must be traced, and have this
+    /// requirement as its only expectation.
     pub(super) fn chain_in(&self, run: &Simulation) -> Option<CauseChain> {
         let counts_tasks = |it: &Claim| matches!(it, Claim::Service(it) if it.serving.is_some());
         let effects = match &self.requirement {

@@ -1,8 +1,8 @@
 //! Fault injection: tries each fault on each node and task at every moment that matters, then several
 //! at once, and finds out which requirements they violate.
 //!
-//! A node gets no fault while the scenario types a command at it: an operator would notice the fault and
-//! type the command later. The verdict names what that leaves out. Commands that only read are not played.
+//! A node gets no fault while the scenario runs a command on it, because an operator would notice the fault and run the
+//! command later. The report names the skipped faults. Commands that only read are not run.
 
 use serde::{Deserialize, Serialize};
 
@@ -34,7 +34,7 @@ use crate::state::chance::Explorer;
 use crate::state::chance::TieRule;
 use crate::state::context::Ties;
 
-/// How long a scenario with a fixed end goes on after the last fault has been reverted.
+/// The time allowed for recovery after the last fault is reverted. A fixed end is postponed if it comes sooner.
 const RECOVERY_NS: u64 = 3 * MINUTE;
 
 /// The faults to try, and the limits of the search.
@@ -50,7 +50,8 @@ pub struct Search {
     pub moment_count_max: usize,
     /// The maximum number of runs. Once each case has run, the remaining runs try other placements and timings.
     pub run_count_max: usize,
-    /// The number of seeds. With more than one, the seeds decide ties and timing, and the search does not enumerate them.
+    /// The number of seeds. With more than one, the seeds decide ties and timing, and the search does not enumerate
+    /// them.
     pub seed_count: u64,
     /// Whether only the scenario's own expectations count.
     pub only_expected: bool,
@@ -70,7 +71,7 @@ impl Default for Search {
     }
 }
 
-/// A run: its seed and its faults.
+/// The seed and the faults of one test. A check runs it once, or several times with different ties and timing.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Case {
@@ -111,17 +112,17 @@ pub struct Check {
     pub(super) restart_loops: Option<RestartLoops>,
     /// Whether failures were asked for.
     has_faults: bool,
-    /// The verdict on the run without faults.
+    /// The [`verdict::Verdict`] of the run without faults, with notes on what the check leaves untested.
     pub(super) baseline_verdict: verdict::Verdict,
     /// The findings of the run without faults. None if only the scenario's expectations count.
     pub(super) baseline_findings: Option<Vec<SwarmFinding>>,
 }
 
-/// The requirements that a run violates, by number, with the effect. For a run with several faults, only
+/// The indexes of the requirements that a run violates, each with the effect. For a run with several faults, only
 /// violations that need all of them count.
 pub type Violations = Vec<(usize, Cost)>;
 
-/// What the faults of a case have led to.
+/// The result of injecting the faults of one [`Case`].
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct CaseResult {
@@ -139,13 +140,13 @@ pub struct CaseResult {
 pub struct CaseDraws {
     /// How many times the case was simulated.
     pub count: usize,
-    /// Whether the runs covered every possible choice.
+    /// Whether the runs covered every possible tie and timing.
     pub is_whole: bool,
     /// The indexes of the requirements that some runs of the case violate and others meet.
     pub by_chance: Vec<usize>,
-    /// Whether a worker has lost its manager, and found another.
+    /// Whether, in any run, a worker lost the connection to its manager without failing itself.
     pub has_bystander: bool,
-    /// The requirements whose time limit was running during an election.
+    /// The indexes of the requirements whose tolerated time of violation was being used up during a leader election.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(super) in_election: Vec<usize>,
     /// Pairs of indexes: a violated requirement, and the initial state of its worst run. Initial state 0 is omitted.
@@ -321,7 +322,8 @@ impl Check {
         &self.baseline_verdict.assumed
     }
 
-    /// The requirements for which no case has a failure while they apply.
+    /// Returns the requirements that no injected failure tests, because none strikes while they apply. Empty if no
+    /// failures were asked for.
     pub fn untested(&self) -> impl Iterator<Item = &Requirement> {
         self.requirements
             .iter()
@@ -334,7 +336,8 @@ impl Check {
         &self.cases
     }
 
-    /// The problems that fail the check without any fault. A command that the cluster refuses is not one.
+    /// Returns the problems of the scenario that fail the check even without a fault. A command that the cluster
+    /// refuses does not count.
     pub fn failing_problems(&self) -> impl Iterator<Item = &Problem> {
         self.problems.iter().filter(|problem| {
             let is_step = matches!(problem, Problem::Line(_) | Problem::Fault(_));
@@ -342,7 +345,7 @@ impl Check {
         })
     }
 
-    /// The verdict on the scenario without any fault, with what the cases leave out.
+    /// Returns the verdict on the scenario without any fault. It also notes the requirements that no fault tests.
     pub fn verdict(&self) -> verdict::Verdict {
         let mut verdict = self.baseline_verdict.clone();
         let baseline = self.baseline_findings.as_deref().unwrap_or_default();
@@ -353,7 +356,7 @@ impl Check {
         verdict
     }
 
-    /// Adds findings to a verdict, and the problems that fail it.
+    /// Adds `findings` to a verdict, along with the scenario's own mistakes and unmet expectations.
     pub(super) fn judge(&self, verdict: &mut verdict::Verdict, findings: Vec<RatedFinding>) {
         verdict.add_problems(self.problems.iter().filter(|it| it.is_mistake()));
         let unmet = self.problems.iter().filter_map(Problem::unmet);
@@ -392,7 +395,8 @@ impl Check {
         CheckPlayer::default().play(self, case)
     }
 
-    /// The findings from the violations of all cases, in their order. [`Self::conclude`] finds more.
+    /// Builds the findings from the violations of each [`Case`], given in the order of [`Self::cases`].
+    /// [`Self::conclude`] also reports problems that violate no requirement.
     pub fn findings(self, verdicts: Vec<Violations>) -> Findings {
         self.findings_of_played(verdicts.into_iter().map(Some).collect())
     }
@@ -407,7 +411,8 @@ impl Check {
         )
     }
 
-    /// Returns the findings for the results, which are in the order of the cases. A case without a result counts as missing.
+    /// Returns the findings for the results, which are in the order of [`Self::cases`]. A `None` counts as a missing
+    /// run.
     pub fn conclude(self, verdicts: Vec<Option<CaseResult>>) -> Findings {
         let mut findings = self.findings_without_odds(verdicts);
         findings.measure_odds(Extent::FULL);
@@ -436,7 +441,7 @@ impl Check {
         scenario
     }
 
-    /// The end of a case, if the scenario has a fixed one.
+    /// Returns the scenario's fixed end, if it has one, postponed as needed to leave time for recovery from the faults.
     fn until(&self, case: &Case) -> Option<SimTime> {
         let until = self.options.until.or(self.scenario.until);
         let mended = case.faults.iter().map(|fault| fault.until_ns).max();
@@ -509,7 +514,7 @@ impl Check {
 pub(super) fn violations(check: &Check, case: &Case, run: &Simulation) -> Violations {
     let requirements = check.requirements.iter().enumerate();
     let requirements = requirements.filter(|(_, monitored)| monitored.is_about(case));
-    // A run that was stopped has not shown that anything holds.
+    // A run that was stopped at its budget has shown nothing, so it counts as violating every requirement that applies.
     let stopped = || run.excess().map(|limit| Cost::new(0, limit, None));
     requirements
         .filter_map(|(number, monitored)| {
@@ -518,8 +523,8 @@ pub(super) fn violations(check: &Check, case: &Case, run: &Simulation) -> Violat
         .collect()
 }
 
-/// Returns the problems of the run without faults: failed steps, and missing tasks unless the observer considers them
-/// intended.
+/// Returns the problems of the run without faults. These are the failed steps, and the missing tasks and restart loops
+/// that are also among the run's findings.
 pub(super) fn problems(run: &baseline::BaselineRun, only_expected: bool) -> Vec<Problem> {
     let is_found = |service: &String| {
         let mut findings = run.findings.iter();

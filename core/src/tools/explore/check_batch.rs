@@ -1,4 +1,4 @@
-//! The cases of a check as a batch.
+//! Runs a check as a [`Batch`], whose numbered runs can be stored, resumed and split into shards.
 
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -87,7 +87,7 @@ impl CaseBatch {
         })
     }
 
-    /// Allows more runs than the search has asked for, if the cluster is small enough for a proof. This is meant for users who
+    /// Raises the run limit if the cluster is small enough to try every tie and timing. This is meant for users who
     /// have set no limit. It changes neither the cases nor the ID of the batch.
     pub fn allow_proof(&mut self) {
         self.check.allow_proof();
@@ -98,7 +98,8 @@ impl CaseBatch {
         &self.check
     }
 
-    /// A line for each requirement that a run violates, with its index.
+    /// Returns the index of each requirement that run `number` violates, with a line that names the violation and the
+    /// faults.
     pub fn news(
         &self,
         number: usize,
@@ -195,7 +196,8 @@ impl Batch for CaseBatch {
             batch,
         } = from_line(record)?;
         if let Some(draws) = &mut draws {
-            // A record from another version cannot count towards a proof, because its rules for a proof may differ.
+            // A record from another version cannot count as exhaustive, because that version may have tried other ties
+            // and timings.
             draws.is_whole &= batch == self.id();
         }
         let case = self.order.get(run).map(|&case| &self.check.cases[case]);
@@ -205,7 +207,7 @@ impl Batch for CaseBatch {
             ));
         }
         let broken = broken.into_iter().map(|one| {
-            // Earlier versions had fewer requirements, so the stored index may be too low.
+            // Search upwards from the stored index. Earlier versions had fewer requirements, so it may be too low.
             let index = (one.index..self.check.requirements.len()).find(|&index| {
                 self.mask.matches(
                     &json!(self.check.requirements[index].requirement),

@@ -54,7 +54,7 @@ impl WayRunner<'_> {
             })
     }
 
-    /// Returns the failures and choices with which `swarmlab run` shows the effect.
+    /// Returns a [`RunRecipe`] with only the failures, ties and timing that `swarmlab run` needs to show the violation.
     fn recipe(&mut self, requirement: usize) -> RunRecipe {
         let Case { seed, faults } = self.way.worst.clone();
         let faults = faults.into_iter().map(|fault| BranchFault {
@@ -74,7 +74,8 @@ impl WayRunner<'_> {
         recipe.reduced(self, requirement)
     }
 
-    /// Searches the case again, and returns all choices of the first run that has the effect.
+    /// Searches the ties and timings of the worst case again, and returns those of the first run that shows the
+    /// violation.
     fn searched_choices(&self, requirement: usize) -> Option<Vec<Choice>> {
         let (check, case) = (self.check, &self.way.worst);
         let (draws, mut found) = (check.draws.as_ref()?, None);
@@ -105,7 +106,7 @@ impl WayRunner<'_> {
         Some(choices_of(&run))
     }
 
-    /// Returns the scenario of a recipe, with the requirement as its only expectation.
+    /// Returns a scenario that repeats a [`RunRecipe`], with the requirement as its only expectation.
     fn scenario(&self, recipe: &RunRecipe, requirement: usize) -> ParsedScenario {
         let (case, monitored) = (case_of(recipe), &self.check.requirements[requirement]);
         let failures: Vec<String> = case.faults.iter().map(|it| it.mishap.to_string()).collect();
@@ -113,7 +114,7 @@ impl WayRunner<'_> {
         scenario.choices = recipe.choices_after(&scenario.choices);
         scenario.expectations = monitored.expectation.iter().cloned().collect();
         scenario.title = (!failures.is_empty()).then(|| failures.join(", "));
-        // The search has run the scenario without its variants.
+        // Drop the variants, because the search did not run them.
         scenario.variants.clear();
         scenario.description = Some(format!(
             "What this breaks: {}",
@@ -144,8 +145,8 @@ impl WayRunner<'_> {
 }
 
 impl Findings {
-    /// Returns a scenario that repeats the worst run of `self.promises[requirement].ways[way]`, with the requirement as its
-    /// expectation.
+    /// Returns a scenario that repeats the worst run of `self.promises[requirement].ways[way]`, with the requirement as
+    /// its expectation.
     pub fn kept(&self, requirement: usize, way: usize) -> Option<ParsedScenario> {
         let way = self.promises.get(requirement)?.ways.get(way)?;
         let mut runner = WayRunner {
@@ -156,8 +157,8 @@ impl Findings {
         Some(runner.scenario(&recipe, requirement))
     }
 
-    /// Returns the index of the [`Way`] whose run the verdict describes. If the verdict describes no run, as for an
-    /// expectation, this is the likeliest of the ways with the fewest failures.
+    /// Returns the index of the [`Way`] whose worst run the requirement's finding describes. If the finding describes
+    /// no run, as for an expectation, picks the likeliest among those with the fewest failures.
     pub(crate) fn reported_way(&self, requirement: usize) -> usize {
         let finding = &self.promises[requirement];
         let origin = self.origins.iter().find(|it| it.explains(&finding.promise));
@@ -221,7 +222,8 @@ impl Findings {
                     .map(|it| format!("In other runs, it breaks if {} ({}).", it.what, it.cost)),
             );
             details.attach(&mut self.verdict, &finding.promise);
-            // With fewer choices, the effect can differ from that in the search. The finding quotes the run that is shown.
+            // Make the finding quote the counterexample's effect. After reduction, that can differ from the effect in
+            // the search.
             for own in self
                 .verdict
                 .findings

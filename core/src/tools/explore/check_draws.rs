@@ -1,7 +1,7 @@
 //! Enumerates the choices of ties and timing in a check.
 //!
-//! An *initial state* is one outcome of the scenario without faults, such as one placement of its tasks. Each case runs
-//! from each initial state, and with each choice after its first fault, as far as its share of the runs allows.
+//! An *initial state* is one outcome of the scenario without faults, such as one placement of its tasks. Each [`Case`]
+//! runs from each initial state, and with each tie and timing after its first fault, up to its run limit.
 
 use std::sync::Arc;
 
@@ -40,8 +40,8 @@ pub(super) struct CheckDraws {
 #[derive(Clone, Debug)]
 pub(super) struct InitialState {
     pub(super) script: DrawScript,
-    /// The indexes of the requirements that this state violates only because they were derived from a run with other
-    /// choices.
+    /// The indexes of the requirements to ignore in this state. Their limits come from the first run without faults,
+    /// and this state misses them only because its ties or timing differ.
     pub(super) excused: Vec<usize>,
 }
 
@@ -53,7 +53,7 @@ pub struct DrawTally {
 }
 
 impl DrawTally {
-    /// Counts a case.
+    /// Adds the runs of one finished [`Case`] to the tally.
     pub fn add(&mut self, result: &CaseResult) {
         self.count += result.draws.as_ref().map_or(1, |it| it.count);
         self.is_sample |= result
@@ -76,7 +76,7 @@ impl InitialState {
 }
 
 impl CheckDraws {
-    /// Finds the initial states by running the scenario without faults under different choices.
+    /// Finds the initial states by running the scenario without faults under different ties and timings.
     pub(super) fn of(check: &Check, seed: u64) -> Self {
         let (run_count, baseline) = (
             check.search.run_count_max,
@@ -92,7 +92,8 @@ impl CheckDraws {
             &check.unrelated,
         );
         if check.search.fault_count_max > 1 {
-            // Combinations of faults are sampled by node name, so no two nodes are interchangeable.
+            // Make every node distinct. Combinations of faults are sampled by node name, so no node can stand for
+            // another.
             let own = Arc::make_mut(&mut likeness);
             own.kinds
                 .values_mut()
@@ -157,7 +158,7 @@ impl CheckDraws {
 }
 
 impl Check {
-    /// Whether the search is going to be complete, in words.
+    /// Returns a line for the user that says how many cases will run, and whether every tie and timing will be tried.
     pub fn outlook(&self) -> String {
         let what = match &self.draws {
             None => "with the ties and the timing that the seed gives",
@@ -178,7 +179,7 @@ impl Check {
         format!("trying {} cases {what}", self.cases.len())
     }
 
-    /// Whether the search will be exhaustive, provided that each case gets to try all of its choices.
+    /// Whether the search will be exhaustive, provided that each [`Case`] gets enough runs to try every tie and timing.
     pub(super) fn may_be_whole(&self) -> bool {
         self.has_all_cases()
             && self.dropped_moments.is_empty()
@@ -210,7 +211,8 @@ impl Check {
         )
     }
 
-    /// Whether a step comes after a failure while the time limit of a requirement applies.
+    /// Whether failures are injected, the requirement tolerates violations up to a time limit, and the scenario has a
+    /// step while the requirement applies. An earlier failure could then last into that step.
     fn has_later_step(&self, requirement: usize) -> bool {
         let monitored = &self.requirements[requirement];
         self.search.fault_count_max > 0
@@ -228,7 +230,7 @@ impl Check {
             && !matches!(monitored.when(), When::Always { to: Some(to), .. } if to < at)
     }
 
-    /// Returns what the results of all cases show of a requirement that none of them violates.
+    /// For a requirement that no run violates, returns what the search has left untried that could still violate it.
     pub(super) fn evidence(&self, requirement: usize, results: &[CaseResult]) -> SearchEvidence {
         let monitored = &self.requirements[requirement];
         let own = self

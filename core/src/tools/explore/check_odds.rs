@@ -15,8 +15,8 @@ use crate::base::time::SimTime;
 use crate::run::report::verdict::Odds;
 use crate::run::simulation::Simulation;
 
-/// The minimum and maximum number of runs that measure the odds of a case. Within these bounds, all cases share half of
-/// `--runs`.
+/// The minimum and maximum number of random runs that measure how often a [`Case`] violates a requirement. Within these
+/// bounds, all measured cases share half of `--runs`. A large cluster gets half the minimum.
 const ODDS_RUN_COUNTS: (usize, usize) = (20, 100);
 
 /// An index into [`Findings::promises`], and an index into the [`Finding::ways`] of that requirement.
@@ -29,7 +29,7 @@ pub(super) type WayIndex = (usize, usize);
 pub struct WayOdds {
     /// The index of the requirement.
     pub promise: usize,
-    /// The index of the way, whose worst case was repeated.
+    /// The index of the set of faults among the requirement's `ways`. Its worst run was repeated.
     pub way: usize,
     /// How many seeds were tried, and how many of them violated the requirement.
     #[serde(flatten)]
@@ -41,7 +41,7 @@ pub struct WayOdds {
 pub(super) struct UnsureWay {
     /// The index of the initial state of the worst run.
     initial_state: usize,
-    /// Whether the same case met the requirement under other choices.
+    /// Whether the same faults left the requirement intact under other ties and timing.
     is_by_chance: bool,
 }
 
@@ -67,7 +67,7 @@ pub(super) fn unsure_ways(
             };
             let is_by_chance = draws.by_chance.contains(&requirement);
             if is_by_chance || draws.count == 1 && !draws.is_whole {
-                // A record from another version may name an initial state that this check lacks.
+                // Fall back to initial state 0 if a record from another version names one that this check lacks.
                 let state_count = check.draws.as_ref().map_or(0, |it| it.initial_states.len());
                 let initial_state = draws
                     .worst_initial_states
@@ -92,7 +92,7 @@ impl Findings {
     pub fn note_odds(&mut self) {
         let effects = self.effects(usize::MAX);
         for (index, finding) in self.promises.iter().enumerate() {
-            // The finding of an expectation has the odds of its counterexample instead.
+            // Skip expectations, because their findings get the odds of their counterexample instead.
             if !matches!(finding.promise, Requirement::Expected { .. })
                 && let Some(odds) = self.rare_odds(index, &effects, &[])
                 && let Some(odds) = odds.into_iter().max_by_key(|it| it.broken)
@@ -106,20 +106,21 @@ impl Findings {
         }
     }
 
-    /// Returns the worst way in which each of the `count` worst failures breaks each requirement.
+    /// Returns the worst violation of each requirement for each of the `count` most harmful failing nodes, zones or
+    /// processes.
     fn effects(&self, count: usize) -> Vec<WayIndex> {
         let worst = groups(self).into_iter().take(count);
         worst.flat_map(|it| it.effects).map(|it| it.worst).collect()
     }
 
-    /// Returns the measured odds of a violation. None if they were not measured, or if every random run had the violation.
+    /// Returns how often random runs had a violation. None if that was not measured, or if all of them had it.
     pub(super) fn odds_of(&self, way: WayIndex) -> Option<Odds> {
         let own = self.odds.iter().find(|it| (it.promise, it.way) == way);
         own.map(|it| it.odds)
     }
 
-    /// Returns the odds of the effects on a requirement, skipping the unmeasured ones in `open`. None if the
-    /// requirement breaks often.
+    /// Returns the measured odds of the `effects` that violate a requirement, skipping those in `open`. None if one has
+    /// no odds, or if together they occur in at least half of the runs.
     fn rare_odds(
         &self,
         requirement: usize,
@@ -130,12 +131,14 @@ impl Findings {
             .iter()
             .filter(|it| it.0 == requirement && !open.contains(it));
         let odds: Vec<Odds> = own.map(|&it| self.odds_of(it)).collect::<Option<_>>()?;
-        // Chance may only decide which node has to fail. The odds of the nodes then add up to all runs.
+        // Sum the odds over the failing nodes. If chance only decides which node's failure does the harm, each one
+        // looks rare, but the violation is not.
         let sum: usize = odds.iter().map(|it| it.broken).sum();
         odds.iter().all(|it| 2 * sum < it.runs).then_some(odds)
     }
 
-    /// Measures the odds of the effects of the worst failures, as far as a report of this extent shows them.
+    /// Measures how often the worst failures have their effects in random runs, for the effects that a report of this
+    /// [`Extent`] shows.
     pub(super) fn measure_odds(&mut self, extent: Extent) {
         let (effects, mut open) = (
             self.effects(usize::MAX),
@@ -144,11 +147,13 @@ impl Findings {
         open.retain(|it| self.unsure.contains_key(it));
         let starts: FlatSet<_> = open.iter().map(|&it| self.start_of(it)).collect();
         let case_count = starts.len();
-        // An effect that turns out to be rare makes room for another in the report.
+        // Measure in rounds, because an effect that turns out to be rare makes room in the report for an unmeasured
+        // one.
         loop {
             let mut wanted = named_effects(self, extent);
             for index in self.leading_requirements() {
-                // A built-in requirement only shows odds if it rarely breaks, and one effect is often enough to rule that out.
+                // Measure a built-in requirement one effect at a time. Its odds are only shown if it rarely breaks, and
+                // one frequent effect rules that out.
                 let count = match self.promises[index].promise {
                     Requirement::Expected { .. } => usize::MAX,
                     _ => self.rare_odds(index, &effects, &open).map_or(0, |_| 1),

@@ -59,7 +59,8 @@ impl CheckPlayer {
             let mut fewer = case.clone();
             fewer.faults.remove(without);
             let known = self.parts.remove(&fewer).unwrap_or_else(|| {
-                // Use a copy: the subset may begin later than this case, and the next case may need the earlier state.
+                // Run the subset on a copy of this player. It may advance the run without faults past the time that the
+                // next case needs.
                 let mut own = Self {
                     baseline: self.baseline.clone(),
                     ..Self::default()
@@ -78,7 +79,8 @@ impl CheckPlayer {
         result
     }
 
-    /// Runs a case under each set of choices, and keeps the worst effect on each requirement.
+    /// Runs a case under different ties and timings, up to its run limit, and keeps the worst effect on each
+    /// requirement.
     fn draw(&mut self, check: &Check, case: &Case, observes: bool) -> CaseResult {
         let (mut worst, mut findings) = (FlatMap::<usize, (Cost, usize)>::new(), Vec::new());
         let (mut draws, mut initial_states) = (CaseDraws::default(), FlatMap::new());
@@ -131,8 +133,8 @@ impl CheckPlayer {
         }
     }
 
-    /// Runs a case once for each set of choices, until `see` returns false. `see` receives the finished simulation and
-    /// the index of its initial state.
+    /// Runs a case under different ties and timings, until its run limit is reached or `see` returns false. `see`
+    /// receives the finished simulation and the index of its initial state.
     pub(super) fn each_draw(
         &mut self,
         check: &Check,
@@ -159,13 +161,15 @@ impl CheckPlayer {
                 let index =
                     tape.with_priority(DrawPriority::First, |it| it.decide(initial_states.len()));
                 let before = self.before(check, case, index);
-                // A case without faults keeps the choices of its initial state to the end.
+                // Only vary ties and timing after a fault. A run without faults keeps those of its initial state to the
+                // end.
                 let is_drawn = !case.faults.is_empty();
                 let (mut run, end) = check.finish_fork(case, &|| {
                     let mut run = before.fork();
                     if let Some(explorer) = run.explorer().filter(|_| is_drawn) {
                         let mut own = tape.clone();
-                        // Runs of the baseline whose choices agree up to the failure are searched only once.
+                        // Record the state before the failure, so that initial states that agree up to here are
+                        // searched only once.
                         own.note_rest(explorer.tape.effect());
                         explorer.begin(own);
                     }

@@ -1,6 +1,6 @@
-//! Divides the runs of a check among its cases. The cases share one pool of runs if that is enough for a proof.
-//! Otherwise they are served in the order of [`QUEUE`]. The result depends only on the scenario and the search options,
-//! so all shards and threads agree on it.
+//! Divides the runs of a check among its cases. The cases share one pool of runs if that is enough to try every tie and
+//! timing. Otherwise they are served in the order of [`QUEUE`]. The result depends only on the scenario and the search
+//! options, so all shards and threads agree on it.
 
 use std::sync::Arc;
 
@@ -12,7 +12,8 @@ use crate::base::time::SimTime;
 use crate::state::model::NodeRole;
 use crate::swarm::Swarm;
 
-/// The number of runs of a sampled case, unless there are more initial states or a high `--runs` allows more.
+/// How many runs a [`Case`] gets if its ties and timings are only sampled. It gets more if there are more initial
+/// states, or if a high `--runs` allows it.
 const SAMPLE_COUNT: usize = 8;
 /// [`Check::pool_runs`] gives up its exhaustive search after this many runs, because it uses one thread and each
 /// shard repeats it.
@@ -23,14 +24,14 @@ const POOLED_SHARE_MIN: usize = 4;
 /// A cluster is small if it has one manager, and at most this many workers and services.
 const SMALL_WORKER_COUNT: usize = 4;
 const SMALL_SERVICE_COUNT: usize = 2;
-/// The runs that one case of a small cluster may take for a proof. Most cases need fewer than a hundred. But if the manager is
-/// cut off, each worker is marked down and comes back early or late, and these choices multiply.
+/// The runs that one [`Case`] of a small cluster may take to try every tie and timing. Most need fewer than a hundred.
+/// But if the manager is cut off, each worker is marked down and comes back early or late, and these options multiply.
 const SMALL_CASE_RUN_COUNT: usize = 25_000;
 /// From this value of `--runs` on, each case of a small cluster may take [`SMALL_CASE_RUN_COUNT`] runs, as it may
 /// without `--runs`.
 pub(super) const SMALL_RUN_COUNT: usize = 4 * SMALL_CASE_RUN_COUNT;
 
-/// Whether all choices of a swarm can usually be tried within seconds.
+/// Whether a swarm is so small that every tie and timing can usually be tried within seconds.
 pub(super) fn is_small(swarm: &Swarm) -> bool {
     let store = &swarm.kernel.store;
     let count = |role| store.nodes().filter(|it| it.role == role).count();
@@ -39,7 +40,7 @@ pub(super) fn is_small(swarm: &Swarm) -> bool {
         && store.service_count() <= SMALL_SERVICE_COUNT
 }
 
-/// How useful it is to repeat a case with other choices, the most useful first.
+/// How useful it is to repeat a [`Case`] with other ties and timing, the most useful first.
 #[derive(Clone, Copy, Debug)]
 enum CaseRank {
     /// A zone or a node of the idle cluster is lost. This is the cheapest test of a placement.
@@ -49,8 +50,8 @@ enum CaseRank {
     Unrelated,
 }
 
-/// The order in which runs are granted once every case has one. Each entry gives the cases up to its rank that many
-/// runs per initial state.
+/// The order in which further runs are granted once every [`Case`] has one. Each entry raises the cases of its rank,
+/// and of the more useful ranks, to that many runs per initial state.
 const QUEUE: [(CaseRank, usize); 4] = [
     (CaseRank::Loss, 1),
     (CaseRank::Related, 1),
@@ -65,11 +66,13 @@ pub(super) struct CaseShares {
     further: [usize; 3],
     /// The time of the latest single failure, at which the cluster is taken to be idle.
     idle_at: Option<SimTime>,
-    /// The most runs that a case may take to try all of its choices, if that exceeds its share.
+    /// The most runs that a [`Case`] may take to try every tie and timing. If set, it replaces the limit from
+    /// `further`.
     for_proof: Option<usize>,
-    /// Whether [`Check::allow_proof`] was called. The test of a remedy then calls it too.
+    /// Whether [`Check::allow_proof`] was called. The check that tests a remedy then raises its run limits the same
+    /// way.
     pub(super) allows_proof: bool,
-    /// The results of all cases, if the pooled runs were enough for every choice.
+    /// The results of all cases, if [`Check::pool_runs`] managed to try every tie and timing. Otherwise empty.
     pub(super) results: Arc<BTreeMap<Case, CaseResult>>,
 }
 
@@ -87,7 +90,7 @@ impl Check {
         }
     }
 
-    /// Returns how many runs a case may spend on different choices.
+    /// Returns how many runs a [`Case`] may spend on different ties and timings.
     pub(super) fn limits(&self, case: &Case) -> DrawLimits {
         let Some(draws) = &self.draws else {
             return DrawLimits::ONE;
@@ -141,7 +144,8 @@ impl Check {
         }
     }
 
-    /// Lets each case of a small cluster try all of its choices, if that can give a proof.
+    /// On a small cluster, raises each case's run limit so that it can try every tie and timing, if that could make the
+    /// search exhaustive.
     pub(super) fn allow_proof(&mut self) {
         self.shares.allows_proof = true;
         if self.is_small && self.may_be_whole() {
@@ -151,7 +155,8 @@ impl Check {
         }
     }
 
-    /// Lets each case take the runs that it needs, and keeps the results if that covers all choices of all cases.
+    /// Tries to run every [`Case`] with every tie and timing from one shared pool of runs. Keeps the results only if
+    /// the pool was enough for all of them.
     pub(super) fn pool_runs(&mut self) {
         let allowed = self.search.run_count_max.min(POOLED_RUN_COUNT_MAX);
         let Some(state_count) = self

@@ -27,15 +27,16 @@ pub struct CheckRemedy {
     pub promise: usize,
     /// The smallest change that removes the finding.
     pub found: Option<Advice>,
-    /// For which choices of ties and timing that change removes the finding.
+    /// Whether the change in `found` was tested with every tie and timing, or only with a sample.
     pub certainty: Option<Certainty>,
     /// The changes that were tested and rejected.
     pub rejected: Vec<String>,
-    /// The changes for which no run was left.
+    /// The changes that were not tested, because no runs were left.
     pub untried: Vec<String>,
 }
 
-/// A change of a client with which none of its requests fails in the same check, and nothing else breaks.
+/// A change to a client's retries or node checks with which its requests survive the same failures, and nothing else
+/// breaks.
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
@@ -114,7 +115,8 @@ impl Findings {
         else {
             return None;
         };
-        // The worst case without the retries tells whether the client has kept calling a lost node.
+        // Replay the worst failure with node checks but no added retries. If most failed requests disappear, the client
+        // was calling a lost node.
         let careful = change.set_in(given)?;
         let mut checking = careful.clone();
         for (own, before) in checking.traffic.iter_mut().zip(&given.traffic) {
@@ -156,7 +158,8 @@ impl Findings {
         let (finding, index) = (need.finding, self.violated_by(need.finding));
         if let Some(index) = index {
             let ways = &self.promises[index].ways;
-            // An expectation that fails in every run without a failure is a mistake in the scenario, which `run` explains.
+            // Try no remedy for an expectation that always fails even without a failure. That is a mistake in the
+            // scenario, which `swarmlab run` explains.
             if finding.kind == FindingKind::Expected
                 && ways[0].mishaps.is_empty()
                 && self.odds_of((index, 0)).is_none()

@@ -1,4 +1,4 @@
-//! Stops the generated clients of a check that a failure cannot affect, so that a run only pays for what changes.
+//! Stops the generated clients of a check that a failure cannot affect, to save the time of simulating their requests.
 //!
 //! Clients that share a service also share its load balancing and queues. They are therefore only stopped together, and
 //! the remaining clients get exactly the answers that they would get otherwise.
@@ -33,7 +33,8 @@ struct ClientGroup {
 pub(super) struct RestingClients(Vec<(ServiceId, Stamp)>);
 
 impl ClientGroups {
-    /// Adds the client with this index, and merges the groups that share a service or a port with it. `swarm` must be idle.
+    /// Adds the client with this index, and merges the groups that share a service or a port with it. `swarm` must be
+    /// idle.
     pub(super) fn add(&mut self, client: usize, entrance: &Entrance, swarm: &Swarm) {
         let port = entrance.port.published_port;
         let behind = swarm.services_behind(entrance);
@@ -98,8 +99,8 @@ impl ClientGroups {
 }
 
 impl RestingClients {
-    /// Whether it was wrong to stop these clients to save time. That is so if the failure has changed a service that they
-    /// call, for example through its health check. The run then has to be repeated with all clients.
+    /// Whether a service that the stopped clients call has changed after all, for example through its health check. The
+    /// run then has to be repeated with all clients.
     pub(super) fn have_missed(&self, run: &Simulation) -> bool {
         let store = &run.swarm().kernel.store;
         self.0

@@ -1,7 +1,7 @@
 //! Generates clients for a check whose scenario has none: one for each route of a proxy and each port in host mode.
 //!
-//! For the routing mesh, the number of available tasks shows whether requests succeed. For these routes and ports it
-//! does not.
+//! Plain ports of the routing mesh get no client, because the number of available tasks already shows whether their
+//! requests succeed.
 
 use super::cases::CaseList;
 use super::check::Search;
@@ -21,8 +21,9 @@ const LOOK_COUNT_MAX: u64 = 1_000;
 /// The maximum number of clients that version 0.2 generated.
 const CLIENT_COUNT_EARLIER: usize = 64;
 
-/// Adds generated clients to a scenario that has none. Returns their groups, a period in which a fault has to be tried,
-/// and notes on the ports and routes that got no client.
+/// Adds generated clients, unless the scenario has its own or `only_expected` is set. Returns their groups, an
+/// open-ended [`Expectation`] that gets a fault tried while all clients run, and notes on the ports and routes that got
+/// no client.
 pub(super) fn add(
     scenario: &mut ParsedScenario,
     options: &RunOptions,

@@ -24,12 +24,12 @@ pub trait ReportRequest {
     /// Why [`Self::review`] can fail.
     type Error;
 
-    /// Returns how much is going to be shown. Findings beyond that get no odds, no reduction and no scenario.
+    /// Returns how much the report shows. Findings that it omits get no measured odds and no reduced counterexample.
     fn extent(&self) -> Extent {
         Extent::FULL
     }
 
-    /// Whether a report is going to be written. Otherwise only the verdict is needed, without odds, causes and remedies.
+    /// Whether a report will be written. Otherwise only the verdict is needed, without odds, causes and remedies.
     fn is_written(&self) -> bool {
         true
     }
@@ -46,7 +46,8 @@ pub trait ReportRequest {
         Ok(())
     }
 
-    /// Returns the input that remedies change, if [`Self::review`] has related the findings to one.
+    /// Returns the stack files or the scenario that remedies are to edit, if [`Self::review`] has related the findings
+    /// to them.
     fn input(&self) -> Option<ReviewedInput<'_>> {
         None
     }
@@ -74,14 +75,15 @@ pub trait SearchReport: Serialize {
     /// Returns the report. `file` is the path of the scenario.
     fn to_document(&self, file: &str, extent: Extent) -> Document;
 
-    /// Returns what the short report says of the bounds of the search, and of what it has proved.
+    /// Returns the lines of the short report that say what the search tried, and which requirements hold for every tie
+    /// and timing.
     fn scope(&self) -> String;
 
     /// Returns each broken requirement in words, with a scenario that breaks it.
     fn counterexamples(&self) -> Vec<(String, ParsedScenario)>;
 }
 
-/// A search whose runs have been played. [`conclude`] calls these steps in their order.
+/// A search whose runs have finished. [`conclude`] calls its methods to turn the results into findings.
 pub trait PlayedSearch {
     /// The result of one run.
     type Run;
@@ -117,7 +119,8 @@ pub fn conclude<S: PlayedSearch, R: ReportRequest>(
     Ok(findings)
 }
 
-/// Calls [`conclude`] for a report with all details. Remedies are tested if `remedies` is given, until it returns false.
+/// Calls [`conclude`] for a report with all details. Remedies are tested if `remedies` is given, until it returns
+/// false.
 pub fn conclude_in_full<S: PlayedSearch>(
     search: &S,
     results: &[S::Run],
@@ -251,7 +254,7 @@ impl PlayedSearch for SequenceBatch {
             for (finding, trials) in worst.iter().zip(all) {
                 findings.note_trials(finding, trials);
             }
-            // The whole report on a scenario has a remedy for each requirement.
+            // In a detailed report on a scenario, also test remedies for the violated requirements that have none yet.
             let is_whole = request.extent().has_details;
             let others = request.each_remedy(findings.requirements.len(), &|index, go_on| {
                 let is_open = is_whole

@@ -19,7 +19,7 @@ use crate::swarm::Swarm;
 /// A counterexample shows at most this many services besides those that the requirement names.
 const OTHERS_SHOWN: usize = 3;
 
-/// Operations that break a requirement.
+/// A run that breaks a requirement: its operations and failures, their effect, and a scenario that repeats it.
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
@@ -30,7 +30,7 @@ pub struct Counterexample {
     pub steps: Vec<StoryStep>,
     /// What goes wrong during the last step, or after it.
     pub effect: String,
-    /// The chain of causes of that effect, with the times of the kept scenario.
+    /// The chain of causes that led to `effect`. Its times are those of the scenario that repeats the run.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cause: Option<CauseChain>,
     /// How often these operations and failures break the requirement, if that depends on chance.
@@ -52,10 +52,10 @@ pub struct Counterexample {
     /// The time at which each operation begins in the `kept` scenario.
     #[serde(skip)]
     pub(super) begins: Vec<SimTime>,
-    /// The effect as data.
+    /// The effect of the violation as a translatable [`Message`]. None if the replay did not show it.
     #[serde(skip)]
     pub(super) cost: Option<Message>,
-    /// A sentence with the scheduler's reason, if a task of the requirement has found no node.
+    /// A sentence with the scheduler's reason, if a task of a service that the requirement names found no node.
     #[serde(skip)]
     pub(super) pending: Option<String>,
 }
@@ -71,7 +71,7 @@ pub struct StoryStep {
     /// The failures during and after the operation.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub faults: Vec<StoryFault>,
-    /// By service, the node of each task that is to run; none while it waits for one.
+    /// For each service, the node of each task that should be running; none for a task that is waiting for a node.
     pub placement: BTreeMap<String, Vec<Option<String>>>,
 }
 
@@ -182,7 +182,8 @@ impl Counterexample {
         }
     }
 
-    /// Reads the effect and its causes from a run of the scenario that is kept, so that the report and the file cannot disagree.
+    /// Creates a counterexample by running `scenario` and reading the effect and its causes from that run. The report
+    /// and the saved scenario therefore cannot disagree.
     pub(super) fn replayed(
         mut steps: Vec<StoryStep>,
         monitored: &MonitoredRequirement,
@@ -199,7 +200,7 @@ impl Counterexample {
             monitored.cost(0, &run),
         );
         if pending.is_none() && !named.is_empty() {
-            // Other services only explain why a task found no node.
+            // No task was pending, so hide the other services. They are only shown to explain why a task found no node.
             for step in &mut steps {
                 step.placement
                     .retain(|name, _| named.contains(&name.as_str()));
@@ -298,7 +299,8 @@ pub(super) struct FindingDetails {
 impl FindingDetails {
     pub(super) fn of(counterexample: &Counterexample, requirement: &Requirement) -> Self {
         let heading = match requirement {
-            // The findings of these requirements give the duration or the count of the worst run.
+            // These findings quote the duration or count of the worst run, so warn that the counterexample can be
+            // milder.
             Requirement::Served { .. }
             | Requirement::Alone { .. }
             | Requirement::Answered { .. } => {
@@ -323,7 +325,8 @@ impl FindingDetails {
     }
 }
 
-/// Runs a scenario to its end. Also describes the first task of the requirement that has found no node.
+/// Runs a scenario to its end and returns the simulation. Also describes the first task that found no node, among the
+/// services that the requirement names. None if the scenario cannot start.
 fn replay(
     scenario: &ParsedScenario,
     monitored: &MonitoredRequirement,

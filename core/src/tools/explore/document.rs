@@ -19,7 +19,7 @@ use crate::state::message::{NAME_COUNT_MAX, listed};
 /// How much a document shows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Extent {
-    /// The maximum number of failures; the others are counted.
+    /// The maximum number of failures to list. Further ones are only counted.
     pub failure_count_max: usize,
     /// Whether to say what each failure breaks, and what helps.
     pub has_details: bool,
@@ -156,7 +156,7 @@ fn take_rare(
     rare
 }
 
-/// Returns the line for the requirements that only rare choices break.
+/// Returns the list item for the requirements that only rare ties and timings break. None if `titles` is empty.
 pub(super) fn rare_item(titles: &[String]) -> Option<ListItem> {
     (!titles.is_empty()).then(|| {
         ListItem::judged(
@@ -169,7 +169,7 @@ pub(super) fn rare_item(titles: &[String]) -> Option<ListItem> {
     })
 }
 
-/// Returns the effects that a document of this extent may name. It only counts the others.
+/// Returns the effects that a document of this [`Extent`] may list by name. The document only counts the other effects.
 pub(super) fn named_effects(findings: &Findings, extent: Extent) -> FlatSet<WayIndex> {
     let (mut groups, mut named) = (groups(findings), FlatSet::new());
     groups.truncate(if extent.has_details {
@@ -222,7 +222,8 @@ pub fn document(findings: &Findings, file: &str, extent: Extent) -> Document {
     }
     let is_reported = |it: &RatedFinding| {
         let mut broken = findings.promises.iter().filter(|it| !it.ways.is_empty());
-        // Other failing findings, except lost data, are already listed among the problems.
+        // A finding is already shown if it violates a requirement. Other failing findings, except lost data, are shown
+        // among the scenario's problems.
         broken.any(|one| one.promise.is_violated_by(it))
             || it.fails && it.kind != FindingKind::DataLeftBehind
     };
@@ -292,7 +293,7 @@ fn chains(
     let mut items = Vec::new();
     for chain in all.filter_map(|it| it.cause.as_ref()) {
         let item = ListItem::new(format!("{}.", chain.message)).with(chain.part_lines());
-        // A chain takes about three times as many lines as a failure.
+        // Show a third as many chains of causes as failures, because each takes about three times as many lines.
         if !items.contains(&item) && items.len() < extent.failure_count_max.div_ceil(3) {
             items.push(item);
         }
@@ -321,7 +322,7 @@ fn problems(findings: &Findings, extent: Extent) -> Vec<ListItem> {
     problems.collect()
 }
 
-/// How many runs there were.
+/// Returns a sentence that says how many runs were made, including the repetitions with other ties and timing.
 fn tried(findings: &Findings) -> String {
     let draw_count = findings.verdict.certainty.map_or(0, |it| it.runs);
     let cases = findings.tried();

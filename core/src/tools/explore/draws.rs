@@ -12,7 +12,8 @@ use crate::state::chance::{Choice, ChoiceOptions, ChoiceValue, DrawPriority, Dra
 
 /// From this many tasks on, a cluster counts as large: its runs are slow, so searches make fewer of them.
 const LARGE_TASK_COUNT: usize = 200;
-/// An estimated number of runs may exceed a limit by this factor, since it ignores that many choices have equal effects.
+/// An exhaustive search is still attempted if its estimated number of runs exceeds the limit by up to this factor. The
+/// estimate is too high because many ties and timings have equal effects.
 pub(super) const GUESS_SLACK: u64 = 8;
 /// Limits on how many times a run is repeated with different choices.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -60,7 +61,8 @@ impl DrawQueue {
 
     /// Queues the options that a finished run did not take, from decision `first_new` on and down to priority `lowest`.
     fn add(&mut self, played: &Tape, (rank, first_new): (DrawRank, usize), lowest: DrawPriority) {
-        // Stop at an effect that an earlier run had too. That run covers the decisions after it.
+        // Queue no alternatives beyond the first state that an earlier run also reached. That run covers the later
+        // decisions.
         let mut marks = played.marks.iter().filter(|it| it.position >= first_new);
         let known = marks.find(|it| !self.seen.insert(it.effect));
         let from = played.script();
@@ -102,7 +104,7 @@ impl DrawQueue {
 impl DrawLimits {
     pub(super) const ONE: Self = Self::sample(1);
 
-    /// Returns limits that allow `count` runs, whether or not these cover every choice.
+    /// Returns limits that allow `count` runs, whether or not these cover every tie and timing.
     pub(super) const fn sample(count: usize) -> Self {
         Self {
             most: count,
@@ -123,7 +125,7 @@ impl DrawLimits {
     ) -> DrawCount {
         let mut lots: Option<Stream> = None;
         let (mut tape, mut queue) = (Tape::default(), DrawQueue::default());
-        // The rank of the current run and the number of its prescribed decisions. None for a fully random run.
+        // The sort key of the current run and the number of its prescribed decisions. None for a fully random run.
         let mut origin = Some(((DrawPriority::First, 0), 0));
         let (mut count, mut least_guess, mut is_hopeless) = (0, u64::MAX, false);
         loop {
@@ -176,7 +178,8 @@ impl DrawLimits {
     }
 }
 
-/// Estimates how many runs cover every choice, assuming that all meet as many options as this one (Knuth's estimate).
+/// Estimates how many runs cover every tie and timing, assuming that each run meets as many options as the one that
+/// `tape` recorded (Knuth's estimate).
 pub(super) fn guess(tape: &Tape) -> u64 {
     let rests = tape
         .marks
@@ -197,7 +200,8 @@ pub(super) fn is_large(run: &Simulation) -> bool {
     run.swarm().kernel.store.task_count() >= LARGE_TASK_COUNT
 }
 
-/// Returns the choices that a run has recorded. A delay at either end of its range becomes `Earliest` or `Latest`.
+/// Returns the ties and timings that a run has recorded. A delay at either end of its range becomes `Earliest` or
+/// `Latest`.
 pub(super) fn choices_of(run: &Simulation) -> Vec<Choice> {
     let made = run.choices_made().iter().map(|made| {
         let mut choice = made.choice.clone();

@@ -24,7 +24,7 @@ use crate::run::report::verdict::{AssumptionKind, CertaintyKind, Verdict};
 use crate::run::simulation::End;
 use crate::state::message::{AnyOf, Message, check as message, finding, joined};
 
-/// The version of findings as data.
+/// The version of the JSON format of [`Findings`].
 pub const SCHEMA_VERSION: u32 = 1;
 /// The width of the findings as text.
 const TEXT_WIDTH: usize = 100;
@@ -47,7 +47,8 @@ pub struct Findings {
     pub problems: Vec<Problem>,
     /// All requirements in order, with the faults that violate them.
     pub promises: Vec<Finding>,
-    /// For each requirement, for which choices it holds; none if it is violated.
+    /// For each requirement, whether it holds for every tie and timing, for a sample, or is undecided; none if
+    /// violated.
     pub certainties: Vec<Option<CertaintyKind>>,
     /// How often the worst failures have their effect, where that depends on chance.
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -96,7 +97,7 @@ pub struct Way {
     pub worst: Case,
 }
 
-/// The worst of each finding over all runs, with the failures that led to it.
+/// Returns the worst finding of each kind and subject over all runs, with the failures that led to it.
 fn worst_findings(check: &Check, verdicts: &[CaseResult]) -> Vec<FindingOrigin> {
     let runs: Vec<_> = verdicts
         .iter()
@@ -121,7 +122,7 @@ fn runs_by_fault_count(check: &Check) -> Vec<usize> {
     runs
 }
 
-/// For each requirement, the ways in which the cases have broken it.
+/// Returns each requirement with the sets of faults that violated it.
 fn by_requirement(check: &Check, verdicts: &[CaseResult]) -> Vec<Finding> {
     let mut broken: Vec<FlatMap<Vec<&Mishap>, Broken>> = Vec::new();
     broken.resize_with(check.requirements.len(), FlatMap::new);
@@ -308,7 +309,8 @@ impl Findings {
         self.check.line_of(requirement)
     }
 
-    /// The index of the built-in requirement that an expectation repeats.
+    /// If the requirement at this index is an expectation that duplicates a built-in requirement, returns the built-in
+    /// one's index.
     pub(super) fn repeated_by(&self, requirement: usize) -> Option<usize> {
         let all = &self.check.requirements;
         let is_own = matches!(all[requirement].requirement, Requirement::Expected { .. });
@@ -358,7 +360,7 @@ impl fmt::Display for Findings {
     }
 }
 
-/// Ways to violate a requirement that differ only in the node or the task, in words.
+/// A row of the report. It merges the faults that violate a requirement and differ only in their node or task.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schema", schemars(rename = "Row"))]
@@ -375,7 +377,7 @@ pub struct FindingRow {
     pub when: String,
     /// `what`, `cost` and `when` as data.
     pub messages: RowMessages,
-    /// The index of the way with the worst case.
+    /// The index of the row's worst set of faults among the requirement's `ways`.
     pub way: usize,
 }
 
@@ -396,7 +398,8 @@ impl Finding {
     pub fn remedy(&self) -> Option<Message> {
         let mut of_ways = self.ways.iter().filter_map(|way| way.cost.remedy.clone());
         match self.promise {
-            // The remedy depends on how the service or the client is configured, so general advice would not fit.
+            // Use only the advice from the runs. It depends on how the service or client is configured, so general
+            // advice would not fit.
             Requirement::Served { .. } | Requirement::Answered { .. } => of_ways.next(),
             _ => self.promise.remedy().or_else(|| of_ways.next()),
         }
@@ -410,7 +413,8 @@ impl Finding {
                 let (a, b) = (&way.mishaps[..], &self.ways[group[0]].mishaps[..]);
                 matches!((a, b), ([a], [b]) if a.kind == b.kind)
             };
-            // Only single faults are grouped. They come first, after the run without any.
+            // Look only at the first groups. Only single faults are merged, and they come right after the run without
+            // faults.
             match groups.iter_mut().take(1 + Kind::ALL.len()).find(is_alike) {
                 Some(group) => group.push(number),
                 None => groups.push(vec![number]),
@@ -437,7 +441,7 @@ impl Finding {
     }
 }
 
-/// The common description of similar faults.
+/// Describes sets of faults that differ only in their target, as in `worker1 or worker2 loses power`.
 fn what(ways: &[&Way]) -> Message {
     if let [failure] = &ways[0].mishaps[..] {
         let subjects = ways.iter().flat_map(|way| &way.mishaps);

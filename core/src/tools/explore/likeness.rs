@@ -32,7 +32,7 @@ pub(super) fn has_unlisted_chance(scenario: &ParsedScenario) -> bool {
         .any(|it| sees_unlisted_chance(&it.claim))
 }
 
-/// Whether a claim depends on the timing of requests or gossip, which a search cannot enumerate.
+/// Whether an expectation's [`Claim`] depends on the timing of requests or gossip, which a search cannot enumerate.
 pub(super) fn sees_unlisted_chance(claim: &Claim) -> bool {
     matches!(claim.strict(), Claim::Traffic(_) | Claim::Page(_))
 }
@@ -58,7 +58,7 @@ fn expanded<'t>(texts: impl Iterator<Item = &'t str>, scenario: &ParsedScenario)
     all
 }
 
-/// The changes of a remedy or a what-if as flags, which may name nodes.
+/// Returns the scenario's remedies and what-if changes as `docker service update` flags, which may name nodes.
 fn edit_flags(scenario: &ParsedScenario) -> impl Iterator<Item = String> {
     let remedies = scenario.edits.iter().map(|(service, it)| it.forms(service));
     let what_ifs = scenario

@@ -1,10 +1,10 @@
-//! The limit on what a search lists before it runs: each case takes memory.
+//! Limits how many cases a search lists before it starts, because each listed case takes memory.
 
 use super::batch::RUN_COUNT_MAX;
 use crate::base::diagnostic::{Code, Diagnostic, Diagnostics, Span};
 use crate::run::simulation::Budget;
 
-/// The cases that a search may list with the usual budget of a run.
+/// The maximum number of cases that a search may list with the default memory budget.
 const LISTED_COUNT_MAX: u64 = 20_000_000;
 
 /// Returns how many cases a search may list with this budget.

@@ -5,7 +5,7 @@ use crate::base::time::{MILLISECOND, SimTime};
 use crate::run::scenario::{Expectation, Scenario, When};
 use crate::run::simulation::Simulation;
 
-/// Changes within this time are one moment.
+/// Changes of tasks within the same interval of this length count as one moment for injecting a failure.
 pub(super) const GRID_NS: u64 = 100 * MILLISECOND;
 
 /// Limits on the moments at which failures are injected. The default allows no moments.
@@ -21,7 +21,7 @@ pub(super) struct MomentLimits {
     pub(super) is_current: bool,
 }
 
-/// Returns the first moment on the grid that is not before a change.
+/// Rounds the time of a change up to a multiple of [`GRID_NS`].
 pub(super) const fn just_after(change: SimTime) -> SimTime {
     SimTime(change.0.next_multiple_of(GRID_NS))
 }
@@ -43,14 +43,16 @@ impl MomentLimits {
         if !self.is_current {
             return FlatSet::new();
         }
-        // A task becomes available before the managers hear of it, or without their knowledge.
+        // Take moments from the history of availability too. A task can become available before the managers hear of
+        // it, or without their knowledge.
         let periods = ended.swarm().degraded_periods();
         let changes = periods
             .availability
             .services()
             .flat_map(|it| it.1.changes())
             .map(|it| just_before(it.0));
-        // A failure that is half over at a step may have been noticed, and is not yet repaired.
+        // Fail just before each step, and half a failure's duration before it. The second failure may have been noticed
+        // by the step's time, but is not yet repaired.
         let steps = scenario.steps.iter().flat_map(|it| {
             [
                 SimTime(it.at.0.saturating_sub(self.lasting_ns / 2)),

@@ -2,7 +2,8 @@
 
 use crate::run::report::verdict::Odds;
 
-/// A violation counts as certain once it has occurred in all of this many runs, for a small and for a large cluster.
+/// After this many random runs, a violation that occurred in all of them counts as certain, unless the search saw it
+/// depend on chance. The values are for a small and for a large cluster.
 const CERTAIN_COUNTS: [usize; 2] = [30, 4];
 
 /// How many random runs may be spent on the odds of each counterexample.
@@ -12,12 +13,14 @@ pub(super) struct OddsQuestion {
     pub(super) is_large: bool,
 }
 
-/// Takes the number of a random run and the indexes of some counterexamples. Returns for each whether it breaks its requirement.
+/// Takes the number of a random run and the indexes of some counterexamples. Returns for each whether it breaks its
+/// requirement.
 type RandomRun<'r> = &'r mut dyn FnMut(usize, &[usize]) -> Vec<bool>;
 
 impl OddsQuestion {
-    /// Returns the odds of each counterexample, or none if no run is known in which its requirement holds. `is_by_chance` says
-    /// for each whether the search has seen such a run. All are repeated together, so that they can share the start of a run.
+    /// Returns how often each counterexample breaks its requirement, or `None` if it is never seen to hold.
+    /// `is_by_chance` says for each whether the search has already seen the requirement hold. All are repeated
+    /// together, so that they can share the start of a run.
     pub(super) fn count(self, is_by_chance: &[bool], run: RandomRun<'_>) -> Vec<Option<Odds>> {
         let mut all = vec![Odds { broken: 0, runs: 0 }; is_by_chance.len()];
         let is_certain =

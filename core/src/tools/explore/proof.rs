@@ -1,4 +1,4 @@
-//! Decides which requirements a search has proved, and says why the others were only sampled.
+//! Decides which requirements hold for every tie and timing, and says why the others were only tested on a sample.
 
 use super::requirement::Requirement;
 use crate::base::collections::{FlatMap, StableSort as _};
@@ -12,30 +12,33 @@ pub(super) enum SearchEvidence {
     Broken,
     /// No run has tested the requirement, or the search was interrupted.
     Undecided,
-    /// No run has broken the requirement. That is a proof if the list of gaps is empty.
+    /// No run has broken the requirement. The list says what was left untried; if it is empty, the search was
+    /// exhaustive.
     Holds(Vec<ProofGap>),
 }
 
 /// What a search has left out, although it could break a requirement.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum ProofGap {
-    /// Some choices, failures or sequences were not tried.
+    /// Some ties, timings, failures or sequences of operations were not tried.
     Choices,
     /// `--moments` has dropped some moments.
     Moments,
-    /// A time limit was running during an election, which any number of split votes can prolong.
+    /// The requirement's time limit was running during a leader election, which any number of split votes can prolong.
     SplitVotes,
-    /// The effect of a failure can last into that of a later step. The worst moment is then between two changes.
+    /// A failure's effect can overlap with that of a later step. The worst time to fail may then lie between the
+    /// moments that were tried.
     LaterStep,
 }
 
 impl SearchEvidence {
-    /// Returns the evidence for an unbroken requirement, given whether it has each gap.
+    /// Returns [`Self::Holds`] with each [`ProofGap`] whose flag is true.
     pub(super) fn holds(gaps: &[(ProofGap, bool)]) -> Self {
         Self::Holds(gaps.iter().filter(|it| it.1).map(|it| it.0).collect())
     }
 
-    /// Returns for which choices the requirement holds, or none if it is broken.
+    /// Returns whether the requirement holds for every tie and timing, for a sample, or is undecided. None if it is
+    /// broken.
     pub(super) fn certainty(&self) -> Option<CertaintyKind> {
         match self {
             Self::Broken => None,
@@ -46,8 +49,8 @@ impl SearchEvidence {
     }
 }
 
-/// Gives a verdict the certainty of its least certain unbroken requirement, and notes what prevented a proof. If no
-/// requirement holds, `of_runs` is used unchanged.
+/// Gives a verdict the certainty of its least certain unbroken requirement, and notes why the search was not
+/// exhaustive. If no requirement holds, `of_runs` is used unchanged.
 pub(super) fn certify<'r>(
     verdict: &mut Verdict,
     mut of_runs: Certainty,
@@ -84,14 +87,16 @@ pub(super) fn certify<'r>(
     }
 }
 
-/// Adds the requirements whose time limit was running during an election of a run to a sorted list.
+/// Adds to `known` the indexes of the requirements whose time limit was running during a leader election in `run`.
+/// Keeps `known` sorted and free of duplicates.
 pub(super) fn note_elections(known: &mut Vec<usize>, run: &Simulation) {
     known.extend(run.lapses_in_elections());
     known.order();
     known.dedup();
 }
 
-/// Names the requirements that are proved, if the last line of the report only claims a sample.
+/// Returns a sentence that names the requirements that hold for every tie and timing. None if there are none, or unless
+/// the search as a whole was only a sample.
 pub(super) fn proved<'r>(
     verdict: &Verdict,
     all: impl Iterator<Item = (&'r Requirement, Option<CertaintyKind>)>,

@@ -1,5 +1,4 @@
-//! Makes the findings of a search from what the observer has seen in its runs, and from the requirements that they
-//! violate.
+//! Builds the findings of a search from the problems seen in its runs, and from the requirements that the runs violate.
 
 use super::chains::FindingOrigin;
 use super::requirement::{Cost, MonitoredRequirement, Requirement};
@@ -52,8 +51,8 @@ pub(super) fn rated(
         let former = former_severity(requirement, cost);
         let mut own: Vec<SwarmFinding> = all.iter().filter(is_own).cloned().collect();
         if own.is_empty() {
-            // Create a finding, since the observer has none. It does not evaluate expectations, and a run may have been
-            // stopped or stored by an earlier version.
+            // Create a finding for the violation, since the runs reported none. `SwarmObserver` does not evaluate
+            // expectations, and a run may have been stopped, or stored by an earlier version.
             let message = finding::violated(requirement.title(), cost.message.clone());
             let mut one = SwarmFinding::new(kinds[0], requirement.subject(), message).rated(former);
             one.remedy.clone_from(&cost.remedy);

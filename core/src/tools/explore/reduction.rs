@@ -4,9 +4,9 @@ use super::fault::TimedFault;
 use crate::base::collections::FlatSet;
 use crate::state::chance::{Choice, ChoiceKind, ChoiceList, ChoiceValue};
 
-/// Choices are dropped one at a time only if a counterexample has at most this many.
+/// Ties and timings are dropped one at a time only if a counterexample fixes at most this many.
 const SINGLY_DROPPED_MAX: usize = 40;
-/// The longest prefix that is tried in place of a choice that orders a whole list of names.
+/// When a [`Choice`] fixes the order of a list of names, prefixes of up to this length are tried in its place.
 const ORDER_LENGTH_MAX: usize = 4;
 
 /// All that is needed to repeat a run of a search.
@@ -33,18 +33,18 @@ pub(super) struct BranchFault {
 
 /// Repeats runs of one search.
 pub(super) trait RecipeRunner {
-    /// Whether the run of a recipe breaks the requirement with this index.
+    /// Runs a [`RunRecipe`], and returns whether it breaks the requirement with this index.
     fn breaks(&mut self, recipe: &RunRecipe, requirement: usize) -> bool;
 
-    /// Returns the shortened recipe if it still breaks the requirement. An implementation may replace its choices to
-    /// that end.
+    /// Returns the shortened [`RunRecipe`] if it still breaks the requirement. An implementation may try other ties and
+    /// timings to make it break, and return the recipe with those.
     fn failing(&mut self, recipe: RunRecipe, requirement: usize) -> Option<RunRecipe> {
         self.breaks(&recipe, requirement).then_some(recipe)
     }
 }
 
 impl RunRecipe {
-    /// Drops the failures, operations and choices without which the run still breaks a requirement.
+    /// Drops the failures, operations, ties and timings that the run does not need to break the requirement.
     pub(super) fn reduced(mut self, runner: &mut dyn RecipeRunner, requirement: usize) -> Self {
         loop {
             let shorter = self
@@ -65,7 +65,7 @@ impl RunRecipe {
         self
     }
 
-    /// Returns the scenario's `own` choices, followed by the choices of the recipe.
+    /// Returns the ties and timings that the scenario fixes (`own`), followed by those that this run needs.
     pub(super) fn choices_after(&self, own: &ChoiceList) -> ChoiceList {
         own.entries().iter().chain(&self.choices).cloned().collect()
     }
@@ -77,7 +77,7 @@ impl RunRecipe {
             .chain(self.operations.iter().copied().map(Some))
     }
 
-    /// Returns every recipe that results from removing one failure or one operation.
+    /// Returns every copy of this [`RunRecipe`] that lacks one failure or one operation.
     fn shorter(&self) -> impl Iterator<Item = Self> {
         let without_fault = (0..self.faults.len()).map(|index| {
             let mut recipe = self.clone();
@@ -96,7 +96,7 @@ impl RunRecipe {
     }
 }
 
-/// Drops the choices without which `fails` stays true: whole kinds first, then single choices.
+/// Drops each [`Choice`] without which `fails` stays true: all at once, then by kind, then one by one if few are left.
 fn needed(mut choices: Vec<Choice>, fails: &mut dyn FnMut(&[Choice]) -> bool) -> Vec<Choice> {
     let mut try_without = |choices: &mut Vec<Choice>,
                            is_dropped: &dyn Fn(usize, &Choice) -> bool| {
@@ -119,7 +119,7 @@ fn needed(mut choices: Vec<Choice>, fails: &mut dyn FnMut(&[Choice]) -> bool) ->
             try_without(&mut choices, &|index, _| index == dropped);
         }
     }
-    // If a choice orders names, usually only the first few matter.
+    // Shorten each fixed order of names to a prefix, because usually only the first few names matter.
     for index in 0..choices.len().min(SINGLY_DROPPED_MAX) {
         let ChoiceValue::Order(names) = choices[index].is.clone() else {
             continue;

@@ -33,8 +33,8 @@ impl<'s> SearchedCluster<'s> {
             ..budget.into()
         };
         let settled = SettledCluster::of(scenario, &options).ok()?.simulation;
-        // A search decides nothing if the set-up alone exceeds the budget, and every run of a trial would use the whole
-        // budget.
+        // Test no remedies if the set-up alone exceeds the budget. Every run would use the whole budget and decide
+        // nothing.
         if settled.is_over_budget() {
             return None;
         }
@@ -68,7 +68,8 @@ impl<'s> SearchedCluster<'s> {
             verdict,
         };
         cluster.try_changes(need, &mut |change, probe| {
-            // A forced update is repeated by the search after its operations, so it cannot be written into a counterexample.
+            // Replay the counterexample with the change first. Skip that for a forced update, which the search repeats
+            // after its operations and which a counterexample cannot express.
             let replay = kept
                 .filter(|_| !matches!(change, RemedyChange::ForcedUpdate(_)))
                 .and_then(|it| change.applied_to(it));
@@ -88,15 +89,16 @@ impl<'s> SearchedCluster<'s> {
         })
     }
 
-    /// Whether the run of a counterexample has a finding.
+    /// Whether running the counterexample `kept` still produces the finding. Also true if `kept` cannot start.
     fn shows(&self, kept: &ParsedScenario, finding: &RatedFinding) -> bool {
-        // An operation may take longer with the change.
+        // Extend the run, because an operation may take longer with the remedy.
         let kept = kept.edited(|it| it.until = it.until.map(|until| until + PATIENCE_NS));
         let Ok(mut run) = Simulation::start(&kept, &self.options) else {
             return true;
         };
         let end = run.run_to_end();
-        // Only the user's expectations can be reused. Built-in ones have the counts and times of the unchanged service.
+        // Use the scenario's expectation only if the user wrote it. A built-in one has the counts and times of the
+        // service before the remedy, so compare findings instead.
         if finding.kind == FindingKind::Expected {
             return run
                 .judgements()

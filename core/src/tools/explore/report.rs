@@ -10,7 +10,7 @@ use crate::run::report::verdict::{CertaintyKind, Verdict};
 pub(super) struct RequirementResult<'r> {
     pub(super) requirement: &'r Requirement,
     pub(super) is_tested: bool,
-    /// For which choices the requirement holds; none if it is broken.
+    /// Whether the requirement holds for every tie and timing, for a sample, or is undecided. None if it is broken.
     pub(super) certainty: Option<CertaintyKind>,
     /// The index of the built-in requirement that says the same as this expectation.
     pub(super) repeats: Option<usize>,
@@ -20,7 +20,7 @@ pub(super) struct RequirementResult<'r> {
     pub(super) details: Vec<String>,
 }
 
-/// The results of a search, in the form that both searches share.
+/// The results of `check`, in a form that is the same with and without `--depth`.
 pub(super) struct SearchSummary<'r> {
     pub(super) title: String,
     pub(super) verdict: &'r Verdict,
@@ -102,7 +102,8 @@ impl SearchSummary<'_> {
         line
     }
 
-    /// Returns a case of a test report for each requirement, and for how far the search has come.
+    /// Returns a [`TestCase`] for each requirement, one if the search was interrupted, and one for how exhaustive it
+    /// was.
     fn cases(&self, file: &str) -> Vec<TestCase> {
         let case = |name: String, verdict, text: String| TestCase {
             name,

@@ -47,12 +47,12 @@ pub enum Requirement {
         /// The service.
         service: String,
     },
-    /// A service with one task never has two that serve. Databases, for example, need this.
+    /// A service with one replica never has two available tasks at once. Databases, for example, need this.
     Alone {
         /// The service.
         service: String,
     },
-    /// At the end, as many tasks of a service serve as without failures.
+    /// At the end, a service has as many available tasks as it does without failures.
     Recovers {
         /// The service.
         service: String,
@@ -290,8 +290,8 @@ pub(super) fn update_ends(service: &str, state: UpdateState) -> MonitoredRequire
     monitored(requirement, When::End, Claim::Service(claim))
 }
 
-/// Returns the requirement that no update of a service pauses, hangs or is rolled back by the swarm. The state in which it has
-/// to end depends on the operations, so the observer judges it.
+/// Returns the requirement that no update of a service pauses, hangs or is rolled back by the swarm. It has no
+/// expectation, because the right final state depends on the operations. [`SwarmObserver`] checks it instead.
 pub(super) fn updates_finish(service: &str) -> MonitoredRequirement {
     MonitoredRequirement {
         expectation: None,
@@ -389,9 +389,9 @@ impl MonitoredRequirement {
                 .is_some_and(|fault| !is_over(fault.at_ns))
     }
 
-    /// Whether a run without failures violates the requirement only because it was derived from a run with other
-    /// choices, in which a service started a little sooner or fewer requests failed. `number` is the index of the
-    /// expectation.
+    /// Whether a run without failures violates this requirement only because its ties or timing differ from the first
+    /// run, which set the limits. In that run a service started a little sooner, or fewer requests failed. `number` is
+    /// the index of the expectation.
     pub(super) fn is_of_other_draw(&self, number: usize, run: &Simulation) -> bool {
         let judgement = || &run.judgements()[number];
         match (&self.requirement, self.claim()) {
@@ -426,7 +426,8 @@ impl MonitoredRequirement {
         first.is_none_or(|fault| self.from <= fault.at_ns)
     }
 
-    /// Returns the effect of the violation, if the run violates the requirement. `number` is the index of the expectation.
+    /// Returns the effect of the violation, if the run violates the requirement. `number` is the index of the
+    /// expectation.
     pub(super) fn cost(&self, number: usize, run: &Simulation) -> Option<Cost> {
         if let Requirement::KeepsData { service } = &self.requirement {
             let mut left = run.swarm().kernel.incidents.left_data(self.from);
@@ -490,7 +491,8 @@ impl MonitoredRequirement {
         }
     }
 
-    /// Whether the requirement counts the running tasks of a service, and some of these tasks are on nodes that are down.
+    /// Whether the requirement counts the running tasks of a service, and some of these tasks are on nodes that are
+    /// down.
     fn counts_lost_tasks(&self, run: &Simulation) -> bool {
         let store = &run.swarm().kernel.store;
         let service = match self.claim() {
@@ -537,7 +539,8 @@ impl Requirement {
         }
     }
 
-    /// The requirement in the user's words, without its line, which may move.
+    /// Returns the requirement in words, without the line number of an expectation, which changes when the file is
+    /// edited.
     pub(super) fn title(&self) -> Message {
         match self {
             Self::Expected { message, .. } => message.clone(),

@@ -53,7 +53,8 @@ impl RestartLoops {
         )
     }
 
-    /// Whether a built-in requirement has held only because of the moment at which the run was given up.
+    /// Whether a built-in requirement of a restarting service held only because of where its restart loop happened to
+    /// be when the run without failures was cut off.
     pub(super) fn is_accident(&self, monitored: &MonitoredRequirement) -> bool {
         match &monitored.requirement {
             Requirement::Recovers { service } => self.services.contains(service),
@@ -70,7 +71,8 @@ impl RestartLoops {
     }
 
     /// Ends a run once the services outside the restart loops have their tasks, but no sooner than `margin_ns` after
-    /// everything that the scenario schedules.
+    /// everything that the scenario schedules. If they lack tasks for [`PATIENCE_NS`], the run goes on to its usual
+    /// end.
     pub(super) fn end(&self, run: &mut Simulation, margin_ns: u64) -> End {
         let earliest = run.last_moment().max(self.rests_at) + margin_ns;
         for poll in 0..PATIENCE_NS / POLL_NS {

@@ -72,7 +72,7 @@ impl Sheet {
     }
 }
 
-/// Something that fails, with all that it breaks.
+/// A node, zone or process that fails, with the requirements that its failure breaks.
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
@@ -83,7 +83,7 @@ pub struct CauseView {
     pub effects: Vec<EffectView>,
 }
 
-/// The worst that one cause does to one requirement.
+/// The worst effect that the failure of one node, zone or process has on one requirement.
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
@@ -99,7 +99,7 @@ pub struct EffectView {
 }
 
 impl CauseView {
-    /// The causes in the order of `swarmlab check`: the worst first.
+    /// Returns the failing nodes, zones and processes in the order of `swarmlab check`, the worst first.
     pub fn ranked(findings: &Findings) -> Vec<Self> {
         let fault = |(requirement, way): (usize, usize)| {
             let failures = findings.promises[requirement].ways[way].mishaps.iter();

@@ -1,6 +1,6 @@
 //! Finds the services and the workers that have no visible bearing on any requirement.
 //!
-//! A sample spends its runs on the others first. A proof still has to try everything.
+//! A search that only samples spends its runs on the related ones first. An exhaustive search still has to try all.
 
 use super::fault::{Mishap, Target};
 use super::requirement::MonitoredRequirement;
@@ -53,7 +53,8 @@ impl Unrelated {
             named.contains(&service.name()) || nodes.iter().any(|it| used.contains(&it.id))
         }) {
             let (service, nodes) = others.swap_remove(index);
-            // The tasks of a global service never move, so it does not connect its nodes.
+            // Related services make their nodes related. A global service that no requirement names does not, because
+            // its tasks never move between nodes.
             if named.contains(&service.name()) || !service.spec.mode.is_of_nodes() {
                 used.extend(nodes.iter().map(|it| it.id));
             }

@@ -1,4 +1,4 @@
-//! The runs of a search for sequences as a batch.
+//! Runs a search for sequences of operations as a [`Batch`], whose numbered runs can be stored, resumed and sharded.
 
 use std::ops::Range;
 
@@ -45,8 +45,8 @@ struct SequenceRecord {
 }
 
 impl SequenceBatch {
-    /// Lists the runs, and plays all but the longest. `scenario` is the parsed `input`. `first_record` is ignored:
-    /// a stored search with other runs is [superseded](Batch::supersedes), and begins again.
+    /// Lists the runs, which takes simulating all but the longest sequences. `scenario` is the parsed `input`.
+    /// `first_record` is ignored: a stored search with other runs is [superseded](Batch::supersedes), and begins again.
     pub fn prepare(
         input: &BatchInput,
         scenario: &ParsedScenario,
@@ -69,7 +69,8 @@ impl SequenceBatch {
         Ok(Self::of(input, ValueMask::of_records(scenario), space))
     }
 
-    /// The runs that have to be played before more can be listed. None once all are listed.
+    /// Returns the numbers of the runs that must finish before longer sequences can be listed. None once all are
+    /// listed.
     pub fn level(&self) -> Option<Range<usize>> {
         self.tree.level()
     }
@@ -84,7 +85,8 @@ impl SequenceBatch {
         self.tree.add_level(&self.space, played);
     }
 
-    /// Whether every requirement is broken after these first runs of the level, so that the remaining runs can be skipped.
+    /// Whether the remaining runs can be skipped, because every requirement is broken after these first runs of the
+    /// current [`level`](Self::level) and only the scenario's expectations count.
     pub fn is_level_decided(&self, played: &[LevelRun]) -> bool {
         let results = self
             .tree
@@ -95,7 +97,8 @@ impl SequenceBatch {
             && self.space.deciding_count(results).is_some()
     }
 
-    /// Whether these first runs of the batch have broken every requirement, so that the remaining runs can be skipped.
+    /// Whether the remaining runs can be skipped, because these first runs of the batch have broken every requirement
+    /// and only the scenario's expectations count.
     pub fn is_decided(&self, results: &[SequenceResult]) -> bool {
         results.last().is_some_and(|it| !it.broken.is_empty())
             && self.space.deciding_count(results.iter()).is_some()
@@ -114,7 +117,8 @@ impl SequenceBatch {
             .min(self.space.search.run_count_max)
     }
 
-    /// Whether the search is going to be complete, in words. It is known once the set-up has been played.
+    /// Returns a line for the user that says how many sequences will be searched, and whether every tie and timing will
+    /// be tried. That is known once the set-up has run.
     pub fn outlook(&self) -> String {
         let search = &self.space.search;
         let sequences = sequence_count(&self.space.operations, search.depth);
@@ -133,7 +137,8 @@ impl SequenceBatch {
         format!("searching {some}{} sequences {what}", grouped(sequences))
     }
 
-    /// A line for each requirement that a run breaks, with its index.
+    /// Returns the index of each requirement that run `number` breaks, with a line that names the violation and the
+    /// operations.
     pub fn news(
         &self,
         number: usize,
@@ -177,7 +182,7 @@ impl SequenceBatch {
         Ok((batch, results))
     }
 
-    /// Returns the [`findings`](Self::findings), each with its [causes](Self::explain) and its [`remedy`](Self::remedy).
+    /// Returns the [`findings`](Self::findings), each with its [causes](Self::explain) and [`remedy`](Self::remedy).
     pub fn findings_with_remedies(
         &self,
         results: &[SequenceResult],
@@ -195,7 +200,7 @@ impl SequenceBatch {
         }
     }
 
-    /// Plays all levels but the last.
+    /// Lists all runs, which takes simulating all but the longest sequences. Stops early if `go_on` returns false.
     fn listed(mut self, go_on: GoOn<'_>) -> Self {
         let mut player = SequencePlayer::default();
         while let Some(level) = self.level() {
@@ -278,7 +283,8 @@ impl Batch for SequenceBatch {
             mut result,
             ..
         } = from_line(record)?;
-        // A record from another version cannot count towards a proof, because its rules for a proof may differ.
+        // A record from another version cannot count as exhaustive, because that version may have tried other ties and
+        // timings.
         result.is_whole &= header.batch == self.id();
         if !self
             .mask

@@ -1,7 +1,7 @@
 //! Bases the built-in requirements of each service on its best outcome of the set-up.
 //!
 //! These requirements ask for as many tasks as a service has after the set-up. If services compete for room, that
-//! number depends on chance, and too little would be required of the service that loses under the default choices.
+//! number depends on ties and timing, and too little would be required of the service that loses in the first run.
 
 use super::branch::SequenceBranch;
 use super::operations::replicas;
@@ -37,7 +37,7 @@ impl StartShare {
 }
 
 impl SearchSpace {
-    /// Raises the requirements of the services that lack tasks at `start`, but get more under other choices.
+    /// Raises the requirements of the services that lack tasks at `start`, but get more under other ties and timing.
     pub(super) fn require_best_start(&mut self, start: &SequenceBranch) {
         let swarm = start.run.swarm();
         let services = swarm.kernel.store.services();

@@ -25,26 +25,27 @@ pub(super) struct SequenceBranch {
     /// The indexes of the operations performed so far.
     pub(super) done: Vec<usize>,
     pub(super) faults: Vec<BranchFault>,
-    /// The indexes of the requirements that the set-up violates only because they were derived from a run with other
-    /// choices.
+    /// The indexes of the requirements to ignore in this branch. Their limits come from the first run of the set-up,
+    /// and this branch misses them only because its ties or timing differ.
     pub(super) excused: Vec<usize>,
     pub(super) has_settled: bool,
     pub(super) is_refused: bool,
-    /// The decisions on which failures to inject, used if the simulation has no explorer to hold them.
+    /// The decisions on which failures to inject. Used only if ties and timing are not enumerated, since the
+    /// simulation's `Explorer` holds the decisions otherwise.
     own_tape: Tape,
 }
 
 /// Where the failures of an operation come from.
 #[derive(Clone, Copy)]
 pub(super) enum FaultSource<'f> {
-    /// The branch's tape of decisions chooses the failures. With `has_marks`, the tape also records the idle states of
-    /// the cluster.
+    /// The branch's [`Tape`] decides which failures strike. With `has_marks`, it also records hashes of the idle
+    /// cluster, so that equal states are searched once.
     Tape { has_marks: bool },
     /// The failures of an earlier run are injected again at the same moments.
     Replayed(&'f [BranchFault]),
 }
 
-/// A branch during an operation.
+/// A [`SequenceBranch`] while an operation is in progress, with the failures that have struck during it.
 struct BusyBranch<'b> {
     space: &'b SearchSpace,
     branch: &'b mut SequenceBranch,
@@ -80,7 +81,7 @@ impl SequenceBranch {
             .map_or(&mut self.own_tape, |it| &mut it.tape)
     }
 
-    /// Sets the tape that makes the decisions of the next operation.
+    /// Sets the [`Tape`] that decides the ties, timing and failures of the next operation.
     pub(super) fn begin(&mut self, tape: Tape) {
         match self.run.explorer() {
             Some(explorer) => explorer.begin(tape),
@@ -195,15 +196,16 @@ impl BusyBranch<'_> {
         }
     }
 
-    /// Records a hash of the idle cluster on the tape, so that equal states are searched once. On a large cluster,
-    /// hashing costs as much as the operation.
+    /// Records a hash of the idle cluster on the [`Tape`], so that equal states are searched once. Skips that if the
+    /// tape has no use for it, because on a large cluster hashing costs as much as the operation.
     fn mark(&mut self) {
         self.rest_count += 1;
         if matches!(self.source, FaultSource::Tape { has_marks: true })
             && self.branch.tape().wants_rest()
         {
             let state = self.space.digest(self.branch);
-            // The rest of the operation acts on particular nodes, so their state is hashed separately.
+            // Hash the operation's target nodes separately, because the rest of the operation acts on them in
+            // particular.
             let subject = self.operation.filter(|it| it.is_on_nodes());
             let nodes = subject
                 .into_iter()
@@ -279,12 +281,14 @@ impl BusyBranch<'_> {
         true
     }
 
-    /// Returns the moment just before the next change, if the failure that is due is to wait for it.
+    /// Decides whether to delay a failure from `at` until just before the cluster next changes. If so, returns that
+    /// time.
     fn late_moment(&mut self, at: SimTime) -> Option<SimTime> {
         let is_late = if let Some(replayed) = self.next_replayed() {
             replayed.is_late
         } else {
-            // Look ahead with default choices: whether this decision exists must not depend on later decisions.
+            // Look for the next change with default ties and timing. Whether a delay is on offer must not depend on
+            // later decisions.
             let mut ahead = self.branch.run.fork();
             if let Some(explorer) = ahead.explorer() {
                 explorer.tape = Tape::default();
@@ -377,7 +381,7 @@ fn version(run: &Simulation) -> impl Copy + PartialEq + use<> {
 /// Returns the moment just before the next change of a run, unless that is too close to `at` to count separately.
 fn before_next_change(mut run: Simulation, at: SimTime) -> Option<SimTime> {
     let seen = outline(&run);
-    // A task becomes healthy before the store says so.
+    // Watch the tasks after every event, not only the store, because a task becomes healthy before the store says so.
     run.run_while(RunLimit::until(at + PATIENCE_NS), |it| {
         !it.is_settled() && outline(it) == seen
     });

@@ -27,7 +27,7 @@ fn kept_expectation(
 }
 
 impl SearchSpace {
-    /// Returns a counterexample that only names the operations and the failures of a recipe, which takes no run.
+    /// Returns a counterexample that only names the operations and failures of a [`RunRecipe`]. It simulates nothing.
     pub(super) fn outline(&self, recipe: &RunRecipe) -> Counterexample {
         let steps = recipe.steps().map(|index| StoryStep {
             operation: index.map(|it| self.operations[it].masked(&self.scenario.mask)),
@@ -53,7 +53,8 @@ impl SearchSpace {
         Counterexample::new(steps, &[], String::new(), named)
     }
 
-    /// Builds the counterexample of a recipe. `branches` has the cluster after the set-up and after each operation.
+    /// Builds the counterexample for a [`RunRecipe`]. `branches` has the cluster after the set-up and after each
+    /// operation.
     pub(super) fn counterexample(
         &self,
         recipe: &RunRecipe,
@@ -92,7 +93,8 @@ impl SearchSpace {
         let until = if branch.run.is_settled()
             && matches!(monitored.requirement, Requirement::Updated { .. })
         {
-            // The file has to pass once the cause is fixed, and an update that hangs settles sooner than one that completes.
+            // Leave extra time, so that the scenario passes once the cause is fixed. An update that completes takes
+            // longer to settle than one that hangs.
             next_second(&branch.run) + PATIENCE_NS
         } else if branch.run.is_settled() {
             next_second(&branch.run)

@@ -46,7 +46,7 @@ pub struct SequenceFindings {
     /// The kinds of failures that were injected.
     #[cfg_attr(feature = "schema", schemars(with = "Vec<String>"))]
     pub kinds: Vec<FaultKind>,
-    /// How the scheduler broke ties, unless the search did: see `verdict.certainty`.
+    /// How the scheduler broke ties. It does not apply if the search enumerated them, which `verdict.certainty` shows.
     pub ties: Ties,
     /// The seeds that were tried.
     pub seeds: Vec<u64>,
@@ -73,7 +73,7 @@ pub struct Coverage {
     pub sequences: u64,
     /// The number of sequences that were simulated, or are equivalent to one that was.
     pub covered: u64,
-    /// The number of runs. Each simulates one operation, or the set-up, with one set of choices.
+    /// The number of runs. Each simulates one operation, or the set-up, with one combination of ties and timing.
     pub runs: usize,
 }
 
@@ -88,7 +88,7 @@ pub struct SequenceFinding {
     pub text: String,
     /// Whether any operation has tested the requirement. An untested requirement does not count as holding.
     pub is_tested: bool,
-    /// For which choices of ties and timing the requirement holds; none if it is broken.
+    /// Whether the requirement holds for every tie and timing, for a sample, or is undecided; none if it is broken.
     pub certainty: Option<CertaintyKind>,
     /// The sequence that breaks the requirement, if there is one.
     pub counterexample: Option<Counterexample>,
@@ -103,7 +103,7 @@ pub struct SequenceFinding {
 }
 
 impl SequenceFindings {
-    /// Whether no sequence breaks anything, and the search was not interrupted.
+    /// Whether the search passes: no sequence breaks anything, the scenario has no errors, and nothing interrupted it.
     pub const fn hold(&self) -> bool {
         self.verdict.passes
     }
@@ -117,7 +117,8 @@ impl SequenceFindings {
         // An expectation that repeats a built-in requirement is shown once, as the user's.
         let repeated: Vec<usize> = broken.iter().filter_map(|(_, it, _)| it.repeats).collect();
         broken.retain(|(index, ..)| !repeated.contains(index));
-        // The user's expectations come first. Violations by a single operation are the least surprising, so they come last.
+        // The user's expectations come first. Within each group, violations by a single operation come last, because
+        // they are the least surprising.
         broken.order_by_key(|(_, it, counterexample)| {
             (
                 !matches!(it.requirement, Requirement::Expected { .. }),
@@ -157,8 +158,8 @@ impl SequenceBatch {
         self.findings_for(results, Extent::FULL)
     }
 
-    /// Returns the results to report on. They include the levels that have already run, and end once every requirement
-    /// is broken.
+    /// Returns the results to report on, including those of the shorter sequences that ran while the runs were listed.
+    /// Cuts them off where the search can end early because every requirement is broken.
     fn counted<'r>(&'r self, results: &'r [SequenceResult]) -> &'r [SequenceResult] {
         let results = if results.len() < self.tree.results.len() {
             &self.tree.results
@@ -191,7 +192,7 @@ impl SequenceBatch {
                 .get(it)
                 .is_none_or(|it| it.broken.contains(&requirement))
         });
-        // A generated node would add an assumption to the verdict.
+        // Skip alternatives that use the generated spare node, because they would add an assumption to the report.
         let is_generated =
             |&it: &usize| space.spare.as_ref() == Some(&space.operations[it].subject);
         let others = others.filter(|&it| !runs[it].operations().iter().any(is_generated));
@@ -286,7 +287,8 @@ impl SequenceBatch {
         let mut requirements = Vec::new();
         for (index, monitored) in space.requirements.iter().chain(&space.untested).enumerate() {
             let runs = self.shortest_runs(results, index);
-            // The verdict quotes the effect of a counterexample where the observer has no finding.
+            // A mere outline is only enough if a run's finding explains the violation. Otherwise the report quotes the
+            // effect of the full counterexample.
             let is_outline = extent != Extent::FULL
                 && !runs.is_empty()
                 && origins.iter().any(|it| it.explains(&monitored.requirement));
@@ -381,7 +383,7 @@ impl SequenceBatch {
         });
     }
 
-    /// Returns the worst of each finding over all runs, with the operations that led to it.
+    /// Returns the worst finding of each kind and subject over all runs, with the operations that led to it.
     fn worst_findings(&self, results: &[SequenceResult]) -> Vec<FindingOrigin> {
         let runs: Vec<_> = results
             .iter()
@@ -395,7 +397,7 @@ impl SequenceBatch {
         })
     }
 
-    /// Adds to the verdict the violations, the gaps of the search and the assumptions of the counterexamples.
+    /// Adds to the verdict the violations, notes on what was not tested, and the assumptions of the counterexamples.
     fn judge(&self, findings: &mut SequenceFindings, results: &[SequenceResult]) {
         let SequenceFindings {
             verdict,

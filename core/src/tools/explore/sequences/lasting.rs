@@ -1,4 +1,4 @@
-//! The operations that are not undone, `grow` and `drain`: where an operator would do them, and what is required after them.
+//! Decides where the permanent operations `grow` and `drain` make sense, and what is required after them.
 
 use std::borrow::Cow;
 
@@ -86,11 +86,11 @@ fn room(node: &Node, service: &Service) -> u64 {
         ]
     });
     let counts = amounts.filter_map(|(has, needs)| u64::try_from(has.checked_div(needs)?).ok());
-    // The sum over all nodes must not overflow.
+    // Cap the count, so that the sum over all nodes cannot overflow.
     counts.fold(limit, u64::min).min(u32::MAX.into())
 }
 
-/// Whether a claim can hold while a service has so many tasks on so many nodes.
+/// Whether an expectation's [`Claim`] can hold while `service` has `tasks` tasks and `nodes` nodes that can run them.
 fn allows(claim: &Claim, service: &str, tasks: u64, nodes: u64) -> bool {
     match claim {
         Claim::Service(it) if it.service == service && it.node.is_none() => {
@@ -137,7 +137,8 @@ impl SearchSpace {
             && let Some(service) = swarm.kernel.store.service_by_name(service)
         {
             match operation.kind {
-                // A service whose tasks were waiting for a node before cannot be asked for more.
+                // Require the added task only if the service had no pending tasks before. `claim.pending` is set in
+                // that case.
                 OperationKind::Grow
                     if operation.subject == service.name() && claim.pending.is_some() =>
                 {

@@ -19,33 +19,35 @@ use crate::tools::explore::reduction::{BranchFault, RecipeRunner, RunRecipe};
 
 /// The number of random runs that measure the odds, for a small and for a large cluster.
 const ODDS_RUN_COUNTS: [usize; 2] = [100, 20];
-/// How many sets of choices are tried to make a shortened recipe fail, for a small and for a large cluster.
+/// How many ties and timings are tried to make a shortened [`RunRecipe`] fail, for a small and for a large cluster.
 const RETRY_COUNTS: [u64; 2] = [24, 2];
-/// How many runs look for a likelier recipe, and how many recipes are compared, for a small and for a large cluster.
+/// How many runs look for a likelier counterexample, and how many of those are compared, for a small and for a large
+/// cluster.
 const RIVAL_DRAW_COUNTS: [usize; 2] = [200, 8];
 const RIVAL_COUNTS: [usize; 2] = [8, 2];
-/// The number of random runs with which each alternative recipe is rated.
+/// The number of random runs that estimate how often an alternative counterexample breaks the requirement.
 const RIVAL_RUN_COUNT: usize = 12;
 
-/// The operations, the failures and the choices of a recipe.
+/// A cache key for a [`RunRecipe`]: its operations, its failures, and its ties and timing as text.
 type RecipeKey = (Vec<usize>, Vec<BranchFault>, Vec<String>);
 
 /// Builds the counterexamples of one search, and caches the runs that they share.
 pub(super) struct CounterexampleFinder<'s> {
     space: &'s SearchSpace,
-    /// Whether the search has tried every choice, and so cannot have missed a shorter counterexample.
+    /// Whether the search has tried every tie and timing, and so cannot have missed a shorter counterexample.
     is_whole: bool,
     player: SequencePlayer,
     /// Caches the cluster after the set-up. The key is the seed, and whether ties are broken at random to measure odds.
     starts: FlatMap<(u64, bool), SequenceBranch>,
-    /// Caches, for each recipe, the requirements that it breaks with each successive seed.
+    /// Caches, for each [`RunRecipe`], the requirements that it breaks with each successive seed.
     broken: FlatMap<RecipeKey, Vec<Vec<usize>>>,
-    /// The requirements that a recipe breaks with its own seed and choices. Several counterexamples try the same recipes.
+    /// Caches the requirements that a [`RunRecipe`] breaks with its own seed, ties and timing. Several counterexamples
+    /// try the same recipes.
     played: FlatMap<(u64, RecipeKey), Vec<usize>>,
 }
 
 impl RunRecipe {
-    /// Returns the recipe with the operations of a run and these failures, but without choices.
+    /// Creates a [`RunRecipe`] with the operations of `run` and these failures. It fixes no ties or timing.
     fn of(run: &TreeRun, faults: Vec<BranchFault>) -> Self {
         Self {
             seed: run.seed,
@@ -77,7 +79,7 @@ impl<'s> CounterexampleFinder<'s> {
     }
 
     /// Returns the counterexample for the first of some equally long runs. If fewer than half of the random runs repeat
-    /// it, all of `runs` are searched for a likelier one.
+    /// it, a limited search of `runs` looks for a likelier one.
     pub(super) fn counterexample(
         &mut self,
         runs: &[&TreeRun],
@@ -108,7 +110,7 @@ impl<'s> CounterexampleFinder<'s> {
             .unwrap_or(first)
     }
 
-    /// Names the operations and the failures with which a run breaks a requirement.
+    /// Returns a counterexample that only names the operations and failures with which `run` breaks a requirement.
     pub(super) fn outline(&mut self, run: &TreeRun, requirement: usize) -> Counterexample {
         self.space
             .outline(&match self.space.search.fault_count_max {
@@ -117,7 +119,8 @@ impl<'s> CounterexampleFinder<'s> {
             })
     }
 
-    /// Returns the first failures and decisions with which a run breaks a requirement.
+    /// Repeats `run` with different failures, ties and timing until it breaks the requirement. Returns the operations
+    /// and failures of that repetition, and its decisions.
     fn first_breaking(&mut self, run: &TreeRun, requirement: usize) -> (RunRecipe, DrawScript) {
         let (space, mut faults, mut script) = (self.space, Vec::new(), DrawScript::default());
         if space.has_draws() {
@@ -176,7 +179,8 @@ impl<'s> CounterexampleFinder<'s> {
         found
     }
 
-    /// Adds the choices that `script` makes to a recipe, unless the recipe breaks the requirement without them.
+    /// Adds to a [`RunRecipe`] the ties and timing that `script` leads to, unless it breaks the requirement without
+    /// them.
     fn with_choices(
         &mut self,
         run: &TreeRun,
@@ -197,7 +201,8 @@ impl<'s> CounterexampleFinder<'s> {
         recipe
     }
 
-    /// Reduces a recipe to what it needs to break a requirement, and returns it as a counterexample with odds.
+    /// Shrinks a run to the operations, faults, ties and timing needed to break the requirement. Returns it as a
+    /// counterexample, with how often random runs break the requirement.
     fn reduced(&mut self, recipe: RunRecipe, requirement: usize) -> Counterexample {
         let (space, recipe) = (self.space, recipe.reduced(self, requirement));
         let start = self.start(&recipe);
@@ -212,8 +217,8 @@ impl<'s> CounterexampleFinder<'s> {
         }
     }
 
-    /// Runs a recipe to its end and records its choices. `tapes` has the decisions for the set-up, and then for each
-    /// operation.
+    /// Runs a [`RunRecipe`] to its end, recording its ties and timing, and returns the cluster. `tapes` has the
+    /// decisions for the set-up, and then for each operation.
     fn drawn(
         &self,
         recipe: &RunRecipe,
@@ -256,9 +261,9 @@ impl<'s> CounterexampleFinder<'s> {
         all.collect()
     }
 
-    /// Returns the requirements that a recipe breaks from another initial state. `models` has the recipe's original
-    /// cluster before each step. Operations and failures are redirected to the nodes that run the same tasks as their
-    /// targets do there.
+    /// Returns the requirements that a [`RunRecipe`] breaks when it starts from `branch`. `models` has the cluster of
+    /// the original run before each step. Each operation and failure is redirected to a node that runs the same
+    /// services as its target did in that run.
     fn broken_from(
         &self,
         mut branch: SequenceBranch,
@@ -290,8 +295,8 @@ impl<'s> CounterexampleFinder<'s> {
         space.broken(&branch)
     }
 
-    /// Measures how often a recipe breaks a requirement under random choices. None if it always does, or if the search
-    /// does not vary the choices.
+    /// Measures how often a [`RunRecipe`] breaks a requirement under random ties and timing. None if it always does and
+    /// fixes neither, or if the search does not vary them.
     fn odds(&mut self, recipe: &RunRecipe, requirement: usize, run_count: usize) -> Option<Odds> {
         let likeness = self.space.likeness.as_ref()?;
         let space = self.space;
@@ -353,7 +358,8 @@ impl RecipeRunner for CounterexampleFinder<'_> {
         if self.breaks(&recipe, requirement) {
             return Some(recipe);
         }
-        // A sample may have missed the choices under which fewer operations are enough.
+        // Retry with other ties and timing, because a sampled search may have missed those under which fewer operations
+        // are enough.
         let is_open = space.likeness.is_some() && !self.is_whole && !all.is_empty();
         let mut draws = (0..RETRY_COUNTS[usize::from(space.is_large)])
             .filter(|_| is_open)

@@ -1,6 +1,6 @@
 //! The shortest sequence of operations that breaks a requirement: `swarmlab check --depth`.
 //!
-//! Swarm never moves a task back, so a cluster that survives every failure today may not after a maintenance.
+//! Swarm never moves a task back, so a cluster that survives every failure today may not after a node was drained.
 
 // `operations` and `lasting` derive the possible operations, and `perform` applies one to a `branch`, which is a copy
 // of the cluster. `space` holds the initial cluster and the requirements, which `best_start` tightens. `tree` lists the
@@ -47,16 +47,18 @@ pub struct SequenceSearch {
     pub depth: usize,
     /// How long a node stays drained or down.
     pub lasting_ns: u64,
-    /// The maximum number of operations to simulate. Beyond it, choices are sampled, and then sequences.
+    /// The maximum number of operations to simulate. If that is too few, ties and timing are sampled, and then
+    /// sequences.
     pub run_count_max: usize,
-    /// The number of seeds. With more than one, the seeds decide ties and timing, and the search does not enumerate them.
+    /// The number of seeds. With more than one, the seeds decide ties and timing, and the search does not enumerate
+    /// them.
     pub seed_count: u64,
     /// Whether only the scenario's own expectations count.
     pub only_expected: bool,
-    /// Whether states that were seen before, and equal nodes, are skipped.
+    /// Whether the search skips cluster states that it has seen before, and tries only one of several equal nodes.
     pub prunes: bool,
     /// The maximum number of failures during and between the operations of a sequence.
-    // The ID of a batch without failures has to stay that of earlier versions.
+    // Zero is not serialized, so that a batch without failures keeps the ID that it had in earlier versions.
     #[serde(skip_serializing_if = "is_zero")]
     pub fault_count_max: usize,
     /// The kinds of failures to inject. An empty list means [`FaultKind::DEFAULT`].

@@ -8,8 +8,8 @@ use crate::swarm::Swarm;
 
 use crate::tools::rehearse::{FailureDomain, is_zone_key, live_nodes, nodes_named, zone_keys};
 
-/// The operations that can be done to a cluster, by kind. Some have to wait for a join: see
-/// [`Operation::can_follow`].
+/// Returns the operations that can be done to a cluster, sorted by kind. Those on a machine outside the swarm are only
+/// possible after it has joined: see [`Operation::can_follow`].
 pub(crate) fn derive(
     swarm: &Swarm,
     scenario: &ParsedScenario,
@@ -73,7 +73,7 @@ fn on_services(swarm: &Swarm, scenario: &Scenario) -> Vec<Operation> {
         if !service.spec.mode.is_job() && count != Some(0) {
             all.extend([Operation::update(name), Operation::rollback(name)]);
         }
-        // One replica with a volume is most likely a database, which must not run twice.
+        // Do not scale a single replica with a mount. It is most likely a database, which must not run twice.
         let may_double =
             service.spec.task.container.mounts.is_empty() && !must_be_single(scenario, name);
         if count > Some(1) || count == Some(1) && may_double {
@@ -99,7 +99,7 @@ fn must_be_single(scenario: &Scenario, service: &str) -> bool {
     })
 }
 
-/// Says why an operation cannot be done now.
+/// Checks that the node, label or service of an operation exists and suits it. The error says why it does not.
 pub(crate) fn check(
     swarm: &Swarm,
     scenario: &Scenario,
@@ -176,7 +176,9 @@ pub(super) fn other_labels(swarm: &Swarm, scenario: &Scenario, all: &[Operation]
 
 /// The number of sequences of 1 to `depth` operations.
 pub(super) fn sequence_count(all: &[Operation], depth: usize) -> u64 {
-    /// `outside[n]` machines can still join, and each of them then adds `n` operations. One of the `lasting` ones can be done.
+    /// Counts the sequences of 1 to `depth` operations, of which `possible` are available at any time. `outside[n]`
+    /// machines can still join, and each then adds `n` operations. A sequence has at most one of the `lasting`
+    /// permanent operations.
     fn count(possible: u64, outside: [u64; 3], lasting: u64, depth: usize) -> u64 {
         let Some(depth) = depth.checked_sub(1) else {
             return 0;

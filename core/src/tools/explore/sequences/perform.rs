@@ -10,7 +10,7 @@ use crate::state::model::NodeState;
 use crate::swarm::Swarm;
 use crate::tools::rehearse::{NodeTurn, Patience, SwarmOperator, nodes_named};
 
-/// Does an operation. False if the cluster has not settled, or a node has not come back.
+/// Does an operation and waits for its end. Returns false if the cluster has not settled, or a node has not come back.
 pub(crate) fn perform(
     operator: &mut dyn SwarmOperator,
     operation: &Operation,
@@ -63,7 +63,7 @@ pub(crate) fn perform(
         OperationKind::Run => operator.type_at(at, subject),
     }
     let are_back = |run: &Simulation| lost.iter().all(|&node| is_back(run.swarm(), node));
-    // Waiting does not guarantee that the nodes are back: with autolock, a restarted manager stays locked.
+    // Check the nodes again after waiting, because with autolock a restarted manager stays locked.
     patience.settle(operator, &|run| !run.has_lapse() && are_back(run))
         && has_settled
         && are_back(operator.simulation())

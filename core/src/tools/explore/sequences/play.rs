@@ -1,4 +1,4 @@
-//! Plays a run of a search: one operation from one state, under each choice.
+//! Simulates one run of a search: one operation from one state of the cluster, under different ties and timings.
 
 use serde::{Deserialize, Serialize};
 
@@ -28,18 +28,19 @@ pub struct SequenceResult {
     pub is_cut_short: bool,
     /// Whether docker refused a command of the last operation.
     pub is_refused: bool,
-    /// The findings that are new or worse compared with the run without operations. None in records from before version 0.3.
+    /// The findings that are new or worse compared with the run without operations. None in records from before version
+    /// 0.3.
     pub findings: Option<Vec<SwarmFinding>>,
-    /// How often the last operation was simulated, each time with other choices or failures.
+    /// How often the last operation was simulated, each time with other ties, timing or failures.
     #[serde(default = "one")]
     pub draws: usize,
-    /// Whether every choice and failure of the last operation was tried.
+    /// Whether the last operation was tried with every tie, timing and failure.
     #[serde(default)]
     pub is_whole: bool,
-    /// Whether a worker has lost its manager, and found another.
+    /// Whether, in any simulation, a worker lost the connection to its manager without failing itself.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_bystander: bool,
-    /// The requirements whose time limit was running during an election.
+    /// The indexes of the requirements whose tolerated time of violation was being used up during a leader election.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(super) in_election: Vec<usize>,
 }
@@ -52,15 +53,16 @@ const fn one() -> usize {
 #[derive(Clone, Debug)]
 pub struct LevelRun {
     pub(super) result: SequenceResult,
-    /// The distinct end states of the run. The first is the one under the default choices.
+    /// The distinct states of the cluster after the run. The first is the one under the default ties and timing.
     pub(super) ends: Vec<RunEnd>,
 }
 
-/// A state after a run.
+/// One state in which an operation can leave the cluster, with the decisions that lead to it.
 #[derive(Clone, Debug)]
 pub(super) struct RunEnd {
     pub(super) script: DrawScript,
-    /// A hash that is equal for states which behave alike from here on. None if the state must not be merged with another.
+    /// A hash that is equal for states which behave alike from here on. None if the state must not be merged with
+    /// another.
     pub(super) key: Option<u64>,
     /// For each operation, the index of the first one that has the same effect in this state.
     pub(super) operations: Vec<u32>,
@@ -73,8 +75,8 @@ impl LevelRun {
     }
 }
 
-/// Plays sequences of one search. It keeps the cluster after each operation, so a sequence that begins like the
-/// last one costs only the rest.
+/// Simulates the sequences of one search. It caches the cluster after each operation, so a sequence that begins like
+/// the previous one only has to simulate the operations that differ.
 #[derive(Clone, Debug, Default)]
 pub struct SequencePlayer {
     seed: u64,
@@ -82,7 +84,8 @@ pub struct SequencePlayer {
 }
 
 impl SequencePlayer {
-    /// Returns the cluster after the moves in `path`, reusing the prefix shared with the last call. None if `path` is empty.
+    /// Returns the cluster after the operations in `path`, reusing the prefix shared with the last call. None if `path`
+    /// is empty.
     pub(super) fn reach(
         &mut self,
         space: &SearchSpace,
@@ -130,7 +133,8 @@ impl SearchSpace {
         branch
     }
 
-    /// Simulates a run once for each set of choices, and passes the resulting cluster to `see` until that returns false.
+    /// Simulates a run under different ties, timings and failures, and passes each resulting cluster to `see`. Stops
+    /// when `see` returns false or the run's limit is reached.
     pub(super) fn each_draw(
         &self,
         player: &mut SequencePlayer,
@@ -148,7 +152,8 @@ impl SearchSpace {
             })
     }
 
-    /// Plays a run. It keeps up to `end_count_max` of the states that it leads to.
+    /// Simulates a run under different ties and timings. Returns the combined result, with up to `end_count_max` of the
+    /// distinct states in which the cluster ends.
     pub(super) fn play(
         &self,
         player: &mut SequencePlayer,
@@ -185,7 +190,7 @@ impl SearchSpace {
                     );
                 }
             }
-            // Once every requirement is broken, trying further choices adds nothing.
+            // Stop once every requirement is broken, because further ties and timings would add nothing.
             self.requirements.is_empty() || result.broken.len() < self.requirements.len()
         });
         (result.draws, result.is_whole) = (draws.count, draws.is_whole && is_whole);

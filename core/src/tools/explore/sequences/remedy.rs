@@ -34,7 +34,7 @@ pub struct RemedyTrial {
     pub found: Option<TestedRemedy>,
     /// The changes that were tested and rejected.
     pub rejected: Vec<String>,
-    /// The changes for which no run was left.
+    /// The changes that were not tested, because no runs were left.
     pub untried: Vec<String>,
 }
 
@@ -55,7 +55,7 @@ pub struct TestedRemedy {
     pub assumes: Option<String>,
     /// How many sequences were searched with the change.
     pub coverage: Coverage,
-    /// For which choices of ties and timing the requirement holds with the change.
+    /// Whether the change was tested with every tie and timing, or only with a sample.
     pub certainty: Certainty,
     /// The change, and a time at which the cluster is idle so that it can be made.
     #[serde(skip)]
@@ -75,8 +75,8 @@ impl RemedyTrial {
 }
 
 impl TestedRemedy {
-    /// The scenario that was searched, with the change as its last step. None for a change that has to be repeated
-    /// after each maintenance.
+    /// Returns the searched scenario with the change as its last step, and the time of that step. None for a change
+    /// that has to be repeated after each maintenance.
     pub(super) fn applied_to(
         &self,
         scenario: &ParsedScenario,
@@ -110,7 +110,8 @@ impl SequenceFindings {
         }
     }
 
-    /// Puts the changes that were tried against a finding into its verdict, and beside the requirement that it violates.
+    /// Records the changes that were tried against a finding, both in the verdict and on the requirement that it
+    /// violates.
     pub(crate) fn note_trials(&mut self, finding: &RatedFinding, trial: Option<RemedyTrial>) {
         if let Some(trial) = &trial {
             self.verdict
@@ -173,7 +174,8 @@ impl SequenceBatch {
     ) -> Option<RemedyTrial> {
         let (space, index) = (&self.space, findings.violated_by(finding));
         let counterexample = index.and_then(|it| findings.requirements[it].counterexample.as_ref());
-        // What fails in every run of the set-up is a mistake in the scenario, which `run` explains.
+        // Try no remedy for a requirement that always fails in the set-up. That is a mistake in the scenario, which
+        // `swarmlab run` explains.
         let is_of_setup = counterexample.is_some_and(|it| {
             it.steps.len() == 1 && it.steps[0].faults.is_empty() && it.odds.is_none()
         });

@@ -32,8 +32,8 @@ use crate::tools::rehearse::{
 /// How long clients keep sending requests. This is longer than any sequence.
 const TRAFFIC_NS: u64 = 365 * DAY;
 
-/// By this time, imported containers have had their first health check. Operations start no earlier, so that not every
-/// run repeats it.
+/// By this time, imported containers have had their first health check. Operations start no earlier, so that the check
+/// is simulated once in the set-up and not in every run.
 const FIRST_PROBES_AT: SimTime = SimTime::from_secs(2);
 
 /// From this many replicas on, the result of scaling down can depend on which slot is on which node.
@@ -54,7 +54,8 @@ pub(super) struct SearchSpace {
     played: ParsedScenario,
     prepared: Arc<Prepared>,
     pub(super) is_large: bool,
-    /// Whether untried choices in the set-up might give a service more tasks, and so call for stricter requirements.
+    /// Whether untried ties and timings in the set-up might give a service more tasks, and so call for stricter
+    /// requirements.
     pub(super) may_start_better: bool,
     /// Whether the runs keep a log of causes.
     pub(super) is_traced: bool,
@@ -67,7 +68,7 @@ pub(super) struct SearchSpace {
     /// Expectations whose period is over before the first operation.
     pub(super) untested: Vec<MonitoredRequirement>,
     pub(super) begins_at: SimTime,
-    /// What a remedy does after each maintenance and outage.
+    /// The forced update that a remedy under test adds after each operation on nodes.
     pub(super) afterwards: Option<Operation>,
     /// The verdict on the scenario without operations.
     pub(super) baseline_verdict: Verdict,
@@ -95,7 +96,8 @@ impl SearchSpace {
         let options = &search.budget.into();
         let run = BaselineRun::play(&scenario, options, MomentLimits::default(), &[])?;
         let mut all = requirements(&scenario, &run, None, options, search.only_expected)?;
-        // Operations start updates of their own, so `require_updates` replaces these.
+        // Drop the requirements on the set-up's updates. Operations start updates of their own, so `require_updates`
+        // adds new ones.
         all.retain(|it| !matches!(it.requirement, Requirement::Updated { .. }));
 
         let mut baseline_verdict = run.outcome.verdict.without_failures();
@@ -156,7 +158,8 @@ impl SearchSpace {
         }
         space.set_aside_untested(all, &written, &start);
         space.set_expectations();
-        // Only what the user expects says which operations make sense.
+        // Derive the operations from the user's expectations only, because the built-in ones do not say which make
+        // sense.
         let own =
             (space.scenario).edited(|it| it.expectations.clone_from(&space.given.expectations));
         space.operations = operations::derive_for(start.run.swarm(), &own, true)?;
@@ -172,7 +175,8 @@ impl SearchSpace {
         Ok(space)
     }
 
-    /// Names the labels that are not taken for zones, and the routes that have no client.
+    /// Adds two assumptions to the verdict: the node labels that are not treated as zones, and the routes and host
+    /// ports that no client tests.
     fn note_assumptions(&mut self, start: &SequenceBranch, has_clients: bool) {
         if self.scenario.operations.allows(&Operation::outage("")) {
             let labels =
@@ -190,8 +194,8 @@ impl SearchSpace {
         }
     }
 
-    /// Requires the updates of each running service to finish, if a step or an operation can start one. These requirements come
-    /// last, so that the others keep the indexes that stored runs have.
+    /// Requires the updates of each running service to finish, if a step or an operation can start one. These
+    /// requirements come last, so that the others keep the indexes that stored runs have.
     fn require_updates(&mut self, start: &SequenceBranch) {
         let store = &start.run.swarm().kernel.store;
         let is_updated = |name: &str| {
@@ -258,10 +262,11 @@ impl SearchSpace {
         let zones = FailureDomain::of(swarm).into_iter();
         let zones = zones.filter(|it| it.is_part && is_zone_key(swarm, &self.scenario, &it.key));
         self.zones = zones.map(|it| it.label).collect();
-        // Scaling down keeps the lowest slot on each node. Other slot numbers only matter with longer sequences or more
-        // tasks.
+        // Find the services whose slot numbers matter when they are scaled down. That keeps the lowest slot on each
+        // node, so the other numbers only matter with longer sequences or more tasks.
         let step_count = self.search.depth + self.search.fault_count_max;
-        // If scaling is the last step, all that it can change is which of two nodes keeps a task more.
+        // As the last step, scaling can only change which of two nodes keeps one more task. That only matters to
+        // another service, or to a requirement that is not just about a service as a whole.
         let is_seen = swarm.kernel.store.service_count() > 1
             || self
                 .claims()
@@ -295,7 +300,8 @@ impl SearchSpace {
         }
     }
 
-    /// The number of results after which every requirement is broken, if nothing else is to be learned from more.
+    /// Returns after how many results every requirement is broken, so that the search can end early. None if that never
+    /// happens, if `only_expected` is off, or if each operation has only one outcome.
     pub(super) fn deciding_count<'r>(
         &self,
         results: impl Iterator<Item = &'r SequenceResult>,
@@ -312,7 +318,7 @@ impl SearchSpace {
             .map(|at| at + 1)
     }
 
-    /// Whether an operation can have several outcomes, because the search varies choices or injects failures.
+    /// Whether an operation can have several outcomes, because the search varies ties and timing or injects failures.
     pub(super) const fn has_draws(&self) -> bool {
         self.likeness.is_some() || self.search.fault_count_max > 0
     }
@@ -347,7 +353,8 @@ impl SearchSpace {
         self.start_as(&self.played, &self.options(seed), None)
     }
 
-    /// Like [`Self::start`], but `tape` makes the choices. With `notes_choices`, they are recorded for a counterexample.
+    /// Like [`Self::start`], but the [`Tape`] decides ties and timing. With `notes_choices`, they are recorded for a
+    /// counterexample.
     pub(super) fn start_drawn(&self, seed: u64, tape: Tape, notes_choices: bool) -> SequenceBranch {
         let Some(likeness) = &self.likeness else {
             let mut branch = self.start(seed);
@@ -416,7 +423,8 @@ impl SearchSpace {
             .enumerate()
             .filter(|(index, monitored)| {
                 match &self.as_asked(monitored, branch).expectation {
-                    // A run that was stopped has not shown that anything holds.
+                    // A run that was stopped at its budget has shown nothing, so it counts as breaking every
+                    // requirement.
                     _ if run.is_over_budget() => true,
                     _ if excused.contains(index) || self.is_waived(monitored, branch) => false,
                     None => monitored.cost(*index, run).is_some(),
@@ -427,7 +435,8 @@ impl SearchSpace {
         broken.map(|(index, _)| index).collect()
     }
 
-    /// Whether the operator has asked for what a requirement forbids: a second task of a single replica.
+    /// Whether the requirement that a service never runs twice is lifted, because the branch has scaled that service
+    /// up.
     pub(super) fn is_waived(
         &self,
         monitored: &MonitoredRequirement,
@@ -509,7 +518,7 @@ fn prolonged(monitored: &MonitoredRequirement, baseline: &Outcome) -> MonitoredR
         *to = None;
     }
     match (&monitored.requirement, &mut expectation.claim) {
-        // A node that joins gets a task of each global service.
+        // Allow more tasks than without operations, because a node that joins gets a task of each global service.
         (Requirement::Recovers { service }, Claim::Service(claim)) => {
             claim.serving = or_more(claim.serving);
             claim.pending = baseline

@@ -22,7 +22,8 @@ impl SearchSpace {
             .map(Claim::strict)
     }
 
-    /// Whether the requirements look only at nodes and tasks. Commands and requests can see anything.
+    /// Whether the requirements look only at nodes and tasks, and not at the output of commands or at requests, which
+    /// can depend on anything.
     pub(super) fn sees_only_tasks(&self) -> bool {
         !self
             .claims()
@@ -55,7 +56,8 @@ impl SearchSpace {
             .filter(|&&it| self.operations[it].kind == OperationKind::Join);
         joins.for_each(|it| facts.of_swarm("joined", it));
         if let Some(lasting) = self.lasting_operation(&branch.done) {
-            // A drain shows in the node's own state. Omitting the name keeps equal nodes interchangeable.
+            // Leave the name of a drained node out of the hash, so that equal nodes stay interchangeable. The node's
+            // own state shows the drain.
             facts.of_swarm(
                 "lasting",
                 (!lasting.is_on_nodes()).then_some(&lasting.subject),
@@ -116,7 +118,7 @@ impl SearchSpace {
             let differs = previous.map(|it| (it.task != *spec, it.mode != service.spec.mode));
             facts.of_swarm("previous spec", (service.id, differs));
         }
-        // A pull takes time, and that can change the order of what follows.
+        // Hash which nodes have the image, because a pull takes time and can change the order of later events.
         let is_slow = |it: &Image| it.size.is_some() || self.likeness.is_none();
         if image_of(&context.settings, spec).is_some_and(is_slow) {
             let name = familiar(&spec.container.image);
@@ -139,7 +141,7 @@ impl SearchSpace {
             }
         }
         for (slot, task) in newest {
-            // A task that has ended and is not replaced keeps its slot until an update takes it.
+            // Hash a task that has ended without a replacement, because it keeps its slot until an update takes it.
             if !alive.contains(&slot) && task.desired_state != TaskState::Remove {
                 let ended = (
                     task.status.state,

@@ -1,7 +1,7 @@
 //! Lists the runs of a search, shortest first, and shares its budget among them.
 //!
-//! A run is one operation from one state. It is simulated once for each set of choices, and each such simulation is a
-//! *draw*. A *level* has the runs for sequences of one length. Its end states are where the next level starts, so it
+//! A run is one operation from one state. It is simulated under different ties and timings, and each such simulation is
+//! a *draw*. A *level* has the runs for sequences of one length. Its end states are where the next level starts, so it
 //! has to finish before that level is listed. The last level has most of the runs, and these are independent.
 
 use std::ops::Range;
@@ -18,7 +18,8 @@ use crate::tools::explore::draws::{DrawLimits, GUESS_SLACK, guess};
 use crate::tools::explore::likeness::has_unlisted_chance;
 use crate::tools::explore::listing::listed_count_max;
 
-/// A sample of the choices takes one in this many of the allowed runs. The set-up takes no more than a sample does.
+/// A search that only samples ties and timing uses one in this many of the allowed runs, but at least the minimum
+/// below. The set-up takes no more runs than such a sample.
 const SAMPLE_SHARE: usize = 20;
 const SAMPLE_COUNT_MIN: usize = 1_000;
 /// How many times a sample simulates the set-up, for a small and for a large cluster.
@@ -43,18 +44,19 @@ pub(super) struct SequenceTree {
     /// The number of operations in the longest sequences listed so far.
     pub(super) depth: usize,
     pub(super) is_interrupted: bool,
-    /// Whether the search has left out a choice or a state, or is about to.
+    /// Whether the search has left out some tie, timing or cluster state, or is about to.
     pub(super) is_sample: bool,
-    /// Whether a few simulations per operation are known to break every requirement in the next level.
+    /// Whether a quick trial has shown that single operations with failures break every requirement. They then get only
+    /// a few simulations each.
     is_brief: bool,
-    /// Whether no further level is to be listed.
+    /// Whether the list of runs is complete, so that no longer sequences will be added.
     is_listed: bool,
     states: Vec<TreeState>,
     /// Maps the hash of a state to its index in `states`.
     seen: BTreeMap<u64, usize>,
 
     broken: FlatSet<usize>,
-    /// The estimated number of simulations that each operation needs to cover all of its choices.
+    /// For each operation, the estimated number of simulations that cover all of its ties and timings.
     weights: Vec<u64>,
 }
 
@@ -66,9 +68,9 @@ pub(super) struct TreeRun {
     /// The index of the operation, or `None` for the set-up.
     pub(super) operation: Option<usize>,
     pub(super) limits: DrawLimits,
-    /// Whether the run starts from a state that default choices alone lead to.
+    /// Whether the run starts from a state of the cluster that is reached with default ties and timing only.
     is_first: bool,
-    /// The index of the state that the run reaches with default choices. None in the last level.
+    /// The index of the state that the run reaches with default ties and timing. None for the longest sequences.
     next: Option<usize>,
 }
 
@@ -77,17 +79,18 @@ struct TreeState {
     /// The index of the first run that reached this state. `script` has the decisions with which it did.
     run: usize,
     script: DrawScript,
-    /// Whether default choices alone lead to this state. Such states are enough to cover every sequence.
+    /// Whether this state is reached with default ties and timing only. Such states are enough to cover every sequence.
     is_first: bool,
 
-    /// See `RunEnd::operations`.
+    /// For each operation, the index of the first one that has the same effect in this state.
     operations: Vec<u32>,
-    /// For each operation, the run that stands for it. Empty if the state is not in the sample.
+    /// For each operation, the index of the run that simulates it, or an equivalent one, from this state. Empty if the
+    /// search does not continue from here.
     runs: Vec<Option<u32>>,
 }
 
 impl TreeRun {
-    /// Creates a pending run from a state that default choices alone lead to.
+    /// Creates a pending run from a state of the cluster that is reached with default ties and timing only.
     pub(super) const fn new(
         seed: u64,
         path: Arc<[SequenceMove]>,
@@ -141,7 +144,8 @@ impl SequenceTree {
         }
     }
 
-    /// The runs that have to be played before more can be listed.
+    /// Returns the numbers of the runs that must finish before longer sequences can be listed. None once all are
+    /// listed.
     pub(super) fn level(&self) -> Option<Range<usize>> {
         (!self.is_listed).then_some(self.results.len()..self.runs.len())
     }
@@ -184,8 +188,8 @@ impl SequenceTree {
         self.is_interrupted = self.results.len() < self.runs.len();
         for (run, index, is_first, end) in firsts.into_iter().chain(others) {
             let new = self.states.len();
-            // A sample may not continue from a state that other choices led to, so such a state cannot replace a
-            // default one.
+            // When sampling, do not merge a state reached with default ties and timing into an equal one reached
+            // otherwise. The sample may not continue from the latter.
             let is_enough = |&it: &usize| !self.is_sample || !is_first || self.states[it].is_first;
             let known = end
                 .key
@@ -206,7 +210,7 @@ impl SequenceTree {
                 self.runs[run].next = Some(known.unwrap_or(new));
             }
         }
-        // Once everything is broken, a longer sequence adds nothing.
+        // Stop listing once every requirement is broken, because a longer sequence would add nothing.
         self.is_listed = self.is_interrupted || self.broken.len() == space.requirements.len();
         if !self.is_listed {
             self.weigh(space, first_run);
@@ -216,7 +220,9 @@ impl SequenceTree {
         }
     }
 
-    /// Estimates how many simulations each operation needs, from the last level or else from a trial after the set-up.
+    /// Estimates how many simulations each operation needs, from the previous level or else from a trial after the
+    /// set-up. Switches the search to sampling if that trial exceeds the run limit, or quickly breaks every
+    /// requirement.
     fn weigh(&mut self, space: &SearchSpace, first_run: usize) {
         self.weights.resize(space.operations.len(), 1);
         if self.depth == 0 && self.is_soon_broken(space) {
@@ -262,7 +268,8 @@ impl SequenceTree {
         }
     }
 
-    /// Whether a few failures during single operations already break every requirement, so that the rest can be skipped.
+    /// Whether a few failures during single operations already break every requirement, so that the rest can be
+    /// skipped.
     fn is_soon_broken(&self, space: &SearchSpace) -> bool {
         let (search, mut player) = (&space.search, SequencePlayer::default());
         if search.fault_count_max == 0
@@ -288,7 +295,7 @@ impl SequenceTree {
         })
     }
 
-    /// Lists the runs from the newest states, and decides how many sets of choices each may try.
+    /// Lists the runs from the newest states, and decides how many ties and timings each may try.
     fn list(&mut self, space: &SearchSpace, states: Range<usize>) {
         let search = &space.search;
         let listed = usize::try_from(listed_count_max(search.budget)).unwrap_or(usize::MAX);
@@ -311,7 +318,7 @@ impl SequenceTree {
             self.is_sample = true;
             self.unlist(before, states.clone());
         }
-        // Covering every sequence with default choices takes priority over trying other choices.
+        // Covering every sequence with default ties and timing takes priority over trying other ties and timings.
         let least = if search.fault_count_max > 0 {
             FAULT_DRAW_COUNT_MIN
         } else {
@@ -365,8 +372,8 @@ impl SequenceTree {
         }
     }
 
-    /// Divides `share` simulations among the runs from index `before` on: half evenly, and half by weight. Returns
-    /// false if that is unlikely to cover every choice.
+    /// Divides `share` simulations among the runs from index `before` on: half evenly, and half by estimated need.
+    /// Returns false if that is unlikely to cover every tie and timing.
     fn share_by_weight(&mut self, before: usize, share: usize) -> bool {
         let (weights, runs) = (&self.weights, &mut self.runs[before..]);
         let weight = |run: &TreeRun| u128::from(weights[run.operation.unwrap_or(0)]);
@@ -394,7 +401,8 @@ impl SequenceTree {
         }
     }
 
-    /// Lists the runs from a state. False if there would be more than `most` in all.
+    /// Adds a run for each distinct operation that can follow a state. Returns false if that would exceed `most` runs
+    /// in all.
     fn expand(&mut self, space: &SearchSpace, state: usize, most: usize) -> bool {
         let TreeState {
             run,
@@ -485,7 +493,7 @@ pub(super) fn start_limits(space: &SearchSpace, seed_count: u64) -> DrawLimits {
     }
 }
 
-/// Returns the total number of simulations for a search that only samples the choices.
+/// Returns the total number of simulations for a search that only samples ties and timing.
 fn sample_size(space: &SearchSpace) -> usize {
     let (most, has_faults) = (space.search.run_count_max, space.search.fault_count_max > 0);
     let size = (most / SAMPLE_SHARE).max(SAMPLE_COUNT_MIN);
@@ -493,8 +501,8 @@ fn sample_size(space: &SearchSpace) -> usize {
         .min(most)
 }
 
-/// Estimates the number of simulations like `guess`, for an operation with failures. Only a few of the possible
-/// failures strike in one run, and each adds a few choices.
+/// Estimates how many simulations cover every tie, timing and failure of an operation. Unlike [`guess`], it assumes
+/// that only a few of the possible failures strike in one run, and that each adds a few decisions.
 fn fault_guess(tape: &Tape, space: &SearchSpace) -> u64 {
     let options: u64 = tape.taken.iter().map(|it| u64::from(it.1)).sum();
     let fault_count = u32::try_from(space.search.fault_count_max).unwrap_or(u32::MAX);

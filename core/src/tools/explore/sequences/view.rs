@@ -30,7 +30,7 @@ pub struct StorySearch {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct StoriesView {
-    /// What breaks, the most surprising first.
+    /// A counterexample for each broken requirement, the most surprising first.
     pub stories: Vec<StoryView>,
     /// What was searched.
     pub coverage: Coverage,
@@ -66,7 +66,7 @@ pub struct StoryStepView {
     pub subject: String,
     /// When the operation begins.
     pub at_ns: u64,
-    /// By service, the node of each task; none while it waits for one.
+    /// For each service, the node of each task; none for a task that is waiting for a node.
     pub placement: BTreeMap<String, Vec<Option<String>>>,
 }
 
@@ -84,7 +84,7 @@ pub struct RemedyView {
 }
 
 impl StorySearch {
-    /// Lists the runs for the text of a scenario, and plays all but the longest.
+    /// Parses a scenario and lists the runs of the search, which takes simulating all but the longest sequences.
     pub fn new(text: &str, search: &SequenceSearch) -> Result<Self, Diagnostics> {
         let (scenario, _) = ParsedScenario::parse(text)?;
         let input = BatchInput {
@@ -144,7 +144,8 @@ impl StorySearch {
             .as_ref()
     }
 
-    /// After [`Self::finish`]: tries remedies for a requirement, with as many runs as the search may have.
+    /// Tests remedies for the requirement with this index. None if it holds or no remedy can be tested. Call
+    /// [`Self::finish`] first.
     pub fn remedy(&self, index: usize) -> Option<RemedyView> {
         let findings = self.findings.as_ref()?;
         let trial = self.batch.trials(
