@@ -1,4 +1,4 @@
-//! Gives the nodes of a generated cluster the hostnames, labels and platforms that the constraints of stack files require.
+//! Gives a generated cluster's nodes the hostnames, labels and platforms that stack files' constraints require.
 
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::docker::compose::{self, Purpose};
@@ -8,8 +8,8 @@ use crate::state::constraint::{Constraint, Operator, strip_prefix_fold};
 use crate::state::model::{NodeRole, ServiceMode, ServiceSpec};
 use crate::swarm::local_data::has_local_data;
 
-/// Gives the nodes of a cluster, of which nothing else is known, the labels and names that the
-/// constraints of stack files ask for. Returns what was assumed, or nothing if the files cannot be read.
+/// Gives the nodes of a generated cluster the hostnames, labels and platforms that the stack files' constraints
+/// require. Returns a description of each assigned value, or an empty list if the files cannot be read.
 ///
 /// A label that pins a service goes to one node. The values of any other label are assigned round-robin, workers first.
 pub fn assume_nodes(scenario: &mut Scenario, client: &HostShells, files: &[String]) -> Vec<String> {
@@ -17,7 +17,7 @@ pub fn assume_nodes(scenario: &mut Scenario, client: &HostShells, files: &[Strin
     NodeWishes::of(&specs).grant(&mut scenario.nodes).assumed
 }
 
-/// The services of stack files, as far as docker accepts them.
+/// Returns the specs of the services in stack files, leaving out those that cannot be converted.
 pub(crate) fn specs_of(client: &HostShells, stack: &str, files: &[String]) -> Vec<ServiceSpec> {
     let Ok(config) = compose::load_files(client, files, Purpose::Deploy) else {
         return Vec::new();
@@ -89,7 +89,7 @@ impl NodeTrait {
     }
 }
 
-/// What one service asks of its nodes.
+/// What one service's placement constraints, replica count and volumes require of its nodes.
 #[derive(Debug, Default)]
 struct ServiceWish {
     role: Option<NodeRole>,
@@ -159,7 +159,7 @@ fn has(marks: &NodeMarks, (key, value): &NodeMark) -> bool {
     marks.get(key).is_some_and(|it| it.as_ref() == Some(value))
 }
 
-/// What all services ask of the nodes.
+/// The hostnames, labels and platforms that the constraints of all services require of the nodes.
 pub(crate) struct NodeWishes {
     services: Vec<ServiceWish>,
     /// The attributes that pin a service, and that therefore go to a single node.
@@ -186,7 +186,8 @@ impl NodeWishes {
             let is_pin = match mark.0 {
                 NodeTrait::Name => true,
                 NodeTrait::Os | NodeTrait::Architecture => false,
-                // A label that several replicas without data ask for names a group of nodes.
+                // A label goes to a single node if one single-replica service requires it, or if a service with local
+                // data does and all others have data or one replica. Any other label names a group of nodes.
                 NodeTrait::Label(_) | NodeTrait::EngineLabel(_) => {
                     users().all(|it| it.is_single || it.has_data)
                         && (users().any(|it| it.has_data) || users().count() == 1)
@@ -214,12 +215,13 @@ impl NodeWishes {
         }
     }
 
-    /// Into how many groups the labels divide the nodes.
+    /// Returns the largest number of groups into which a label or platform that pins no service divides the nodes.
     pub(crate) fn group_count(&self) -> usize {
         self.shared.values().map(FlatSet::len).max().unwrap_or(1)
     }
 
-    /// Returns the number of nodes needed for all required hostnames, and for all values of each label that pins a service.
+    /// Returns the number of nodes needed for all required hostnames, and for all values of each label that pins a
+    /// service.
     pub(crate) fn pinned_count(&self) -> usize {
         let count = |mark: &NodeMark| self.pins.iter().filter(|it| it.0 == mark.0).count();
         self.pins.iter().map(count).max().unwrap_or(0)

@@ -117,7 +117,7 @@ fn simple(action: ChangeKind, kind: &'static str, name: &str) -> ObjectChange {
     }
 }
 
-/// Compares objects of which only the labels can change.
+/// Adds a change for each network, secret or config. The maps go from its name to the value that is compared.
 fn sets<T: PartialEq>(
     changes: &mut Vec<ObjectChange>,
     kind: &'static str,
@@ -224,7 +224,7 @@ fn compare(
     for field in &mut fields {
         field.replaces_tasks = replaced_tasks > 0 && replaces_tasks(&field.path);
     }
-    // Any deployment resumes an update that was paused.
+    // Tasks can be replaced although no field differs, because any deployment resumes a paused update.
     let action = if fields.is_empty() && replaced_tasks == 0 {
         ChangeKind::Keep
     } else {
@@ -269,8 +269,8 @@ fn name_networks(spec: &mut Value, context: &Context) {
     }
 }
 
-/// Whether tasks are created from a field. A changed placement alone replaces only the tasks whose node
-/// no longer fits.
+/// Returns whether the field at `path` is copied into tasks, so that changing it can replace them. A change of
+/// placement alone replaces only the tasks whose node no longer fits.
 fn replaces_tasks(path: &str) -> bool {
     path.starts_with("TaskTemplate") || path.starts_with("EndpointSpec")
 }

@@ -10,7 +10,7 @@ use crate::state::model::{Mount, MountType, Service, Task, TaskState};
 use crate::state::store::Store;
 use crate::swarm::local_data::is_local_volume;
 
-/// A volume that a moved task finds empty or outdated, because the data is on the previous node.
+/// Returns the risk that a moved task finds its volume empty or outdated, because the data is on the previous node.
 pub(super) fn left_behind(left: &LeftData) -> Risk {
     let LeftData {
         volume, new, old, ..
@@ -23,7 +23,8 @@ pub(super) fn left_behind(left: &LeftData) -> Risk {
     Risk::told(RiskKind::DataLeftBehind, &left.task, message)
 }
 
-/// Returns the risks from volumes that the stack's services no longer mount, and from volume changes that docker ignores.
+/// Returns the risks from volumes that the stack's services no longer mount, and from volume changes that docker
+/// ignores.
 pub(super) fn of_specs(
     before: &Context,
     after: &Context,
@@ -104,7 +105,7 @@ fn unmounted(old: &Service, new: &Service) -> Vec<Risk> {
     let lost = volumes.filter_map(|mount| match mount.source.as_str() {
         "" => Some(message::anonymous_volume(&mount.target)),
         volume if mounts(new).any(|it| it.source == volume) => None,
-        // A new volume with equal driver options may be the same share of a file server.
+        // Report nothing if a new mount has the same driver options, since it may be the same share of a file server.
         _ if !is_local_volume(mount)
             && mounts(new)
                 .any(|it| it.options.volume_driver_opts == mount.options.volume_driver_opts) =>

@@ -331,7 +331,7 @@ fn risks(risks: &[&Risk]) -> Vec<ListItem> {
         let kind = group[0].kind;
         let details = group.iter().filter(|risk| !risk.detail.is_empty());
         let details = details.map(|risk| format!("{}: {}", risk.subject, risk.detail));
-        // Nearly every stack has these risks, so they take one line.
+        // Nearly every stack has these kinds of risks, so each kind gets one line without details.
         let is_common = matches!(
             kind,
             RiskKind::OneTask | RiskKind::NoHealthCheck | RiskKind::BusyManagers
@@ -351,7 +351,8 @@ fn risks(risks: &[&Risk]) -> Vec<ListItem> {
     risks.chunk_by(|a, b| a.kind == b.kind).map(item).collect()
 }
 
-/// The node whose loss leaves the least free resources, if anything reserves resources.
+/// Returns a sentence about the node whose failure leaves the least memory and CPU free, or `None` if no service
+/// reserves any.
 fn worst_loss(plan: &DeploymentPlan) -> Option<String> {
     let losses = plan.losses.iter().filter(|_| plan.reserves);
     let loss = losses.min_by_key(|loss| (loss.memory_left_bytes, loss.cpu_left_nano))?;
@@ -363,7 +364,7 @@ fn worst_loss(plan: &DeploymentPlan) -> Option<String> {
     ))
 }
 
-/// A case for each service of the stack, and one for the stack if docker refuses it.
+/// Returns a test case for each service of the stack, or a single one for the whole stack if docker refuses it.
 fn cases(plan: &DeploymentPlan) -> Vec<TestCase> {
     let place = |line| {
         plan.files.first().map(|file| FileLocation {

@@ -6,8 +6,8 @@ use crate::shell::HostShells;
 use crate::state::api;
 use crate::state::model::OVERLAY;
 
-/// Adds the missing external objects of stack files to a generated cluster. Returns their names, or nothing if the
-/// files cannot be read. `created` has the networks that an earlier stack creates.
+/// Adds the missing external networks, secrets and configs of stack files to a generated cluster. Returns their names,
+/// or an empty list if the files cannot be read. Skips the networks in `created`, which an earlier stack creates.
 pub fn assume_external(
     scenario: &mut Scenario,
     client: &HostShells,

@@ -199,7 +199,7 @@ fn troubles(plan: &DeploymentPlan) -> Vec<String> {
         .collect()
 }
 
-/// Returns the clauses for the problems that leave every service with all its tasks in the end.
+/// Returns the headline clauses for late health checks, images that exit, shared data and temporarily failing requests.
 fn other_troubles(plan: &DeploymentPlan) -> Vec<Option<String>> {
     let first = |kind| {
         let mut all = plan.verdict.findings.iter();

@@ -15,7 +15,8 @@ use crate::state::model::{SpecPart, TaskName};
 use crate::swarm::local_data::is_local_volume;
 use crate::tools::rehearse::spec_findings;
 
-/// The kinds of assumptions under which a service counts as unchanged.
+/// What an import cannot show, and so may update a service that looks unchanged. Each entry has the kind of assumption
+/// and its wording in the headline.
 pub(super) const UNSEEN: [(AssumptionKind, &str); 3] = [
     (AssumptionKind::Tag, "a tag has moved"),
     (AssumptionKind::Content, "a secret or config has changed"),
@@ -141,7 +142,7 @@ pub(super) fn judge(
     );
 }
 
-/// Adds what the specs of the stack's services show.
+/// Adds the findings that the specs of the stack's services show without any failure, such as a missing volume.
 pub(super) fn add_spec_findings(
     plan: &mut DeploymentPlan,
     after: &Simulation,
@@ -200,7 +201,7 @@ fn of_observed(plan: &DeploymentPlan, one: SwarmFinding) -> RatedFinding {
     }
 }
 
-/// The requests that fail meanwhile, and the routes that stay broken.
+/// Returns findings for the requests that fail during the deployment, and for the routes that stay broken after it.
 fn of_routes(plan: &DeploymentPlan, mask: &ValueMask) -> impl Iterator<Item = RatedFinding> {
     plan.routes.iter().filter_map(|it| {
         let route = &mask.text(&it.route);
@@ -221,10 +222,10 @@ fn of_risks(plan: &DeploymentPlan) -> impl Iterator<Item = RatedFinding> {
         let is_task = plan.places.contains_key(service) || kind == FindingKind::DataLeftBehind;
         let name = if is_task { service } else { subject };
         let mut one = risk.finding(name);
-        // More replicas are no remedy for a service that only one node can run.
+        // Drop the generic advice to add replicas, which does not help a service that only one node can run.
         one.remedy.take_if(|_| risk.kind == RiskKind::OneNode);
         if kind == FindingKind::DataLeftBehind && risk.message.arg("target").is_some() {
-            // The task has not moved: another volume is mounted there.
+            // The task has not moved, but mounts another volume at the same path. So advise keeping the old volume.
             one.remedy = Some(finding::keep_volume());
         }
         let one = RatedFinding::from(one);

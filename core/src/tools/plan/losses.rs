@@ -1,4 +1,4 @@
-//! The effect of losing each node, tried on a fork for each.
+//! Simulates the failure of one node at a time, each in a copy of the cluster.
 
 use std::sync::Arc;
 
@@ -29,8 +29,8 @@ pub struct Loss {
     pub unplaced: Vec<Unplaced>,
 }
 
-/// Simulates the failure of each node that runs tasks. Returns the results, and notes on what was not simulated.
-/// Managers that the quorum needs are skipped, because a separate risk covers them.
+/// Simulates the failure of each ready node that runs tasks, up to `NODES_TRIED_MAX`. Returns the results, and notes on
+/// what was not simulated. Managers that the quorum needs are skipped, because a separate risk covers them.
 fn losses(simulation: &Simulation) -> (Vec<Loss>, Vec<String>) {
     let store = &simulation.swarm().kernel.store;
     let running_on = |node: &Node| {

@@ -65,11 +65,12 @@ pub(super) struct HiddenValues {
 }
 
 impl HiddenValues {
-    /// Returns the values of each stack; all have the same mask. `context` is the cluster before the first is deployed.
+    /// Returns the values to hide for each stack. All share one mask. `context` is the cluster before any is deployed.
     pub(super) fn of(context: &Context, scenario: &Scenario, stacks: &[Deployment]) -> Vec<Self> {
         let mut values = KnownValues::default();
         values.add_swarm(context);
-        // The client still has the variables of its last program, which lack a later `export`.
+        // Switch to the first manager to get its current variables. The client still has those of its last program,
+        // which lack any later `export`.
         let mut client = context.client.clone();
         client.stand_at(scenario.first_manager());
         let words: Vec<StackWords> = stacks
@@ -118,7 +119,7 @@ impl HiddenValues {
                         keys.contains(&key.as_str())
                     })
             }
-            // The options of a volume are a part of its mounts.
+            // A variable outside of services may be in a volume's options, which the spec has under `Mounts`.
             None => path.ends_with(".Mounts"),
         });
         let own = ValueMask::of_field(variables.clone().map(|it| (&*it.name, &*it.value)));
@@ -157,7 +158,7 @@ impl HiddenValues {
             }
         }
         mark_hidden_changes(&mut sides, &plain);
-        // The key of a label can come from a variable.
+        // Mask the path too, because the key of a label or an option can come from a variable.
         let key = field.path.find("Labels.").or(field.path.find("Options."));
         let mut key = field.path.split_off(key.unwrap_or(field.path.len()));
         own.edit(&mut key);
@@ -171,7 +172,7 @@ fn hide_old_words(old: &mut Value, is_free: bool, is_known: &dyn Fn(&str) -> boo
         Value::String(text) if is_free => {
             let words = text.split_inclusive(is_apart).map(|part| {
                 let word = part.trim_end_matches(is_apart);
-                // The first word of a health check is docker's.
+                // Keep `CMD`, `CMD-SHELL` and `NONE` visible, since they are docker's own prefixes of a health check.
                 let is_kept = ["", "CMD", "CMD-SHELL", "NONE"].contains(&word) || is_known(word);
                 [if is_kept { word } else { MASK }, &part[word.len()..]].concat()
             });

@@ -181,22 +181,21 @@ pub struct DeploymentPlan {
     pub timeline: Vec<PlanEvent>,
     /// Services that have fewer tasks than before during the deployment.
     pub interruptions: Vec<Interruption>,
-    /// The requests to the published ports and the routes of proxies that have to do with the stack.
+    /// The results of test requests to the published ports and proxy routes that involve the stack.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub routes: Vec<RouteResult>,
     #[serde(skip)]
     cut_routes: Vec<requests::CutRoute>,
     /// Tasks that fit on no node.
     pub unplaced: Vec<Unplaced>,
-    /// Services that are under-replicated at the end, although their tasks have nodes.
+    /// Services that end up under-replicated or not updated. Those whose tasks only lack a node are in `unplaced`.
     pub short: Vec<Shortfall>,
     /// The services in `short` whose tasks only wait for their first health check.
     #[serde(skip)]
     starting: Vec<String>,
-    /// Whether the scheduler had to guess where the tasks of the cluster run, because the scenario does
-    /// not say it.
+    /// Whether the scenario does not say on which nodes the existing tasks run, so that their placement is a guess.
     pub guessed_placement: bool,
-    /// What can go wrong later.
+    /// Problems that this deployment causes, or that a later node failure or update would expose.
     pub risks: Vec<Risk>,
     /// The cluster after the deployment, as an SVG element.
     #[serde(skip)]
@@ -204,7 +203,8 @@ pub struct DeploymentPlan {
     /// Whether anything in the cluster reserves CPU or memory.
     #[serde(skip)]
     reserves: bool,
-    /// The effect of losing each node that runs tasks. Not simulated for managers that the quorum needs.
+    /// The effect of losing each node that runs tasks, for at most the 200 with the most tasks. Managers that the
+    /// quorum needs are skipped. With several stacks, only the plan of the last has this list.
     pub losses: Vec<Loss>,
     /// What remains unknown because a limit stopped the simulation, one line each.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -240,7 +240,7 @@ pub struct Interruption {
     pub down_ns: u64,
 }
 
-/// A service that is under-replicated at the end.
+/// A service that is under-replicated at the end, or whose update has not succeeded.
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schema", schemars(rename = "Short"))]

@@ -8,7 +8,7 @@ use crate::state::message::risk as message;
 use crate::state::model::{Network, OVERLAY, Service};
 use crate::state::store::Store;
 
-/// The networks of a stack whose changes docker ignores.
+/// Returns a risk for each existing network that the stack file describes differently. Docker leaves it unchanged.
 pub(super) fn kept(before: &Store, stack: &str, config: &StackConfig) -> Vec<Risk> {
     let mut risks = Vec::new();
     for wanted in compose::networks(stack, config).own {
@@ -31,7 +31,7 @@ pub(super) fn kept(before: &Store, stack: &str, config: &StackConfig) -> Vec<Ris
 fn differences(present: &Network, wanted: &StackNetwork) -> Vec<&'static str> {
     let spec = &present.spec;
     let subnets: Vec<&String> = spec.ipam.iter().map(|range| &range.subnet).collect();
-    // Without a subnet in the file, the swarm has chosen one.
+    // Compare subnets only if the file has one. Otherwise the swarm has chosen the existing subnet.
     let is_elsewhere =
         !wanted.subnets.is_empty() && subnets != wanted.subnets.iter().collect::<Vec<_>>();
     let all = [

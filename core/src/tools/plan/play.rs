@@ -29,7 +29,7 @@ use crate::tools::rehearse::{self, belongs, unplaced};
 const SETTLE_NS: u64 = 5 * MINUTE;
 
 /// Plans the stacks one after the other, each on the result of the earlier ones, and stops after the first that docker
-/// rejects. Also returns the final cluster. Only the last plan has a picture and the losses of nodes.
+/// rejects. Also returns the final cluster. Only the last plan has a picture and the effects of node failures.
 pub(crate) fn plan_in_turn(
     stacks: &[Deployment],
     start: &Simulation,
@@ -43,7 +43,8 @@ pub(crate) fn plan_in_turn(
     };
     let start = start.with_mask(hidden.first().map_or(start.mask(), |it| &it.mask));
     let (mut simulation, mut count) = (start.fork(), 0);
-    // Each plan needs the cluster at the end. Deploying twice takes less memory than keeping the cluster after each stack.
+    // Deploy all stacks once without planning, because each plan needs the final cluster. Deploying twice takes less
+    // memory than keeping a copy of the cluster after each stack.
     for stack in stacks {
         let mut run = DeploymentRun::new(&simulation);
         run.fork
@@ -271,7 +272,8 @@ impl DeploymentRun {
         self.records().iter().filter(|it| self.is_own(it))
     }
 
-    /// Runs until the swarm settles, and returns when that was.
+    /// Runs until the swarm settles, apart from services that keep restarting anyway, and returns when that was.
+    /// Returns `None` if it has not settled within `WATCH_NS`.
     fn settle(&mut self, before: &Simulation, stack: &str) -> Option<SimTime> {
         let halt = self
             .fork
@@ -295,7 +297,8 @@ impl DeploymentRun {
             .filter(|it| is_ignored(it))
             .map(|it| it.id)
             .collect();
-        // Look at the availability too, because the end of a warm-up leaves no record.
+        // To find the last change, look at availability as well as records, because a task's warm-up ends without a
+        // record.
         let uptime = self.uptime();
         let changes = uptime.iter().filter_map(|it| Some(it.series.last()?.at_ns));
         let last = changes
@@ -366,7 +369,7 @@ fn waiting(before: &Simulation, after: &Simulation, stack: &str) -> Vec<Unplaced
     waiting
 }
 
-/// The risks after a deployment, each with whether it is new.
+/// Returns the risks after a deployment, and marks those that did not exist before it as new.
 fn compared_risks(
     before: &Simulation,
     after: &Context,
@@ -409,7 +412,8 @@ fn undescribed_images(context: &Context, stack: &str) -> Vec<String> {
     images
 }
 
-/// Adds the changes that would place waiting tasks. Tasks of one service wait for the same reason.
+/// Adds to each pending task the changes that would give it a node. They are computed once per service, since its tasks
+/// wait for the same reason.
 fn with_remedies(
     simulation: &Simulation,
     mut waiting: Vec<Unplaced>,
@@ -426,7 +430,7 @@ fn with_remedies(
     waiting
 }
 
-/// The error of the command, if it failed, and its warnings.
+/// Returns the error of `docker stack deploy`, if it failed, and its warnings.
 fn said(records: &[Record], config: Option<&StackConfig>) -> (Option<String>, Vec<String>) {
     // Docker prints its warnings about the stack files first. They are not part of the error.
     let told = &*config.map_or_else(String::new, |it| format!("{}{}", it.notices, it.warnings));

@@ -50,7 +50,7 @@ pub(super) fn send(
             .find_map(|it| it.kernel.store.service_by_name(name));
         service.is_some_and(|it| belongs(&it.spec.annotations.labels, stack))
     };
-    // If services call each other, any of them may depend on the stack.
+    // If services call each other, test every port and route, because any of them may depend on the stack.
     let has_calls = swarm.proxies.callers().next().is_some();
     let mut entrances = swarm.entrances(true);
     entrances.retain(|it| {
@@ -117,7 +117,8 @@ pub(super) fn send(
     (routes, broken)
 }
 
-/// The services whose new tasks the routing mesh loses, because old ones with other ports are still there.
+/// Returns a risk for each service whose published ports change while old tasks still run, if any node's engine then
+/// drops the new tasks from the routing mesh.
 pub(super) fn port_changes(before: &Store, after: &Context) -> Vec<Risk> {
     let ports = |service: &Service| {
         ingress_ports(service.endpoint.as_deref())

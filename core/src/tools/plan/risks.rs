@@ -36,8 +36,8 @@ fn services<'k>(context: &'k Context, stack: &str) -> Vec<&'k Service> {
         .collect()
 }
 
-/// Tasks that fit on no other node when theirs fails. Services that can run on this node only are left
-/// out: they have a risk of their own.
+/// Adds a risk for each node whose failure leaves tasks that fit nowhere else. Skips services that only this node can
+/// run, because they already have a `OneNode` risk.
 fn node_losses(risks: &mut Vec<Risk>, losses: &[Loss]) {
     let bound: Vec<(String, String)> = risks
         .iter()

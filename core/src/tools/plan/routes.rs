@@ -19,7 +19,8 @@ struct UnservedRoute<'s> {
     why: Option<Message>,
 }
 
-/// Whether the simulation has every service that can reach this one.
+/// Returns whether the simulation has every service that can reach this one. That holds for an imported cluster, and
+/// for a service that is only on its stack's private networks.
 fn is_self_contained(swarm: &Swarm, service: &Service, stack: &str) -> bool {
     let context = &swarm.kernel;
     // A network whose name lacks the stack's prefix is meant to be shared with other stacks.
@@ -55,7 +56,8 @@ fn unserved<'s>(swarm: &'s Swarm, stack: &str) -> Vec<UnservedRoute<'s>> {
     let (store, mut found) = (&swarm.kernel.store, Vec::new());
     let mut traefiks = swarm.proxies.views(swarm.cluster(), usize::MAX);
     traefiks.retain(ProxyView::is_traefik);
-    // A Traefik without a running task is a finding of its own, and another program with the socket may be a proxy.
+    // Do not blame the labels if another proxy may serve them: a Traefik without a running task, which is reported
+    // separately, or, without any running Traefik, a program that mounts Docker's socket.
     let has_other = store.services().any(|it| {
         let container = &it.spec.task.container;
         let has_socket = container
@@ -117,7 +119,8 @@ fn is_gone([before, after]: [&Swarm; 2], old: &Entrance, entrances: &[Entrance])
         Handling::Forwards(call) if Some(&call.service) == old.upstream.as_ref() => false,
         Handling::Fixed(300.., _) => false,
         Handling::Fails(_) | Handling::Closed => true,
-        // If the simulator no longer understands the route, that is reported as an assumption instead.
+        // Otherwise the route is gone, unless its config has new parts that are not simulated. Those are reported as
+        // assumptions instead.
         _ => is.doubts_about(request, port).is_subset(&known),
     }
 }
@@ -176,7 +179,7 @@ pub(super) fn compare(plan: &mut DeploymentPlan, [before, after]: [&Swarm; 2]) {
         .filter(|it| is_gone([before, after], it, &entrances))
     {
         let service = old.upstream.as_deref().unwrap_or_default();
-        // The label may have been removed on purpose, so this does not fail the plan.
+        // A route that is gone does not fail the plan, because its label may have been removed on purpose.
         add(
             &old.unmasked_name,
             message::gone(&old.port.published_port.to_string(), service),

@@ -1,4 +1,4 @@
-//! The plan for stack files that are on a machine of a console.
+//! Plans the deployment of stack files from within an interactive console session.
 
 use super::{
     Deployment, DeploymentPlan, PlanOptions, SettledCluster, assume_unread, override_variables,
@@ -37,7 +37,7 @@ pub fn plan_in_session(
     question.assumed = assume_unread(&mut scenario, &client, &question.files);
     let budget = console.simulation().budget();
     let mut simulation = SettledCluster::of(&scenario, &budget.into())?.simulation;
-    // Otherwise the milliseconds that typed lines take would show in the durations of the plan.
+    // Start the plan at a whole second, so that the milliseconds that typed lines took do not show in its durations.
     let rested_at = simulation.moment().time.as_nanos();
     simulation.run_until(SimTime(rested_at.next_multiple_of(SECOND)));
     override_variables(&mut simulation, &mut scenario, &question, &client);

@@ -1,4 +1,4 @@
-//! The clients that a rehearsal sends to published ports and to the routes of proxies.
+//! The simulated clients that commands such as `check` and `plan` point at published ports and proxy routes.
 
 use crate::base::time::{MINUTE, SECOND, SimTime};
 use crate::base::units::{Duration, Rate};

@@ -55,7 +55,7 @@ pub(crate) fn live_nodes(swarm: &Swarm) -> impl Iterator<Item = &Node> {
     Outlined(nodes.filter(|it| it.status.state == NodeState::Ready && swarm.is_up(it.id)))
 }
 
-/// The live nodes with a name, or with a label such as `zone=a`.
+/// Returns the live nodes that match `subject`, which is a hostname or a label such as `zone=a`.
 pub(crate) fn nodes_named<'s>(
     swarm: &'s Swarm,
     subject: &'s str,
@@ -63,7 +63,7 @@ pub(crate) fn nodes_named<'s>(
     live_nodes(swarm).filter(move |node| is_meant(node, subject))
 }
 
-/// Whether a node has a name, or a label such as `zone=a`.
+/// Returns whether a node matches `subject`, which is a hostname or a label such as `zone=a`.
 pub(crate) fn is_meant(node: &Node, subject: &str) -> bool {
     match subject.split_once('=') {
         Some((key, value)) => (node.spec.annotations.labels.get(key)).is_some_and(|it| it == value),
@@ -71,7 +71,8 @@ pub(crate) fn is_meant(node: &Node, subject: &str) -> bool {
     }
 }
 
-/// Whether the key of a label is named like a zone, a service is spread over it, or an expectation counts by it.
+/// Returns whether a label key divides the nodes into zones. It does if it is named like a zone, if a service spreads
+/// its tasks over it, or if an expectation counts tasks by it.
 pub(crate) fn is_zone_key(swarm: &Swarm, scenario: &Scenario, key: &str) -> bool {
     let services = swarm.kernel.store.services();
     let spread = services.flat_map(|it| &it.spec.task.placement.preferences);
@@ -84,7 +85,7 @@ pub(crate) fn is_zone_key(swarm: &Swarm, scenario: &Scenario, key: &str) -> bool
     is_zone_name(key) || spread.chain(counted).any(is_used)
 }
 
-/// The keys of zones that have several values, so that tasks can be spread over them.
+/// Returns the label keys that name zones and have several values, so that tasks can be spread over them.
 pub(crate) fn zone_keys(swarm: &Swarm, scenario: &Scenario) -> FlatSet<String> {
     let mut seen = FlatSet::new();
     let keys = FailureDomain::of(swarm).into_iter().map(|it| it.key);

@@ -11,17 +11,18 @@ const NOTICE_NS: u64 = HOUR;
 /// How long the scheduler gets to replace lost tasks, if the swarm never settles. It decides within a second.
 const REPLACE_NS: u64 = 3 * MINUTE;
 
-/// What follows the loss of some nodes.
+/// The result of simulating the failure of some nodes.
 pub(crate) enum Aftermath {
     /// A fork in which the managers have replaced the lost tasks as far as they can.
     Replaced(Box<Simulation>),
     /// The managers have no quorum, so they replace nothing.
     NoQuorum(Majority),
-    /// A limit has stopped the rehearsal, for this reason.
+    /// A time or work limit stopped the simulation before the result was known. Holds the reason.
     Unknown(String),
 }
 
-/// Cuts the power of the nodes with these hostnames, in a fork.
+/// Cuts the power of the named nodes in a copy of the simulation, and waits for their tasks to be replaced. Simulates
+/// nothing if the managers would lose their quorum.
 pub(crate) fn lose(simulation: &Simulation, nodes: &[&str]) -> Aftermath {
     let context = &simulation.swarm().kernel;
     let majority = Majority::without(context, nodes);

@@ -54,7 +54,8 @@ pub(crate) fn belongs(labels: &Labels, stack: &str) -> bool {
         .is_some_and(|name| name == stack)
 }
 
-/// Returns a note for each job that is still running, in one stack or in all. Whether a job ever ends depends on its image.
+/// Returns a note for each job that is still running, in one stack or in all. Whether a job ever ends depends on its
+/// image.
 pub(crate) fn unfinished_jobs(swarm: &Swarm, stack: Option<&str>) -> Vec<String> {
     let unfinished = swarm.kernel.store.services().filter(|it| {
         it.spec.mode.is_job()

@@ -18,14 +18,15 @@ pub(crate) const PATIENCE_NS: u64 = 15 * MINUTE;
 /// How often an operator polls a cluster that never becomes idle.
 const POLL_NS: u64 = SECOND;
 
-/// A simulation that takes commands and faults: a branch of a search, a session, or a maintenance.
+/// A simulation on which a simulated operator types commands and injects failures. Searches, lab sessions and
+/// `maintain` implement it.
 pub(crate) trait SwarmOperator {
     fn simulation(&self) -> &Simulation;
     /// Runs to a later moment.
     fn go_to(&mut self, at: SimTime);
     /// Runs to a moment and does something there.
     fn act_at(&mut self, at: SimTime, action: Action);
-    /// Runs until a condition holds or nothing is left to do. False if the limit comes first.
+    /// Runs until `is_done` holds or nothing is left to do. Returns false if a limit stops the run first.
     fn wait(&mut self, limit: SimTime, is_done: &dyn Fn(&Simulation) -> bool) -> bool;
 
     /// Called when one half of an operation, such as the drain of a node, is over.
@@ -46,8 +47,8 @@ pub(crate) trait SwarmOperator {
     }
 }
 
-/// The first whole second after the current moment. Raft ticks each second, so operations that start at one find
-/// the managers in the same phase.
+/// Returns the first whole second after the current moment. Raft ticks once a second, so operations that start on a
+/// whole second all find the managers in the same phase.
 pub(crate) fn next_second(simulation: &Simulation) -> SimTime {
     SimTime(simulation.moment().time.as_nanos() / SECOND * SECOND) + SECOND
 }
@@ -55,12 +56,13 @@ pub(crate) fn next_second(simulation: &Simulation) -> SimTime {
 /// The rule by which an operator decides that a change has taken effect.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Patience {
-    /// If the cluster never becomes idle, the services that keep restarting.
+    /// The services to ignore because they keep restarting. `None` means waiting until the whole cluster is idle.
     restless: Option<FlatSet<ServiceId>>,
 }
 
 impl Patience {
-    /// Returns the rule for a cluster that has had time to settle. If it is still busy, it is assumed never to become idle.
+    /// Returns the waiting rule for a cluster that has had time to settle. If it is still busy, it is assumed never to
+    /// become idle.
     pub(crate) fn of(simulation: &Simulation) -> Self {
         Self {
             restless: (!simulation.is_settled()).then(|| super::restless(simulation)),
@@ -86,7 +88,8 @@ impl Patience {
         (self.restless.as_ref()).is_some_and(|it| it.contains(&service))
     }
 
-    /// Waits until the cluster has settled and a further condition holds. False if that takes too long.
+    /// Waits until the cluster has settled and `also` holds. Returns false if that takes longer than [`PATIENCE_NS`] or
+    /// the run's budget allows.
     pub(crate) fn settle(
         &self,
         operator: &mut dyn SwarmOperator,
@@ -115,8 +118,8 @@ impl Patience {
         services.any(|it| !self.is_restless(it))
     }
 
-    /// Returns whether drained nodes run nothing and every task that has a node runs. The maintenance script waits for
-    /// this too.
+    /// Returns whether drained nodes run nothing and every task that has a node runs, ignoring services that keep
+    /// restarting. The script that `maintain` writes waits for this too.
     pub(crate) fn has_its_tasks(&self, swarm: &Swarm) -> bool {
         let store = &swarm.kernel.store;
         let drained = live_nodes(swarm).filter(|it| it.spec.availability == Availability::Drain);
@@ -144,7 +147,7 @@ pub(crate) struct NodeTurn {
 /// The result of rebooting the nodes of a [`NodeTurn`].
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Reboot {
-    /// Whether a manager has asked for the unlock key, which it got at once.
+    /// Whether a rebooted manager asked for the unlock key. The simulated operator enters it at once.
     pub(crate) was_locked: bool,
     pub(crate) is_back: bool,
 }
@@ -219,7 +222,7 @@ impl NodeTurn {
     }
 }
 
-/// Whether a node is ready. Without a leader, the store still shows the state from before.
+/// Returns whether a node is ready. That needs a leader, because without one the stored node state is outdated.
 fn is_ready(swarm: &Swarm, node: NodeId) -> bool {
     let stored = swarm.kernel.store.node(node);
     swarm.kernel.raft.leader().is_some()

@@ -5,7 +5,7 @@ use crate::docker::cli::stack::LABEL_NAMESPACE;
 use crate::state::engine::{WellKnownImage, image_name};
 use crate::state::model::{RestartCondition, Service};
 
-/// Words in the names of images whose containers each have a state of their own.
+/// Words in the names of stateful images, such as databases, whose containers each keep their own data.
 const STATEFUL_IMAGES: &str = "cassandra clickhouse consul couchdb database db elasticsearch etcd ghost grafana influxdb jenkins \
     kafka mariadb memcached minio mongo mongodb mosquitto mssql mysql nats neo4j opensearch portainer postgis postgres postgresql \
     prometheus rabbitmq redis registry solr timescaledb valkey vault wordpress zookeeper";
@@ -47,8 +47,8 @@ pub(crate) fn is_one_off(service: &Service) -> bool {
         }
 }
 
-/// Whether it could do harm to run the task of a service again. Unlike [`is_one_off`], this errs on the side of yes: the owner
-/// has turned restarts off, and the image may have a command that ends.
+/// Returns whether a service may be a one-off task that could do harm if run again. Unlike [`is_one_off`], this
+/// includes any service that has restarts turned off and does not look like a server.
 pub(crate) fn may_be_one_off(service: &Service) -> bool {
     let condition = service.spec.task.restart.unwrap_or_default().condition;
     is_one_off(service) || condition == RestartCondition::None && !is_server(service)
@@ -62,7 +62,8 @@ fn is_server(service: &Service) -> bool {
         || image.is_some_and(|it| it.port.is_some() && it.starts_server(container))
 }
 
-/// Whether one more task of a service is likely to be harmless. A second database is not, even without a volume.
+/// Returns whether one more task of a service is likely to be harmless. A second task of a single-replica database is
+/// not, even without a volume.
 pub(crate) fn may_run_twice(service: &Service) -> bool {
     let container = &service.spec.task.container;
     let mut words = image_name(container.origin()).split(['-', '_']);

@@ -55,7 +55,7 @@ pub enum RiskKind {
     SingleManager,
     /// A service has one task.
     OneTask,
-    /// A service without a health check.
+    /// A service publishes a port but has no health check.
     NoHealthCheck,
     /// Managers that run tasks.
     BusyManagers,
@@ -107,7 +107,7 @@ pub struct Risk {
     pub message: Message,
     /// Whether the deployment introduces the risk. Otherwise the risk existed before.
     pub is_new: bool,
-    /// The text below a heading that already names the kind.
+    /// The short text that a report shows below the heading for this kind of risk.
     #[serde(skip)]
     pub(crate) detail: String,
 }
@@ -138,7 +138,7 @@ impl Risk {
     pub(crate) fn finding(&self, name: &str) -> SwarmFinding {
         use RiskKind as Kind;
         let say = match self.kind {
-            // The messages of these kinds are sentences that lack their subject.
+            // The messages of these kinds begin with a verb, so the subject's name is put directly in front.
             Kind::DataLeftBehind
             | Kind::DataPruned
             | Kind::NameTaken
@@ -170,7 +170,7 @@ impl Risk {
         }
     }
 
-    /// Whether both are the same risk, even if their numbers differ.
+    /// Returns whether both are the same risk. For the quorum and for busy managers, the counts may differ.
     pub(crate) fn is_same(&self, other: &Self) -> bool {
         let only_counts = matches!(self.kind, RiskKind::Quorum | RiskKind::BusyManagers);
         self.kind == other.kind

@@ -1,4 +1,4 @@
-//! Runs a scenario until its cluster is idle, as the starting point of a rehearsal.
+//! Runs a scenario until its cluster is idle, as the starting point for commands such as `plan` and `size`.
 
 use crate::base::diagnostic::Diagnostics;
 use crate::docker::call::only_reads;
@@ -42,10 +42,10 @@ impl SettledCluster {
     }
 }
 
-/// A scenario without the steps that only read. They change nothing in the cluster, so they must change no verdict: not
-/// by the time that they take, and not by keeping a node from failing.
+/// Returns the scenario without its read-only commands. They do not change the cluster, so they must not change a
+/// result either, by taking time or by keeping their node from being failed.
 pub(crate) fn without_reads(scenario: &ParsedScenario) -> ParsedScenario {
-    // An `interrupt` needs the command that it is meant for.
+    // Keep the commands on nodes that get an `interrupt` step, which needs a running command to interrupt.
     let interrupted = scenario.steps.iter().filter_map(|it| match &it.action {
         Action::Interrupt { node } => Some(node),
         _ => None,

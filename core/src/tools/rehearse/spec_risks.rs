@@ -137,7 +137,7 @@ fn start_first(risks: &mut Vec<Risk>, context: &Context, service: &Service, poss
     let (name, task) = (service.name(), &service.spec.task);
     let mounts = task.container.mounts.iter();
     let mut written = mounts.filter(|mount| {
-        // Docker's socket holds no data, and an anonymous volume belongs to a single task.
+        // Skip Docker's socket, which holds no data, and anonymous volumes, which old and new task do not share.
         !mount.read_only
             && (mount.kind == MountType::Volume && !mount.source.is_empty()
                 || host_path(mount).is_some())

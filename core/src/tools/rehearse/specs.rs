@@ -1,4 +1,4 @@
-//! The findings that need no failure: the specs of the services show them.
+//! Finds the problems that the specs of services show by themselves, without simulating any failure.
 
 use super::{may_run_twice, replicas, spec_risks};
 use crate::base::collections::FlatMap;
@@ -18,7 +18,7 @@ use crate::state::registry::{declared_image, image_mistakes, lacked_program, use
 use crate::swarm::local_data::{host_path, is_local_volume};
 use crate::swarm::{Entrance, Swarm};
 
-/// A longer wait for the first health check is a finding.
+/// If a task waits longer than this for its first health check, that is reported as a finding.
 const FIRST_CHECK_MAX_NS: u64 = MINUTE;
 /// The well-known images of which several containers may share their data.
 const SHARING_IMAGES: [&str; 2] = ["registry", "wordpress"];
@@ -115,7 +115,7 @@ fn no_volume(service: &Service) -> Option<SwarmFinding> {
     let image = WellKnownImage::of(image_name(container.origin()))
         .filter(|it| DURABLE_IMAGES.contains(&it.name) && it.starts_server(container))?;
     let path = image.data_path(container)?;
-    // Any other mount may have the data, if the server is configured so.
+    // Report nothing if there is a writable mount that is not for configuration, since the data may be kept there.
     let has_mount = container.mounts.iter().any(|it| {
         !it.read_only
             && !it.target.starts_with("/docker-entrypoint")
@@ -180,7 +180,7 @@ fn update_gap(service: &Service, entrances: &[Entrance]) -> Option<SwarmFinding>
     })
 }
 
-/// The time until the first health check of a service, if that is long.
+/// Returns the time until a service's first health check, if that exceeds `FIRST_CHECK_MAX_NS`.
 pub(crate) fn late_check_ns(spec: &ServiceSpec) -> Option<u64> {
     let check = spec.task.container.healthcheck.as_ref()?;
     check.first_wait_ns().filter(|&it| it > FIRST_CHECK_MAX_NS)
@@ -191,7 +191,7 @@ pub(crate) fn late_check_ns(spec: &ServiceSpec) -> Option<u64> {
 fn exits(context: &Context, scenario: &Scenario, service: &Service) -> Option<RatedFinding> {
     let (name, container) = (service.name(), &service.spec.task.container);
     let image = WellKnownImage::of(container.origin())?;
-    // If the image's behaviour is simulated, the run itself shows the problem.
+    // Skip an image whose behaviour is simulated, because the run itself then shows the problem.
     if uses_well_known(&context.settings)
         || declared_image(&context.settings, container.origin())
             .is_some_and(Image::describes_process)
@@ -205,7 +205,7 @@ fn exits(context: &Context, scenario: &Scenario, service: &Service) -> Option<Ra
         };
         return Some(RatedFinding::from(finding).failing(true));
     }
-    // Only an empty data directory needs the variable.
+    // An existing service with mounts probably has data, and the image needs the variable only to initialize it.
     let has_data = !container.mounts.is_empty()
         && scenario
             .existing
@@ -265,7 +265,8 @@ fn shared_data(
             mode == ServiceMode::Global && !is_on_node && swarm.eligible_nodes(service).count() > 1
         }
     };
-    // An unknown image that mounts the data of a database is probably its backup.
+    // Compare with other services only if this image is a known database. An unknown image that mounts a database's
+    // data is probably its backup.
     let others = databases
         .iter()
         .copied()

@@ -81,7 +81,7 @@ pub(crate) fn remedies(simulation: &Simulation, task: &str, is_loss: bool) -> (V
     (messages, explanation.fits_without_others)
 }
 
-/// The tasks that wait for a node, except those that waited before.
+/// Returns the tasks that wait for a node, except those in `before`.
 pub(crate) fn newly_unplaced(swarm: &Swarm, before: &[Unplaced]) -> Vec<Unplaced> {
     let mut waiting = unplaced(swarm, None);
     waiting.retain(|one| before.iter().all(|known| known.task != one.task));

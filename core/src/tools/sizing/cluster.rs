@@ -1,4 +1,4 @@
-//! Clusters of any number of workers.
+//! Builds copies of a cluster with any number of workers, for `swarmlab size`.
 
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::run::scenario::{NodeSetup, ParsedScenario, default_address};
@@ -12,7 +12,8 @@ use crate::tools::remedy::RemedyChange;
 #[derive(Clone, Debug)]
 pub struct ResizableCluster {
     pub(crate) scenario: ParsedScenario,
-    /// The stack files and their environment, if labels and external objects are assumed to exist.
+    /// For a new cluster, the stack files and their variables. The labels and external objects that they need are
+    /// assumed to exist. `None` for an existing cluster.
     assumes: Option<HostShells>,
     /// The caller's files and variables. They apply to the new stacks, not to the steps of the scenario.
     pub(super) caller: Option<HostShells>,
@@ -57,7 +58,7 @@ impl ResizableCluster {
         }
     }
 
-    /// Returns the cluster with a change of a service.
+    /// Returns a copy of the cluster with a proposed fix applied, or `None` if its change of nodes is not possible.
     pub(crate) fn changed(&self, change: &RemedyChange) -> Option<Self> {
         let mut changed = self.clone();
         changed.scenario.edits.extend(change.spec_edits());
@@ -88,7 +89,7 @@ impl ResizableCluster {
         self.scenario.nodes = nodes.into_iter().map(|(_, node)| node).collect();
     }
 
-    /// The number of workers, if the cluster exists.
+    /// Returns the number of workers of an existing cluster, or `None` for a new one.
     pub(super) fn present_workers(&self) -> Option<usize> {
         self.assumes.is_none().then(|| self.workers().count())
     }
@@ -133,7 +134,7 @@ impl ResizableCluster {
             scenario.add_node(node, self.scenario.engine_version(&model.name));
         }
         if let Some(tasks) = &mut scenario.existing.tasks {
-            // Tasks of the workers that are taken away need another node.
+            // Forget the imported tasks of removed workers, so that they are scheduled on other nodes.
             tasks.retain(|task| names.contains(&task.node));
         }
         let mut assumed = Vec::new();
@@ -185,7 +186,7 @@ pub(super) struct Grown {
     pub(super) added: FlatSet<String>,
 }
 
-/// Labels that only one of several workers has: they mark that node, not a kind of node.
+/// Returns the labels that only one of several workers has. They identify that node, so its copies do not get them.
 fn own_labels(workers: &[NodeSetup]) -> FlatSet<(&String, &String)> {
     let mut counts: FlatMap<(&String, &String), u32> = FlatMap::default();
     for label in workers.iter().flat_map(|node| &node.labels) {

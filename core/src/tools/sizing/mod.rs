@@ -1,8 +1,8 @@
 //! Finds the smallest cluster that runs stacks and survives a failure.
 //!
-//! Only the number of workers changes. A cluster of a given size is tried as a whole: the stacks are
-//! deployed to it, then each node or zone fails on a fork, unless its tasks have room to spare, and every task that fits
-//! on no node is an [`Obstacle`]. Tasks that constraints bind to single nodes fail at any size; they are listed apart.
+//! Only the number of workers changes. A cluster of a given size is tried as a whole: the stacks are deployed to it,
+//! then each node or zone fails on a fork, unless its tasks have room to spare, and every task that fits on no node is
+//! an [`Obstacle`]. Tasks that constraints bind to single nodes fail at any size; they are listed apart.
 //!
 //! Left out: the load of the processes. Only what services reserve counts.
 
@@ -78,11 +78,11 @@ pub enum Error {
     },
     /// No node has this label.
     UnknownLabel(String),
-    /// A limit has stopped the simulation of a failure before its effect was known.
+    /// A time or work limit stopped the simulation of a failure before its effect was known.
     CutShort {
         /// The node or zone that fails.
         lost: String,
-        /// The limit.
+        /// Which limit was reached.
         why: String,
     },
 }
@@ -105,7 +105,7 @@ impl std::fmt::Display for Error {
     }
 }
 
-/// The smallest cluster.
+/// The result of `swarmlab size`: the smallest cluster that runs the stacks and survives the chosen failure.
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Sizing {
@@ -146,12 +146,14 @@ pub struct Obstacle {
 }
 
 impl Sizing {
-    /// Whether everything runs on the given cluster, or on the one that was found.
+    /// Returns whether the sizing passes: some number of workers is enough, an existing cluster has that many, and no
+    /// other finding fails.
     pub fn succeeds(&self) -> bool {
         self.verdict.passes
     }
 
-    /// Adds the findings of the sizing to its verdict. `unavoidable` has the findings that no number of workers removes.
+    /// Adds the findings of the sizing to its verdict. `unavoidable` has the findings that no number of workers
+    /// removes.
     fn judged(mut self, unavoidable: Vec<RatedFinding>) -> Self {
         let small = match (self.workers, self.present_workers) {
             (None, _) => Some(finding::no_size(ADDED_MAX as u64)),

@@ -13,7 +13,7 @@ pub(super) struct SizeSearch<'s> {
     pub(super) stacks: &'s [Deployment],
     pub(super) lose: &'s Lose,
     pub(super) bound: &'s Bound,
-    /// The nodes or zones whose loss has been an obstacle.
+    /// The nodes or zones whose failure left a task without a node at an earlier size. They are tried first.
     pub(super) suspects: Vec<String>,
     /// The largest number of workers that was too small, with its trial.
     pub(super) too_few: Option<(usize, SizeTrial<'s>)>,

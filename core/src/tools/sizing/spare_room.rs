@@ -9,7 +9,7 @@ use crate::manager::scheduler::view::SchedulerView;
 use crate::run::simulation::Simulation;
 use crate::state::model::{NodeRole, Service, ServiceMode, Task, TaskState, UpdateState};
 
-/// A cluster in which nothing happens after a loss, except that the lost tasks move.
+/// An idle cluster in which a node failure only moves that node's tasks, so that free room can predict the result.
 pub(super) struct SpareRoom<'s> {
     simulation: &'s Simulation,
     view: &'s SchedulerView,
@@ -46,7 +46,8 @@ impl<'s> SpareRoom<'s> {
                     continue;
                 };
                 let pipeline = Pipeline::new(task);
-                // A cluster volume can become unavailable on all nodes at once.
+                // Simulate the failure if a task's replacement may differ from it, or if it uses a cluster volume,
+                // which can become unavailable on all nodes at once.
                 if !is_replaced_by_its_like(service, task)
                     || pipeline.is_enabled(FilterKind::Volumes)
                 {
@@ -87,7 +88,7 @@ impl<'s> SpareRoom<'s> {
 
 /// Returns whether the loss of a task leads to at most one new task, with the same spec and ports.
 fn is_replaced_by_its_like(service: &Service, task: &Task) -> bool {
-    // An update may be waiting for this very task.
+    // During an update or a rollback, losing a task can replace others too, because the update may be waiting for it.
     let is_updating = service.update_status.as_ref().is_some_and(|status| {
         matches!(
             status.state,

@@ -23,10 +23,10 @@ use crate::tools::rehearse::{
 use crate::tools::rehearse::{is_possible_for, possible_nodes};
 use std::sync::Arc;
 
-/// At most this many tasks are explained.
+/// A report explains the pending tasks of at most this many services.
 const OBSTACLE_COUNT_MAX: usize = 5;
 
-/// How many nodes or zones fail at every size that is tried.
+/// How many node or zone failures are first simulated at each size, besides those that were fatal at another size.
 const FIRST_LOSS_COUNT: usize = 4;
 
 /// The result for one size. Obstacles are put into words on demand: that takes long, and most trials are not reported.
@@ -40,9 +40,9 @@ pub(super) struct SizeTrial<'t> {
     /// The tasks that have no node even without a failure, and that more nodes would not place.
     never_placed: Vec<Unplaced>,
     groups: Vec<FailureGroup>,
-    /// The groups whose loss has yet to be rehearsed, the most likely obstacle last.
+    /// The indexes in `groups` whose failure is still to be simulated. The likeliest to leave a task pending is last.
     untried: Vec<usize>,
-    /// The group whose loss leaves a task without a node.
+    /// The index in `groups` of a node or zone whose failure leaves a task pending that more workers would place.
     fatal: Option<usize>,
 }
 
@@ -67,7 +67,8 @@ impl<'t> SizeTrial<'t> {
         suspects: &[String],
     ) -> Result<Self, Error> {
         let (simulation, grown) = deployed(cluster, workers, stacks)?;
-        // If this size may lack the node that a service is pinned to, a pending task of that service means too few workers.
+        // If this size may lack the node that a service is pinned to, a pending task of that service means too few
+        // workers.
         let is_whole = workers >= cluster.present_workers().unwrap_or(bound.worker_count);
         let (never_placed, unplaced) = rehearse::unplaced(simulation.swarm(), None)
             .into_iter()
@@ -89,22 +90,23 @@ impl<'t> SizeTrial<'t> {
         Ok(trial)
     }
 
-    /// Whether no obstacle has been found so far.
+    /// Returns whether this size is enough so far: no task that more workers would place has been left without a node.
     pub(super) fn holds(&self) -> bool {
         self.unplaced.is_empty() && self.fatal.is_none()
     }
 
-    /// The node or zone whose loss is the obstacle.
+    /// Returns the node or zone whose failure shows that this size is too small, if one was found.
     pub(super) fn fatal_loss(&self) -> Option<&str> {
         self.fatal.map(|index| self.groups[index].name.as_str())
     }
 
-    /// Fails each node or zone that has not been tried yet, up to the first obstacle.
+    /// Simulates the remaining node or zone failures, and stops at the first that shows this size to be too small.
     pub(super) fn finish(&mut self) -> Result<(), Error> {
         self.lose_next(usize::MAX)
     }
 
-    /// Orders the failures to try: first the `suspects`, then the failures that move a task which fits on few other nodes.
+    /// Orders the failures to try: first the `suspects`, then the failures that move a task which fits on few other
+    /// nodes.
     fn choose_losses(&mut self, suspects: &[String]) {
         let room = SpareRoom::of(&self.simulation);
         let mut untried = Vec::new();
@@ -128,7 +130,7 @@ impl<'t> SizeTrial<'t> {
 
     fn lose_next(&mut self, count: usize) -> Result<(), Error> {
         for _ in 0..count {
-            // One failure is enough to know that the cluster is too small.
+            // Stop at the first failure that leaves a task pending, since that shows that the cluster is too small.
             let Some(index) = self.holds().then(|| self.untried.pop()).flatten() else {
                 break;
             };
@@ -144,7 +146,8 @@ impl<'t> SizeTrial<'t> {
         Ok(())
     }
 
-    /// The cluster after a loss, or the managers that are left if they have no quorum.
+    /// Simulates the failure of a node or zone. Returns the resulting cluster, or the manager counts if the quorum is
+    /// lost.
     fn lose(&self, group: &FailureGroup) -> Result<Result<Box<Simulation>, Majority>, Error> {
         let store = &self.simulation.swarm().kernel.store;
         let nodes = group.nodes.iter().filter_map(|&id| store.node(id));
@@ -159,13 +162,14 @@ impl<'t> SizeTrial<'t> {
         }
     }
 
-    /// Returns the tasks that a loss has left without a node, split into the tasks of [`Bound`] services and the others.
+    /// Returns the tasks that a loss has left without a node, split into the tasks of [`Bound`] services and the
+    /// others.
     fn unplaced_in(&self, fork: &Simulation) -> (Vec<Unplaced>, Vec<Unplaced>) {
         let waiting = rehearse::newly_unplaced(fork.swarm(), &self.never_placed).into_iter();
         waiting.partition(|one| self.bound.has(one.service()))
     }
 
-    /// The tasks for which the cluster is too small.
+    /// Returns why this size is too small: the first pending task of each service, up to `OBSTACLE_COUNT_MAX`.
     pub(super) fn obstacles(&self) -> Result<Vec<Obstacle>, Error> {
         if let Some(group) = self.fatal.map(|index| &self.groups[index])
             && let Ok(fork) = &self.lose(group)?
@@ -279,7 +283,8 @@ fn with_finding(simulation: &Simulation, obstacle: Obstacle) -> (Obstacle, Rated
     (obstacle, one.formerly("loss", FindingSeverity::Medium))
 }
 
-/// The services whose network is full. Their tasks never reach the scheduler, and each further node takes an address.
+/// Returns an obstacle for each service whose network has no free address. More workers do not help, because each takes
+/// an address too.
 fn without_address(simulation: &Simulation) -> Vec<Obstacle> {
     let swarm = simulation.swarm();
     let services = swarm.kernel.store.services();
@@ -363,13 +368,15 @@ impl Bound {
     }
 }
 
-/// With at least this many workers, each value of a label that constraints ask for is there several times.
+/// [`Bound::find`] tries at least twice this many workers, so that each label value that constraints require is on
+/// several nodes.
 const WORKERS_TRIED: usize = 6;
 
 /// The subject of the obstacle for a lost quorum.
 pub(super) const QUORUM: &str = "quorum";
 
-/// The cluster with the stacks, once it has settled.
+/// Deploys the stacks to a cluster with this many workers, and returns it once it has settled. Fails if docker refuses
+/// a stack.
 fn deployed(
     cluster: &ResizableCluster,
     workers: usize,
@@ -421,14 +428,14 @@ fn deployed(
     Ok((simulation, grown))
 }
 
-/// The nodes or zones that fail. A small cluster may have no node in a zone.
+/// Returns the nodes or zones whose failure is to be simulated. A zone without a ready node is left out.
 fn groups(simulation: &Simulation, lose: &Lose) -> Vec<FailureGroup> {
     let store = &simulation.swarm().kernel.store;
     let nodes = store.nodes().map(|node| &**node);
     let mut nodes: Vec<&Node> = nodes
         .filter(|node| node.status.state == NodeState::Ready)
         .collect();
-    // A node with many tasks is the most likely obstacle.
+    // Put the nodes with the most tasks first, because their failure is the likeliest to leave a task pending.
     nodes.order_by_key(|node| std::cmp::Reverse(store.tasks_of_node(node.id).count()));
     let group = |(name, nodes)| FailureGroup {
         name,

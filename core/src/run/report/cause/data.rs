@@ -10,7 +10,7 @@ use crate::state::model::Mount;
 use crate::swarm::cause_log::{NodeSetback, ShutdownReason};
 use crate::swarm::local_data::{is_local_data, is_local_volume};
 
-/// What has become of the local data of a service, the mildest first.
+/// What has become of a service's data on the disks of nodes. The variants are ordered from harmless to worst.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum DataFate {
     /// Each replica runs with the data that it had.
@@ -105,7 +105,7 @@ impl<'s> SwarmPast<'s> {
         None
     }
 
-    /// Returns the loss of a mount that the successor of a task lacks, or has on another node.
+    /// Returns a data loss if `next`, the successor of a task, no longer has `mount` or runs on another node.
     fn parting(
         &self,
         life: &TaskPast<'s>,
@@ -136,7 +136,8 @@ impl<'s> SwarmPast<'s> {
             (
                 message::data_left(name, storage, new_node, node),
                 match life.unwanted() {
-                    // The log does not say why a slot that was emptied got another node later.
+                    // Name no cause after a scale-down, because the log does not say why the slot later got another
+                    // node.
                     Some((_, ShutdownReason::ScaledDown)) => Vec::new(),
                     _ => self.why_given_up(life),
                 },

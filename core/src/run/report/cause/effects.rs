@@ -1,4 +1,4 @@
-//! Lists the effects of a run, and builds the chain of each.
+//! Lists the outages and other problems of a run, and builds the chain of causes for each.
 
 use std::cell::OnceCell;
 use std::cmp::Reverse;
@@ -20,10 +20,11 @@ use crate::swarm::cause_log::{CauseEntry, NodeSetback, ShutdownReason, SpecEvent
 use crate::swarm::local_data::has_local_data;
 use crate::swarm::{Degradation, DegradedPeriod, Swarm};
 
-/// Of the past outages of a service, and of its losses of data, only this many of the worst get a chain.
+/// Per service, only this many of the worst past outages, and of the worst data losses, get a chain of causes.
 const CHAIN_COUNT_MAX: usize = 3;
 
-/// Builds the chains of a run from a moment on. It only reads the log if there is something to explain.
+/// Builds the chains of causes for the problems of a run from `since` on. It indexes the cause log only if there is
+/// something to explain.
 pub(crate) struct CauseFinder<'s> {
     swarm: &'s Swarm,
     since: SimTime,
@@ -47,7 +48,7 @@ impl<'s> CauseFinder<'s> {
             .then(|| self.past.get_or_init(|| SwarmPast::of(self.swarm)))
     }
 
-    /// Returns the chains of all effects, in order of time.
+    /// Returns the chains of causes of the outages and other problems that began at or after `since`, in order of time.
     pub(crate) fn chains(
         &self,
         services: &[ServiceUptime],
@@ -107,7 +108,8 @@ impl<'s> CauseFinder<'s> {
         })
     }
 
-    /// Explains the longest time without a leader in which the quorum was kept. A lost quorum has a chain of its own.
+    /// Explains the longest leader election during which the managers kept their quorum. A lost quorum is explained
+    /// separately.
     pub(crate) fn of_election(&self) -> Option<Message> {
         let now = self.swarm.kernel.now;
         let past = self.past(now)?;
@@ -232,7 +234,8 @@ impl<'s> CauseFinder<'s> {
         chains.collect()
     }
 
-    /// Explains the longest time with the fewest tasks, and the present one if tasks stay missing.
+    /// Explains a service's longest period with the fewest available tasks, and the current period if tasks are still
+    /// missing. Skips periods without any available task, which are outages.
     fn of_shortfalls(&self, service: &ServiceUptime, is_lacking: bool) -> Vec<CauseChain> {
         let series = &service.series;
         let period = |index: usize| {
@@ -279,7 +282,8 @@ impl<'s> CauseFinder<'s> {
         chains.collect()
     }
 
-    /// Explains an update by the first of its tasks that has failed, or else by those that it waits for.
+    /// Explains a paused or rolled-back update by its first task that ended, and a stuck one by the oldest task that it
+    /// waits for.
     fn of_update(&self, finding: &RatedFinding) -> Option<CauseChain> {
         let say = match finding.kind {
             FindingKind::UpdateStuck => message::update_stuck,
@@ -333,7 +337,8 @@ impl<'s> CauseFinder<'s> {
             .concat(),
             None => past.why_given_up(culprit),
         };
-        // The sentence is already about the update, so the update is only listed in the `triggers` field.
+        // Leave the update out of the "because" clause, since the sentence is about it. The `triggers` field still
+        // lists it.
         triggers.retain(|it| !matches!(it.kind, TriggerKind::Spec(_)));
         (!triggers.is_empty()).then(|| CauseChain {
             is_over: finding.kind == FindingKind::RolledBack,
@@ -384,7 +389,8 @@ impl<'s> CauseFinder<'s> {
         Some(chain.lasting(until, period.until.is_some(), waits.parts))
     }
 
-    /// Explains the first refusal of each command line.
+    /// Explains the first time that each command line was lost or refused, because its engine was down or there was no
+    /// leader.
     fn of_commands(&self) -> Vec<CauseChain> {
         use NodeSetback::{DiskLost, EngineKilled, EngineStopped, PowerLost};
         let mut seen = FlatSet::new();
@@ -434,7 +440,7 @@ impl<'s> CauseFinder<'s> {
         chains.collect()
     }
 
-    /// Merges triggers, and hides values in the errors of tasks that they quote.
+    /// Merges the causing events for display, and masks hidden values in the task errors that they quote.
     fn shown(&self, triggers: Vec<Trigger<'_>>) -> Vec<CauseTrigger> {
         let mut shown = merged(triggers);
         for trigger in &mut shown {

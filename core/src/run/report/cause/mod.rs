@@ -1,4 +1,4 @@
-//! Chains of causes: what has set an outage or another effect off, and how its time was spent.
+//! Chains of causes: which events led to an outage or another problem, and what the swarm waited for meanwhile.
 //!
 //! A chain is read from what the run has logged about the tasks and the nodes concerned, never from the order of the
 //! steps. Where the log has no cause, the chain names none.
@@ -33,7 +33,7 @@ use crate::base::units::Duration;
 use crate::run::simulation::Simulation;
 use crate::state::message::{Message, cause as message, joined};
 
-/// A sentence names at most this many triggers. [`CauseChain::triggers`] lists all of them.
+/// A sentence names at most this many causing events. [`CauseChain::triggers`] lists all of them.
 const TRIGGER_COUNT_MAX: usize = 4;
 
 /// The kind of problem that a chain of causes explains.
@@ -59,7 +59,7 @@ pub enum EffectKind {
 }
 
 impl EffectKind {
-    /// Returns the effects whose chains can explain a finding.
+    /// Returns the kinds of cause chains that can explain this kind of finding.
     pub(crate) const fn of(finding: FindingKind) -> &'static [Self] {
         match finding {
             FindingKind::Outage => &[Self::Outage, Self::LateStart],
@@ -76,7 +76,7 @@ impl EffectKind {
     }
 }
 
-/// An effect, the events that have set it off, and the waits that it consisted of.
+/// The explanation of a problem such as an outage: the events that caused it, and what the swarm waited for meanwhile.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
@@ -91,7 +91,7 @@ pub struct CauseChain {
     pub lasting_ns: u64,
     /// Whether the effect has ended.
     pub is_over: bool,
-    /// The effect and its triggers in one sentence.
+    /// One sentence that states the problem and the events that caused it.
     pub message: Message,
     /// The clause of `message` that follows "because".
     #[serde(skip)]
@@ -108,7 +108,7 @@ pub struct CauseChain {
     pub parts: Vec<CausePart>,
 }
 
-/// An event that has led to an effect.
+/// An event that led to a problem such as an outage.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
@@ -143,12 +143,12 @@ pub struct CausePart {
     pub message: Message,
 }
 
-/// Returns the chains of a run so far, in order of time. A run without a trace has none.
+/// Returns the chains of causes for the problems of a run so far, in order of time. A run without a trace has none.
 pub fn of(simulation: &Simulation) -> Vec<CauseChain> {
     since(simulation, SimTime::ZERO)
 }
 
-/// Returns the chains of the effects that have begun at or after a moment.
+/// Returns the chains of causes for the problems that began at or after `moment`.
 pub(crate) fn since(simulation: &Simulation, moment: SimTime) -> Vec<CauseChain> {
     let findings = SwarmObserver::of(simulation).findings();
     let findings: Vec<_> = findings.into_iter().map(Into::into).collect();
@@ -156,7 +156,7 @@ pub(crate) fn since(simulation: &Simulation, moment: SimTime) -> Vec<CauseChain>
 }
 
 impl CauseChain {
-    /// Returns the whole chain as one message.
+    /// Returns the problem, its causes and the waits that it consisted of, as one message.
     pub fn summary(&self) -> Message {
         let parts = self
             .rounded_parts()
@@ -167,7 +167,7 @@ impl CauseChain {
         }
     }
 
-    /// Returns a line for each part, with the durations aligned.
+    /// Returns a line for each wait in `parts`, with the durations aligned.
     pub fn part_lines(&self) -> Vec<String> {
         let parts: Vec<_> = self
             .rounded_parts()
@@ -208,7 +208,7 @@ impl fmt::Display for CauseChain {
     }
 }
 
-/// Joins triggers to the clause that follows "because".
+/// Joins the causing events into the clause that follows "because". Events beyond `TRIGGER_COUNT_MAX` are only counted.
 fn reason(triggers: &[CauseTrigger]) -> Option<Message> {
     let more = triggers.len().saturating_sub(TRIGGER_COUNT_MAX);
     let named = triggers

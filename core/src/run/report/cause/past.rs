@@ -13,16 +13,16 @@ use crate::swarm::{Swarm, TaskObstacle};
 
 /// A period in which a failure or a command, such as a power loss or a drain, impaired a node.
 pub(super) struct SetbackPeriod<'s> {
-    /// The node as it was before the setback.
+    /// The node as it was before the failure or command.
     pub(super) node: &'s Node,
     pub(super) kind: NodeSetback,
     pub(super) step: Option<StepOrigin>,
-    /// The setback lasts until [`SimTime::MAX`] if it has not been repaired.
+    /// When the node was impaired. The range ends at [`SimTime::MAX`] if the node has not been repaired.
     pub(super) time: Range<SimTime>,
 }
 
 impl SetbackPeriod<'_> {
-    /// Whether the setback keeps the node from talking to the managers.
+    /// Returns whether this failure or command keeps the node from talking to the managers.
     pub(super) const fn silences(&self) -> bool {
         use NodeSetback::{Changed, DataBlocked, Drained, GossipBlocked, Paused};
         !matches!(
@@ -105,7 +105,7 @@ impl<'s> TaskPast<'s> {
 
     pub(super) fn assigned_at(&self) -> Option<SimTime> {
         let assigned_at = self.time_of(|it| matches!(it, TaskEvent::Assigned(_)));
-        // An imported task has its node from the start.
+        // An imported task has no `Assigned` event, because it has its node from its creation.
         assigned_at.or((self.task.status.state >= TaskState::Assigned).then_some(self.created_at))
     }
 
@@ -151,7 +151,7 @@ impl<'s> TaskPast<'s> {
         })
     }
 
-    /// Returns the error of the scheduler that the task has had longest before it got a node.
+    /// Returns the scheduling error that the task had for the longest time before it got a node.
     pub(super) fn longest_error(&self) -> Option<&'s str> {
         let mut until = self.assigned_at()?;
         let errors = self
@@ -341,13 +341,13 @@ impl<'s> SwarmPast<'s> {
         slots
     }
 
-    /// Returns the setbacks of a node, oldest first.
+    /// Returns the periods in which failures or commands impaired a node, oldest first.
     pub(super) fn setbacks(&self, node: Option<NodeId>) -> &[SetbackPeriod<'s>] {
         node.and_then(|it| self.nodes.get(&it))
             .map_or(&[], |it| &it.setbacks)
     }
 
-    /// Returns the oldest setback that keeps a node from talking to the managers at a moment.
+    /// Returns the oldest failure or command that keeps a node from talking to the managers at the time `at`.
     pub(super) fn silence(&self, node: Option<NodeId>, at: SimTime) -> Option<&SetbackPeriod<'s>> {
         self.setbacks(node)
             .iter()

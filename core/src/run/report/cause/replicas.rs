@@ -1,4 +1,4 @@
-//! Explains a period in which a service lacked available tasks: why each replica was missing, and how the first came back.
+//! Explains a period in which a service lacked available tasks: why each was missing, and how the first came back.
 
 use super::CausePart;
 use super::past::{SwarmPast, TaskPast};
@@ -23,7 +23,8 @@ pub(super) struct LackingPeriod {
 
 /// A slot without an available task at the start of a period.
 struct EmptySlot<'p, 's> {
-    /// The task that was available last, or else the first one, and its successors up to the end of the period.
+    /// The slot's tasks up to the end of the period. They begin with the last that was available, or with the oldest if
+    /// none was.
     tasks: &'p [TaskPast<'s>],
     /// When and how the first of `tasks` ceased to be available, if it ever was.
     loss: Option<(SimTime, TaskObstacle)>,
@@ -35,8 +36,8 @@ struct EmptySlot<'p, 's> {
 impl<'p, 's> EmptySlot<'p, 's> {
     fn of(tasks: &'p [TaskPast<'s>], period: LackingPeriod) -> Option<Self> {
         let tasks = &tasks[..tasks.partition_point(|it| it.created_at <= period.until)];
-        // A slot that scaling has emptied starts afresh if it is used again. So does the lost node of a global
-        // service, as long as other nodes still answer.
+        // Ignore the earlier history of a slot that was emptied by scaling down. Do the same for a global service's
+        // lost node, as long as tasks on other nodes still answer.
         let is_retired =
             |it: &TaskPast<'s>| match it.unwanted().filter(|(at, _)| *at <= period.from) {
                 Some((_, ShutdownReason::ScaledDown)) => true,
@@ -89,21 +90,23 @@ impl<'s> SwarmPast<'s> {
             })
         });
         if let Some((tasks, life, started_at, after)) = returned {
-            // Of the tasks from before the period, only the last two can still be waited for.
+            // Skip all but the last two tasks from before the period, because older ones cannot have delayed the
+            // recovery.
             waits.follow(
                 &tasks[tasks
                     .partition_point(|it| it.created_at < period.from)
                     .saturating_sub(2)..],
             );
             waits.end_with(life, started_at, after);
-            // Later failures in other slots have not delayed the task that ended the period.
+            // Ignore later failures in other slots, because they did not delay the task that ended the period.
             for other in slots
                 .iter_mut()
                 .filter(|it| it.tasks[0].task.slot_key() != life.task.slot_key())
             {
                 other.matters_until = period.from;
             }
-            // Tasks that were created after that task would not have started sooner, so they are ignored.
+            // If a new task ended the period, ignore tasks created after it, because they would not have started
+            // sooner.
             if life.last_change(period.from).is_none() {
                 for slot in &mut slots {
                     let count = slot.tasks.partition_point(|it| it.task.id <= life.task.id);
@@ -138,7 +141,8 @@ impl<'s> SwarmPast<'s> {
             let first = &slot.tasks[0];
             let mut own = match slot.loss {
                 Some((at, obstacle)) => self.why_lost(first, at, obstacle),
-                // A replica that was added cannot be why the others are down.
+                // Blame a scale-up only if some tasks are available, since a new replica cannot be why the others are
+                // down.
                 None => Vec::from_iter(
                     self.last_scaling(first, first.created_at)
                         .filter(|_| period.available > 0),
@@ -150,14 +154,16 @@ impl<'s> SwarmPast<'s> {
             {
                 own.extend(self.why_moved(slot, period.from));
             }
-            // A task on the wrong port would never have answered, so its loss is no cause.
+            // Skip tasks that listen on the wrong port, which would never have answered, and tasks that an update might
+            // have replaced anyway. Losing them did not cause the period.
             for life in slot.tasks[usize::from(slot.loss.is_some())..]
                 .iter()
                 .filter(|it| {
                     !it.has_wrong_port() && !self.was_overtaken(it, period.from..period.until)
                 })
             {
-                // Tasks that wait for a node at one moment do so for the same reasons.
+                // Look up why a task had no node only once per moment, because tasks that wait together share their
+                // reasons.
                 if let Some((at, _)) = life.unplaced()
                     && life
                         .assigned_at()
@@ -165,11 +171,13 @@ impl<'s> SwarmPast<'s> {
                         .is_none_or(|end| end > period.from)
                     && asked.insert((at, life.task.node_id))
                 {
-                    // A node that was still schedulable when scheduling first failed could not take the task anyway.
+                    // Blame only nodes that were ruled out before scheduling first failed. The others could not take
+                    // the task anyway.
                     let closures = self.why_no_node(life, at.max(period.from)).into_iter();
                     own.extend(closures.filter(|it| it.at <= at));
                 }
-                // The node that took the task in the end may have been drained while it was down.
+                // Also blame a drain or pause of the node that finally took the task, if the task got it right after
+                // that ended.
                 if let Some(((since, _), at)) = life.unplaced().zip(life.assigned_at()) {
                     let setbacks = self
                         .setbacks(life.node)
@@ -197,7 +205,8 @@ impl<'s> SwarmPast<'s> {
                         matches!(event, TaskEvent::Available { started_at, .. } if *started_at < at)
                     }) && life.last_change(period.until) == Some((period.until, None));
                     let is_new = |it: &Trigger<'s>| match it.kind {
-                        // A container that has started becomes available without its agent.
+                        // Do not blame a stalled agent if the container had started, since it became available without
+                        // the agent.
                         TriggerKind::Node(NodeSetback::Stalled) if has_run_on => false,
                         // An update during the period is an attempt at a repair, not a cause.
                         TriggerKind::Spec(_) => at <= period.from,

@@ -52,7 +52,7 @@ impl Trigger<'_> {
         }
     }
 
-    /// Whether a task has failed by itself.
+    /// Returns whether this event is a task failing by itself: it exited, became unhealthy or reported an error.
     pub(super) const fn is_failure(&self) -> bool {
         matches!(
             self.kind,
@@ -205,14 +205,15 @@ impl<'s> SwarmPast<'s> {
         triggers
     }
 
-    /// Returns the failure of a task, and the update that has given it another program to run.
+    /// Returns a task's failure, preceded by the update that changed its image, command or health check, if there was
+    /// one.
     fn why_failed(
         &self,
         life: &TaskPast<'s>,
         at: SimTime,
         kind: TriggerKind<'s>,
     ) -> Vec<Trigger<'s>> {
-        // The agent stops an unhealthy container, so its exit code says nothing.
+        // If the container had become unhealthy, report that instead of the exit code, because the agent stopped it.
         let unhealthy_at = life
             .time_of(|it| matches!(it, TaskEvent::Unhealthy))
             .filter(|it| *it <= at);
@@ -238,7 +239,7 @@ impl<'s> SwarmPast<'s> {
         let update = updates.rfind(|it| {
             it.before.container.image != spec.container.image || program(it.before) != program(spec)
         });
-        // Another tag of an image that behaves alike is only to blame if it cannot be started.
+        // If an update only changed to an image that behaves alike, blame it only if the task never ran.
         let update =
             update.filter(|it| program(it.before) != program(spec) || life.ran_at().is_none());
         update.map(|it| self.of_spec(life, it))
@@ -389,8 +390,8 @@ impl<'s> SwarmPast<'s> {
             .filter(|it| it.event != SpecEvent::Scaled)
     }
 
-    /// Whether the service of a task was updated in a period, before the task would have become available. The update might have replaced it
-    /// anyway, so nothing shows that its loss has cost any time.
+    /// Returns whether a task's service was updated during `period`, before the task would have become available. The
+    /// update might have replaced the task anyway, so its loss is not known to have cost any time.
     pub(super) fn was_overtaken(&self, life: &TaskPast<'s>, period: Range<SimTime>) -> bool {
         let due = life.find(|it| match it {
             TaskEvent::AvailableAt(at) => Some(*at),
@@ -402,7 +403,8 @@ impl<'s> SwarmPast<'s> {
         })
     }
 
-    /// Returns the last update of a task's service. An automatic rollback comes with the update that it took back.
+    /// Returns the last update of a task's service up to `by`. For an automatic rollback, also returns the update that
+    /// it undid.
     pub(super) fn last_update(&self, life: &TaskPast<'s>, by: SimTime) -> Vec<Trigger<'s>> {
         let mut updates = self.updates(life, by).rev().peekable();
         let rollback = updates.next_if(|it| it.event == SpecEvent::RolledBackItself);
@@ -446,8 +448,8 @@ impl<'s> SwarmPast<'s> {
     }
 }
 
-/// Sorts triggers by time, and merges those of one kind and moment. Task failures and heartbeat timeouts are merged
-/// even if their times differ.
+/// Sorts the causing events by time, and merges those of the same kind and time. Task failures and heartbeat timeouts
+/// are merged even if their times differ.
 pub(super) fn merged(mut triggers: Vec<Trigger<'_>>) -> Vec<CauseTrigger> {
     triggers.order();
     let mut failures = FlatMap::new();

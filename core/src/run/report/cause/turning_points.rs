@@ -1,4 +1,4 @@
-//! Finds the turning points of a run, and says what happened at each and why.
+//! Finds the turning points of a run, such as a crash or a recovery, and says what happened at each and why.
 //!
 //! Events that follow each other closely make one turning point, which has the time of the last. Its sentences are in
 //! the past tense, so they stay true until the next one.
@@ -20,15 +20,16 @@ use crate::state::store::{Change, Delta};
 use crate::swarm::TaskObstacle;
 use crate::swarm::cause_log::{CauseEntry, NodeRepair, ShutdownReason, SpecEvent, TaskEvent};
 
-/// An event belongs to the turning point before it if it follows within this time.
+/// An event joins the previous turning point if it follows that point's last event within this time.
 const GAP_MAX_NS: u64 = 400 * MILLISECOND;
-/// A failure or a command only joins the turning point before it within this time, as the steps of one typed line do.
+/// A failure or a command joins the previous turning point only within this shorter time, which covers the commands of
+/// one typed line.
 const STEP_GAP_MAX_NS: u64 = 5 * MILLISECOND;
 /// A turning point covers at most this much time.
 const SPAN_MAX_NS: u64 = SECOND;
 /// A turning point has at most this many sentences.
 const SENTENCE_COUNT_MAX: usize = 3;
-/// After this many failures in a row, a slot is in a restart loop, whose further rounds are left out.
+/// After this many failures in a row, a slot counts as being in a restart loop, and further restarts are not narrated.
 const ROUND_COUNT_MAX: usize = 2;
 
 /// A moment at which the course of a run changes.
@@ -69,7 +70,7 @@ enum NarratedKind<'s> {
     RollbackCompleted,
     Started,
     Replaced,
-    /// The chain of causes with this index is complete.
+    /// An outage or a quorum loss has ended, or data was lost. Holds the index of the message that explains it.
     Chain(usize),
     Listening,
     GivenUp,
@@ -134,7 +135,8 @@ pub fn turning_points(simulation: &Simulation) -> Vec<TurningPoint> {
         let close = rest.windows(2).take_while(|pair| {
             let gap_ns = pair[1].at.since(pair[0].at);
             is_down |= pair[0].kind == NarratedKind::Trigger(TriggerKind::MarkedDown);
-            // An event that can undo the ones before it begins a new turning point, so that the cards still show those.
+            // An event that can undo earlier ones starts a new turning point, so that the playground still shows their
+            // effect.
             let gap_max_ns = match pair[1].kind {
                 NarratedKind::MarkedReady | NarratedKind::EngineStarted | NarratedKind::Healed
                     if is_down =>
@@ -157,7 +159,8 @@ pub fn turning_points(simulation: &Simulation) -> Vec<TurningPoint> {
     points
 }
 
-/// Returns the events that cause nothing, and so are only in the trace.
+/// Returns the event for a node that joins, or a service that is created, removed or changes its update state. These
+/// are only in the trace, not in the cause log.
 fn event_of_record<'s>(record: &Record) -> Option<NarratedEvent<'s>> {
     let state = |it: &Service| it.update_status.as_ref().map(|it| it.state);
     match &record.what {
@@ -188,7 +191,7 @@ fn event_of_record<'s>(record: &Record) -> Option<NarratedEvent<'s>> {
 }
 
 impl<'s> SwarmPast<'s> {
-    /// Returns the event of an entry about a node, a service or the managers.
+    /// Returns the event to narrate for a cause log entry about a node, a service or the managers, if there is one.
     fn event_of_entry(&self, at: SimTime, entry: &CauseEntry) -> Option<NarratedEvent<'s>> {
         use NarratedKind as Kind;
         let mut causes = Vec::new();
@@ -204,7 +207,7 @@ impl<'s> SwarmPast<'s> {
                     self.service_name(Some(service)),
                 ));
             }
-            // The swarm that a scenario begins with has no history.
+            // Do not narrate the entries at time zero, which only set up the scenario's initial swarm.
             _ if at == SimTime::ZERO => return None,
             CauseEntry::Repair(node, NodeRepair::EngineStarted) => {
                 (Kind::EngineStarted, Some(node))
@@ -225,7 +228,8 @@ impl<'s> SwarmPast<'s> {
             }
             CauseEntry::Leader(None) => (Kind::LeaderLost, None),
             CauseEntry::Leader(node) => {
-                // The first leader has founded the swarm, and a leader that hands over at once has never led.
+                // Do not narrate an election for the first leader, which founded the swarm, or for one that is replaced
+                // at once.
                 let mut changes = self
                     .swarm
                     .causes
@@ -292,15 +296,16 @@ impl<'s> SwarmPast<'s> {
         }
     }
 
-    /// Makes one turning point of events that are in order of time.
+    /// Merges events, which must be sorted by time, into one turning point.
     fn turning_point(&self, events: &mut [NarratedEvent<'s>], chains: &[Message]) -> TurningPoint {
         let (from, at_ns) = (events[0].at, events[events.len() - 1].at);
-        // Nothing can happen to a service before its creation.
+        // Sort the events by importance, but name the creation of a service first, since nothing can precede it.
         events.order_by_key(|it| (it.kind != NarratedKind::Created, it.kind));
         let has =
             |is_meant: fn(NarratedKind<'_>) -> bool| events.iter().any(|it| is_meant(it.kind));
         let lacks_quorum = has(|it| it == NarratedKind::QuorumLost);
-        // One reason is enough to read, and a chain brings its own.
+        // Add at most one "because" clause to a turning point, and none if it has a chain of causes, which already
+        // gives a reason.
         let mut has_reason = has(|it| matches!(it, NarratedKind::Chain(_)));
         let groups = events
             .chunk_by(|a, b| a.kind == b.kind)
@@ -340,7 +345,7 @@ impl<'s> SwarmPast<'s> {
     }
 }
 
-/// Returns the kind of an event of a task, or `None` if the event is only a step on the task's way.
+/// Returns how to narrate a task's event, or `None` for an intermediate step such as being assigned to a node.
 fn kind_of<'s>(
     life: &TaskPast<'s>,
     at: SimTime,

@@ -1,4 +1,4 @@
-//! Adds the chains of a run to its verdict and its findings.
+//! Attaches the chains of causes of a run to its verdict and its findings.
 
 use std::sync::Arc;
 
@@ -25,7 +25,8 @@ impl<'v> ChainIndex<'v> {
 
     /// Returns the chain that explains a finding of the same run.
     pub(crate) fn of_finding(&self, finding: &RatedFinding) -> Option<Arc<CauseChain>> {
-        // The finding for a moved task is dated just before its chain, and that for a wiped disk after its chain.
+        // Times cannot be matched exactly for lost data. A moved task's finding is dated just before its chain of
+        // causes, and a wiped disk's finding after it.
         let is_later =
             |it: &CauseChain| it.effect == EffectKind::Data && it.from_ns >= finding.from;
         let has_moved = self.longest(&finding.subject.name, &is_later).is_some();
@@ -42,7 +43,8 @@ impl<'v> ChainIndex<'v> {
         })
     }
 
-    /// Returns the first of the longest chains about a subject that meet a condition.
+    /// Returns the longest-lasting chain of causes about `subject` that `is_meant` accepts. Of equal ones, the first
+    /// wins.
     pub(crate) fn longest(
         &self,
         subject: &str,
@@ -53,7 +55,7 @@ impl<'v> ChainIndex<'v> {
     }
 }
 
-/// Attaches a chain of causes to each finding. The run must have kept its trace.
+/// Attaches to each finding its chain of causes, if it has one. The run must have kept its trace.
 pub(crate) fn explain_findings(run: &Simulation, findings: &mut [RatedFinding]) {
     let mut services = uptime::of(run);
     services.retain(|own| findings.iter().any(|it| it.subject.name == own.service));

@@ -26,7 +26,7 @@ pub(super) struct WaitList<'p, 's> {
     reached: SimTime,
     until: SimTime,
     pub(super) parts: Vec<CausePart>,
-    /// What has prolonged the waits, such as the loss of the leader.
+    /// The events that prolonged the waits, such as the loss of the leader.
     pub(super) triggers: Vec<Trigger<'s>>,
 }
 
@@ -95,7 +95,7 @@ impl<'p, 's> WaitList<'p, 's> {
         let failures: Vec<bool> = tasks.iter().map(has_failed).collect();
         let mut failed_count = 0;
         for (index, life) in tasks.iter().enumerate() {
-            // Failures in a row are one wait, so that a restart loop does not take a line for each round.
+            // Merge consecutive failed tasks into one wait, so that a restart loop does not take a line per restart.
             if failed_count == 0 {
                 self.await_start(tasks[..index].last(), life);
             }
@@ -137,7 +137,8 @@ impl<'p, 's> WaitList<'p, 's> {
                 .silence(life.node, self.reached)
                 .filter(|it| it.time.end <= assigned_at)
         {
-            // The task needed this node, so it does not matter when the managers noticed the loss.
+            // The task had to wait for this very node to return, so count the whole time as one wait, whenever the
+            // managers noticed the loss.
             self.reach(
                 setback.time.end,
                 message::until_only_node(setback.node.hostname(), name, error),
@@ -145,7 +146,8 @@ impl<'p, 's> WaitList<'p, 's> {
         }
         if let Some(old) = old {
             self.await_notice(old);
-            // With a leader, the managers would not have waited for the node of a replica.
+            // For a replica, blame a missing leader first. With a leader, it would have been replaced without its old
+            // node.
             if matches!(life.task.slot_key(), SlotKey::Slot(_)) {
                 self.await_leader(life.created_at);
             }
@@ -232,7 +234,7 @@ impl<'p, 's> WaitList<'p, 's> {
         message::which(message::until_updated(name), state)
     }
 
-    /// Ends the list with a task that has become available at the end of the period.
+    /// Finishes the list of waits for a period that ended because the task `life` became available.
     pub(super) fn end_with(
         &mut self,
         life: &TaskPast<'s>,

@@ -1,4 +1,4 @@
-//! Numbers of tasks over time, a row for each service.
+//! Charts of the number of tasks over time, with a row for each service.
 
 use std::fmt::Write as _;
 
@@ -29,7 +29,7 @@ pub struct ChartRow {
 
 /// The characters that show which share of the desired tasks is running, from none to all.
 const LEVELS: [char; 5] = ['·', '▁', '▃', '▅', '█'];
-/// The size of a row in the drawing.
+/// The height of a row in the SVG chart.
 const ROW_HEIGHT: u32 = 34;
 const NAME_WIDTH: u32 = 190;
 const PLOT_WIDTH: u32 = 640;
@@ -63,7 +63,7 @@ impl Chart {
         }
     }
 
-    /// Returns a row of characters for each service, as wide as the terminal allows.
+    /// Returns a row of characters for each service, and a time axis. The rows have 10 to 60 columns, to fit `width`.
     pub(super) fn text(&self, width: usize) -> String {
         let names = self.lines.iter().map(|line| line.name.chars().count());
         let name_width = names.max().unwrap_or(0);

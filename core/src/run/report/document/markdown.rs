@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use super::{Document, DocumentPart, ListItem, Rating, Table, code_of};
 
-/// GitHub refuses a comment with more than 65,536 characters. This leaves room for a line of the caller.
+/// The size limit for the Markdown. GitHub refuses comments over 65,536 characters, and the caller may add a line.
 const BYTES_MAX: usize = 65_000;
 /// The limits on the number of items, details and rows. They are tried in order until the text fits.
 const COUNTS_TRIED: [usize; 6] = [200, 80, 30, 10, 3, 1];
@@ -53,7 +53,7 @@ fn shortened(document: &Document, count_max: usize) -> Document {
                 table.rows.iter_mut().flatten().for_each(clip);
             }
             DocumentPart::Chart(chart) => chart.lines.truncate(count_max),
-            // A part of a script is not safe to run.
+            // Leave a long script out entirely instead of cutting it, because a partial script is not safe to run.
             DocumentPart::Commands(lines)
                 if lines.iter().map(String::len).sum::<usize>() > BYTES_MAX / 2 =>
             {
@@ -84,7 +84,7 @@ fn whole(document: &Document) -> String {
         emoji(document.verdict),
         escaped(&document.headline)
     );
-    // GitHub removes drawings from comments.
+    // Leave out SVG pictures, because GitHub removes them from comments.
     for part in document.written_parts() {
         text.push('\n');
         match part {
@@ -173,7 +173,7 @@ fn escaped(text: &str) -> String {
             '<' => escaped.push_str("&lt;"),
             '>' => escaped.push_str("&gt;"),
             '&' => escaped.push_str("&amp;"),
-            // A joiner of no width keeps GitHub from notifying a person or linking an issue.
+            // Add an invisible word joiner, so that GitHub does not notify a user or link an issue.
             '@' | '#' => {
                 escaped.push(letter);
                 escaped.push('\u{2060}');
@@ -182,7 +182,7 @@ fn escaped(text: &str) -> String {
                 escaped.push('\\');
                 escaped.push(letter);
             }
-            // An underscore inside a word is not markup, and service names have many underscores.
+            // Escape an underscore only at the start of a word. Inside one, as in many service names, it is not markup.
             '_' if !last.is_alphanumeric() => escaped.push_str("\\_"),
             // At the start of a line, these characters could begin a list or underline a heading.
             '-' | '+' | '=' if escaped.is_empty() => {

@@ -32,7 +32,7 @@ pub enum Rating {
 }
 
 impl Rating {
-    /// The mark in front of a line of this kind.
+    /// Returns the symbol that text reports print in front of a line with this rating.
     pub const fn mark(self) -> char {
         match self {
             Self::Good => '✓',
@@ -179,7 +179,7 @@ pub struct FileLocation {
 }
 
 impl Document {
-    /// Returns the parts without drawings, and without headings that have nothing else below them.
+    /// Returns the parts for text formats: all except pictures and the headings directly above them.
     fn written_parts(&self) -> impl Iterator<Item = &DocumentPart> {
         let parts = self.parts.iter().enumerate();
         parts.filter_map(|(index, part)| match (part, self.parts.get(index + 1)) {

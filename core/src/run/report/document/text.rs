@@ -20,7 +20,7 @@ pub fn text(document: &Document, width: usize) -> String {
     text
 }
 
-/// Appends parts to a text. `margin` stands before the lines of tables.
+/// Appends the parts of a document to `text`. Each line of a table is indented by `margin`.
 pub(crate) fn write_parts(
     text: &mut String,
     parts: &mut dyn Iterator<Item = &DocumentPart>,
@@ -28,7 +28,7 @@ pub(crate) fn write_parts(
     width: usize,
 ) {
     for part in parts {
-        // A part follows its heading directly.
+        // Put a blank line before each part, except right after a heading.
         if !text.ends_with(":\n") {
             text.push('\n');
         }

@@ -1,4 +1,4 @@
-//! Documents as data, for a page that draws them itself.
+//! Converts documents to serializable data, for a web page that renders them itself.
 
 use serde::Serialize;
 
@@ -78,7 +78,7 @@ pub struct ItemView {
 }
 
 impl DocumentView {
-    /// A document as data.
+    /// Converts a document to serializable data.
     pub fn of(document: Document) -> Self {
         Self {
             html: html(&document),

@@ -1,4 +1,4 @@
-//! A tested change, and the lines in which every report prints it.
+//! A tested fix for a finding, and how reports print it.
 
 use std::fmt::Display;
 
@@ -26,16 +26,16 @@ pub struct Advice {
     /// The command that labels a node, to be run before the changed stack file is deployed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub preparation: Option<String>,
-    /// What to type into the stack files, if the command was given any.
+    /// The edits that make the change in the stack files. Empty if swarmlab was not given stack files.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub edits: Vec<StackEdit>,
-    /// The values of `--set` with which the change was tested, if the command was given a scenario or an import.
+    /// The values of `--set` with which the change was tested, if swarmlab was given a scenario or an import.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub settings: Vec<String>,
     /// The IDs of the findings that the change introduces or makes more severe. `costs` describes them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub adds: Vec<String>,
-    /// Whether a search has tested the change exhaustively or with a sample.
+    /// Whether the search that tested the change covered all placements and timings, or only a sample.
     #[serde(skip)]
     pub(crate) certainty: Option<Certainty>,
 }
@@ -90,7 +90,7 @@ impl StackEdit {
 }
 
 impl Advice {
-    /// Returns the change, what to type, its costs and its assumption.
+    /// Returns the report lines for this fix: the change, what to type, its costs and its assumption.
     pub(crate) fn lines(&self) -> Vec<String> {
         let scope = self
             .certainty

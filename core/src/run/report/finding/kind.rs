@@ -1,4 +1,4 @@
-//! The table of all that can be wrong with a swarm.
+//! The table of all kinds of findings, with their IDs, severities and generic remedies.
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
@@ -28,7 +28,7 @@ pub enum SubjectKind {
 /// The properties of one [`FindingKind`].
 struct KindRow {
     id: &'static str,
-    /// Aliases of `id`. An accepted entry whose ID has one of these words also matches this kind.
+    /// Aliases of `id`. An entry in the file of accepted findings also matches this kind if its ID has one of them.
     also: &'static [&'static str],
     subject: SubjectKind,
     severities: [FindingSeverity; 2],
@@ -203,7 +203,7 @@ impl FindingKind {
         self.row().severities
     }
 
-    /// Returns the words that match this kind in the ID of an accepted entry: its stable name, then its aliases.
+    /// Returns the words that match this kind in the ID of an accepted finding: its stable name, then its aliases.
     pub fn names(self) -> impl Iterator<Item = &'static str> {
         let KindRow { id, also, .. } = self.row();
         let others = also.iter().filter(move |it| *it != id);

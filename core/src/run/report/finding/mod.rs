@@ -101,7 +101,7 @@ impl SwarmFinding {
         Self { severity, ..self }
     }
 
-    /// Whether both findings have the same kind and subject.
+    /// Returns whether both findings have the same kind and subject, such as two outages of one service.
     pub(crate) fn is_like(&self, other: &Self) -> bool {
         self.kind == other.kind && self.subject == other.subject
     }
@@ -133,13 +133,13 @@ pub struct Acceptance {
     pub is_expired: bool,
 }
 
-/// A finding in a verdict.
+/// A finding as a command reports it: with an ID, and whether it fails the command or is accepted.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct RatedFinding {
-    /// The command, its word for the kind, and the subject, as in `check/served/shop_db`. An ID contains no time, count
-    /// or line number.
+    /// The ID, made of the command, its word for the kind of finding, and the subject: `check/served/shop_db`. It
+    /// contains no time, count or line number.
     pub id: String,
     /// The finding's kind, which is the same for every command.
     pub kind: FindingKind,
@@ -153,7 +153,7 @@ pub struct RatedFinding {
     pub message: Message,
     /// What helps, if that is known.
     pub remedy: Option<Message>,
-    /// Whether the finding fails the verdict.
+    /// Whether the finding makes the command fail.
     pub fails: bool,
     /// The reason from the file of accepted findings, if the finding is accepted.
     pub accepted: Option<String>,
@@ -182,8 +182,8 @@ pub struct RatedFinding {
     /// Where the finding's subject is defined.
     #[serde(skip)]
     pub(crate) place: Option<FileLocation>,
-    /// The word for the kind in the ID, and the severity, that the finding had in version 0.2. They keep accepted
-    /// entries from that version working.
+    /// The word for the kind in the ID, and the severity, that the finding had in version 0.2. They keep that version's
+    /// files of accepted findings working.
     #[serde(skip)]
     pub(super) former: Option<(&'static str, FindingSeverity)>,
 }
@@ -196,7 +196,7 @@ impl From<SwarmFinding> for RatedFinding {
             kind: finding.kind,
             subject: finding.subject,
             severity: finding.severity,
-            // The output of a command may have several lines.
+            // Join the lines of the message, which has several if it quotes a command's output.
             text: finding.message.to_string().replace('\n', " / "),
             message: finding.message,
             remedy: finding.remedy,
@@ -243,15 +243,15 @@ impl RatedFinding {
         Self { place, ..self }
     }
 
-    /// Returns the remedy, unless the cause shows that it is beside the point. The remedy for an outage is about the loss
-    /// of a node, and need not help against an update or a failing process.
+    /// Returns the remedy, or `None` for an outage whose known cause is not a node. The remedy for outages guards
+    /// against losing a node, and need not help against an update or a failing process.
     pub fn fitting_remedy(&self) -> Option<&Message> {
         let fits =
             self.kind != FindingKind::Outage || self.cause.as_ref().is_none_or(|it| it.blames_node);
         self.remedy.as_ref().filter(|_| fits)
     }
 
-    /// Returns the lines that follow the finding in a report: what has set it off, and how its time was spent.
+    /// Returns the lines that follow the finding in a report: what caused it, and what the swarm waited for meanwhile.
     pub fn cause_lines(&self) -> Vec<String> {
         let Some(chain) = &self.cause else {
             return Vec::new();

@@ -46,7 +46,7 @@ impl<'s> SwarmObserver<'s> {
         Self { since, ..self }
     }
 
-    /// Says whether the caller has given up waiting for the swarm to settle.
+    /// With `has_waited`, treats missing tasks as a problem instead of as still starting, even if the swarm is busy.
     pub(crate) const fn after_waiting(self, has_waited: bool) -> Self {
         Self {
             has_waited: self.has_waited || has_waited,
@@ -109,7 +109,8 @@ impl<'s> SwarmObserver<'s> {
         all.extend(services.flat_map(|(id, history)| self.outages(id, history, troubles)));
         let incidents = &swarm.kernel.incidents;
         let mut left: Vec<_> = incidents.left_data(self.since).collect();
-        // Only the first move of a service is reported, because later tasks find the volumes that it left behind.
+        // Sort by time, so that only a service's first move is reported. Later tasks find the volumes that it left
+        // behind.
         left.order_by_key(|it| incidents.time_of(it));
         all.extend(left.into_iter().map(|it| {
             let mut finding =
@@ -136,7 +137,8 @@ impl<'s> SwarmObserver<'s> {
             .iter()
             .filter(|it| service.is_some() && it.service == name);
         let shortage = own.find(|it| it.kind.is_shortage()).map(|it| it.kind);
-        // Downtime is not reported separately for a restart loop, and is intended for a periodic task.
+        // Report no outage for a restart loop, which is its own finding, or for a periodic task, whose downtime is
+        // intended.
         if shortage == Some(FindingKind::Loop)
             || service.is_some_and(|it| swarm.runs_now_and_then(it))
         {
@@ -145,7 +147,7 @@ impl<'s> SwarmObserver<'s> {
         let finding = |message| {
             SwarmFinding::new(FindingKind::Outage, name, message).rated(FindingSeverity::High)
         };
-        // More replicas do not help if running tasks accept no connections.
+        // Detect tasks that run but accept no connections. They get no remedy, because more replicas would not help.
         let is_deaf = self.has_waited
             && shortage.is_none()
             && history.available_since().is_none()
@@ -278,7 +280,7 @@ pub(crate) fn outage_remedy(swarm: &Swarm, service: &Service) -> Option<Message>
     } else if has_local_data(&service.spec.task) {
         Some(check::share_data())
     } else if let [node, _, ..] = nodes[..] {
-        // Tasks that are all pending share no node.
+        // Suggest allowing more nodes only if the tasks share a real node, not if they are all pending.
         node.map(|_| check::allow_more_nodes())
     } else {
         Some(check::spread_replicas())

@@ -25,13 +25,13 @@ pub(crate) struct FindingReview {
     /// Whether the service has one replica, and nothing in its spec rules out a second one on another node.
     #[serde(skip)]
     pub(crate) may_scale: bool,
-    /// How often the finding happens, if that depends on chance.
+    /// How often the finding occurred in random runs, if it depends on ties and timing.
     pub(crate) odds: Option<Odds>,
     /// A change that was tested and removes the finding. Only the three worst findings get one.
     pub(crate) change: Option<Advice>,
     /// The changes that were tested and do not remove the finding.
     pub(crate) rejected: Vec<String>,
-    /// The lines that describe the counterexample and its odds, if the text of the finding does not.
+    /// Report lines with the operations that lead to the finding and how often they do, if its own text lacks them.
     #[serde(skip)]
     pub(crate) steps: Vec<String>,
 }

@@ -15,7 +15,7 @@ use crate::swarm::{Quorum, ServiceStatus, Swarm};
 pub(crate) struct ServiceTrouble {
     pub(crate) kind: FindingKind,
     pub(crate) service: String,
-    /// The tasks that run or have completed, without those of a restart loop.
+    /// The number of tasks that run or have completed, not counting those in a restart loop.
     pub(crate) running: u64,
     pub(crate) wanted: u64,
     pub(crate) why: Option<Message>,
@@ -48,8 +48,8 @@ impl ServiceTrouble {
 }
 
 impl SwarmObserver<'_> {
-    /// Returns what is wrong with a service: its missing tasks, its update, and pitfalls that are not the reason for
-    /// missing tasks.
+    /// Returns what is wrong with a service: missing tasks, a failed or stuck update, and, if no tasks are missing,
+    /// surprising Swarm behaviour such as counting the tasks of a lost node.
     pub(crate) fn troubles(&self, service: &Service) -> Vec<ServiceTrouble> {
         let swarm = self.simulation.swarm();
         if is_untouched(swarm, service)
@@ -98,7 +98,7 @@ impl SwarmObserver<'_> {
             };
             let reasons = [what].into_iter().chain(error());
             let mut one = trouble(FindingKind::Loop, SHORTAGE, reasons.collect());
-            // A task of a loop may happen to run now.
+            // Do not count tasks in a restart loop as running, even if one happens to run right now.
             let lost: usize = loops.iter().map(|it| it.tasks.len()).sum();
             one.running = one.running.min(one.wanted.saturating_sub(lost as u64));
             one.remedy = one.remedy.or_else(|| Some(endless.remedy.clone()));
@@ -160,7 +160,8 @@ impl SwarmObserver<'_> {
         })
     }
 
-    /// The error of the task of a service that failed last.
+    /// Returns the error of the service's most recently failed task, with any known mistake in its image or proxy
+    /// config.
     fn last_error(&self, service: &Service) -> Option<Message> {
         let context = &self.simulation.swarm().kernel;
         let tasks = context.store.tasks_of_service(service.id);
@@ -179,7 +180,7 @@ impl SwarmObserver<'_> {
     }
 }
 
-/// The stalls that explain missing tasks.
+/// The kinds of obstacles that explain why a service lacks tasks.
 const SHORTAGE: &[StallKind] = &[
     StallKind::Unplaced,
     StallKind::NoAddress,
@@ -187,7 +188,7 @@ const SHORTAGE: &[StallKind] = &[
     StallKind::Job,
     StallKind::Pitfall,
 ];
-/// The stalls of an update.
+/// The kinds of obstacles that explain why an update does not finish.
 const UPDATE: &[StallKind] = &[StallKind::Update, StallKind::Stopped];
 
 /// Whether a replicated service was never updated and has exactly its desired tasks, all of them healthy. This is a

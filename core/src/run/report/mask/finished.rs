@@ -17,7 +17,7 @@ const OWN_KEYS: [&str; 5] = ["batch", "code", "fingerprint", "job", "kind"];
 type HideValues = for<'t> fn(&ValueMask, &'t str) -> Cow<'t, str>;
 
 impl ValueMask {
-    /// Returns the mask that the stored records of a batch may have passed through.
+    /// Returns the mask that may have been applied to the stored results of a sweep's or a check's runs.
     pub(crate) fn of_records(scenario: &ParsedScenario) -> Self {
         if scenario.mask.is_empty() {
             Self::of(scenario)
@@ -93,7 +93,7 @@ impl ValueMask {
             let (inner, is_key) = (&string[1..string.len() - 1], rest[end..].starts_with(':'));
             let is_own = if is_key {
                 key = inner;
-                // Users choose the keys of labels, which have dots.
+                // Mask a key only if it has a dot, which marks it as a user's label key and not one of swarmlab's own.
                 !inner.contains('.')
             } else {
                 before.trim() == ":" && OWN_KEYS.contains(&key)

@@ -30,10 +30,10 @@ pub(super) const WORDS: &str = "accepted activate active add-cpu add-memory afte
 
 /// The most digits of a number that stays visible. A longer number may be a key or a PIN.
 const DIGITS_MAX: usize = 7;
-/// The longest unit, as in `MiB`.
+/// The maximum length of a unit after a number, as in `MiB`.
 const UNIT_BYTES_MAX: usize = 3;
-/// Up to this many parts, any consecutive parts of a name stay visible. With more, only the whole name and each single
-/// part do.
+/// If a name such as `shop_web_1` has at most this many parts, any run of consecutive parts stays unmasked. With more,
+/// only the whole name and each single part do.
 const PARTS_MAX: usize = 8;
 
 /// Whether a value is a number, an amount, a duration, a version, an address or a port.

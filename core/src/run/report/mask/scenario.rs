@@ -24,7 +24,7 @@ const OF_THE_SHELL: [&str; 8] = [
     "PWD",
     "USER",
 ];
-/// The options whose values are free text.
+/// The docker options whose values are free text, and so are searched for credentials.
 const FREE_OPTIONS: [&str; 7] = [
     "args",
     "container-label",
@@ -34,7 +34,7 @@ const FREE_OPTIONS: [&str; 7] = [
     "log-opt",
     "opt",
 ];
-/// The options whose values are names.
+/// The docker options whose values are names, which stay visible in reports.
 const NAME_OPTIONS: [&str; 3] = ["constraint", "image", "placement-pref"];
 
 impl KnownValues {
@@ -109,7 +109,8 @@ impl KnownValues {
             self.add_call(call, client);
         });
         note(followed.client.shell());
-        // A dry run does not see every deployment: one may come by `ssh`, or depend on an output.
+        // Also add the stack files that the dry run of the steps did not read. They may still be deployed, by `ssh` or
+        // depending on a command's output.
         for (name, text) in &scenario.files {
             if text.contains("services")
                 && !followed.paths.contains(&absolute(WORKING_DIRECTORY, name))

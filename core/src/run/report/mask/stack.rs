@@ -7,7 +7,7 @@ use crate::base::credentials;
 use crate::docker::compose::{self, StackText};
 use crate::shell::HostShells;
 
-/// The keys of a service that name an image, a number, a port or an object.
+/// The keys of a service whose values stay visible, because they name an image, a number, a port or an object.
 const OPEN_KEYS: [&str; 5] = ["configs", "deploy", "image", "ports", "secrets"];
 
 /// The literal words and the hidden variables of stack files.
@@ -15,7 +15,7 @@ const OPEN_KEYS: [&str; 5] = ["configs", "deploy", "image", "ports", "secrets"];
 pub(crate) struct StackWords {
     /// The words that occur literally in the files, apart from the values of `environment`. Sorted.
     literal: Vec<String>,
-    /// The variables that are hidden, set or not.
+    /// The uses of variables whose values are hidden, including variables that are not set.
     pub(crate) hidden: Vec<HiddenUse>,
 }
 
@@ -44,8 +44,8 @@ pub(crate) fn is_apart(letter: char) -> bool {
 }
 
 impl KnownValues {
-    /// Adds the values of stack files that a client deploys as a stack. Files that docker refuses count, too:
-    /// its errors quote them.
+    /// Collects the values to hide from the files that `client` deploys as `stack`. This includes files that docker
+    /// refuses, because its errors quote them.
     pub fn add_stack(&mut self, client: &HostShells, files: &[String], stack: &str) {
         self.read_stack(client, files, stack);
     }
@@ -117,7 +117,8 @@ impl KnownValues {
         words
     }
 
-    /// Adds the values and names in one string of a stack file. Variables whose values stay visible are added to `open`.
+    /// Adds the values and names in one string of a stack file. Variables whose values stay visible are added to
+    /// `open`.
     fn add_text(
         &mut self,
         text: &StackText,
@@ -137,7 +138,7 @@ impl KnownValues {
         let mut is_name = is_open(path);
         for (name, place) in variables {
             let value = &expanded[place.clone()];
-            // Docker would refuse a password under these keys, and quote it in the error.
+            // Hide a password even under `ports` or `deploy`, where docker would refuse it and quote it in the error.
             let is_misplaced = matches!(key, Some("ports" | "deploy"))
                 && credentials::is_named_password(name, value)
                 && !ordinary::is_number(value);
@@ -150,7 +151,7 @@ impl KnownValues {
             self.add(ValueSource::Variable, name, value);
             let texts = [&expanded[..place.start], value, &expanded[place.end..]];
             self.add_used(ValueSource::Variable, name, texts);
-            // An extension is only of interest where a service uses it.
+            // Skip `x-` extension fields here. Their variables are recorded where a service uses them.
             if !path.iter().any(|it| it.starts_with("x-")) {
                 words.hidden.push(HiddenUse {
                     place: key.map(|key| (compose::scoped(stack, &path[1]), key.to_owned())),

@@ -32,17 +32,18 @@ impl KnownValues {
         }
     }
 
-    /// Adds `NAME=VALUE`, `NAME: VALUE`, or a further line of a value.
+    /// Adds the value to hide from `NAME=VALUE`, from `NAME: VALUE`, or from the continuation line of a value.
     fn add_entry(&mut self, entry: &str) {
         let entry = entry.trim().trim_end_matches(',');
         let at = entry.find(['=', ':']);
         let (name, value) = at.map_or(("", entry), |at| (&entry[..at], &entry[at + 1..]));
         let (name, value) = (name.trim_matches(QUOTES), value.trim());
-        // A comment or a bracket may follow.
+        // Take only the text inside the quotes, because a comment or a bracket may follow them.
         let quoted = value
             .strip_prefix(QUOTES)
             .and_then(|it| it.split(QUOTES).next());
-        // YAML takes a value after a star for an alias, and its error quotes the rest.
+        // Also hide the value without a leading `*`, because YAML reads it as an alias and quotes the rest in its
+        // error.
         for value in quoted
             .or(value.strip_prefix('*'))
             .into_iter()

@@ -22,7 +22,7 @@ pub(super) enum ValueSource {
     Environment,
     /// A value that looks like a credential in a command or a label.
     Pattern,
-    /// A word of a command or a label that a deployment replaces. A variable may have put it there.
+    /// A word in a service's old command or labels that the new stack files lack. It may have come from a variable.
     Replaced,
 }
 
@@ -41,8 +41,8 @@ struct KnownValue {
 pub struct KnownValues {
     values: Vec<KnownValue>,
     names: Vec<String>,
-    /// Texts that are never masked where they occur in full. Unlike the parts of `names`, their parts are still hidden
-    /// elsewhere.
+    /// Texts that are never masked where they occur in full. A part of one is still masked where it occurs alone,
+    /// unlike a part of an entry in `names`.
     kept: Vec<String>,
     /// The targets of mounts. They stay visible, except for the parts that come from a variable.
     pub(super) targets: Vec<String>,
@@ -124,7 +124,7 @@ impl KnownValues {
         self.names.push(name.into());
     }
 
-    /// Adds a value, and the credentials that are a part of it.
+    /// Adds a value to hide, and for a variable also any credentials inside it, such as the password in a URL.
     pub(super) fn add(&mut self, source: ValueSource, name: &str, value: &str) {
         self.add_used(source, name, ["", value, ""]);
         if source <= ValueSource::Environment {
@@ -269,7 +269,8 @@ impl KnownValue {
         let mut parts: Vec<&str> = words.chain(value.lines().map(str::trim)).collect();
         parts.retain(|it| it.len() >= least);
         if is_password {
-            // Docker splits ports and mounts at punctuation, so an error may quote a single piece.
+            // Also hide each longer piece of a password, because docker splits ports and mounts at punctuation and may
+            // quote one piece in an error.
             let runs = value.split(|it: char| !it.is_alphanumeric());
             parts.extend(runs.filter(|it| it.len() >= PASSWORD_BYTES_MIN));
         }
