@@ -1,4 +1,5 @@
-//! Adds clients to an experiment whose scenario has none: one for each published port and each route of a proxy.
+//! Adds clients to an experiment whose scenario has none: one for each working published port and proxy route, up to a
+//! limit.
 
 use super::columns::ExperimentColumn;
 use crate::base::collections::{FlatMap, FlatSet};
@@ -17,7 +18,7 @@ const LOOK_COUNT_MAX: u64 = 300;
 /// The minimum and maximum time for which clients continue after the last step. Within this range, they stop when all
 /// variants are idle.
 const AFTERMATH_NS: [u64; 2] = [MINUTE, 5 * MINUTE];
-/// A service that has had some of its tasks for this long gets its client, even if it is still under-replicated.
+/// Once a published port or route has worked for this long, it gets its client, even if its service still lacks tasks.
 const DEPLOYMENT_MAX_NS: u64 = 30 * SECOND;
 /// The maximum duration of an added client. Clients that ran for days would exhaust the budget of the run.
 const LASTING_MAX_NS: u64 = 30 * MINUTE;

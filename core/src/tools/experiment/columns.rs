@@ -22,7 +22,7 @@ use crate::tools::explore::sweep::Variation;
 
 /// The name of a variant without changes.
 const UNCHANGED: &str = "as it is";
-/// The maximum number of failures without effect that are reported for a variant.
+/// The maximum number of injected faults that are reported as having no effect, per variant.
 const IDLE_COUNT_MAX: usize = 3;
 
 /// A variant of an experiment, ready to run.
@@ -45,7 +45,7 @@ pub(super) struct ExperimentColumn {
     pub(super) unknown: Vec<String>,
     /// Notes for the report on what had no effect or was left out.
     pub(super) notes: Vec<String>,
-    /// The notes on changes that have left a spec as it was. Such a change may have an effect in another variant.
+    /// Notes on the changes that left a service spec as it was. Such a change may have an effect in another variant.
     pub(super) spec_notes: Vec<String>,
 }
 
@@ -168,7 +168,8 @@ impl ExperimentColumn {
         }
     }
 
-    /// Returns the error with which a working swarm rejected `docker stack deploy`, unless the scenario expects the error.
+    /// Returns the error with which a working swarm rejected `docker stack deploy`, unless the scenario expects the
+    /// error.
     pub(super) fn refused_stack<'o>(&self, outcome: &'o Outcome) -> Option<&'o Problem> {
         outcome.problems.iter().find(|problem| {
             let Problem::Line(line) = problem else {
@@ -244,7 +245,7 @@ pub(super) fn amended(scenario: &ParsedScenario) -> Vec<ExperimentColumn> {
         ExperimentColumn {
             name: name.to_owned(),
             changes: is_trial.then(|| name.to_owned()).into_iter().collect(),
-            // The ordinary run of the scenario has already evaluated the expectations.
+            // Drop the expectations, because the ordinary run of the scenario has already evaluated them.
             scenario: scenario.edited(|it| it.expectations.clear()),
             amendment,
             is_trial,
@@ -337,7 +338,8 @@ pub(super) fn varied(
     Ok(columns)
 }
 
-/// Returns the values of `--set` that change the scenario. `ties` is left out, since it only selects among possible runs.
+/// Returns the values of `--set` that change the scenario. `ties` is left out, since it only selects among possible
+/// runs.
 fn given_changes(input: &BatchInput) -> impl Iterator<Item = &Setting> {
     input.settings.iter().filter(|it| it.name != "ties")
 }
@@ -388,7 +390,7 @@ fn end_together(
     }
 }
 
-/// Returns the name of a variation that a variant of the file would overrule.
+/// Returns the name of the first `--vary` parameter that a variant in the scenario file would override.
 fn overruled<'v>(scenario: &ParsedScenario, variations: &'v [Variation]) -> Option<&'v str> {
     let found = variations.iter().find(|variation| {
         let mut own = variation
@@ -406,7 +408,8 @@ fn overruled<'v>(scenario: &ParsedScenario, variations: &'v [Variation]) -> Opti
     found.map(|it| it.name.as_str())
 }
 
-/// Returns all combinations of the values, or `None` if there are none or more than `VARIANT_COUNT_MAX`.
+/// Returns all combinations of the values, or `None` if there are none or more than `VARIANT_COUNT_MAX`. A parameter
+/// with a single value is combined both with and without that value.
 fn combinations(variations: &[Variation]) -> Option<Vec<Vec<Setting>>> {
     variations
         .iter()

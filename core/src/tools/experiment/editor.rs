@@ -71,7 +71,7 @@ pub enum ExperimentEdit {
 }
 
 impl ExperimentView {
-    /// The columns of a scenario.
+    /// Returns the view of a scenario's variants, or the errors if a variant is invalid.
     pub fn of(scenario: &ParsedScenario) -> Result<Self, Diagnostics> {
         let variants = columns_of(scenario)?.into_iter().map(|it| VariantView {
             yaml: it.scenario.to_yaml(),
@@ -252,8 +252,9 @@ fn add_sessions(scenario: &mut ParsedScenario, sessions: &[String]) -> Result<()
     prolong(scenario)
 }
 
-/// Copies the seed, choices, end and unjoined machines of `session` to the shared scenario `story` where they have
-/// changed, because all variants have these in common. `began` is the scenario that the session started from.
+/// Copies the seed, fixed ties and timing, end time and unjoined machines of `session` to the shared scenario `story`
+/// where they have changed, because all variants have these in common. `began` is the scenario that the session started
+/// from.
 fn share_setting(story: &mut ParsedScenario, began: &ParsedScenario, session: &ParsedScenario) {
     if (session.seed, session.tie_rule()) != (began.seed, began.tie_rule()) {
         story.seed = session.seed;

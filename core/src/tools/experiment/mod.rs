@@ -1,4 +1,4 @@
-//! Experiments: one question, and its variants side by side.
+//! Runs the variants of a scenario, and compares their outcomes side by side.
 //!
 //! ```
 //! use swarmlab_core::experiment::Experiment;
@@ -48,7 +48,7 @@ use crate::tools::explore::sweep::Variation;
 const SEED_COUNT: u64 = 100;
 const WORK_MAX: u64 = 2_000_000;
 const REQUESTS_PER_EVENT: u64 = 8;
-/// What a task costs at the start and at the end of a run, in events.
+/// The work of setting up and evaluating one task in a run, expressed as a number of events.
 const TASK_WORK: u64 = 10;
 
 /// The runs of an experiment. Each variant runs first with the scenario's own seed, and then with further seeds that
@@ -163,7 +163,7 @@ impl Experiment {
         self
     }
 
-    /// The name and the plain scenario of each variant.
+    /// Returns the name of each variant, and the standalone scenario that results from its changes.
     pub fn variants(&self) -> impl Iterator<Item = (&str, &ParsedScenario)> {
         self.columns
             .iter()
@@ -171,8 +171,8 @@ impl Experiment {
     }
 
     /// Returns the scenario and the options that repeat a run of a variant, with `seed` or else the scenario's own
-    /// seed. If expectations fail that were not written for this run, all expectations are removed and the end time is
-    /// kept.
+    /// seed. If an expectation fails with `seed` or with changes from outside the file, all expectations are removed
+    /// and the end time is kept. Returns `None` for an unknown variant.
     pub fn replay(&self, variant: &str, seed: Option<u64>) -> Option<(ParsedScenario, RunOptions)> {
         let (column, _) = self.columns.iter().find(|(it, _)| it.name == variant)?;
         let options = seed.map_or_else(
@@ -237,7 +237,8 @@ impl Experiment {
         let (outcome, simulation) = drawn.as_ref().unwrap_or(&self.own[index]);
         let mut verdict = outcome.verdict_for(self.is_strict);
         if column.is_trial && !self.is_strict {
-            // The file's expectations, including `fails: true`, were not written for this variant.
+            // Let only invalid commands fail this variant. Its changes come from outside the file, so the file's
+            // expectations, including `fails: true`, were not written for it.
             verdict = verdict.without_failures();
             let is_mistake = |it: &&Problem| {
                 it.is_mistake() && matches!(it, Problem::Line(line) if line.failure.is_some())

@@ -1,4 +1,4 @@
-//! Operations and invariants in a session.
+//! Applies operations, such as drains and updates, to a test session, and checks the test's invariants.
 
 use super::{
     ClusterSnapshot, Counterexample, Error, Operation, OperationKind, Outcome, Problem, Session,
@@ -67,8 +67,9 @@ impl Session {
         Ok(())
     }
 
-    /// Waits until the cluster is idle, and fails as [`apply`](Self::apply) does. Call it to finish an operation that a
-    /// test has composed of commands and faults.
+    /// Waits up to 15 simulated minutes for the cluster to settle, and fails if an invariant or an expectation is
+    /// broken, as [`apply`](Self::apply) does. Call it to finish an operation that a test has composed of commands and
+    /// faults.
     pub fn settle(&mut self) -> Result<(), Error> {
         if self.story.is_empty() {
             return self.begin_story();
@@ -95,8 +96,8 @@ impl Session {
                 "`{operation}` did not end: the cluster stayed busy, or a node did not come back"
             ));
         } else if operation.kind == OperationKind::Outage {
-            // If a service is in a restart loop, the outage of a leader can end before the other nodes have registered
-            // again.
+            // Wait until all nodes are back. If a service is in a restart loop, the outage of a leader can end before
+            // the other nodes have registered again.
             let are_back = |run: &Simulation| live_nodes(run.swarm()).count() >= live_count;
             if !are_back(self.simulation()) {
                 patience.settle(self, &|run| !run.has_lapse() && are_back(run));
@@ -110,7 +111,8 @@ impl Session {
         }
     }
 
-    /// The verdict if the session ended now: on its invariants, and on the scenario's commands and expectations.
+    /// Returns whether the session would pass if it ended now, judging its invariants and the scenario's commands and
+    /// expectations.
     pub fn verdict(&self) -> Verdict {
         let mut end = self.simulation().fork();
         end.finish();
@@ -121,7 +123,8 @@ impl Session {
         verdict
     }
 
-    /// Runs until all steps of the scenario are done, all its timed expectations have begun, and the cluster has settled.
+    /// Runs until the scenario's steps are done and its timed expectations have begun, then waits up to `PATIENCE_NS`
+    /// for the cluster to settle. Fails if a command of the scenario has failed, but not if the wait times out.
     pub(super) fn finish_setup(&mut self) -> Result<(), Error> {
         let moments = self
             .script()

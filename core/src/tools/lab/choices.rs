@@ -1,4 +1,4 @@
-//! Lists the ties, delays and races that a lab leaves undecided, so that property-testing strategies can vary them.
+//! Lists the scheduler ties, delays and races that a `Lab` leaves to chance, so that property tests can vary them.
 
 use super::{Choice, ChoiceKind, ChoiceValue, Error, Lab, ParsedScenario};
 use crate::base::collections::StableSort as _;
@@ -17,7 +17,7 @@ const SLOTS_MAX: u64 = 16;
 pub struct OpenChoice {
     /// What is chosen.
     pub kind: ChoiceKind,
-    /// The service or node that the choice is about. `None` stands for all that have no entry of their own.
+    /// The service or node that the tie, delay or race concerns. `None` stands for all that have no entry of their own.
     pub of: Option<String>,
     /// The names to order, or the values to take one of.
     pub options: Vec<String>,
@@ -41,8 +41,8 @@ impl OpenChoice {
         self.kind.form() == ChoiceForm::Order
     }
 
-    /// Returns the entry for `choices` that puts `picks` first, or selects the first of them. Unknown and repeated
-    /// names are ignored. Returns `None` if no name remains.
+    /// Returns an entry for [`Lab::choose`] that orders `picks` first, or selects the first of them. Unknown and
+    /// repeated names are ignored. Returns `None` if no name remains.
     pub fn entry(&self, picks: &[String]) -> Option<Choice> {
         let mut names: Vec<String> = Vec::new();
         for pick in picks {
@@ -58,15 +58,16 @@ impl OpenChoice {
         };
         let mut entry = Choice::new(self.kind, is);
         entry.of.clone_from(&self.of);
-        // Decide this race only once. The replacement of a rejected task runs it again, and no real swarm always loses it.
+        // Fix only the first occurrence of the `NewTask` race. The replacement of a rejected task runs the race again,
+        // and no real swarm always loses it.
         entry.nth = (self.kind == ChoiceKind::NewTask).then_some(1);
         Some(entry)
     }
 }
 
 impl Lab {
-    /// Decides ties, delays and races, as the key `choices` of a scenario does. Entries that the lab already has for
-    /// the same subject win. An entry that the run does not meet has no effect.
+    /// Fixes the outcomes of ties, delays and races, as a scenario's `choices` key does. The lab's existing entries for
+    /// the same service or node win. An entry has no effect if its situation never arises.
     #[must_use]
     pub fn choose(self, choices: impl IntoIterator<Item = Choice>) -> Self {
         self.edited(|it| {
@@ -95,12 +96,12 @@ impl Lab {
     }
 }
 
-/// Whether a scenario has another seed or other ties than the default.
+/// Whether a scenario has a seed other than the default, or sets how the scheduler breaks ties.
 fn has_seed_or_ties(scenario: &ParsedScenario) -> bool {
     scenario.seed != 1 || scenario.ties != Ties::default() || scenario.fixes_ties
 }
 
-/// If a scenario has one of these keys, even with its default value, strategies do not vary its choices.
+/// If a scenario has one of these keys, even with its default value, property tests do not vary its ties and timing.
 pub(super) const CHANCE_KEYS: [&str; 2] = ["seed", "ties"];
 
 pub(super) fn names_chance_key(text: &str) -> bool {

@@ -76,7 +76,7 @@ pub struct Lab {
     scenario: Result<ParsedScenario, Error>,
     files: ReadFile,
 
-    /// What has to hold from the moment at which the scenario has settled.
+    /// The properties that must hold at every moment, once the cluster has settled after the last step.
     always: Vec<Property>,
     budget: Budget,
     /// Whether the scenario's source sets `seed` or `ties`, even to the default.
@@ -248,7 +248,7 @@ impl Lab {
         self.edited(|it| it.expectations.push(property.into().expectation(When::End)))
     }
 
-    /// Lets searches and strategies use only these operations.
+    /// Restricts [`search`](Self::search) and the proptest strategies to these operations.
     #[must_use]
     pub fn only(self, operations: impl IntoIterator<Item = Operation>) -> Self {
         self.edited(|it| it.operations = OperationFilter::only(operations))
@@ -270,7 +270,7 @@ impl Lab {
     }
 
     /// Sets the seed of everything that SwarmKit leaves to chance. With another seed, the scheduler may choose other
-    /// nodes that are equally suitable. Strategies then do not vary the choices.
+    /// nodes that are equally suitable. The proptest strategies then do not vary ties, delays and races.
     #[must_use]
     pub fn seed(mut self, seed: u64) -> Self {
         if let Ok(scenario) = &mut self.scenario {

@@ -11,7 +11,8 @@ use crate::run::scenario::{
     Selector, ServiceClaim, TaskTotals, Translated, When,
 };
 
-/// Something that should be true of tasks or nodes. Where a function takes `per`, that is `"node"` or the key of a label.
+/// Something that should be true of tasks or nodes. Where a function takes `per`, that is `"node"` or the key of a
+/// label.
 ///
 /// `service` and `nodes` are selectors: a name, a pattern (`"shop_*"`), a label (`"zone=a"`, `"node.role=manager"`), or
 /// several of these with commas between them. The tasks of several services count together. A property fails if a part
@@ -61,7 +62,8 @@ impl Property {
         }))
     }
 
-    /// Requires that `count` tasks serve on each node, or in each zone, that has a task of the service or could take one.
+    /// Requires that `count` tasks serve on each node, or in each zone, that has a task of the service or could take
+    /// one.
     pub fn serving_per(service: &str, per: &str, count: impl RangeBounds<u64>) -> Self {
         Self(Claim::Placement(PlacementClaim {
             serving: Some(count_of(&count)),
@@ -191,7 +193,7 @@ impl Property {
 }
 
 impl From<Claim> for Property {
-    /// Wraps any claim of a scenario, including claims that have no constructor here.
+    /// Wraps any condition that a scenario's expectations can assert, including those that have no constructor here.
     fn from(claim: Claim) -> Self {
         Self(claim)
     }
@@ -204,7 +206,8 @@ fn placement(service: &str, per: &str) -> PlacementClaim {
     }
 }
 
-/// Returns the claim as a scenario file would have it: plain counts for plain names are a `ServiceClaim`.
+/// Converts a condition that only counts the tasks of one named service, on all nodes or one named node, into a
+/// `ServiceClaim`, as parsing a scenario file would. Other conditions stay as they are.
 fn simplest(claim: PlacementClaim) -> Claim {
     let node = claim.nodes.as_ref().map(Selector::single_name);
     match &claim.total {

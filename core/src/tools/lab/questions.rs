@@ -31,8 +31,8 @@ impl Lab {
         Ok(operations::derive(swarm, scenario)?)
     }
 
-    /// Returns how full the active nodes are after the steps: the reserved share of all their CPUs or of all their memory,
-    /// whichever is larger, in percent. It is none if a task has found no node.
+    /// Returns how full the active nodes are after the steps: the reserved share of all their CPUs or of all their
+    /// memory, whichever is larger, in percent. It is none if a task has found no node.
     pub fn reserved_percent(&self) -> Result<Option<u64>, Error> {
         let mut session = self.start()?;
         session.finish_setup()?;
@@ -63,7 +63,8 @@ impl Lab {
         let mut session = self.start()?;
         session.begin_story()?;
         if operations.is_empty() {
-            // A strategy generates no operations for a lab that names an invalid one. Report that, or the test would pass.
+            // Validate the lab's list of operations. If one is invalid, a proptest strategy generates an empty
+            // sequence, and the test would pass without this error.
             operations::derive(session.simulation().swarm(), session.script())?;
         }
         operations.iter().try_for_each(|it| session.apply(it))?;
@@ -125,7 +126,8 @@ impl Lab {
         Ok(best)
     }
 
-    /// Returns how many workers the lab's services and the stack `files` need to survive a loss, as `swarmlab size` does.
+    /// Returns how many workers the lab's services and the stack `files` need to survive a loss, as `swarmlab size`
+    /// does.
     pub fn size(&self, files: &[&str], lose: &Lose) -> Result<Sizing, Error> {
         let files: Vec<String> = files.iter().map(|&it| it.to_owned()).collect();
         let stacks = Deployment::of_files(&files);

@@ -117,13 +117,13 @@ impl Session {
         self.console.state_mut().go_to_moment(moment);
     }
 
-    /// Advances the time until every service has converged: all its containers run, no update is left to do,
-    /// and a job has completed. The error lists the services that do not get there.
+    /// Advances the time, by up to an hour, until every service has converged: all its containers run, no update is
+    /// left to do, and a job has completed. The error lists the services that do not get there.
     pub fn converge(&mut self) -> Result<(), Error> {
-        // Steps that are due now, as at the start, may create the services to wait for.
+        // First run the steps that are due now, as at the start, because they may create the services to wait for.
         self.console.state_mut().run_due_events();
         let has_converged = self.console.state_mut().converge();
-        // After a mistake in the scenario, the services that were meant may not even exist.
+        // Report an invalid command of the scenario first, because the services to wait for may then not even exist.
         for problem in problems::of_commands(self.simulation()) {
             if problem.is_mistake()
                 && problem.line().is_some()
@@ -272,7 +272,7 @@ impl Session {
     /// Gives the machines the files that a command reads.
     pub(super) fn bring_files(&mut self, line: &str) -> Result<(), Error> {
         let mut asked = BTreeSet::new();
-        // The files that a stack file refers to are known only after it has been read.
+        // List the needed files again after each one, because a stack file's references are known only once it is read.
         while let Some(name) = self
             .console
             .files_of(line)

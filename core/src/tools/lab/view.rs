@@ -44,8 +44,8 @@ impl ClusterSnapshot<'_> {
         self.count(service, Swarm::is_healthy)
     }
 
-    /// The number of tasks of a service that could answer a new connection. Unlike [`serving`](Self::serving), it leaves
-    /// out tasks that do not listen yet, have left the load balancer or are cut off.
+    /// The number of tasks of a service that could answer a new connection. Unlike [`serving`](Self::serving), it
+    /// leaves out tasks that do not listen yet, have left the load balancer or are cut off.
     pub fn available(&self, service: &str) -> Result<usize, Error> {
         self.count(service, Swarm::is_available)
     }

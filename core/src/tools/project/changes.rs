@@ -64,7 +64,8 @@ impl StackReview<'_> {
         ReviewedInput(self)
     }
 
-    /// Tests changes against the worst findings of the maintenance of a scenario.
+    /// Tests remedies for the worst findings of `maintain` by repeating it with each change, and adds the results to
+    /// `maintenance`.
     pub fn test_maintenance(
         &self,
         maintenance: &mut Maintenance,
@@ -99,7 +100,8 @@ impl StackReview<'_> {
         );
     }
 
-    /// Tests changes against the worst findings that need no failure, by deploying the stacks again.
+    /// Tests remedies for the worst findings that occur without any failure, by deploying the stacks again with each
+    /// change. Adds the results to `verdict`.
     pub fn test_deployment(
         &self,
         verdict: &mut Verdict,
@@ -130,7 +132,7 @@ impl StackReview<'_> {
         }
     }
 
-    /// Tests changes against the worst findings of [`super::StackProject::size`].
+    /// Tests remedies for the worst findings of [`super::StackProject::size`], and adds the results to `sizing`.
     pub fn test_size(&self, sizing: &mut Sizing, cluster: &ResizableCluster, lose: &Lose) {
         let (needed, mut larger) = (sizing.workers, Vec::new());
         let found = self.test(
@@ -161,7 +163,7 @@ impl StackReview<'_> {
                 advice.costs.extend(cost.clone());
             }
         }
-        // The sizing search has already tested this number of workers.
+        // Offer the needed number of workers as a remedy without another test, because `size` has already tested it.
         let grown = needed.map(|count| Advice {
             what: format!("run {count} workers"),
             ..Advice::default()
@@ -171,7 +173,8 @@ impl StackReview<'_> {
             .note_trial(&|it| it.kind == FindingKind::TooSmall, grown.as_ref(), &[]);
     }
 
-    /// The worst of what is wrong with the stacks while nothing fails, a line each.
+    /// Returns a line for each of the worst findings that the stacks have while nothing fails. Findings of low severity
+    /// are left out, unless they are of a kind that every report mentions.
     pub fn warnings(&self, scenario: &ParsedScenario) -> Vec<String> {
         self.at_rest(scenario)
             .worst_findings()
@@ -181,7 +184,7 @@ impl StackReview<'_> {
             .collect()
     }
 
-    /// Returns the verdict on the deployed stacks while nothing fails.
+    /// Returns the findings and assumptions for the deployed stacks while nothing fails.
     fn at_rest(&self, scenario: &ParsedScenario) -> Verdict {
         let mut verdict = Verdict::empty();
         let found = SwarmObserver::of(&self.simulation)

@@ -22,7 +22,7 @@ const WORKER_COUNT_MAX: u64 = 100;
 /// Nodes grow up to 256 CPUs and 1 TiB: a larger reservation is a mistake.
 const CPU_MAX_NANO: i64 = 256_000_000_000;
 const MEMORY_MAX_BYTES: i64 = 1 << 40;
-/// Few swarms have a machine with more than this.
+/// Few swarms have a larger machine than this, so a task that reserves more gets a finding.
 const USUAL_CPU_NANO: i64 = 32_000_000_000;
 const USUAL_MEMORY_BYTES: i64 = 64 << 30;
 
@@ -138,7 +138,8 @@ fn spread(spec: &ServiceSpec) -> (u64, u64) {
     }
 }
 
-/// Returns how many workers to generate, so that each group of nodes has one more than any service needs.
+/// Returns how many workers to generate, up to `WORKER_COUNT_MAX`. Each group of nodes with the same labels gets one
+/// more than any service needs, and pinned services may add further workers.
 fn worker_count(specs: &[ServiceSpec], wishes: &NodeWishes) -> u32 {
     let needed = specs.iter().map(|it| spread(it).1).fold(1, u64::max);
     let grouped = needed
@@ -148,7 +149,8 @@ fn worker_count(specs: &[ServiceSpec], wishes: &NodeWishes) -> u32 {
     u32::try_from(count.min(WORKER_COUNT_MAX)).unwrap_or_default()
 }
 
-/// Lets each node have the plugins of all services, and room for all their tasks and one more. Returns what it assumes.
+/// Gives each node the services' plugins and, up to a limit, room for all tasks plus one. Returns the names of the
+/// added plugins and generic resources.
 fn equip(nodes: &mut [NodeSetup], specs: &[ServiceSpec]) -> Vec<String> {
     let total = |amount: &dyn Fn(&ServiceSpec) -> i64| {
         let all = specs

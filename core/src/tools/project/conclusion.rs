@@ -1,5 +1,5 @@
-//! [`conclude_reviewed`] reviews the results of a search as the program does, so that the libraries report the same
-//! findings.
+//! [`conclude_reviewed`] turns the runs of a check into findings as the command-line program does, so that the
+//! libraries report the same findings.
 
 use std::convert::Infallible;
 

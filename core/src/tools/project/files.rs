@@ -74,8 +74,8 @@ impl StackProject {
         path
     }
 
-    /// Adds files that are each a stack, or an override of another: `shop.prod.yml` overrides `shop.yml` beside it, and a
-    /// file that lacks images overrides the stack that has its services.
+    /// Adds files that are each a stack, or an override of another: `shop.prod.yml` overrides `shop.yml` beside it, and
+    /// a file that lacks images overrides the stack that has its services.
     pub fn add_files(&mut self, files: Vec<ProjectFile>) {
         let files = files.into_iter().map(|(path, text)| {
             (
@@ -114,7 +114,7 @@ impl StackProject {
         }
     }
 
-    /// Adds a file of a folder that may be a stack file and cannot be read. It fails every verdict.
+    /// Records that a possible stack file in a folder cannot be read. Every command on the project then fails.
     pub fn add_unreadable(&mut self, path: &str, why: &str) {
         let path = self.relative(&absolute(&self.folder, path));
         self.unreadable.insert(format!(
@@ -122,13 +122,13 @@ impl StackProject {
         ));
     }
 
-    /// Adds a link or a folder in which no stack files were looked for. Every verdict names it.
+    /// Records a link or a folder that was not searched for stack files. Reports list it among their assumptions.
     pub fn add_unsearched(&mut self, path: &str) {
         self.unsearched.push(absolute(&self.folder, path));
     }
 
-    /// Adds the stack files among the YAML files of one folder. Of several versions of a stack, the one for a swarm
-    /// counts.
+    /// Adds the stack files among the YAML files of one folder. If a stack has several variants, the one that is named
+    /// for a swarm is preferred, such as `compose.prod.yml`.
     pub fn add_folder(&mut self, mut files: Vec<ProjectFile>) {
         for file in &mut files {
             file.0 = absolute(&self.folder, &file.0);
@@ -136,7 +136,8 @@ impl StackProject {
         files.retain(|(path, text)| {
             let is_stack = is_stack_file(text);
             if is_stack.is_none() && resembles_stack(path, text) {
-                // The template of another program may have a `version`, too, and need not be valid YAML.
+                // Report a syntax error only if the file has a usual stack file name or mentions `services`. Another
+                // program's template may have a `version` too, and need not be valid YAML.
                 let is_meant = plain_rank(path).is_some() || text.contains("services");
                 match StackOutline::syntax_error(text).filter(|_| is_meant) {
                     Some(why) => self.add_unreadable(path, &why),
@@ -159,7 +160,8 @@ impl StackProject {
                     vec![base.clone(), file.clone()]
                 }
                 Some(file) => vec![file.clone()],
-                // The settings of other programs have `services`, too.
+                // Skip a file with an unusual name and no images, because other programs' settings have a `services`
+                // key too.
                 None if plain_rank(&base.0).is_none()
                     && StackOutline::of(&base.1).lacks_all_images() =>
                 {
@@ -260,7 +262,7 @@ pub(super) fn is_named_for_compose(path: &str) -> bool {
 fn precedence(path: &str) -> impl Ord + use<> {
     let (rank, stem) = (plain_rank(path), stem(path));
     let has_suffix = !PLAIN_NAMES.contains(&stem);
-    // Compose prefers `.yaml`, except for its older name.
+    // Compose prefers `.yaml` to `.yml`, except that it prefers `docker-compose.yml` to `docker-compose.yaml`.
     let is_last = file_name(path) == "docker-compose.yaml";
     (
         rank.map(|it| it.min(FIRST_COMPOSE_NAME)),
@@ -271,7 +273,8 @@ fn precedence(path: &str) -> impl Ord + use<> {
     )
 }
 
-/// Returns the part of a file name that its variants share, such as `shop` for `shop.prod.yml`. Empty for generic names.
+/// Returns the part of a file name that its variants share, such as `shop` for `shop.prod.yml`. Empty for generic
+/// names.
 fn family(path: &str) -> &str {
     match plain_rank(path) {
         Some(_) => "",

@@ -67,7 +67,7 @@ pub struct StackProject {
     stand_ins: Vec<(String, FileUse)>,
     /// A `.env` beside a stack file.
     dot_env: Option<String>,
-    /// The variables that the cluster, or the command line, sets.
+    /// The names of the variables that the user's cluster scenario or the command line sets.
     set_elsewhere: FlatSet<String>,
     /// A one-line description of the cluster, if it was generated.
     made_up: Option<String>,
@@ -121,7 +121,8 @@ impl StackProject {
         self.made_up.is_some()
     }
 
-    /// Why stacks of folders are left out: docker refuses them, or their files cannot be read.
+    /// Returns a message for each stack that was found in a folder and left out, because docker refuses it or its file
+    /// cannot be read.
     pub fn refusals(&self) -> impl Iterator<Item = &str> {
         self.refused
             .iter()
@@ -135,8 +136,8 @@ impl StackProject {
         self.files.insert(path.to_owned(), text);
     }
 
-    /// Adds the files that the stack files name, and gives the stacks their names and their order. `read` returns the text
-    /// of a file, if it exists.
+    /// Adds the files that the stack files refer to, and names the stacks that have no name yet. `read` returns the
+    /// text of a file, if it exists.
     pub fn read_further(
         &mut self,
         read: &dyn Fn(&str) -> Result<Option<String>, String>,
@@ -189,7 +190,8 @@ impl StackProject {
             .into_iter()
             .filter(|it| uses.contains(&it.1))
         {
-            // Docker refuses other content for a secret that the cluster has.
+            // Prefer the cluster's copy of the file, because docker refuses to change the content of an existing
+            // secret.
             let known = cluster
                 .files
                 .get(&path)
@@ -212,8 +214,8 @@ impl StackProject {
         cluster.files.extend(self.files.clone());
     }
 
-    /// The cluster with the deployment of all stacks as its last step. `varied` are variables that the caller is going to
-    /// set in the scenario.
+    /// The cluster with the deployment of all stacks as its last step. `varied` are variables that the caller is going
+    /// to set in the scenario.
     pub fn deployed_on(
         &self,
         cluster: &ParsedScenario,
@@ -251,7 +253,7 @@ impl StackProject {
         at: SimTime,
     ) -> ParsedScenario {
         let mut scenario = plan::rehearsal_of(&self.stacks, cluster, options, at, &self.folder);
-        // The rehearsal keeps only the variables that are used. Restore all that the cluster's own file sets.
+        // `rehearsal_of` drops unused variables. Put back those set by the user's cluster scenario or the command line.
         let own = cluster
             .environment
             .iter()
@@ -262,8 +264,8 @@ impl StackProject {
         scenario
     }
 
-    /// Ends a deployment with `docker service ls` once its tasks have started, so that a change without a time meets
-    /// running services. Tasks that keep failing get three minutes.
+    /// Appends a `docker service ls` step at the time when the deployment has settled, or after three minutes. A step
+    /// that is added later without a time then finds the services running.
     pub fn list_when_started(
         deployment: &mut ParsedScenario,
         options: &RunOptions,

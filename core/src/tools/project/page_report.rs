@@ -115,7 +115,8 @@ impl CheckedInput {
         let scenario = project
             .make_up(None)
             .and_then(|it| project.deployed_on(&it, &options, &[]))
-            // The page plays the text of the scenario, so the search has to start from that text too.
+            // Parse the scenario from its YAML, because the playground runs that text and the search must start from
+            // the same.
             .and_then(|it| ParsedScenario::parse(&it.to_yaml()));
         let (scenario, _) = scenario.map_err(|it| it.to_string())?;
         if let Err(text) = project.review(&scenario, &options) {
@@ -140,8 +141,8 @@ impl CheckedInput {
         &self.scenario
     }
 
-    /// Returns a search without the failures that mean nothing here. Nodes that share a generated label do not fail
-    /// together.
+    /// Returns `search` without zone failures if the cluster was generated, because nodes that share a generated label
+    /// do not fail together.
     pub fn narrowed(&self, mut search: Search) -> Search {
         search
             .kinds
@@ -149,7 +150,7 @@ impl CheckedInput {
         search
     }
 
-    /// Concludes a search of the scenario.
+    /// Turns the results of a check into its findings, and into the report that the playground shows.
     pub fn report(
         &self,
         check: &Check,

@@ -110,7 +110,7 @@ impl StackProject {
 }
 
 impl<'p> ProjectPlans<'p> {
-    /// The verdict on each stack, for [`Verdict::gate`].
+    /// Returns the [`Verdict`] of each stack's plan, so that [`Verdict::gate`] can decide which findings fail it.
     pub fn verdicts(&mut self) -> impl Iterator<Item = &mut Verdict> {
         self.plans.iter_mut().map(|it| &mut it.verdict)
     }

@@ -61,8 +61,9 @@ impl StackProject {
         }
     }
 
-    /// Skips the files of folders that are only meant for Compose, if another stack is left. Such a file has Compose's name and
-    /// keys, and none of a swarm. Either docker refuses it, or it builds images while another file is named for a swarm.
+    /// Skips stacks found in folders that are only meant for Compose, if another stack is left. Their files have
+    /// Compose's names and keys, and no swarm keys. Either docker refuses them, or they build images while another file
+    /// is not named for Compose.
     pub(super) fn skip_files_for_compose(&mut self) {
         let has_swarm_file = self
             .stacks
@@ -96,7 +97,7 @@ impl StackProject {
         }
     }
 
-    /// Leaves out the stacks of folders that docker refuses, unless none would be left.
+    /// Leaves out the stacks that were found in folders and that docker refuses, unless no stack would be left.
     pub(super) fn leave_out_refused(&mut self) {
         let refusal = |stack: &Deployment| {
             let is_optional = self.stacks.len() > 1 && self.found.contains(&stack.files[0]);

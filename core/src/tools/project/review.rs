@@ -1,4 +1,5 @@
-//! Relates the findings of any command to lines of the stack files, and marks the findings that are obvious or intended.
+//! Relates the findings of any command to lines of the stack files, and marks the findings that are obvious or
+//! intended.
 
 use super::StackProject;
 use super::cluster::large_machine;
@@ -24,7 +25,8 @@ use crate::tools::rehearse::{
 };
 use crate::tools::sizing::{self, Lose, ResizableCluster, Sizing};
 
-/// The kinds of findings that are about the cluster itself. They are dropped if the cluster was generated to fit the stacks.
+/// The kinds of findings that are about the cluster itself. They are dropped if the cluster was generated to fit the
+/// stacks.
 pub(super) const OF_CLUSTER: [FindingKind; 5] = [
     FindingKind::BusyManagers,
     FindingKind::NodeLoss,
@@ -41,7 +43,7 @@ pub enum ReportSubject<'r> {
     Plan(&'r DeploymentPlan),
     /// A cluster size. The short report keeps the nodes, and what fails with fewer.
     Size(&'r Sizing),
-    /// The verdict of a search or a maintenance, with a sentence for the short report.
+    /// The result of `check` or `maintain`, with a sentence for the short report.
     Other(&'r Verdict, &'r str),
 }
 
@@ -80,7 +82,8 @@ impl StackProject {
         Ok((sizing, review))
     }
 
-    /// Plays a scenario of [`Self::deployed_on`]. The error says why docker refuses a stack.
+    /// Runs a scenario from [`Self::deployed_on`] until it settles, and returns a review of the resulting swarm. Fails
+    /// if the scenario cannot run or docker refuses a stack.
     pub fn review(
         &self,
         scenario: &ParsedScenario,
@@ -146,7 +149,8 @@ impl<'p> StackReview<'p> {
         }
     }
 
-    /// Adds what the specs show to the verdict of a search or a maintenance, and relates all findings to the files.
+    /// Adds the findings that the service specs alone show to the result of `check` or `maintain`, and relates all
+    /// findings to lines of the stack files.
     pub fn judge(&self, verdict: &mut Verdict, scenario: &ParsedScenario) {
         let is_own = |it: &Service| self.services.contains_key(it.name());
         verdict.add_findings(spec_findings(self.simulation.swarm(), scenario, &is_own));
@@ -159,8 +163,8 @@ impl<'p> StackReview<'p> {
             verdict.add_findings(risks.map(|it| it.finding(&it.subject).into()).collect());
         }
         self.mark(verdict);
-        // No finding is dismissed as obvious in a plain scenario: if it has a single replica, it was written to show
-        // that risk.
+        // Without stack files or imported services, do not play down findings that follow from a single replica. Such a
+        // scenario was written to show that risk.
         if self.project.stacks.is_empty() && scenario.existing.services.is_empty() {
             verdict
                 .reviews(&|_| true)
@@ -181,7 +185,9 @@ impl<'p> StackReview<'p> {
             .collect()
     }
 
-    /// Gives each finding its line, drops findings about a generated cluster, and adds the assumptions of the project.
+    /// Gives each finding its line in the stack files, and marks those that are obvious or intended. Drops findings
+    /// that only stem from a generated cluster or a limit of the simulator, and adds the project's assumptions and
+    /// refusals.
     pub(super) fn mark(&self, verdict: &mut Verdict) {
         let project = self.project;
         verdict.findings.retain(|it| {
@@ -189,7 +195,8 @@ impl<'p> StackReview<'p> {
                 || !(project.is_sound && OF_CLUSTER.contains(&it.kind)
                     || it.kind == FindingKind::Exits && self.lacks_env_file(&it.subject.name))
         });
-        // Drop outages of services whose tasks only end because they cannot be simulated. The verdict already says so.
+        // Drop outages and missing replicas of services whose tasks only end because they cannot be simulated. The
+        // report already says that they are not simulated.
         let gaps = self.simulation.swarm().kernel.gaps.iter();
         let stopped: Vec<&str> = gaps
             .filter(|it| it.0 == GapKind::NotSimulated)
@@ -215,12 +222,14 @@ impl<'p> StackReview<'p> {
                 ..FindingReview::default()
             }));
             if let Some(service) = services.first() {
-                // No single node has the data of several replicas.
+                // With several replicas, advise a shared volume instead of pinning, because no single node has all
+                // their data.
                 if finding.remedy == Some(message::keep_with_data()) && replicas(service) > Some(1)
                 {
                     finding.remedy = Some(message::share_volume());
                 }
-                // The usual advice is a forced update, which would run such a task again.
+                // For a possible one-off task, replace the usual advice of a forced update, which would run the task
+                // again.
                 if finding.kind == FindingKind::RestartsUsedUp && may_be_one_off(service) {
                     finding.remedy = Some(message::restart_always());
                 }
@@ -245,7 +254,8 @@ impl<'p> StackReview<'p> {
         verdict.fail(project.refusals().map(str::to_owned));
     }
 
-    /// Shows a relative path of a mount as it is written. Docker has resolved it against the folder of the simulated client.
+    /// Shows a relative path of a mount as it is written. Docker has resolved it against the folder of the simulated
+    /// client.
     fn restore_relative_paths(&self, finding: &mut RatedFinding, service: &Service) {
         for item in self
             .written_items(service, "volumes")
@@ -349,7 +359,8 @@ impl<'p> StackReview<'p> {
             })
     }
 
-    /// The service of a finding; for a route, the one behind the proxy and then the proxy.
+    /// Returns the services that a finding is about. For a route, these are the service behind the proxy and then the
+    /// proxy.
     fn services_of(&self, finding: &RatedFinding) -> Vec<&Service> {
         let name = finding.subject.name.as_str();
         let names = match finding.subject.kind {
@@ -379,8 +390,8 @@ impl<'p> StackReview<'p> {
             || self.simulation.swarm().eligible_nodes(service).count() == 1
     }
 
-    /// Whether a finding is to be expected of any service that runs on a single node. Harm that a deployment does while
-    /// all nodes are up is not.
+    /// Whether any service that runs on a single node would have this finding. Harm that a deployment does while all
+    /// nodes are up does not count.
     fn follows_from_one_node(&self, finding: &RatedFinding, service: &Service) -> bool {
         match finding.kind {
             FindingKind::OneTask | FindingKind::Loss => true,
@@ -391,8 +402,9 @@ impl<'p> StackReview<'p> {
                     || finding.severity == FindingSeverity::Low
             }
             FindingKind::Requests | FindingKind::RunsTwice => !self.is_of_deployment,
-            // A node that comes back starts the new task while it stops the old one. The overlap of a start-first
-            // update is a separate finding without a duration, but that one is only reported for stack files.
+            // Two writers are expected when a node comes back, since it starts the new task while it stops the old one.
+            // Start-first updates overlap too. Only services of stack files get a separate finding for that (without a
+            // duration), so other services must use stop-first to count here.
             FindingKind::TwoWriters => {
                 !self.is_of_deployment
                     && has_local_data(&service.spec.task)
@@ -418,7 +430,8 @@ impl<'p> StackReview<'p> {
         })
     }
 
-    /// Returns the full report, with the worst findings first, and the short report, which summarizes the other findings.
+    /// Returns the full report, with the worst findings first, and the short report, which summarizes the other
+    /// findings.
     pub fn reports(
         &self,
         mut document: Document,
@@ -448,7 +461,7 @@ impl<'p> StackReview<'p> {
             let all = self.project.stacks.len() + count;
             document.headline = format!("Without {count} of {all} stacks: {}", document.headline);
         }
-        // The lines of the scenario that deploys the files mean nothing to the user.
+        // Point the report's test cases at the stack files, because the user has never seen the generated scenario.
         for case in document
             .cases
             .iter_mut()

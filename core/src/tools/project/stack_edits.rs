@@ -24,7 +24,7 @@ impl StackReview<'_> {
             path.push(key);
             leaf = value;
         }
-        // A later file overrides an earlier one.
+        // Edit the file that has most of the key path. On a tie, take the last, because it overrides the earlier ones.
         let files = written
             .stack
             .files
@@ -118,8 +118,8 @@ struct EditWriter<'o> {
 }
 
 impl EditWriter<'_> {
-    /// Writes keys into the mapping at a path. It descends into keys that the file has already, because a user who pasted
-    /// such a key would lose the values below it.
+    /// Writes keys into the mapping at a path. It descends into keys that the file has already, because a user who
+    /// pasted such a key would lose the values below it.
     fn merge(&mut self, path: &[&str], keys: &Value) {
         let mut own = Map::new();
         for (key, value) in keys.as_object().into_iter().flatten() {

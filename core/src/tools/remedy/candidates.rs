@@ -17,7 +17,7 @@ use crate::tools::rehearse::{
     database_mount, is_meant, late_check_ns, may_be_one_off, may_run_twice, replicas, zone_keys,
 };
 
-/// Changes are tried for this many services, and with this many kinds of new nodes.
+/// The most services, and the most kinds of new workers, for which changes are tried against one finding.
 const SUBJECTS_MAX: usize = 3;
 
 /// The check interval and the number of retries to try for a client. Both are the defaults of HAProxy.
@@ -27,7 +27,7 @@ const RETRY_COUNT: u32 = 3;
 /// A finding that needs a remedy, and what has led to it.
 pub(crate) struct RemedyNeed<'n> {
     pub(crate) finding: &'n RatedFinding,
-    /// The claim of the requirement that the finding violates.
+    /// The condition that the violated requirement asserts, if the finding violates one.
     pub(crate) claim: Option<&'n Claim>,
     /// Other services that contribute to the finding.
     pub(crate) others: Vec<&'n str>,
@@ -37,14 +37,15 @@ pub(crate) struct RemedyNeed<'n> {
     pub(crate) has_failure: bool,
     /// Whether an update of a service leads to the finding.
     pub(crate) has_update: bool,
-    /// Whether a command after each maintenance and outage could help.
+    /// Whether to also try a forced update of the service after each node maintenance and outage.
     pub(crate) may_repeat: bool,
-    /// The client to change, instead of the swarm.
+    /// The name of a client that should retry its requests. If it is set, no change to the swarm is tried.
     pub(crate) client: Option<&'n str>,
 }
 
 impl<'n> RemedyNeed<'n> {
-    /// Describes what led to a finding, using only its chain of causes, if it has one.
+    /// Creates the need from the finding alone. Its recorded causes, if any, tell whether a node or an update led to
+    /// it.
     pub(crate) fn of(finding: &'n RatedFinding) -> Self {
         Self {
             finding,
@@ -107,7 +108,7 @@ impl TrialCluster<'_> {
             if is_of_placement && need.may_repeat && !may_be_one_off(service) {
                 all.push(RemedyChange::ForcedUpdate(service.name().to_owned()));
             }
-            // A new node would not have the data of a volume.
+            // Propose a new worker only for a service without mounts, because a new node would not have its data.
             if is_of_placement
                 && index == 0
                 && service.spec.task.container.mounts.is_empty()
@@ -116,7 +117,7 @@ impl TrialCluster<'_> {
                 all.extend(self.new_workers(service));
             }
         }
-        // Without a quorum, no task is replaced.
+        // Propose more managers if at least half of them fail, because no task is replaced without a quorum.
         let lost = managers
             .iter()
             .filter(|node| need.lost.iter().any(|it| is_meant(node, it)));
@@ -196,7 +197,8 @@ impl TrialCluster<'_> {
             _ if need.calls_for_pin(service) => {
                 return Vec::from_iter(repairs::pin(service, [self.before, swarm]));
             }
-            // The spec asks for old and new tasks to overlap, and `stop-first` would only trade that for downtime.
+            // Propose nothing for a minor overlap of old and new tasks. The spec asks for it, and `stop-first` would
+            // only trade it for downtime.
             Kind::RunsTwice if need.finding.severity == FindingSeverity::Low => Vec::new(),
             Kind::RunsTwice if !need.has_update => Vec::new(),
             Kind::TwoWriters | Kind::RunsTwice | Kind::UpdateStuck => each(stop_first),
@@ -242,13 +244,15 @@ impl TrialCluster<'_> {
             Kind::SameNode => each(self.spreads(service)),
             Kind::UpdateGap | Kind::UpdateStopsAll => self.smooth_updates(service),
             Kind::LateHealthCheck => each(early_check),
-            // With another restart condition, a task that fails the new check might not be replaced.
+            // Add the health check together with the restart condition `any`. With another condition, a task that fails
+            // the check might not be replaced.
             Kind::NoHealthCheck => Vec::from_iter(
                 repairs::health_check(swarm, service)
                     .map(|check| [check].into_iter().chain(restart_always).collect()),
             ),
             Kind::Loss | Kind::NoNode => each(repairs::loosened(swarm, service)),
-            // Continuing a failed update is only right if the new version is not to blame.
+            // Propose `failure_action: continue` only if a node or task failure stopped the update, not the new version
+            // itself.
             Kind::RolledBack | Kind::UpdatePaused if need.has_failure => {
                 each([SpecEdit::ContinueOnFailure])
             }
@@ -258,7 +262,8 @@ impl TrialCluster<'_> {
                 each([SpecEdit::Repair(SpecRepair::RestartOnFailure)]),
             ]
             .concat(),
-            // An image that is not known may replicate its data, as Galera does.
+            // Unless the image is a known database, keep its replicas and put them on separate nodes. It may replicate
+            // its data, as Galera does.
             Kind::SharedData if database_mount(service).is_none() => each([SpecEdit::PerNode(1)]),
             Kind::SharedData if count > 1 => each([SpecEdit::Repair(SpecRepair::FewerReplicas(1))]),
             Kind::SharedData => each(repairs::own_volume(service).map(SpecEdit::Repair)),
@@ -367,7 +372,8 @@ impl TrialCluster<'_> {
             .then_some(SpecEdit::RollBackOnFailure)
     }
 
-    /// Returns a new worker for each kind of node that a service can use.
+    /// Returns changes that each add a worker like one of the service's eligible nodes. It takes up to `SUBJECTS_MAX`
+    /// nodes that differ in labels or size.
     fn new_workers(&self, service: &Service) -> Vec<RemedyChange> {
         let mut models: Vec<&NodeSetup> = Vec::new();
         let nodes = self.swarm().eligible_nodes(service);
@@ -398,7 +404,7 @@ impl TrialCluster<'_> {
     }
 }
 
-/// Makes each edit a change of its own.
+/// Wraps each edit in a list of its own, so that the edits are tried separately.
 fn each(edits: impl IntoIterator<Item = SpecEdit>) -> Vec<Vec<SpecEdit>> {
     edits.into_iter().map(|it| vec![it]).collect()
 }

@@ -21,13 +21,14 @@ pub(crate) enum RemedyChange {
         label: String,
         node: Option<String>,
     },
-    /// Updates a service after each maintenance and outage.
+    /// Runs `docker service update --force` on a service after each node maintenance and outage.
     ForcedUpdate(String),
     /// Adds a worker like the node with this name.
     Worker(String),
     /// Adds managers.
     Managers { added: usize, total: usize },
-    /// Lets a client retry, and check its nodes if it has several and does not do that yet.
+    /// Makes a client retry failed requests. With `check_every`, the client also health-checks the nodes that it sends
+    /// to.
     Client {
         name: String,
         check_every: Option<Duration>,
@@ -73,7 +74,8 @@ impl RemedyChange {
         all
     }
 
-    /// Returns a scenario as `--set` changes it, so that the settings which a report prints are what was tested.
+    /// Returns a copy of the scenario with the change applied through `--set`, so that the settings which a report
+    /// prints are what was tested. Returns `None` if a setting is rejected.
     pub(crate) fn set_in(&self, scenario: &ParsedScenario) -> Option<ParsedScenario> {
         let mut new = scenario.clone();
         set_all(&mut new, &self.settings())?;
@@ -125,7 +127,8 @@ impl RemedyChange {
             .services
             .iter()
             .find(|it| Some(it.what.name.as_str()) == self.service());
-        // The scheduler places the tasks of an import anew, unless they have data where they are.
+        // If the change affects placement, drop the service's tasks that were imported from a real cluster, so that
+        // they are scheduled again. Tasks with local data stay where they are.
         if let Some(service) =
             imported.filter(|it| self.moves_tasks() && !has_local_data(&it.what.to_model().task))
             && let Some(tasks) = &mut new.existing.tasks
@@ -135,8 +138,8 @@ impl RemedyChange {
         Some(new)
     }
 
-    /// Adds the change to a scenario, as new machines or as a command at the time `at`. None if the command has to be
-    /// repeated.
+    /// Adds the change to a scenario, as new machines or as a command at the time `at`. Returns `None` for a forced
+    /// update, which has to be repeated, and if the machines cannot be added.
     pub(crate) fn make(&self, scenario: &mut ParsedScenario, at: SimTime) -> Option<()> {
         match self.command() {
             Some(line) => self.service().map(|_| scenario.add_command(at, None, line)),
@@ -173,7 +176,7 @@ impl RemedyChange {
             .iter()
             .map(|(name, it)| it.forms(name).flags)
             .collect();
-        // A change of the placement alone moves no task.
+        // Add `--force` to a placement change, because such a change does not move running tasks by itself.
         let force = if self.moves_tasks() { " --force" } else { "" };
         let first = self.preparation().map(|it| it + " && ").unwrap_or_default();
         Some(format!(

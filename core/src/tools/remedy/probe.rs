@@ -107,7 +107,7 @@ fn is_waiting(task: &Task) -> bool {
     task.is_wanted() && task.node_id.is_none()
 }
 
-/// Returns the number of failed commands and of tasks without a node.
+/// Returns the number of failed commands plus the number of tasks that wait for a node.
 fn trouble_count(run: &Simulation) -> usize {
     run.failed_lines().len()
         + run

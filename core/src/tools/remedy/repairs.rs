@@ -18,13 +18,13 @@ use crate::tools::rehearse::{database_mount, replicas};
 
 /// The programs with which a health check asks for a page, and their flags for that.
 const FETCHERS: [(&str, &str); 2] = [("curl", "-f"), ("wget", "-q -O /dev/null")];
-/// The shortest window for restarts that is tried. It is longer if the attempts need that.
+/// The shortest `--restart-window` that a remedy proposes. A longer one is used if the restart attempts need more time.
 const RESTART_WINDOW_NS: u64 = 30 * SECOND;
 /// What images call an architecture, and what nodes call it.
 const ARCHITECTURES: [(&str, &str); 3] =
     [("amd64", "x86_64"), ("arm64", "aarch64"), ("arm", "armv7l")];
 
-/// Returns a window in which the limit of restarts can be reached.
+/// Returns an edit that sets a restart window long enough for `max_attempts` restarts. None if restarts are unlimited.
 pub(super) fn restart_window(restart: &RestartPolicy) -> Option<SpecEdit> {
     let attempts_ns = restart
         .delay_ns
@@ -32,7 +32,8 @@ pub(super) fn restart_window(restart: &RestartPolicy) -> Option<SpecEdit> {
     (restart.max_attempts > 0).then(|| SpecEdit::RestartWindow(attempts_ns.max(RESTART_WINDOW_NS)))
 }
 
-/// Returns a health check for a service that has none, if its image is known to have the program for one.
+/// Returns a health check for a service that has none, if it publishes the usual port of a well-known image, and the
+/// image has `pg_isready`, `nc` or `curl`.
 pub(super) fn health_check(swarm: &Swarm, service: &Service) -> Option<SpecEdit> {
     let (task, container) = (&service.spec.task, &service.spec.task.container);
     if container.healthcheck.is_some()
@@ -55,7 +56,7 @@ pub(super) fn health_check(swarm: &Swarm, service: &Service) -> Option<SpecEdit>
     } else if has("nc") {
         format!("nc -z 127.0.0.1 {port}")
     } else if has("curl") {
-        // With `-f`, a site without a start page would be unhealthy.
+        // Leave out curl's `-f`, which would make a site without a start page unhealthy.
         format!("curl -s -o /dev/null http://127.0.0.1:{port}/")
     } else {
         return None;
@@ -69,7 +70,7 @@ pub(super) fn of_image(service: &Service) -> Vec<SpecEdit> {
     let Some(image) = WellKnownImage::of(container.origin()) else {
         return Vec::new();
     };
-    // Where secrets are in use, a password does not belong in the environment.
+    // Propose the missing variable only if the service has no secrets. Otherwise a password belongs in a secret.
     let variable = image
         .lacking(container)
         .filter(|_| container.runtime.secrets.is_empty())
@@ -101,7 +102,8 @@ pub(super) fn of_image(service: &Service) -> Vec<SpecEdit> {
 /// Returns a change that pins a single replica to its node. `swarms` has the swarm before and after the deployment, and
 /// the first that runs the task decides the node.
 pub(super) fn pin(service: &Service, swarms: [&Swarm; 2]) -> Option<RemedyChange> {
-    // The command labels the node that runs the task, which is the wrong one once the task has left its data.
+    // Propose no pin once a task has moved away from its data. The remedy labels the node that runs the task, which
+    // would be the wrong one.
     if swarms[0]
         .kernel
         .incidents
@@ -139,7 +141,7 @@ pub(super) fn pin(service: &Service, swarms: [&Swarm; 2]) -> Option<RemedyChange
     })
 }
 
-/// Mounts the volume again that a deployment has replaced.
+/// Returns a repair that mounts the previous volume again, if a deployment has put another source at the same path.
 pub(super) fn former_volume(service: &Service, before: &Swarm) -> Option<SpecRepair> {
     let former = &before
         .kernel
@@ -159,7 +161,7 @@ pub(super) fn former_volume(service: &Service, before: &Swarm) -> Option<SpecRep
 
 /// Gives a database a volume of its own.
 pub(super) fn own_volume(service: &Service) -> Option<SpecRepair> {
-    // With a volume driver, the options may point to the same storage whatever the volume is called.
+    // Skip volumes with a driver, whose options may point to the same storage under any volume name.
     let shared = database_mount(service).filter(|it| it.volume_driver.is_empty())?;
     let source = format!(
         "{}-{}",
@@ -176,7 +178,7 @@ pub(super) fn own_volume(service: &Service) -> Option<SpecRepair> {
     )
 }
 
-/// Returns a name as the stack file of a service writes it.
+/// Returns `name` without the prefix of the service's stack, as the stack file writes it.
 fn unscoped<'n>(service: &Service, name: &'n str) -> &'n str {
     let stack = service.spec.annotations.labels.get(LABEL_NAMESPACE);
     stack
@@ -271,7 +273,8 @@ pub(super) fn loosened(swarm: &Swarm, service: &Service) -> Vec<SpecEdit> {
             others,
         })
     };
-    // Keep the constraints of a service with mounts: on another node it would lack its data, or a manager's Docker socket.
+    // Keep the constraints of a service with mounts: on another node it would lack its data, or a manager's Docker
+    // socket.
     let dropped = constraints
         .iter()
         .filter(|_| task.container.mounts.is_empty())

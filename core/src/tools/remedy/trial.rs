@@ -26,7 +26,8 @@ pub(crate) trait RemedyInput: Sync {
         change.set_in(scenario)
     }
 
-    /// Adds to the verdict on a changed scenario whatever the command would add. `settled` is the cluster after all steps.
+    /// Adds the findings and annotations that the command would add to the result of a changed scenario. `settled` is
+    /// the cluster after all steps.
     fn complete(&self, _verdict: &mut Verdict, _scenario: &ParsedScenario, _settled: &Simulation) {}
 
     /// Returns the edits that make a change in the stack files. `shown` is the change with sensitive values masked.
@@ -35,7 +36,7 @@ pub(crate) trait RemedyInput: Sync {
     }
 }
 
-/// A scenario that a library was given.
+/// The input of a search that was started from a library: a plain scenario without stack files.
 pub(crate) struct ScenarioInput;
 
 impl RemedyInput for ScenarioInput {}
@@ -66,7 +67,7 @@ type AskAgain<'a> = &'a mut dyn FnMut(
     &mut dyn FnMut(&Simulation) -> Result<(), TrialFailure>,
 ) -> Result<Verdict, TrialFailure>;
 
-/// The unchanged cluster and the command's verdict on it, against which remedies are compared.
+/// The unchanged cluster and the command's findings on it, against which remedies are compared.
 pub(crate) struct TrialCluster<'c> {
     pub(crate) input: &'c dyn RemedyInput,
     pub(crate) scenario: &'c ParsedScenario,
@@ -95,13 +96,15 @@ impl TrialCluster<'_> {
                 Ok(())
             });
             let answer = answer.and_then(|after| {
-                // An aborted test may simply not have reached the finding.
+                // Reject the change if its test was aborted, because the test may have stopped before the finding could
+                // appear.
                 if after.is_aborted() {
                     let why = "its test did not reach an answer";
                     return Err(TrialFailure::RejectedFor(why.to_owned()));
                 }
                 for added in self.added(need.finding, &change, &after)? {
-                    // A search for sequences also ends early if the set-up breaks everything.
+                    // The first search may have missed this finding if it was only a sample. It may also have missed a
+                    // lost quorum, since a `--depth` search ends early if the set-up already breaks every requirement.
 let may_be_old = self.verdict.certainty.is_some_and(|it| it.kind == CertaintyKind::Sample || added.kind == FindingKind::Quorum);
                     let is_of_other =
                         change.service().is_some() && added.service() != change.service();
@@ -201,7 +204,8 @@ let may_be_old = self.verdict.certainty.is_some_and(|it| it.kind == CertaintyKin
             .iter()
             .filter(|it| old.of_update.iter().all(|known| !known.is_like(it)));
         costs.extend(added.map(|it| format!("during an update, {it}")));
-        // This is no finding, unless no task is left. It can still worsen an expectation that is broken already.
+        // Report a deeper drop in available tasks as a cost. It is only a finding if no task is left, but it can worsen
+        // an expectation that already fails.
         if (1..old.fewest_available).contains(&new.fewest_available) {
             costs.push(format!(
                 "during an update, the available tasks of {service} drop to {} instead of {}",
@@ -211,8 +215,8 @@ let may_be_old = self.verdict.certainty.is_some_and(|it| it.kind == CertaintyKin
         Ok(costs)
     }
 
-    /// Returns the findings that are new or more severe with a change. Fails if the finding stays, or is only traded for
-    /// one that is as bad. So advice cannot lead in a circle.
+    /// Returns the findings that are new or more severe with a change. Fails if the finding stays, or is only traded
+    /// for one that is as bad. So advice cannot lead in a circle.
     fn added<'v>(
         &self,
         finding: &RatedFinding,

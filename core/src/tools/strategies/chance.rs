@@ -19,7 +19,7 @@ pub fn choices(lab: &Lab) -> impl Strategy<Value = Vec<Choice>> + use<> {
 
 pub(super) fn drawn(open: &[OpenChoice], seed: u64) -> Vec<Choice> {
     let mut stream = Stream::new(seed, "choices of a strategy");
-    // Sometimes make no choices, which gives the run that `swarmlab run` shows.
+    // In one of eight test cases, fix no ties or timing, which gives the run that `swarmlab run` shows.
     if stream.below(8) == 0 {
         return Vec::new();
     }
@@ -55,7 +55,7 @@ pub(super) fn simpler(choices: &[Choice], open: &[OpenChoice]) -> Vec<Vec<Choice
     lists
 }
 
-/// Renames the subjects and options of `choices`, and drops the entries that are then not in `open`.
+/// Renames the nodes, zones and other names in `choices`, and drops the entries that then match nothing in `open`.
 pub(super) fn renamed(
     choices: &[Choice],
     open: &[OpenChoice],

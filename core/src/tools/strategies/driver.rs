@@ -1,4 +1,4 @@
-//! Applies plans and scenes to a swarm.
+//! Applies random steps (a `Plan`) or a random scheduler state (a `Scene`) to a swarm.
 //!
 //! All changes are written to the store, as by operators, orchestrators and the dispatcher.
 //! Disabled components are replaced by minimal versions: without orchestrators, tasks are created
@@ -149,7 +149,7 @@ impl Driver {
         driver
     }
 
-    /// Adds the waiting tasks of a scene, and the failures before them.
+    /// Creates a service's pending and preassigned tasks, and tells the scheduler of its recent task failures.
     fn add_waiting(&mut self, service: ServiceId, group: &TaskGroup) {
         let now = self.swarm.now();
         for &(node, count) in &group.failures {
@@ -290,7 +290,7 @@ impl Driver {
         self.write(|tx| tx.create_task(task));
     }
 
-    /// Without orchestrators: creates or removes tasks to match the replica count.
+    /// If the orchestrators are disabled, creates or removes tasks to match the replica count.
     fn reconcile(&mut self, id: ServiceId) {
         let store = &self.swarm.kernel.store;
         let Some(service) = store.service(id) else {
@@ -351,8 +351,8 @@ impl Driver {
         });
     }
 
-    /// Without agents: assigned tasks are running, unwanted ones stopped and deleted. Returns
-    /// whether anything changed.
+    /// If the agents are disabled, marks assigned tasks as running, and stops or deletes unwanted ones. Returns whether
+    /// the state of any task was set.
     fn play_agents(&mut self) -> bool {
         if self.swarm.kernel.settings.components.agents {
             return false;

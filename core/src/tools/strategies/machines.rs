@@ -1,4 +1,5 @@
-//! Random clusters for the caller's own lab. Small, uniform and nearly full ones are likely, because properties fail there.
+//! Random clusters for the caller's own `Lab`. Small, uniform and nearly full ones are favored, because tested
+//! properties tend to fail there.
 
 use std::fmt;
 use std::ops::RangeInclusive;
@@ -105,7 +106,7 @@ where
             return Ok(best);
         }
         let fullness = |tree: &S::Tree| (self.lab_of)(tree.current()).reserved_percent();
-        // A lab with an error is kept, so that the test reports the error.
+        // Keep the first cluster if nothing is reserved, or if its lab has an error, which the test should report.
         let Ok(mut most @ (None | Some(1..))) = fullness(&best) else {
             return Ok(best);
         };

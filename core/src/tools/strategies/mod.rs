@@ -1,4 +1,4 @@
-//! Random clusters, services, scenes and plans for property tests.
+//! Random clusters, services, scheduler states and sequences of steps for property tests.
 //!
 #![doc = include_str!("guide.md")]
 

@@ -104,7 +104,7 @@ pub enum PlanStep {
     },
 }
 
-/// A random plan.
+/// Generates a [`Plan`] with up to 12 random nodes and up to 20 random steps.
 pub fn plan() -> impl Strategy<Value = Plan> {
     plan_with(cluster(0..=12), service())
 }

@@ -19,7 +19,7 @@ use crate::tools::lab::{Fault, Lab, Session};
 /// The resources of a node without a description.
 const CPU_NANO: i64 = 4_000_000_000;
 const MEMORY_BYTES: i64 = 8 << 30;
-/// The minimum resources in a scenario.
+/// The least CPU and memory that a node gets in the generated scenario.
 const CPU_MIN_NANO: i64 = 500_000_000;
 const MEMORY_MIN_BYTES: i64 = 256 << 20;
 /// The manager on which all commands run. It accepts no tasks.
@@ -60,8 +60,7 @@ impl Plan {
         for step in &self.steps {
             player.apply(step);
         }
-        // A scenario with an end also runs the events that the last step triggers, so they have to
-        // happen here, too.
+        // Run the events that the last step triggers. A replay of the saved scenario runs them too, and must match.
         player.session.advance(Duration::from_millis(1));
         player.session
     }
@@ -117,7 +116,7 @@ fn machine(node: &Node, name: String, address: String, joined: bool) -> NodeSetu
     let engine = description.and_then(|it| it.engine.as_ref());
     let platform = description.and_then(|it| it.platform.clone());
     let mut generic = resources.map(|it| it.generic.clone()).unwrap_or_default();
-    // Sorted, as in scenario files.
+    // Sort the generic resources by kind, as they are when read from a scenario file.
     generic.order_by(|a, b| kind(a).cmp(kind(b)));
     NodeSetup {
         name,

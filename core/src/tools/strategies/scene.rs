@@ -48,12 +48,12 @@ pub struct StandingTask {
     pub desired_state: TaskState,
 }
 
-/// A random scene.
+/// Generates a [`Scene`]: up to 12 random nodes, with the placed and waiting tasks of one to four services.
 pub fn scene() -> impl Strategy<Value = Scene> {
     scene_with(cluster(0..=12), service())
 }
 
-/// A scene with given strategies for nodes and services.
+/// Generates a [`Scene`] from the given strategies for nodes and services.
 pub fn scene_with(
     nodes: impl Strategy<Value = Vec<Node>>,
     service: impl Strategy<Value = ServiceSpec>,

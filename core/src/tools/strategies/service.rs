@@ -43,17 +43,17 @@ const HOST_PORTS: [(PortProtocol, u32); 3] = [
     (PortProtocol::Tcp, 443),
 ];
 
-/// A random replicated service with few requirements. Its name is set when it is created.
+/// A random replicated service with few constraints, reservations or host ports. Its name is set when it is created.
 pub fn service() -> impl Strategy<Value = ServiceSpec> {
     with_odds(0.25)
 }
 
-/// A random replicated service with many requirements, which often cannot be placed.
+/// A random replicated service with many constraints, reservations and host ports, which often cannot be placed.
 pub fn demanding_service() -> impl Strategy<Value = ServiceSpec> {
     with_odds(0.7)
 }
 
-/// A random service of any mode with few requirements, and with update and restart settings.
+/// A random service of any mode with update and restart settings, and few constraints, reservations or host ports.
 pub(super) fn any_mode() -> impl Strategy<Value = ServiceSpec> {
     let mode = prop_oneof![
         4 => (0..=6_u64).prop_map(|replicas| ServiceMode::Replicated { replicas }),
@@ -122,7 +122,8 @@ pub(super) fn update_config() -> impl Strategy<Value = UpdateConfig> {
     )
 }
 
-/// A service that has each kind of requirement with this probability.
+/// Generates a replicated service that has each kind of placement rule and reservation with the probability `odds`.
+/// Host ports and plugins are half as likely.
 fn with_odds(odds: f64) -> impl Strategy<Value = ServiceSpec> {
     let placement = (
         sometimes(odds, subsequence(&CONSTRAINTS[..], 1..=2)),

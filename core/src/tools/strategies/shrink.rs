@@ -20,7 +20,8 @@ impl<T, F: Fn(&T) -> Vec<T>> CandidateSource<T> for F {
     }
 }
 
-/// Tries candidates. Values that print alike are tried once, since each costs a simulation.
+/// A proptest value tree that shrinks by trying the values of a [`CandidateSource`]. Values with the same `Debug` text
+/// are tried once, since each costs a simulation.
 pub(super) struct CandidateTree<T, C> {
     best: T,
     is_new: bool,
@@ -72,8 +73,8 @@ impl<T: Clone + fmt::Debug, C: CandidateSource<T>> ValueTree for CandidateTree<T
     }
 
     fn complicate(&mut self) -> bool {
-        // After the last candidate, going back to the best is a step too: false would end the shrinking of the
-        // test's other arguments.
+        // Return true even if no candidate is left and the value goes back to `best`. False would end the shrinking of
+        // the test's other arguments.
         let has_passed = self.trying.take().is_some();
         if has_passed {
             self.trying = self.next();

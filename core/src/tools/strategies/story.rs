@@ -1,4 +1,4 @@
-//! Random operations and choices on the caller's own lab.
+//! Generates test cases for the caller's own `Lab`: random operations, with random ties, delays and races.
 
 use std::fmt;
 use std::sync::Arc;
@@ -24,7 +24,8 @@ pub fn sequences(lab: &Lab, most: usize) -> impl Strategy<Value = Vec<Operation>
 /// Generates test cases. Each has a random cluster, the lab that `lab_of` builds for it, entries for the lab's [open
 /// choices](Lab::open_choices), and up to `most` operations. The cluster, choices and operations all shrink.
 ///
-/// If the lab reserves resources, a third of the cases use the fullest of several clusters that have room for its tasks.
+/// If the lab reserves resources, a third of the cases use the fullest of several clusters that have room for its
+/// tasks.
 pub fn stories(
     clusters: impl Strategy<Value = ClusterBuilder>,
     lab_of: impl Fn(ClusterBuilder) -> Lab,
@@ -69,13 +70,13 @@ fn valid(all: &[Operation], operations: impl IntoIterator<Item = Operation>) -> 
     sequence
 }
 
-/// A lab and operations that are valid on it.
+/// A generated test case: a [`Lab`], and a sequence of operations that is valid on it.
 #[derive(Clone)]
 #[non_exhaustive]
 pub struct LabStory {
     /// The generated cluster. Empty if the case comes from [`stories_on`].
     pub cluster: ClusterBuilder,
-    /// The lab, with the choices.
+    /// The lab, with the ties, delays and races in `choices` already applied.
     pub lab: Lab,
     /// The operations in their order.
     pub operations: Vec<Operation>,
@@ -123,7 +124,8 @@ impl LabStory {
         let same = self.moved(stage, &|name| Some(name.to_owned()));
         let (old, new) = (&self.stage.machines, &stage.machines);
         let mut stories = Vec::new();
-        // Machines are often numbered, so removing some shifts the names of the later ones. Try each position of the gap.
+        // Machines are often numbered, so removing some shifts the names of the later ones. Try each position of the
+        // gap.
         let gap = old.len().saturating_sub(new.len());
         for start in (0..=new.len()).rev().filter(|_| gap > 0) {
             let moved = self.moved(stage, &|name| match old.iter().position(|it| it == name) {
@@ -146,8 +148,8 @@ impl LabStory {
         stories
     }
 
-    /// Returns simpler test cases on this cluster: with fewer choices, fewer operations, or operations that are earlier
-    /// in the lab's list.
+    /// Returns simpler test cases on this cluster: with fewer fixed ties and delays, fewer operations, or operations
+    /// that are earlier in the lab's list.
     fn simpler(&self) -> Vec<Self> {
         let stage = &self.stage;
         let lists = chance::simpler(&self.choices, &stage.open).into_iter();
@@ -163,7 +165,8 @@ impl LabStory {
             for earlier in stage.operations.iter().take_while(|it| *it != operation) {
                 if earlier.kind == operation.kind {
                     let swapped = self.swapped(stage, &operation.subject, &earlier.subject);
-                    // An operation may only be there to move a task to the subject of a later one.
+                    // After the swap, an operation that only moved a task to a later operation's target may be
+                    // needless. Try dropping operations.
                     stories.extend(swapped.with_fewer_operations());
                     stories.extend((ranks(&swapped) < ranks(self)).then_some(swapped));
                 }
@@ -189,7 +192,7 @@ impl fmt::Debug for LabStory {
     }
 }
 
-/// A lab, with the operations and choices that can be generated for it.
+/// A lab, with the operations and the ties, delays and races that can be generated for it.
 struct StoryStage {
     cluster: ClusterBuilder,
     lab: Lab,
@@ -242,7 +245,7 @@ where
 
     fn new_tree(&self, runner: &mut TestRunner) -> NewTree<Self> {
         let clusters = self.clusters.new_tree(runner)?;
-        // Long sequences are likelier, because a sequence also tests each of its beginnings.
+        // Favor long sequences of operations, because a sequence also tests each of its prefixes.
         let fewest = (0..=self.most).new_tree(runner)?.current();
         let rest = (vec(any::<Index>(), fewest..=self.most), any::<u64>());
         let (picks, seed) = rest.new_tree(runner)?.current();
@@ -258,8 +261,8 @@ where
     }
 }
 
-/// The part of a test case that is being shrunk. The cluster comes before the choices, because a case does not depend
-/// on the names of its nodes as long as its choices specify every order.
+/// The part of a test case that is being shrunk. The cluster shrinks before the fixed ties and delays, because a test
+/// case does not depend on the names of its nodes as long as every order is fixed.
 #[derive(Clone, Copy)]
 enum ShrinkPhase {
     Operations,

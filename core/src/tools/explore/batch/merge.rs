@@ -1,14 +1,14 @@
-//! Puts the records of several shards together.
+//! Merges the JSON lines that the shards of a sweep or check have written, one line per run.
 
 use std::fmt;
 
 use super::record::{RunOrigin, WHAT_DIFFERS, from_line};
 use crate::base::collections::BTreeMap;
 
-/// An error names this many missing runs.
+/// The error about missing runs lists at most this many of them.
 const NAMED_COUNT_MAX: usize = 5;
 
-/// Orders the records of one batch. It keeps where each record is (`P`), not the record itself.
+/// Sorts the JSON records of one sweep or check by run. It keeps each record's location (`P`), not the record itself.
 #[derive(Debug)]
 pub struct Merge<P> {
     first: Option<(RunOrigin, P)>,

@@ -22,7 +22,8 @@ use crate::run::simulation::{Budget, Options, RunOptions};
 /// The maximum number of runs in a batch.
 pub const RUN_COUNT_MAX: usize = 100_000_000;
 
-/// The first version that wrote records. They have no key `job`, so its batch ids serve as the job ids.
+/// The first version of swarmlab that wrote run records. Its records have no `job` key, so a job ID is defined as the
+/// batch ID that this version would compute.
 const FIRST_VERSION: &str = "0.1.0";
 
 /// The values of [`Batch::id`] and [`Batch::job_id`].
@@ -47,8 +48,8 @@ pub trait Batch: Sync {
         self.id()
     }
 
-    /// Returns whether a record belongs to this job, but comes from a version that divided the job into different runs.
-    /// A file with such a record cannot be resumed, so the batch has to start over.
+    /// Returns whether a stored record has this batch's [`Self::job_id`], but comes from a version of swarmlab that
+    /// listed the runs differently. A file with such a record cannot be resumed, so the batch has to start over.
     fn supersedes(&self, _record: &str) -> bool {
         false
     }
@@ -96,7 +97,7 @@ pub fn load(
         operations,
         ..
     } = &mut parsed;
-    // The commands among the operations read files too.
+    // Add the commands of the scenario's `operations` as temporary steps, so that `bring` loads their files too.
     let (count, on) = (scenario.steps.len(), scenario.first_manager().to_owned());
     scenario.steps.extend(operations.commands().map(|line| {
         Step::new(
@@ -129,7 +130,7 @@ pub struct BatchInput {
 impl BatchInput {
     /// Parses the scenario with further settings, and adds the files.
     pub fn parse(&self, further: &[Setting]) -> Result<ParsedScenario, Diagnostics> {
-        // A variant must not overrule the values that are varied beside it.
+        // Apply `variant=NAME` before the other settings, so that the variant's changes do not override them.
         let (variants, others): (Vec<_>, Vec<_>) =
             further.iter().cloned().partition(Setting::selects_variant);
         let settings = [self.settings.clone(), variants, others].concat();
@@ -142,7 +143,8 @@ impl BatchInput {
         Ok(scenario)
     }
 
-    /// Returns the options for each run. The budget is not part of the input, so that a batch can resume with a larger one.
+    /// Returns the options for each run. The budget is not part of the input, so that a batch can resume with a larger
+    /// one.
     pub fn run_options(&self, budget: Budget) -> RunOptions {
         RunOptions {
             budget,
@@ -172,7 +174,8 @@ impl BatchInput {
         };
         BatchIds {
             batch: hash(env!("CARGO_PKG_VERSION"), &self.text),
-            // Before version 0.4, the text of a generated cluster lacked this line.
+            // Hash the text without the `join_order` line. Generated clusters lacked it before version 0.4, and their
+            // job IDs must stay the same.
             job: hash(
                 FIRST_VERSION,
                 &self.text.replacen("  join_order: unknown\n", "", 1),

@@ -9,7 +9,7 @@ use super::{Batch, FIRST_VERSION, Shard};
 use crate::base::escape;
 use crate::base::mask::ValueMask;
 
-/// Why the ids of two batches differ.
+/// The part of an error message that says why two batches have different IDs.
 pub(super) const WHAT_DIFFERS: &str = "the scenario, its files or the options differ";
 
 /// The first keys of every record.
@@ -62,7 +62,8 @@ impl RunOrigin {
     }
 }
 
-/// Returns whether a record has the job ID of `batch`, but belongs to a different list of runs.
+/// Returns whether a record has the job ID of `batch`, but comes from a version that listed the runs differently: its
+/// run count differs, or its batch ID differs and it cannot be read.
 pub(in crate::tools::explore) fn is_of_other_list(batch: &impl Batch, record: &str) -> bool {
     from_line::<RunOrigin>(record).is_ok_and(|it| {
         it.job() == batch.job_id()
@@ -74,7 +75,7 @@ pub(in crate::tools::explore) fn is_of_other_list(batch: &impl Batch, record: &s
 /// A value as a line of JSON. It is safe for terminals, so files and standard output get the same bytes.
 pub(in crate::tools::explore) fn to_line(value: &impl Serialize) -> String {
     let mut line = serde_json::to_string(value).expect("plain data");
-    // JSON has escaped the other control characters of ASCII.
+    // Escape only lines with DEL or non-ASCII text, because JSON has already escaped the other control characters.
     if !line.is_ascii() || line.contains('\u{7f}') {
         line = escape::terminal(&line).into_owned();
     }
@@ -138,7 +139,7 @@ impl Cursor {
         self.read_from(batch, record, true)
     }
 
-    /// Like [`Self::resume`], for a batch with a mask. Also returns the record as it may be shown.
+    /// Like [`Self::resume`], but hides the sensitive values in `mask`. Also returns the record as it may be shown.
     ///
     /// A record may have been written without the mask, and does not mark which parts quote user input. A record that
     /// contains a hidden value is therefore simulated again. A run of another version would come out differently, so
@@ -178,7 +179,7 @@ impl Cursor {
         Ok(summary)
     }
 
-    /// Refuses a record unless it is the next run of this batch.
+    /// Returns a record's batch and run number, or an error unless it is the next run of this shard.
     fn admit(
         self,
         batch: &impl Batch,

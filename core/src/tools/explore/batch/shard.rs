@@ -1,4 +1,4 @@
-//! Shards: the parts of a batch.
+//! Splits the runs of a sweep or check into shards, which can run on separate machines.
 
 use std::fmt;
 use std::str::FromStr;

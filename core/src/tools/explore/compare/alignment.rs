@@ -19,14 +19,17 @@ use crate::state::context::{Record, RecordKind};
 use crate::state::model::{TaskName, TaskState, Version};
 use crate::state::store::{Change, Delta};
 
-/// The maximum number of subjects with unmatched events. After this many, a new subject cannot be the first difference.
+/// The maximum number of tasks, nodes and other objects with unmatched events. Once it is reached, further objects are
+/// not compared.
 const OPEN_COUNT_MAX: usize = 500_000;
-/// The maximum number of unmatched events for a subject. It exceeds what a run can produce before the other run continues.
+/// The maximum number of unmatched events of one task, node or other object. It exceeds what a run can produce before
+/// it is the other run's turn.
 const AHEAD_COUNT_MAX: usize = 4096;
-/// The maximum number of actions shown as the cause of a difference: the last ones before it.
+/// The maximum number of differing commands and faults that are shown as the cause of a difference. The latest are
+/// kept.
 const DONE_COUNT_MAX: usize = 4;
 
-/// The subject of an event, by names that mean the same in both runs.
+/// What an event is about, such as a task or a node, identified by names that mean the same in both runs.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum EventSubject {
     /// A command that is typed at a moment, or a fault that is injected then.
@@ -66,7 +69,7 @@ struct AlignedEvent {
 }
 
 impl AlignedEvent {
-    /// The counterpart of a decision in the other run, where the task still waits for a node.
+    /// Returns a "still waits for a node" event, to pair with this placement if the other run has not placed the task.
     fn still_waits(&self, member: &TaskIdentity, task: TaskId) -> Self {
         let piece = Piece::Line(TimelineEntry {
             at: self.piece.at(),
@@ -84,16 +87,16 @@ impl AlignedEvent {
     }
 }
 
-/// The events of a subject in one run that the other run has not reached yet.
+/// The events of one task, node or other object that one run has had and the other run has not reached yet.
 #[derive(Debug)]
 struct Sequence {
     side: WhichRun,
     ahead: VecDeque<AlignedEvent>,
-    /// Whether the two runs already differ here. Later events follow from that and are ignored.
+    /// Whether the runs have already differed for this object. Its later events are consequences, and are ignored.
     has_parted: bool,
 }
 
-/// The first differing events of one subject: at most one from each run.
+/// The first differing events of one task, node or other object: at most one from each run.
 #[derive(Debug)]
 struct Apart {
     subject: EventSubject,
@@ -108,10 +111,10 @@ struct First(Vec<Apart>);
 #[derive(Debug, Default)]
 pub(super) struct Alignment {
     open: BTreeMap<EventSubject, Sequence>,
-    /// Whether `open` has reached its limit. New subjects are then ignored in both runs.
+    /// Whether `open` has reached its limit. Events of objects that it lacks are then ignored in both runs.
     is_full: bool,
     seen: Both<Seen>,
-    /// Equal events at different moments.
+    /// The earliest events that both runs have, but at different times.
     shifted: First,
     parted: First,
     decided: First,
@@ -246,7 +249,7 @@ impl Alignment {
     fn found(mut self, mut done: Vec<Apart>) -> FoundDifferences {
         let placement = self.decided.placed();
         let first = self.parted.at().min(self.decided.at());
-        // A decision that is the first difference is shown like any other, and explained as well.
+        // If the runs first differ in a placement, list it among the differing events as well as explaining it.
         if first == self.decided.at() {
             for apart in self.decided.0 {
                 self.parted.add(apart);
@@ -269,7 +272,8 @@ impl Alignment {
             true
         });
         done.order_by_key(Apart::at);
-        // A delayed action also delays its effects, so these need no mention.
+        // If both runs have a command or fault but at different times, its effects shift too, so report no shifted
+        // events.
         let is_delayed = by_then.values().any(|of| of.a && of.b);
         let reports_shift = self.shifted.at() < self.parted.at() && !is_delayed;
         let done = done.split_off(done.len().saturating_sub(DONE_COUNT_MAX));
@@ -343,7 +347,7 @@ impl First {
         self.0.first().and_then(Apart::at)
     }
 
-    /// The moment of the differences; the maximum if there are none.
+    /// Returns the time of the differences in milliseconds, or `u64::MAX` if there are none.
     fn at(&self) -> Option<u64> {
         self.at_any().or(Some(u64::MAX))
     }
@@ -388,7 +392,7 @@ fn moment(fact: &AlignedEvent) -> u64 {
     fact.piece.at().0 / MILLISECOND
 }
 
-/// The lines of the timeline for each run.
+/// Converts differing events into timeline lines for each run, ordered by time.
 fn lines(mut aparts: Vec<Apart>) -> Parting {
     aparts.order_by(|a, b| match (a.subject.task(), b.subject.task()) {
         (Some(a), Some(b)) => natural(a, b),
@@ -443,7 +447,7 @@ impl Seen {
             .collect_tree()
     }
 
-    /// The events of a record that are compared.
+    /// Returns the events of a trace record that are compared with the other run, each with what it is about.
     fn facts(&mut self, record: &Record, pieces: Vec<Piece>) -> Vec<(EventSubject, AlignedEvent)> {
         match &record.what {
             RecordKind::Output {
@@ -487,7 +491,7 @@ impl Seen {
         facts
     }
 
-    /// The subject of an event; `None` if the event is not compared.
+    /// Returns the task, node or other object that an event is about, or `None` if the event is not compared.
     fn subject(&mut self, record: &Record, fact: &mut AlignedEvent) -> Option<EventSubject> {
         Some(match &record.what {
             RecordKind::Command { process, .. } => {
@@ -528,8 +532,8 @@ impl Seen {
                 if let Delta::Updated { old, new } = delta {
                     let (before, state) = (old.status.state, new.status.state);
                     if state == TaskState::Pending && !new.status.err.is_empty() {
-                        // The reason changes with every node that comes or goes, so only the first report
-                        // counts.
+                        // Compare only the first report that a task is pending, and not its reason, which changes with
+                        // every node that comes or goes.
                         if std::mem::replace(&mut known.waits, true) {
                             return None;
                         }

@@ -18,7 +18,7 @@ use crate::run::scenario::{NodeSetup, ParsedScenario};
 use crate::run::simulation::ENGINE_VERSION;
 use crate::state::message::listed;
 
-/// Longer values are not shown.
+/// A changed value with more characters than this is reported by its name only.
 const VALUE_LENGTH_MAX: usize = 40;
 /// The number of words that name a command: `docker service create`.
 const NAME_WORD_COUNT: usize = 3;
@@ -62,7 +62,7 @@ impl fmt::Display for ScenarioChange {
     }
 }
 
-/// Returns all differences between two scenarios.
+/// Returns the differences between two scenarios, apart from titles, notes and expectations.
 pub(super) fn between(a: &ParsedScenario, b: &ParsedScenario) -> Vec<ScenarioChange> {
     let mut found = Changes {
         all: Vec::new(),
@@ -161,7 +161,7 @@ fn steps(scenario: &ParsedScenario, file: &Map<String, Value>) -> Vec<StepText> 
 }
 
 impl Changes<'_> {
-    /// Returns a text of either scenario without its hidden values.
+    /// Returns `text` with the sensitive values of both scenarios masked.
     fn quote(&self, text: &str) -> String {
         self.masks[1].text(&self.masks[0].text(text)).into_owned()
     }
@@ -170,7 +170,7 @@ impl Changes<'_> {
         self.all.push(ScenarioChange { sign, text });
     }
 
-    /// Adds a value if it differs.
+    /// Records a change of the setting `name` if `a` and `b` differ. Long values are left out of its text.
     fn value(&mut self, name: &str, a: &str, b: &str) {
         if a == b {
             return;
@@ -189,7 +189,8 @@ impl Changes<'_> {
         self.value(&key.replace('_', " "), &a, &b);
     }
 
-    /// Compares objects by name.
+    /// Records the entries that were removed, changed or added between two maps. `noun` says what they are, as in
+    /// `image`.
     fn entries(&mut self, noun: &str, a: &Map<String, Value>, b: &Map<String, Value>) {
         for (name, old) in a {
             match (old, b.get(name)) {
@@ -319,7 +320,8 @@ fn beyond<'d>(all: &'d [StepText], others: &[StepText]) -> Vec<&'d StepText> {
     own.collect()
 }
 
-/// The difference between two commands that differ in one place only.
+/// Describes how the arguments of two commands differ, leaving out the words that both begin and end with. Returns
+/// `None` unless their first three words are equal.
 fn edit(a: &str, b: &str) -> Option<String> {
     let [a, b]: [Vec<&str>; 2] = [a, b].map(|line| line.split_whitespace().collect());
     let mut from = a.iter().zip(&b).take_while(|(a, b)| a == b).count();
@@ -342,7 +344,7 @@ fn edit(a: &str, b: &str) -> Option<String> {
     })
 }
 
-/// The settings of an object that only one scenario has, if they are short.
+/// Formats the value of an added or removed entry in parentheses. Returns an empty string if it is empty or too long.
 fn set(value: &Value) -> String {
     let mut value = value.clone();
     if let Value::Object(fields) = &mut value {

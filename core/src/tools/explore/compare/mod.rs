@@ -114,7 +114,7 @@ pub struct Comparison {
 pub type Parting = Both<Vec<TimelineEntry>>;
 
 impl Comparison {
-    /// Whether both runs have the same events.
+    /// Whether no difference was found in the events, placements or results of the two runs.
     pub fn is_same(&self) -> bool {
         let done = self.done.a.is_empty() && self.done.b.is_empty();
         let parting = self.shifted.is_none() && self.parting.is_none();

@@ -83,7 +83,7 @@ fn decided(
         forget_past: true,
         ..options.clone()
     };
-    // The scenario has been simulated before, so this does not fail.
+    // Starting cannot fail here, because the comparison has already simulated this scenario.
     let mut simulation = Simulation::start(scenario, &options).ok()?;
     simulation.run_until(SimTime(at.0.saturating_sub(1)));
     if let Some(explanation) = simulation.clone().explain_next(task, at) {
@@ -143,7 +143,8 @@ fn failure(why: &Explanation, name: &str) -> Option<Message> {
     Some(message::cannot_take(name, reasons))
 }
 
-/// The reason for preferring a node to another, if there is one.
+/// Returns why the scheduler prefers `own` to `other`: fewer failures, fewer tasks, or a tie-break. Returns `None` if
+/// `other` has the better counts.
 fn better(own: &Ranked, other: &Ranked, ties: Ties) -> Option<Message> {
     type Fewer = fn(u64, &str, u64) -> Message;
     let compared: [(u32, u32, Fewer); 3] = [

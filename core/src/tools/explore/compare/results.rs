@@ -1,4 +1,4 @@
-//! Converts the outcome rows in which two runs differ into the `results` of a comparison.
+//! Lists the results in which two runs differ, such as running tasks or failed requests.
 
 use serde::Serialize;
 

@@ -1,4 +1,4 @@
-//! The runs of a sweep as a batch.
+//! Implements `Batch` for a sweep, so that its runs can be split into shards and resumed.
 
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
@@ -23,7 +23,7 @@ pub struct SweepBatch {
     sweep: Sweep,
     pub(crate) budget: Budget,
     mask: ValueMask,
-    /// The values of each variation as JSON.
+    /// The values of each varied parameter as JSON.
     values: Vec<Vec<Value>>,
 }
 
@@ -84,13 +84,13 @@ impl SweepBatch {
         }
     }
 
-    /// Gives all variants a [mask](ParsedScenario::set_mask).
+    /// Sets the [mask](ParsedScenario::set_mask) that hides sensitive values in the results of all runs.
     #[must_use]
     pub fn masked_by(self, mask: ValueMask) -> Self {
         Self { mask, ..self }
     }
 
-    /// The parameters.
+    /// Returns the sweep, with its parameters and its number of seeds.
     pub const fn sweep(&self) -> &Sweep {
         &self.sweep
     }

@@ -1,4 +1,4 @@
-//! The facts that a sweep keeps of each run, for its table and for `--resume`.
+//! The results that a sweep keeps of each run, such as a service's downtime, for its table and for `--resume`.
 
 use std::sync::Arc;
 
@@ -13,7 +13,7 @@ use crate::base::units::Duration;
 use crate::run::report::variants::{FactTopic, OutcomeFact};
 use crate::state::message::{Message, compare, experiment};
 
-/// A pool forgets its facts when it has this many, so that looking one up stays quick.
+/// A `FactPool` is cleared when it has this many keys, so that lookups stay fast.
 const POOL_COUNT_MAX: usize = 10_000;
 const NAMESAKE_COUNT_MAX: usize = 16;
 
@@ -119,7 +119,8 @@ impl FactPool {
     }
 }
 
-/// Converts the numbers of the CSV into facts. Runs from versions before 0.4 and from `Run::play` have no other facts.
+/// Builds each run's table entries from its CSV columns. This is the fallback for runs without stored entries: those of
+/// versions before 0.4 and of `Run::play`.
 pub(super) fn of_totals(runs: &[Summary]) -> Vec<Vec<KeptFact>> {
     let (measures, mut pool) = (Measure::all(runs), FactPool::default());
     let facts = runs.iter().map(|run| {

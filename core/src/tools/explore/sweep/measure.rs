@@ -6,8 +6,8 @@ use crate::base::collections::BTreeSet;
 use crate::base::units::decimal_text;
 
 impl Sweep {
-    /// A record with the names of the columns, then one for each run: parameters, seed, measures.
-    /// Durations are in seconds; a field is empty if something has not ended.
+    /// Returns the CSV header, and then a row for each run with its parameters, seed and measurements. Durations are in
+    /// seconds, and empty if the measured period has not ended.
     pub fn csv_rows(&self, played: &[Summary]) -> impl Iterator<Item = Vec<String>> {
         let measures = Measure::all(played);
         let names = self.variations.iter().map(|one| one.name.clone());
@@ -62,7 +62,7 @@ pub(super) enum Metric {
     Unplaced,
     /// How long a service was under-replicated.
     Short,
-    /// The lowest number of tasks.
+    /// The lowest number of running tasks that a service had.
     Lowest,
     /// How long the last update of a service took.
     Update,
@@ -74,7 +74,8 @@ pub(super) enum Metric {
     Latency,
     /// Commands that failed.
     Lines,
-    /// The number of things that wait forever, other than unplaced tasks and updates.
+    /// The number of stalls that never resolve, such as a task without an address. Unplaced tasks and updates do not
+    /// count.
     Stuck,
     /// When the swarm settled.
     Rest,
@@ -113,7 +114,8 @@ impl Metric {
 }
 
 impl Measure {
-    /// The measures of these runs: services, then clients, each in order of appearance.
+    /// Returns the CSV columns for these runs: those of services, then of clients, each in order of appearance, and
+    /// then those of the whole run.
     pub(super) fn all(runs: &[Summary]) -> Vec<Self> {
         let services = runs
             .iter()

@@ -28,7 +28,8 @@ pub const RUN_COUNT_MAX: u64 = super::batch::RUN_COUNT_MAX as u64;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Sweep {
     variations: Vec<Variation>,
-    /// The number of seeds for each variant. If absent, the scenario's own seed and ties are used.
+    /// The number of seeds for each combination of values. If absent, each runs once with the scenario's own seed and
+    /// tie-breaking rule.
     seeds: Option<u32>,
 }
 
@@ -69,12 +70,13 @@ impl Sweep {
         counts.product::<usize>() * self.runs_per_variant()
     }
 
-    /// How many runs each variant has.
+    /// Returns the number of runs for each combination of parameter values.
     fn runs_per_variant(&self) -> usize {
         self.seeds.unwrap_or(1) as usize
     }
 
-    /// Each variation with the index of its value in a run. The last variation changes first.
+    /// Returns each parameter with the index of the value that it has in run `number`. The last parameter varies
+    /// fastest.
     fn choices(&self, number: usize) -> impl Iterator<Item = (&Variation, usize)> {
         let mut stride = self.run_count();
         self.variations.iter().map(move |one| {

@@ -1,4 +1,5 @@
-//! The summary of a run, from which tables are made. Unlike the outcome, it is small and can be read back from a record.
+//! The summary of a run, from which a sweep's tables are made. Unlike the full `Outcome`, it is small and can be read
+//! back from a stored JSON line.
 
 use serde::{Deserialize, Serialize};
 
@@ -16,7 +17,8 @@ use crate::run::simulation::End;
 pub struct Summary {
     /// The seed of the run.
     pub seed: u64,
-    /// Commands that are wrong in any cluster: such a run does not show what was asked for.
+    /// The commands that would be wrong in any cluster, and the reason if the run was aborted. A run with such an entry
+    /// does not show what the scenario asked for.
     pub mistakes: Vec<Mistake>,
     /// The expectations that fail, with their lines.
     pub failed: Vec<(u32, String)>,
@@ -28,7 +30,7 @@ pub struct Summary {
     pub(super) failed_lines: u32,
     /// The totals of each service for the CSV, based on Docker's count of running tasks.
     pub(super) services: Vec<(String, ShortageTotals)>,
-    /// What the table shows. Records from before version 0.4 have none.
+    /// The results of the run that the sweep's table shows. Records from before version 0.4 have none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(super) facts: Vec<KeptFact>,
     pub(super) unplaced: Vec<(String, u64)>,
@@ -171,7 +173,7 @@ impl Summary {
     }
 }
 
-/// Each mistake once, in order of appearance, with the number of runs that have it.
+/// Returns each distinct [`Mistake`] in order of appearance, with how often the runs have it.
 pub fn mistakes(runs: &[Summary]) -> Vec<(&Mistake, usize)> {
     let mut indexes = crate::base::collections::FlatMap::new();
     let mut counts = Vec::new();
@@ -185,8 +187,8 @@ pub fn mistakes(runs: &[Summary]) -> Vec<(&Mistake, usize)> {
     counts
 }
 
-/// Lists what waits forever. Leaves out what other columns cover: tasks without a node, updates, and the commands that
-/// wait for them.
+/// Describes the stalls that never resolve, such as a task without an address. Leaves out what other columns cover:
+/// tasks without a node, updates, and the commands that wait for them.
 fn stuck(outcome: &Outcome) -> Vec<String> {
     let told = outcome.stalls.iter().filter_map(|stall| {
         let why = match stall.kind {

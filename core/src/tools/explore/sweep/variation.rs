@@ -79,7 +79,8 @@ impl Variation {
         })
     }
 
-    /// Returns the values as JSON. They are strings unless all are numbers and stay distinct, unlike the tags 1.1 and 1.10.
+    /// Returns the values as JSON. They are strings unless all are numbers and stay distinct, unlike the tags 1.1 and
+    /// 1.10.
     pub fn json_values(&self) -> Vec<Value> {
         let values = self.values.iter();
         let numbers = values
@@ -217,7 +218,7 @@ fn range(text: &str, first: &str, others: &[&str], left: &mut u64) -> Result<Vec
         let way = i128::from(index * step);
         let parts = i128::from(from) + if from <= to { way } else { -way };
         let sign = if parts < 0 { "-" } else { "" };
-        // The value lies between the ends, so it is no larger than they are.
+        // The conversion cannot overflow, because the value lies between the two ends of the range.
         let parts = u64::try_from(parts.unsigned_abs()).unwrap_or(u64::MAX);
         format!("{sign}{}{unit}", decimal_text(parts, decimals))
     };

@@ -8,7 +8,8 @@ use crate::run::report::document::{DocumentPart, ListItem};
 use crate::run::report::finding::FindingKind;
 use crate::run::report::variants::titled;
 
-/// States a finding as a sentence. It has no details, because a [`Summary`] keeps only the kind and the subject.
+/// States a finding as a sentence. It has no details, because a [`Summary`] keeps only the finding's kind, its severity
+/// and the name of what it is about.
 fn stated(kind: FindingKind, subject: &str) -> String {
     let predicate = match kind {
         FindingKind::Quorum => return "the managers lose their quorum".to_owned(),
@@ -74,7 +75,8 @@ impl Sweep {
         lines.collect()
     }
 
-    /// Returns a conclusion such as `Both expectations hold for REPLICAS 2 to 4.`, or `None` if there are no expectations.
+    /// Returns a conclusion such as `Both expectations hold for REPLICAS 2 to 4.` Returns `None` if there are no
+    /// expectations, or if the sweep has one variant and that fails.
     pub(super) fn verdict(&self, variants: &[&[Summary]]) -> Option<Vec<DocumentPart>> {
         let first = variants.first()?.first()?;
         let (all, hold) = match first.expectation_count {
@@ -97,7 +99,7 @@ impl Sweep {
         let (initial, rest) = all.split_at(1);
         let start = format!("{}{rest} {hold}{seeds}", initial.to_uppercase());
         let values = match described.as_slice() {
-            // The row of the only variant already shows which expectations fail.
+            // A single variant that fails needs no conclusion, because its row already shows which expectations fail.
             [] if good.len() == 1 => return None,
             [] => {
                 return Some(vec![DocumentPart::Paragraph(format!(
@@ -118,7 +120,8 @@ impl Sweep {
     }
 }
 
-/// The selected combinations in as few lines as possible: `cluster.workers 3 to 6 with any REPLICAS`.
+/// Describes the combinations of values that `is_meant` marks in few lines, such as
+/// `cluster.workers 3 to 6 with any REPLICAS`.
 fn described(variations: &[Variation], is_meant: &[bool]) -> Vec<String> {
     let Some((first, others)) = variations.split_first() else {
         return is_meant
