@@ -1,6 +1,7 @@
 //! The file of accepted findings: a YAML list of IDs, each with a severity and a reason.
 //!
-//! An entry names a weakness, which is a kind of finding and its subject. The entry applies to every swarmlab command.
+//! An entry matches findings by their kind and by what they are about, such as a service. It applies to every swarmlab
+//! command, not only to the one that its ID names.
 
 use serde::Deserialize;
 
@@ -64,7 +65,7 @@ impl From<String> for EntryNote {
     }
 }
 
-/// Returns the kind and the subject in a finding ID, such as `("served", "db")` for `check/served/db`.
+/// Returns the finding's kind and what it is about from an ID, such as `("served", "db")` for `check/served/db`.
 fn weakness_of(id: &str) -> Option<(&str, &str)> {
     let first = id.split('/').next()?;
     let question = QUESTIONS.iter().find(|(name, _)| *name == first);
@@ -72,7 +73,8 @@ fn weakness_of(id: &str) -> Option<(&str, &str)> {
     id.splitn(skipped + 1, '/').nth(skipped)?.split_once('/')
 }
 
-/// Whether `id` names the kind and the subject of `finding`. If `kind` is given, it overrides the kind in the ID.
+/// Whether `id` names the kind of `finding` and what it is about, such as its service. A finding about the whole swarm
+/// matches by kind alone. If `kind` is given, it overrides the kind in the ID.
 fn names(id: &str, kind: Option<FindingKind>, finding: &RatedFinding) -> bool {
     weakness_of(id).is_some_and(|(word, subject)| {
         let word = kind.map_or(word, |it| it.as_str());
@@ -168,9 +170,9 @@ impl AcceptedFindings {
         Self { mask, ..self }
     }
 
-    /// Returns `text`, the file that `self` was parsed from, with a new entry for each finding that fails `verdict`.
-    /// Existing entries and comments are kept. Returns `None` if the result would not parse as exactly the old entries
-    /// followed by the new ones.
+    /// Returns `text`, the file that `self` was parsed from, with a new entry for each finding that fails `verdict` and
+    /// is not accepted yet. Existing entries and comments are kept. Returns `None` if the result would not parse as
+    /// exactly the old entries followed by the new ones.
     pub fn appended(&self, text: &str, verdict: &Verdict, reason: &str) -> Option<String> {
         let items = self.items(verdict, reason);
         if items.is_empty() && !text.trim().is_empty() {
@@ -201,7 +203,8 @@ impl AcceptedFindings {
         // A JSON string is also a valid YAML string, and always fits on one line.
         let quoted = |text: &str| serde_json::Value::from(text).to_string();
         let item = |finding: &RatedFinding| {
-            // Only expectations and clients can quote a hidden value. All other subjects are plain names.
+            // Mask the ID only if it names an expectation or a client, which can quote the value of a variable. Other
+            // IDs consist of plain names.
             let has_quote = finding.kind == FindingKind::Expected
                 || finding.subject.kind == SubjectKind::Client;
             let id = if has_quote {
@@ -273,8 +276,8 @@ impl AcceptedFindings {
         }
     }
 
-    /// Returns the IDs of the entries that were written for the command with the ID prefix `question`, but match none
-    /// of its findings. Entries for other commands are not stale, because one file may serve all commands.
+    /// Returns the IDs of the entries that match none of `findings`. Only entries with the command's ID prefix
+    /// `question`, or with an unknown prefix, count, because one file may serve all commands.
     pub(super) fn stale(&self, question: &str, findings: &[RatedFinding]) -> Vec<String> {
         let is_of_others = |id: &str| {
             let first = id.split('/').next().unwrap_or_default();

@@ -160,8 +160,8 @@ impl AssumptionKind {
         Self::ROWS[self as usize][2]
     }
 
-    /// Returns the assumption that a run makes for something that it cannot simulate. Returns `None` if the gap fails
-    /// the verdict instead.
+    /// Returns the assumption that a run makes for something that it cannot simulate. Returns `None` if that kind of
+    /// thing fails the command instead.
     pub(super) const fn of_gap(gap: GapKind) -> Option<Self> {
         Some(match gap {
             GapKind::NotSimulated | GapKind::Engine | GapKind::Limit => return None,

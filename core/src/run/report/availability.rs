@@ -148,7 +148,7 @@ pub(super) fn bars(service: &str, points: &[Point]) -> String {
     text
 }
 
-/// An availability with the number of the service, as used in views.
+/// A service's [`Availability`] for JSON output, with the numeric ID by which the playground refers to the service.
 #[derive(Serialize)]
 struct Numbered<'a> {
     id: ServiceId,
@@ -158,8 +158,8 @@ struct Numbered<'a> {
     uptime: Option<ServiceUptime>,
 }
 
-/// The availability of all services as JSON. The simulation must keep its records. Services have the
-/// same numbers as in a [`View`](super::view::View).
+/// Returns the availability of all services as JSON. The simulation must keep its records. Services have the same
+/// numeric IDs as in a [`View`](super::view::View).
 pub fn json(simulation: &Simulation) -> String {
     let services = of(simulation.records(), simulation.moment().time);
     let (periods, now) = (
@@ -191,7 +191,7 @@ pub struct AvailabilityWatch {
     services: FlatMap<ServiceId, ServiceCounts>,
     /// Services that have changed at the current time.
     changed: FlatSet<ServiceId>,
-    /// The running tasks of each node, with their services.
+    /// The service of each running task, keyed by node and task.
     running: BTreeMap<(NodeId, TaskId), ServiceId>,
     /// Whether [`Availability::series`] is left empty.
     forgets_series: bool,
@@ -213,12 +213,12 @@ struct ServiceCounts {
     lowest_since: Option<SimTime>,
     under_replicated_since: Option<SimTime>,
     short_ns: u64,
-    /// The part of the current shortage that `short_ns` already includes.
+    /// How much of the current under-replicated period `short_ns` already includes.
     period_ns: u64,
     longest_ns: u64,
     short_count: u64,
     has_served: bool,
-    /// The numbers of running and wanted tasks in the last point.
+    /// The numbers of running and desired tasks when either last changed.
     last: Option<(u64, u64)>,
     series: Vec<Point>,
 }
@@ -284,8 +284,8 @@ impl AvailabilityWatch {
         }
     }
 
-    /// The availability of all services at `now`, which must not be before the last record. Includes
-    /// services that have never run, but no jobs.
+    /// Returns the availability of all services at `now`, which must not be before the last record. Includes services
+    /// that have never run, but no jobs.
     pub fn services(&self, now: SimTime) -> Vec<Availability> {
         let mut watch = self.clone();
         watch.enter(now);
@@ -360,8 +360,8 @@ impl AvailabilityWatch {
         }
     }
 
-    /// Evaluates the services after all changes of the current time. States in between last no time, so they
-    /// do not count.
+    /// Updates the totals of the services that changed at the current time. This is done once, after all changes at
+    /// that time, because the task counts in between last no time.
     fn close_moment(&mut self) {
         for service in std::mem::take(&mut self.changed) {
             if let Some(counts) = self.services.get_mut(&service) {
@@ -437,7 +437,7 @@ impl ServiceCounts {
         self.lowest_since = is_lowest.then_some(now);
     }
 
-    /// Adds the time since the last evaluation to the totals.
+    /// Adds the time since the last call to the totals for being under-replicated and for being at the lowest count.
     fn count_time(&mut self, now: SimTime) {
         if let (Some(since), Some(lowest)) = (self.lowest_since.take(), &mut self.lowest) {
             lowest.for_ns += now.since(since);

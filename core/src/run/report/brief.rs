@@ -1,5 +1,5 @@
-//! The short report: the worst findings with their causes and remedies, a line for the others, and a last line that counts
-//! what is shown.
+//! The short report. It explains the worst findings with their causes and remedies, gives other notable ones a line
+//! each, and ends with a line that counts what only `--all` shows.
 
 use super::cause::CauseChain;
 use super::document::{Document, DocumentPart, ListItem, Rating, code_of, text};
@@ -9,8 +9,8 @@ use super::verdict::{Assumption, AssumptionKind, Certainty, CertaintyKind, Verdi
 use crate::base::collections::FlatSet;
 use crate::state::message::listed;
 
-/// The line limit of a short report, wrapped at `WIDTH`. The report explains fewer findings until it fits. Lines of
-/// code to copy do not count.
+/// The line limit of a short report, wrapped at `WIDTH`. To fit it, the report explains fewer findings, but at least
+/// one. Lines of code to copy do not count.
 const LINE_COUNT_MAX: usize = 40;
 const WIDTH: usize = 100;
 /// The lines reserved for the CLI, which appends a command that accepts the failing findings as trade-offs.
@@ -41,7 +41,8 @@ impl Verdict {
         let (items, _) = self.items(WORST_COUNT, true);
         self.conclude(&mut document, &items);
         document.parts.splice(..0, self.opening(items));
-        // If the verdict passes, no test case may fail, not even for a requirement whose violation is intended.
+        // If the command passes, turn failing test cases into warnings. That includes those of a requirement whose
+        // violation is intended.
         for case in document.cases.iter_mut().filter(|_| self.passes) {
             case.verdict = case.verdict.min(Rating::Warning);
         }
@@ -87,8 +88,8 @@ impl Verdict {
         document
     }
 
-    /// Sets the headline of the document. The headline of a search counts the failures and warnings in `items`. Other
-    /// commands keep their headline, and add a serious finding if there is one.
+    /// Sets the headline and the rating of the document. If a search has findings, its headline counts the failures and
+    /// warnings in `items`. Otherwise the headline is kept, and a serious finding is appended if there is one.
     fn conclude(&self, document: &mut Document, items: &[ListItem]) {
         let count = |rating| items.iter().filter(|it| it.verdict == Some(rating)).count();
         let (failing, warnings) = (count(Rating::Bad), count(Rating::Warning));
@@ -162,8 +163,8 @@ impl Verdict {
             .collect()
     }
 
-    /// Returns the errors and the findings, of which the first few are explained. Also counts the minor findings that are
-    /// left out unless `shows_all`.
+    /// Returns list items for the errors and findings, and the number of minor findings left out. Of the notable
+    /// findings, the first `explained_count` are explained, or all of them if `shows_all`.
     fn items(&self, explained_count: usize, shows_all: bool) -> (Vec<ListItem>, usize) {
         let mut items = self.error_items();
         let (mut hidden_count, mut fixes, mut remarks) = (0, FlatSet::new(), Vec::new());
@@ -212,7 +213,7 @@ impl Verdict {
     }
 
     /// Returns the lines that help to maintain the file of accepted findings: the ID and severity of each finding that
-    /// fails or whose entry has expired. Returns none unless [`Self::gate`] was called.
+    /// fails, or whose entry has an owner, ticket or expiry date. Returns none unless [`Self::gate`] was called.
     fn entry_lines(&self, findings: &[&RatedFinding]) -> Vec<String> {
         let failing = findings
             .iter()
@@ -308,7 +309,7 @@ impl Verdict {
     /// only `--all` shows.
     fn notes(&self, hidden_count: usize) -> Vec<ListItem> {
         let mut lines = Vec::from_iter(self.snapshot.map(|it| format!("{it}.")));
-        // The headline already says that the search was a sample, so that note is skipped.
+        // Skip the note that only a sample of placements and timings was tested, because the headline says so.
         let sample = self.certainty.and_then(Certainty::unknown);
         let mut unknown = self
             .cut_short
@@ -330,7 +331,8 @@ impl Verdict {
             .assumed
             .iter()
             .filter(|it| !it.is(AssumptionKind::Cluster));
-        // This assumption bounds the choices that a proof covers.
+        // An exhaustive search still assumes that at most one worker is marked down when its manager fails. That limits
+        // what the result covers, so the assumption is spelled out.
         let is_proof = self
             .certainty
             .is_some_and(|it| it.kind == CertaintyKind::EveryChoice);
@@ -422,7 +424,8 @@ fn with_all_names(one: &Assumption) -> String {
     format!("{}: {}{more} → {}", one.what, names.join(", "), one.remedy)
 }
 
-/// Returns the list item for a group of similar findings. It describes the first, and names or counts the others.
+/// Returns the list item for a group of similar findings. The item describes the first finding, and names or counts the
+/// others.
 fn item_of(group: &[&RatedFinding], is_explained: bool, is_fix_shown: bool) -> ListItem {
     let (one, review) = (
         group[0],
@@ -461,8 +464,8 @@ fn item_of(group: &[&RatedFinding], is_explained: bool, is_fix_shown: bool) -> L
         );
     }
     let mut lines = review.steps;
-    // The finding already names the failure or change that caused it. So its chain of causes is only shown if it adds
-    // waits, or later events that no step caused.
+    // The finding's text already names the failure or change that caused it. So list its causes only if they add what
+    // the swarm waited for, or later events that no step of the scenario caused.
     let says_more = |chain: &CauseChain| {
         !chain.parts.is_empty() || chain.triggers.iter().skip(1).any(|it| it.steps.is_empty())
     };
@@ -474,7 +477,7 @@ fn item_of(group: &[&RatedFinding], is_explained: bool, is_fix_shown: bool) -> L
             .with(lines)
             .with([format!("→ The fix above ({}) removes this too.", fix.what)]);
     }
-    // The generic advice against an outage is among the rejected changes, so it must not be suggested again.
+    // If changes against an outage were tested and rejected, omit the generic remedy, because it was one of them.
     let is_refuted = one.kind == FindingKind::Outage && !review.rejected.is_empty();
     lines.extend(trial_lines(review.change.as_ref(), &review.rejected, &[]));
     lines.extend(

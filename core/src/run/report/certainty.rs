@@ -13,7 +13,8 @@ pub struct Certainty {
     pub kind: CertaintyKind,
     /// The number of runs that the result is based on.
     pub runs: u64,
-    /// The number of seeds, if the `ties` setting or `--seeds` made the random choices instead of the search.
+    /// The number of seeds tried, if the `ties` setting or `--seeds` let seeds decide ties and timing instead of the
+    /// search.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub seeds: Option<u64>,
 }
@@ -32,7 +33,7 @@ pub enum CertaintyKind {
     NotDecided,
 }
 
-/// How often a finding occurs in runs whose random choices have realistic probabilities.
+/// How often a finding occurs in random runs, in which ties and timing are as likely as in a real swarm.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
@@ -55,8 +56,8 @@ impl CertaintyKind {
 }
 
 impl Certainty {
-    /// Creates the certainty of a search. `seeds` is the number of seeds if seeds made the random choices instead of
-    /// the search. In that case the result is always a sample.
+    /// Describes how thorough a search was. `is_whole` says that it tried every tie and timing. `seeds` is the number
+    /// of seeds if seeds decided those instead, and the result is then always a sample.
     pub(crate) fn new(is_whole: bool, runs: usize, seeds: Option<usize>) -> Self {
         Self {
             kind: if is_whole && seeds.is_none() {

@@ -1,6 +1,6 @@
 //! The short name by which reports refer to a command line.
 
-/// A command with more characters is shortened.
+/// A command line longer than this many characters is shortened.
 const COMMAND_LENGTH_MAX: usize = 40;
 
 /// Returns a command as it was typed, or shortened if it is long.

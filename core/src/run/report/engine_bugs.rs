@@ -58,7 +58,7 @@ impl fmt::Display for BugExposure {
     }
 }
 
-/// The engines of a swarm.
+/// The role and Docker Engine version of each node of a swarm, and the swarm's data path port.
 struct Fleet {
     engines: Vec<(NodeRole, EngineVersion)>,
     data_path_port: u16,
@@ -96,7 +96,8 @@ fn uses_any(spec: &ServiceSpec, networks: &[String]) -> bool {
         .any(|it| networks.contains(&it.target))
 }
 
-/// Returns the bugs that are not modelled and whose conditions a run has met, each with its service.
+/// Returns a line for each engine bug that is not simulated but could have occurred in this run, with the service that
+/// it would affect.
 pub(super) fn assumed_absent(context: &Context) -> Vec<String> {
     let store = &context.store;
     let encrypted = store.networks().filter(|it| is_encrypted(&it.spec));

@@ -1,4 +1,4 @@
-//! Lists the findings of a verdict one by one, for a page that shows each at its line.
+//! Lists findings one by one, for the playground, which shows each at its line of the stack file.
 
 use std::cmp::Reverse;
 
@@ -7,8 +7,8 @@ use super::verdict::Verdict;
 use crate::base::collections::{FlatSet, StableSort as _};
 
 impl Verdict {
-    /// Returns the findings in the order of the short report, each with whether that report would fold it away. A
-    /// single point of failure has one finding, its outage if there is one.
+    /// Returns the findings in the order of the short report, each with whether it is minor. Of the findings that
+    /// follow from a service's single replica or node, only one is kept: a failing one first, then an outage.
     pub(crate) fn finding_list(&self) -> Vec<(&RatedFinding, bool)> {
         let mut obvious: Vec<_> = self.findings.iter().filter(|it| it.is_obvious()).collect();
         obvious.order_by_key(|it| Reverse((it.fails, it.kind == FindingKind::Outage, it.severity)));

@@ -1,6 +1,7 @@
 //! Incremental views for the playground: only what has changed since the last one.
 //!
-//! Each movement of the time slider updates the page; of a thousand nodes, few have changed.
+//! Each movement of the time slider updates the page. Even in a swarm of a thousand nodes, few nodes change each time,
+//! so only those are sent.
 
 use serde::Serialize;
 
@@ -16,7 +17,7 @@ use crate::state::model::Version;
 pub struct News {
     /// Whether the view has all nodes. Otherwise it has only the changed ones.
     pub is_whole: bool,
-    /// The swarm.
+    /// The current state of the swarm.
     pub view: View,
 }
 
@@ -29,7 +30,7 @@ pub struct IncrementalView {
     tasks: Option<(Version, Vec<u32>)>,
 }
 
-/// What the view depends on besides the nodes.
+/// The inputs of a [`View`] other than its nodes. If neither they nor the nodes have changed, the view is not rebuilt.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Stand {
     store: Version,
@@ -39,7 +40,8 @@ struct Stand {
 }
 
 impl IncrementalView {
-    /// The swarm at the current time. Absent if the view has not changed.
+    /// Returns the current view, usually with only the nodes that changed since the last call. Returns `None` if
+    /// nothing has changed.
     pub fn look(&mut self, simulation: &Simulation, scenario: &Scenario) -> Option<News> {
         let nodes = view::sights(simulation);
         let is_whole = self.surroundings.is_none()

@@ -11,7 +11,7 @@ use crate::state::store::{Change, Delta};
 /// Incremented when a field changes its meaning or is removed.
 pub const SCHEMA_VERSION: u32 = 1;
 
-/// The parts of an object that the swarm writes, and not its user.
+/// The JSON fields of a Docker object that the swarm fills in, not the user. They are skipped when a spec is masked.
 const STATE_KEYS: [&str; 4] = ["Description", "DesiredState", "Status", "UpdateStatus"];
 
 /// The suffixes of the JSON fields that hold maps with user-defined keys.

@@ -118,7 +118,8 @@ pub fn of(records: &[Record], task: TaskId, ids: &IdTexts) -> Option<Life> {
     })
 }
 
-/// Reads the events of a task and the other tasks of its slot or node.
+/// Returns the events of `task`, and a reader that holds the other tasks of its slot (of its node for a global
+/// service). Returns `None` if no record mentions the task.
 fn read(records: &[Record], task: TaskId, ids: &IdTexts) -> Option<(LifeReader, Vec<Chapter>)> {
     let mut reader = LifeReader::default();
     for record in records {
@@ -126,7 +127,8 @@ fn read(records: &[Record], task: TaskId, ids: &IdTexts) -> Option<(LifeReader, 
     }
     let last = Arc::clone(reader.place.get(&task)?);
     let mut chapters = std::mem::take(&mut reader.chapters);
-    // A later update fills a slot that the restart policy has given up, but that is no restart.
+    // Count the slot's next task as a restart only if it has the same spec or was created within a second of this
+    // task's end. A later service update also refills a slot that the restart policy has given up.
     let is_restart = |id: &TaskId| {
         reader.place.get(id).is_some_and(|it| {
             it.spec == last.spec || it.meta.created_at <= last.status_time() + SECOND
@@ -179,7 +181,7 @@ struct LifeReader {
     services: FlatMap<crate::base::ids::ServiceId, Arc<Service>>,
     /// The requested task and the others of its slot or node.
     place: FlatMap<TaskId, Arc<Task>>,
-    /// All tasks, until the record that creates the requested one.
+    /// All tasks seen before the requested task is created. At that point, those of its slot or node move to `place`.
     others: FlatMap<TaskId, Arc<Task>>,
     chapters: Vec<Chapter>,
     /// The index of the event in which the task ended by itself.
@@ -187,7 +189,7 @@ struct LifeReader {
 }
 
 impl LifeReader {
-    /// The task that replaced another.
+    /// Returns the task that came after `task` in its slot, or on its node for a global service.
     fn successor(&self, task: TaskId) -> Option<TaskId> {
         let mut after = self.place.range(task..);
         after.find(|(id, _)| **id != task).map(|(id, _)| *id)
@@ -295,7 +297,8 @@ impl LifeReader {
             let why = (new.desired_state > TaskState::Running)
                 .then(|| self.why_unwanted(new))
                 .flatten();
-            // A task that ended by itself already has an event with the reason.
+            // Add no shutdown event for a task that ended by itself, because the event of its end already has the
+            // reason.
             if why.is_some() || new.desired_state <= TaskState::Running {
                 let is_end = why.is_some();
                 self.push(at, what, why);
@@ -357,7 +360,7 @@ fn is_same_place(a: &Task, b: &Task) -> bool {
         && a.job_iteration == b.job_iteration
 }
 
-/// Returns what the restart policy does after a task has ended.
+/// Returns a message that says that an ended task was replaced by `successor`, or that its restart policy gave up.
 fn after_the_end(task: &Task, successor: Option<&str>) -> Message {
     let policy = restart_policy(task);
     match successor {
@@ -369,7 +372,7 @@ fn after_the_end(task: &Task, successor: Option<&str>) -> Message {
     }
 }
 
-/// Returns when a task is replaced: `restart condition is any, with at most 3 attempts`.
+/// Describes the restart policy of a task, as in `restart condition is any, with at most 3 attempts`.
 pub(super) fn restart_policy(task: &Task) -> Message {
     let policy = task.spec.restart.unwrap_or_default();
     let (condition, attempts) = (policy.condition, policy.max_attempts);

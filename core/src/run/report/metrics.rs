@@ -5,7 +5,8 @@ use std::fmt::Write as _;
 use super::finding::FindingSeverity;
 use super::verdict::Verdict;
 
-/// The metrics of a check. They have no timestamps, which the collector refuses.
+/// Returns the result of a check as Prometheus metrics. They have no timestamps, because node-exporter's textfile
+/// collector refuses those.
 pub fn prometheus(verdict: &Verdict) -> String {
     let mut text = String::new();
     let mut gauge = |name: &str, help: &str, samples: Vec<(String, u64)>| {

@@ -65,7 +65,8 @@ impl Notice {
 pub fn of(simulation: &Simulation) -> Vec<Notice> {
     let swarm = simulation.swarm();
     let mut notices: Vec<Notice> = of_managers(swarm).into_iter().collect();
-    // Quorum losses and outages are skipped, because the notices on managers, stalls and failing tasks cover them.
+    // Skip the findings about quorum losses and outages, because the notices about managers and about stuck or failing
+    // tasks cover them.
     let events = SwarmObserver::of(simulation).events(&[]).into_iter();
     let events = events.filter(|it| !matches!(it.kind, FindingKind::Quorum | FindingKind::Outage));
     let present = events.filter(|it| !it.is_over && it.severity > FindingSeverity::Low);
@@ -112,7 +113,8 @@ fn of_managers(swarm: &Swarm) -> Option<Notice> {
     Some(Notice::new(message, Some(remedy)))
 }
 
-/// Returns failing tasks, grouped by error. A task that runs after a single failure does not count.
+/// Returns a notice for each error with which tasks of `service` fail. A slot that runs again after a single failure
+/// does not count.
 fn of_failures(swarm: &Swarm, service: &Service) -> Vec<Notice> {
     let store = &swarm.kernel.store;
     let mut names: FlatMap<&str, Vec<String>> = FlatMap::new();
@@ -147,7 +149,7 @@ fn of_failures(swarm: &Swarm, service: &Service) -> Vec<Notice> {
     notices.collect()
 }
 
-/// The command that brings an unreachable node back.
+/// Returns advice with the command that brings an unreachable node back: `recover`, `thaw` or `heal`.
 fn revival(swarm: &Swarm, id: NodeId) -> Message {
     let node = swarm.kernel.store.node(id);
     let name = node.map_or("?", |node| node.hostname());
@@ -160,7 +162,7 @@ fn revival(swarm: &Swarm, id: NodeId) -> Message {
     }
 }
 
-/// Returns why a worker gets no tasks, or why its tasks are not reported.
+/// Returns a notice if a worker is down, drained or paused, or has stopped while the managers still list it as ready.
 fn of_worker(swarm: &Swarm, node: &Node) -> Option<Notice> {
     let name = node.hostname();
     let is_silent = !swarm.is_up(node.id) || swarm.is_frozen(node.id);

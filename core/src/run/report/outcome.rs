@@ -69,10 +69,10 @@ pub struct Expected {
     pub line: u32,
     /// The expected state.
     pub claim: String,
-    /// `claim` in structured form, for translations.
+    /// The expected state (`claim`) in structured form, for translations.
     #[serde(skip)]
     pub message: Message,
-    /// The reason that the scenario gives, if any.
+    /// Why the expectation should hold, if the scenario says so.
     pub why: Option<String>,
     /// The result.
     #[serde(flatten)]
@@ -108,7 +108,7 @@ impl Outcome {
         Self::run_prepared(scenario, &Prepared::new(scenario), options)
     }
 
-    /// Like [`Self::of_run`], for one of many runs of a scenario.
+    /// Like [`Self::of_run`], but reuses `prepared`, which many runs of one scenario can share.
     pub(crate) fn run_prepared(
         scenario: &ParsedScenario,
         prepared: &Prepared,
@@ -132,7 +132,8 @@ impl Outcome {
         )
     }
 
-    /// Runs one of many runs of a scenario, and shows each record to `watch` and `see`.
+    /// Runs a scenario to its end, and passes each record to `watch` and `see`. Returns the outcome and the finished
+    /// simulation.
     pub(crate) fn watched(
         scenario: &ParsedScenario,
         prepared: &Prepared,
@@ -222,7 +223,8 @@ impl Outcome {
         expectations.filter(|one| one.judgement.outcome == ExpectationOutcome::Fails)
     }
 
-    /// Returns the findings about what happened during the run. The other fields of the outcome describe how it ended.
+    /// Returns the findings about events during the run, such as outages and quorum losses, and about locked managers.
+    /// An ongoing outage is left out if another finding says that its service stays under-replicated.
     pub fn incidents(&self) -> impl Iterator<Item = &RatedFinding> {
         let findings = || self.verdict.findings.iter();
         let stays_down = move |outage: &RatedFinding| {
@@ -235,8 +237,8 @@ impl Outcome {
         })
     }
 
-    /// Returns the chains of causes that add something to the [`incidents`](Self::incidents) and the problems. For a
-    /// restart loop, only the chain of the first round is included.
+    /// Returns the explanations ([`CauseChain`]) that add something to the [`incidents`](Self::incidents) and the
+    /// problems. For a restart loop, only the first round is explained.
     pub fn other_causes(&self) -> impl Iterator<Item = &CauseChain> {
         let shown = self.incidents().filter_map(|it| it.cause.as_deref());
         let shown: FlatSet<_> = shown
@@ -258,7 +260,8 @@ impl Outcome {
         })
     }
 
-    /// Returns the services whose total time with too few available tasks is not covered by a single chain of causes.
+    /// Returns the services whose total under-replicated time needs a line of its own in the report, because no single
+    /// [`CauseChain`] accounts for all of that time.
     pub fn totals(&self) -> impl Iterator<Item = &ServiceUptime> {
         let index = ChainIndex::new(&self.verdict.causes);
         self.verdict.uptime.iter().filter(move |service| {

@@ -27,7 +27,7 @@ pub struct Story<'s> {
     pub picture: String,
 }
 
-/// The document of a run.
+/// Builds the report of a run. With `is_strict`, warnings fail the run too.
 pub fn document(outcome: &Outcome, story: Story<'_>, is_strict: bool) -> Document {
     let Story {
         scenario,
@@ -182,7 +182,7 @@ fn timeline(lines: &[TimelineEntry]) -> Table {
     table
 }
 
-/// Returns a test case for each expectation and for each other problem.
+/// Returns the test cases for a test report: one for each expectation, and one for each other problem.
 fn cases(outcome: &Outcome, file: &str) -> Vec<TestCase> {
     let place = |line: u32| FileLocation {
         file: file.to_owned(),

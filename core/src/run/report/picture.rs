@@ -27,7 +27,7 @@ const GAP: usize = 16;
 const CARD_WIDTH: usize = 250;
 const HEAD_HEIGHT: usize = 46;
 const ROW_HEIGHT: usize = 20;
-/// About the width of a letter, to cut texts that are too long for their place.
+/// The approximate width of a letter in pixels. It is used to shorten texts that would not fit.
 const LETTER_WIDTH: usize = 7;
 
 const INK: &str = "#191b1e";
@@ -113,7 +113,7 @@ fn draw(simulation: &Simulation, scenario: &Scenario, cards: &[Card]) -> String 
         &cut(title, letters),
     );
     top += 20;
-    // Whole milliseconds are what people read.
+    // Round the time down to whole milliseconds, which are easier to read.
     let at = format_duration(now.as_nanos() / MILLISECOND * MILLISECOND);
     text(
         &mut body,
@@ -193,7 +193,8 @@ fn cards(simulation: &Simulation, now: SimTime) -> Vec<Card> {
         .map(|node| {
             let node = node.view();
             let tasks = store.tasks_of_node(NodeId(node.id)).filter(is_shown);
-            // Containers outlive their engine.
+            // Judge a running task by its container, not by its node's engine, because containers can outlive the
+            // engine.
             let is_known = |task: &Task| match task.status.state {
                 TaskState::Running => !node.dead_tasks.contains(&task.id.0),
                 _ => node.is_up,
@@ -318,7 +319,7 @@ impl Card {
     }
 }
 
-/// How a task is drawn. Several states share a look.
+/// How a task is drawn. Several task states share one style.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum TaskStyle {
     Waiting,

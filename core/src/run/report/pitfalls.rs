@@ -1,6 +1,6 @@
 //! Behaviour of a service that surprises its operator although swarm works as designed.
 //!
-//! Each pitfall has a cause that docker does not report. It is found once it has happened, in the state of the swarm:
+//! Each such pitfall has a cause that docker does not report. This module finds a pitfall after it has happened, from
 //! the service, its tasks within the history limit, and their containers. `spec_risks` warns of some pitfalls before
 //! they happen.
 //!
@@ -19,7 +19,7 @@ use crate::state::model::{
 };
 use crate::swarm::Swarm;
 
-/// Returns the pitfalls into which a service has fallen.
+/// Returns the surprising but by-design behaviours that a service has run into, each with its remedy.
 pub(super) fn of_service(swarm: &Swarm, service: &Service) -> Vec<Stall> {
     let look = PitfallFinder { swarm, service };
     let found = [
@@ -64,7 +64,7 @@ struct PitfallFinder<'s> {
     service: &'s Service,
 }
 
-/// The problem and its remedy.
+/// A description of a surprising behaviour and its remedy, or `None` if the service does not show that behaviour.
 type Pitfall = Option<(Message, Message)>;
 
 impl<'s> PitfallFinder<'s> {
@@ -87,13 +87,14 @@ impl<'s> PitfallFinder<'s> {
         CommandLine::with(&command, self.service.name())
     }
 
-    /// Detects a health check that stops containers. A server then exits with 0, so docker shows no error.
+    /// Detects containers that were stopped for failing their health check. A server then exits with 0, so docker shows
+    /// no error.
     fn health_check(&self) -> Pitfall {
         let settings = &self.swarm.kernel.settings;
         let is_own = |task: &&Task| task.spec == self.service.spec.task;
         let is_unhealthy = |task: &&Task| self.container(task).is_some_and(Container::is_unhealthy);
         let stopped = self.tasks().filter(is_unhealthy).filter(is_own);
-        // A slot that has recovered since is no pitfall.
+        // Ignore an unhealthy task if a newer task of its slot is healthy now.
         let has_recovered = |old: &Task| {
             self.tasks().any(|it| {
                 it.id > old.id
@@ -207,7 +208,8 @@ impl<'s> PitfallFinder<'s> {
         let has_failed =
             |task: &&Task| task.status.state > TaskState::Complete && !task.status.err.is_empty();
         let failed: Vec<&Task> = own.filter(has_failed).collect();
-        // One failure from which a slot has recovered, as after a loss of power, says nothing about the version.
+        // Unless a rollback has happened, report nothing if each slot failed at most once and runs again. Such a
+        // failure, as after a loss of power, does not show that the service's version is broken.
         let running = self
             .tasks()
             .filter(|it| it.status.state == TaskState::Running);

@@ -1,4 +1,5 @@
-//! The problems of a run: what decides its exit code. What is wrong with its swarm is a `finding`.
+//! The problems that decide the exit code of a run, such as failed commands, unmet expectations and missing tasks.
+//! Weaknesses of the simulated swarm itself are in `finding`.
 //!
 //! Problems can be determined at any time of a simulation. Missing tasks matter only at the end of a run;
 //! before that, they may still be starting.
@@ -32,7 +33,7 @@ const LOOP_COUNT_MIN: usize = 3;
 pub enum Problem {
     /// A command failed, or should have failed and did not.
     Line(FailedLine),
-    /// A fault had no effect.
+    /// An injected failure had no effect.
     Fault(IdleFault),
     /// An expectation does not hold.
     Expectation(Expected),
@@ -48,7 +49,7 @@ pub enum Problem {
 #[serde(rename_all = "kebab-case")]
 #[cfg_attr(feature = "schema", schemars(rename = "Severity"))]
 pub enum ProblemSeverity {
-    /// The scenario expects the problem.
+    /// The scenario expects the problem, so it fails no run.
     Expected,
     /// A command that the cluster refused, a fault without effect, missing tasks or a restart loop. Only
     /// strict runs fail because of it.
@@ -358,7 +359,7 @@ pub(crate) fn of_commands(simulation: &Simulation) -> Vec<Problem> {
         .collect()
 }
 
-/// The commands of containers, and the starts of engines, that could not be simulated to their end.
+/// Returns a problem for each container command and each engine start that could not be simulated to its end.
 pub(crate) fn of_containers(simulation: &Simulation) -> Vec<Problem> {
     const HINT: &str =
         "say what the command does: `images.NAME.exits`, or `images.NAME.port` if it keeps running";
@@ -468,8 +469,8 @@ impl<'s> ProblemFinder<'s> {
         self.swarm.kernel.store.task_name(task)
     }
 
-    /// Reports missing tasks with their reasons. Reasons of tasks in `loops` are left out, because the
-    /// loops have them.
+    /// Returns the task counts of the service and why tasks are missing, or `None` if none are. Tasks in `loops` get no
+    /// reason here, because their restart loops are reported separately.
     fn under_replicated(&self, loops: &[RestartLoop]) -> Option<ShortService> {
         let status = ServiceStatus::of(self.swarm, self.service);
         let (running, wanted) = (status.present(), status.wanted);
@@ -493,7 +494,8 @@ impl<'s> ProblemFinder<'s> {
             if is_there || loops.iter().any(|one| one.tasks.contains(&name)) {
                 continue;
             }
-            // A task that has not started yet has no error, but its predecessor may have one.
+            // Use the newest error of any task in the slot. A task that has not started yet has none, but its
+            // predecessor may.
             let errors = place
                 .iter()
                 .map(|task| task.shown_error(&self.swarm.kernel.mask));
@@ -531,7 +533,8 @@ impl<'s> ProblemFinder<'s> {
                 &*last.shown_error(&self.swarm.kernel.mask),
             );
             let same = loops.iter_mut().find(|one| {
-                // The interval is not compared: tasks of one service rarely fail at exactly the same pace.
+                // Group restart loops by state and error but not by interval, because tasks of one service rarely fail
+                // at exactly the same pace.
                 one.state == state && one.error == error
             });
             match same {
@@ -558,8 +561,8 @@ impl<'s> ProblemFinder<'s> {
         advice::list_attempts(list)
     }
 
-    /// For a slot whose tasks keep ending: its newest task, the last one that ended, and the time from one
-    /// end to the next.
+    /// If a slot is in a restart loop, returns its newest task, the last task that ended, and the average time between
+    /// two ends. `place` has the slot's tasks, the newest first.
     fn repeated(&self, place: &[&'s Task]) -> Option<(&'s Task, &'s Task, u64)> {
         let newest = *place.first()?;
         let version = newest.spec_version;
@@ -579,7 +582,7 @@ impl<'s> ProblemFinder<'s> {
         }
         let (from, to) = (first.status.timestamp, last.status.timestamp);
         let every_ns = to.since(from) / (ended.len() as u64 - 1);
-        // A task that has run longer than the others did is no longer in a loop.
+        // The restart loop is over if no task has ended for more than twice the average interval.
         let now = self.swarm.kernel.now;
         (now.since(to) <= every_ns.saturating_mul(2)).then_some((newest, last, every_ns))
     }

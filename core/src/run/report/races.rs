@@ -1,4 +1,5 @@
-//! Reports the races that decided the result of a run, and the entries of `choices` that the run did not follow.
+//! Reports the race conditions that decided the result of a run, and the entries of the scenario's `choices` list,
+//! which dictates ties and timing, that the run did not follow.
 
 use std::fmt;
 
@@ -14,7 +15,7 @@ use crate::state::context::Context;
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct DecidingRace {
-    /// The race's name in `choices`, such as `instant-exit`.
+    /// The name of the race in a scenario's `choices` list, such as `instant-exit`.
     pub choice: String,
     /// The service.
     pub service: String,
@@ -24,9 +25,9 @@ pub struct DecidingRace {
     pub is: String,
     /// The probability of the outcome that occurred, in per cent.
     pub percent: u64,
-    /// What has happened.
+    /// A description of the outcome that occurred.
     pub what: String,
-    /// What can happen instead, with the entry of `choices` that makes it so.
+    /// A description of the other outcome, with the entry for the scenario's `choices` list that forces it.
     pub otherwise: String,
 }
 
@@ -68,7 +69,7 @@ impl fmt::Display for DecidingRace {
     }
 }
 
-/// Returns the races that have decided something, in order of time.
+/// Returns the race conditions whose other outcome would have changed what happened to a service, in order of time.
 pub(super) fn deciding(context: &Context) -> Vec<DecidingRace> {
     let all = context.chance.deciding();
     let mut all: Vec<_> = all
@@ -80,7 +81,8 @@ pub(super) fn deciding(context: &Context) -> Vec<DecidingRace> {
 
 /// Returns the entries of the scenario's `choices` that the run has not followed, each with the reason.
 pub(super) fn unfollowed(context: &Context) -> Vec<String> {
-    // Choices that come from a recording or a search have no line in a file, and are not reported.
+    // Report only entries that are written in the scenario file. Those that a search or a recording of a real swarm
+    // added have no line number.
     let written = context.chance.fates().filter(|(it, _)| it.span.line > 0);
     let texts = written.filter_map(|(choice, fate)| {
         let why = match fate {

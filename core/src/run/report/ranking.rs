@@ -1,4 +1,4 @@
-//! Orders the findings of a verdict for its reader, and notes their remedies.
+//! Orders and groups findings by importance, and records the fixes that were tested for them.
 
 use std::cmp::Reverse;
 
@@ -7,12 +7,12 @@ use super::verdict::Verdict;
 use crate::base::collections::{FlatSet, StableSort as _};
 use crate::state::message::Message;
 
-/// This many kinds of findings are explained in full, and get tested remedies.
+/// At most this many groups of similar findings are explained in a short report, and get tested remedies.
 pub(super) const WORST_COUNT: usize = 3;
 
 impl RatedFinding {
-    /// Whether this finding is important enough to lead a short report. A low-severity finding that existed before the
-    /// deployment is not, unless it fails the verdict.
+    /// Whether this finding is important enough to lead a short report. A failing one always is. Others are not if they
+    /// are general remarks, probably intended, very rare, or of low severity and older than the deployment.
     pub(super) fn is_notable(&self) -> bool {
         let is_general = self.kind.is_remark() && self.place.is_none()
             || matches!(
@@ -25,7 +25,7 @@ impl RatedFinding {
                 && (!self.is_old() || self.severity > FindingSeverity::Low)
     }
 
-    /// Whether `other` is about the same subject and makes this finding redundant.
+    /// Whether `other` is about the same thing, such as a service, and makes this finding redundant.
     fn is_implied_by(&self, other: &Self) -> bool {
         use FindingKind as Kind;
         self.subject == other.subject
@@ -43,7 +43,8 @@ impl RatedFinding {
 }
 
 impl Verdict {
-    /// Returns the findings that are neither accepted nor follow from a single replica, grouped by kind, the worst first.
+    /// Returns groups of similar findings, the most important first. Leaves out accepted and redundant ones, and those
+    /// due to having one replica or one node.
     pub(super) fn ranked(&self) -> Vec<Vec<&RatedFinding>> {
         let mut all: Vec<&RatedFinding> = self.findings.iter().collect();
         all.order_by(|a, b| a.subject.cmp(&b.subject));
@@ -72,7 +73,8 @@ impl Verdict {
         all.retain(|&it| seen.insert(it.weakness()));
         let mut groups: Vec<Vec<&RatedFinding>> = Vec::new();
         for one in all {
-            // Under-replicated services are only grouped if they share a remedy. Expectations are never grouped.
+            // Findings about under-replicated services are only grouped if they share a remedy. Those about
+            // expectations or about tasks that exit are never grouped.
             let remedy =
                 |it: &RatedFinding| it.remedy.as_ref().map(Message::code).map(str::to_owned);
             let is_alike = |it: &RatedFinding| {
@@ -112,8 +114,8 @@ impl Verdict {
             .collect()
     }
 
-    /// Whether the verdict fails only for what the user may well choose to live with: single points of failure, and
-    /// outages of less than a minute that no tested change removes.
+    /// Whether the command fails only for what the user may well choose to live with: single points of failure, and
+    /// outages of less than a minute, failed requests or duplicate tasks that no tested change removes.
     pub fn fails_only_for_trade_offs(&self) -> bool {
         let is_trade_off = |it: &RatedFinding| {
             it.is_obvious()
@@ -131,7 +133,8 @@ impl Verdict {
             && self.findings.iter().filter(|it| it.fails).all(is_trade_off)
     }
 
-    /// Records the tested fix and the rejected changes on the findings that `is_meant` selects, unless they have a fix.
+    /// Records the tested fix and the rejected changes on the findings that `is_meant` selects. Skips findings that
+    /// already have a fix, or have no [`FindingReview`].
     pub(crate) fn note_trial(
         &mut self,
         is_meant: &dyn Fn(&RatedFinding) -> bool,

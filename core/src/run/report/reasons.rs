@@ -95,7 +95,7 @@ pub struct WhyBranch {
     pub value: String,
     /// The number of tasks of the service in the branch before the decision.
     pub tasks: i64,
-    /// The number of tasks that each branch should have.
+    /// The number of tasks that the scheduler aims to have in this branch and in each of its siblings.
     pub target: i64,
     /// The number of tasks the branch was asked to take.
     pub asked: i64,
@@ -115,7 +115,8 @@ pub fn of(simulation: &Simulation, task: TaskId) -> Option<PlacementReasons> {
     Some(words(at.as_nanos(), &explanation, service))
 }
 
-/// The docker command that applies a remedy, if a single one can.
+/// Returns the `docker node update` or `docker service update` command that applies `remedy`, or `None` if no single
+/// command can.
 fn line(remedy: &Remedy, service: &str) -> Option<String> {
     let mut flags = String::new();
     let mut subjects = Vec::new();
@@ -141,7 +142,7 @@ fn line(remedy: &Remedy, service: &str) -> Option<String> {
     ))
 }
 
-/// Names the nodes that were as good as the one that the scheduler has taken for the best.
+/// If the task went to the best-ranked node, returns a message that names the candidates that tied with it, if any.
 fn tie(explanation: &Explanation, turn: Turn) -> Option<Message> {
     let chosen = explanation
         .ranking
@@ -227,7 +228,7 @@ fn words(at_ns: u64, explanation: &Explanation, service: &str) -> PlacementReaso
     }
 }
 
-/// Messages in English.
+/// Renders messages as English text.
 fn texts(messages: &[Message]) -> Vec<String> {
     messages.iter().map(ToString::to_string).collect()
 }

@@ -17,7 +17,8 @@ use crate::run::simulation::Simulation;
 use crate::state::context::{Record, RecordKind};
 use crate::state::request_stats::{Counts, INTERVAL_NS, Interval};
 
-/// No paths are given if there would be more than this: a picture could not show them.
+/// The limit on entry nodes times answering tasks. Above it, no request paths are listed, because a picture could not
+/// show them.
 const PATH_COUNT_MAX: usize = 2_000;
 /// The maximum number of points in a chart.
 const PULSE_COUNT_MAX: u64 = 1_000;
@@ -95,8 +96,8 @@ pub struct Pulse {
     pub failed: u64,
 }
 
-/// The clients of a scenario with their requests in the current second, or in the previous one while the
-/// results of the current one are not known yet.
+/// Returns each client's requests in the current second. If those are not recorded yet and the client is still sending,
+/// returns those of the previous second.
 pub fn requests(simulation: &Simulation, scenario: &Scenario) -> Vec<Requests> {
     let now = simulation.moment().time;
     let present = SimTime(now.0 / INTERVAL_NS * INTERVAL_NS);
@@ -115,7 +116,8 @@ pub fn requests(simulation: &Simulation, scenario: &Scenario) -> Vec<Requests> {
         .collect()
 }
 
-/// The results of requests over the run. Intervals without traffic are left out.
+/// Returns the numbers of answered and failed requests for each interval of the run. Intervals without traffic are left
+/// out.
 pub fn pulse(simulation: &Simulation) -> Vec<Pulse> {
     let spans = simulation.moment().time.0 / INTERVAL_NS / PULSE_COUNT_MAX + 1;
     let length_ns = INTERVAL_NS * spans.next_power_of_two();
@@ -203,7 +205,8 @@ fn is_open(simulation: &Simulation, node: NodeId) -> bool {
     swarm.is_up(node) && swarm.kernel.network.connects_outside(node)
 }
 
-/// Distributes the requests over the answering tasks. The rest failed or has no answer yet.
+/// Returns example paths for the requests of `interval`, by distributing each entry node's requests over the tasks that
+/// answered. The remaining requests count as failed or pending. Returns none if there would be too many paths.
 fn ways(interval: &Interval, is_open: impl Fn(NodeId) -> bool) -> Vec<WayView> {
     let Interval {
         counts,
@@ -246,8 +249,8 @@ fn ways(interval: &Interval, is_open: impl Fn(NodeId) -> bool) -> Vec<WayView> {
     ways
 }
 
-/// Assigns `count` requests that entered at `door` to the answering tasks, as evenly as integers allow.
-/// Rotates the tasks, so that the next node starts with another one.
+/// Assigns `count` requests that entered at the node `door` to tasks, in proportion to the answers that each has left.
+/// Then rotates the tasks, so that the next node starts with another one.
 fn deal(door: NodeId, count: u64, answers: &mut [(TaskId, u64)], ways: &mut Vec<WayView>) {
     let all: u64 = answers.iter().map(|(_, rest)| rest).sum();
     let mut seen = 0;

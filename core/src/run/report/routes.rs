@@ -1,4 +1,4 @@
-//! The results of requests by route, and the causes of failures along a chain of services.
+//! The results of requests by route, and why they failed in a proxy or in a service that another one called.
 
 use std::fmt;
 
@@ -50,7 +50,7 @@ pub(crate) fn route_assumptions(swarm: &Swarm) -> FlatSet<String> {
 pub struct UpstreamFailure {
     /// The HTTP status that the client got; absent if it gave up before.
     pub status: Option<u16>,
-    /// The service at the end of the chain; empty if the proxy had no route.
+    /// The last service on the request's path, where it failed. Empty if the proxy had no route.
     pub service: String,
     /// What went wrong at `service`.
     pub cause: Cause,
@@ -83,7 +83,8 @@ impl UpstreamFailure {
                 .text(&format!("{host}{}", client.path.trim_end_matches('/')))
                 .into_owned(),
         };
-        // The name comes from the proxy's configuration and need not be that of a service, so it is masked.
+        // Mask the service name. It comes from the proxy's configuration, so it can be any text, including the value of
+        // a variable.
         let service = &*mask.text(&fault.service);
         let why = match fault.cause {
             Cause::NoTask => message::none_serves(service),

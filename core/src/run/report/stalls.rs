@@ -1,4 +1,4 @@
-//! Stalls: what waits forever without an operator.
+//! Finds stalls: updates, tasks and commands that are stuck until an operator acts.
 //!
 //! Most operations of a swarm finish by themselves. Some wait for a node or an operator instead, and
 //! SwarmKit does not report it: an update whose new task fits on no node or has lost its node, an
@@ -95,8 +95,8 @@ impl fmt::Display for Stall {
     }
 }
 
-/// All stalls at the current time: those of services in order of creation, then commands that do not
-/// return. Commands count only if no event is left that they could wait for.
+/// Returns everything that is stuck until an operator acts: first for each service, in order of creation, then the
+/// commands that do not return. A command counts only if no event is left that it could wait for.
 pub fn of(simulation: &Simulation) -> Vec<Stall> {
     let swarm = simulation.swarm();
     let services = swarm.kernel.store.services();
@@ -140,7 +140,8 @@ pub fn unplaced(swarm: &Swarm, service: &Service) -> Vec<(String, String)> {
     tasks.collect()
 }
 
-/// The stalls of a service.
+/// Returns the updates and tasks of a service that are stuck until an operator acts, followed by its surprising but
+/// by-design behaviours.
 pub fn of_service(swarm: &Swarm, service: &Service) -> Vec<Stall> {
     let mut look = StallFinder::at(swarm, service);
     look.find_unaddressed();
@@ -171,7 +172,7 @@ enum Reason<'s> {
     NoAddress,
 }
 
-/// Finds the stalls of a service.
+/// Finds the updates and tasks of a service that are stuck until an operator acts.
 struct StallFinder<'s> {
     swarm: &'s Swarm,
     service: &'s Service,
@@ -292,13 +293,14 @@ impl<'s> StallFinder<'s> {
         }
     }
 
-    /// Whether the last update has completed, and left each slot with at most one task, of the current spec.
+    /// Whether the last update, if any, has completed, and each slot has at most one task that should run, with the
+    /// current spec.
     fn is_up_to_date(&self) -> bool {
         let (context, own) = (&self.swarm.kernel, self.service);
         let state = own.update_status.as_ref().map(|status| status.state);
         let mut wanted =
             (self.tasks.iter()).filter(|task| task.desired_state <= TaskState::Running);
-        // The tasks are in the order of their slots.
+        // The tasks are sorted by slot, so comparing each with the one before finds two tasks in one slot.
         let mut last_slot = None;
         matches!(
             state,
@@ -311,7 +313,7 @@ impl<'s> StallFinder<'s> {
 
     /// Reports an update that is no longer in progress but has not completed, and any tasks that it left behind.
     fn find_stopped_update(&mut self) {
-        // This is a fast path: a search checks every service after each run, and nearly all are up to date.
+        // Return early for speed. A search checks every service after each run, and nearly all are up to date.
         if self.is_up_to_date() {
             return;
         }
@@ -323,7 +325,7 @@ impl<'s> StallFinder<'s> {
             .collect();
         let old = wanted.iter().copied();
         let old = old.filter(|task| is_task_dirty(store, ids, own, task));
-        // Updates of global services skip paused nodes.
+        // Updates of global services skip paused nodes, so outdated tasks on those nodes are reported separately.
         let is_kept = |task: &Task| {
             let node = self.node(task);
             own.spec.mode == ServiceMode::Global
@@ -359,7 +361,8 @@ impl<'s> StallFinder<'s> {
             }
             _ => {}
         }
-        // The orchestrator removes surplus tasks only after a change of the service.
+        // Report extra tasks in a slot as stuck, because the orchestrator removes them only when the service next
+        // changes.
         let places: FlatSet<(u64, Option<NodeId>)> = wanted
             .iter()
             .map(|task| (task.slot, task.node_id.filter(|_| task.slot == 0)))
@@ -380,8 +383,8 @@ impl<'s> StallFinder<'s> {
         }
     }
 
-    /// Finds tasks without an address. Every node needs an address in the ingress network, so a large swarm
-    /// needs a larger subnet than docker's default.
+    /// Reports tasks that get no IP address because a network is full. The ingress network gets advice of its own:
+    /// every node needs an address in it, so a large swarm needs a larger subnet than docker's default.
     fn find_unaddressed(&mut self) {
         let Some(network) = self.full else {
             return;
@@ -467,7 +470,8 @@ impl<'s> StallFinder<'s> {
         );
     }
 
-    /// The current task of each slot, or of each node for a global service; the last one if none is wanted.
+    /// Returns one task for each slot, or for each node of a global service: the newest that should run, or else the
+    /// newest.
     fn last_tasks(&self) -> Vec<&'s Task> {
         let mut last: FlatMap<SlotKey, &Task> = FlatMap::new();
         for task in self.tasks.iter().copied() {
@@ -486,8 +490,8 @@ impl<'s> StallFinder<'s> {
         last.into_values().collect()
     }
 
-    /// Finds slots whose task ended and was not replaced although it could be. Whether that is intended
-    /// cannot be known: a container that is stopped as unhealthy can exit with code 0, too.
+    /// Reports slots whose task ended and that the restart policy does not refill. An exit code of 0 is reported too,
+    /// because it does not show that the end was intended: a container that is stopped as unhealthy can exit with 0.
     fn find_given_up(&mut self) {
         if (self.tasks.iter()).all(|task| task.desired_state != TaskState::Shutdown) {
             return;
@@ -504,7 +508,8 @@ impl<'s> StallFinder<'s> {
         };
         let last = self.last_tasks().into_iter();
         let last = last.filter(|task| task.desired_state == TaskState::Shutdown);
-        // Slots that were scaled away can look like abandoned ones, so only the missing replicas are reported.
+        // Report at most as many slots as replicas are missing, because a slot that was removed by scaling down can
+        // look like one that the restart policy gave up.
         let missing = match self.service.spec.mode {
             ServiceMode::Replicated { replicas } => {
                 let wanted = self

@@ -32,7 +32,7 @@ pub struct TrafficView {
     /// The reasons for failed requests, the most frequent first.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub failures: Vec<RequestFailure>,
-    /// The failures that occurred in a proxy or further along a chain of services, the most frequent first.
+    /// The failures that occurred in a proxy, or in a service that another one called, the most frequent first.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub upstream: Vec<UpstreamFailure>,
     /// The number of requests that each task answered, in order of creation.
@@ -42,7 +42,7 @@ pub struct TrafficView {
     /// The results for each second in which a request was sent, answered or failed.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub seconds: Vec<Second>,
-    /// The single requests of a client with `log: true`.
+    /// The individual requests, if the client has `log: true`.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub requests: Vec<RequestView>,
 }
@@ -224,7 +224,7 @@ impl Latency {
     }
 }
 
-/// The total results of all clients, without seconds and single requests.
+/// Returns the request totals of each client, without per-second counts and individual requests.
 pub fn sums(simulation: &Simulation) -> Vec<TrafficView> {
     let swarm = simulation.swarm();
     let clients = swarm.traffic.sums().zip(swarm.traffic.setups());
@@ -314,7 +314,7 @@ pub fn json(simulation: &Simulation) -> String {
     serde_json::to_string(&of(simulation)).unwrap_or_default()
 }
 
-/// Collects seconds and single requests from the records of a run.
+/// Collects per-second request counts and individual requests from the records of a run.
 #[derive(Clone, Debug, Default)]
 pub struct TrafficWatch {
     seconds: Vec<(u32, Second)>,
@@ -337,7 +337,7 @@ impl TrafficWatch {
         }
     }
 
-    /// The total results of a simulation, with the collected seconds and requests.
+    /// Returns the request totals of each client, with the per-second counts and individual requests collected so far.
     pub fn with_sums(self, simulation: &Simulation) -> Vec<TrafficView> {
         let swarm = simulation.swarm();
         let mut sums = sums(simulation);
@@ -386,7 +386,7 @@ fn failure_messages(counts: &Counts) -> Vec<Message> {
     parts.into_iter().flatten().collect()
 }
 
-/// A duration, without digits beyond the accuracy of the histogram.
+/// Formats a duration, rounded down to about the accuracy of the latency histogram.
 fn rounded(ns: u64) -> String {
     let unit = match ns {
         0..100_000 => MICROSECOND,
@@ -431,9 +431,9 @@ pub(super) struct FailurePeriod {
     from_ns: u64,
     /// The end of the last second with failures.
     to_ns: u64,
-    /// The results up to `to_ns`.
+    /// The request counts from the start of the period up to `to_ns`.
     counts: Counts,
-    /// The results since `to_ns`.
+    /// The request counts since `to_ns`. They are added to `counts` only if another request fails within the period.
     since: Counts,
 }
 
@@ -451,7 +451,8 @@ impl FailurePeriod {
         }
     }
 
-    /// Adds the results of a second. Returns false if the period is over.
+    /// Adds the request counts of one second. Returns false if the period is over because no request has failed for
+    /// [`Self::RECOVERY_NS`]. Failures after such a pause are not added.
     pub(super) fn see(&mut self, from_ns: u64, counts: &Counts) -> bool {
         if counts.failed() == 0 {
             self.since.add(counts);

@@ -34,7 +34,8 @@ pub struct ServiceUptime {
     pub outages: Vec<ServiceOutage>,
     /// The total time of the outages.
     pub down_ns: u64,
-    /// The total time for which the service had fewer available tasks than it has had and still wants, outages included.
+    /// The total time for which the service was under-replicated, outages included. That means fewer available tasks
+    /// than the most that it has had, capped at the desired number.
     pub short_ns: u64,
     /// The first point with the fewest available tasks while the service was under-replicated.
     pub lowest: Option<UptimePoint>,
@@ -113,7 +114,7 @@ pub fn chart(services: &[ServiceUptime]) -> String {
     charts.collect()
 }
 
-/// Returns the changes of a service after a moment, beginning with its counts at that moment.
+/// Returns the task counts of a service at `since`, followed by each later change of them.
 fn changes_since(history: &ServiceHistory, since: SimTime) -> Vec<(SimTime, &TaskCounts)> {
     let mut changes = Vec::new();
     for (at, counts) in history.changes().rev() {
@@ -208,7 +209,8 @@ impl ServiceUptime {
         }
     }
 
-    /// Whether the task counts changed during the observed time. A service can also have lacked tasks all along.
+    /// Whether the task counts changed during the observed time. This is false for a service that lacked the same
+    /// number of tasks all along.
     pub(crate) const fn has_changed(&self) -> bool {
         self.series.len() > 1
     }

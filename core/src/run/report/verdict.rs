@@ -1,4 +1,4 @@
-//! The one result from which every command and API takes its verdict.
+//! The result that every command and API shares: whether it passes, with its findings, limits and assumptions.
 
 use serde::{Deserialize, Serialize};
 
@@ -26,7 +26,8 @@ use crate::state::observed::INFO;
 use crate::state::registry::{assumed_version, doubts, image_of, uses_well_known};
 use std::sync::Arc;
 
-/// The text of an assumption names at most this many subjects.
+/// The text of an assumption names at most this many services, images and the like. Unset variables and skipped files
+/// are all named.
 const SUBJECTS_SHOWN: usize = 4;
 
 /// Whether a command passes, with the findings, limits and assumptions of its result.
@@ -36,11 +37,11 @@ const SUBJECTS_SHOWN: usize = 4;
 pub struct Verdict {
     /// Whether the exit code is 0. Assumptions do not change it.
     pub passes: bool,
-    /// What has failed.
+    /// A line for each error and each failing finding.
     pub failed: Vec<String>,
     /// The requested features that the simulator does not support. Any entry fails the verdict.
     pub not_simulated: Vec<String>,
-    /// What a limit has kept the simulation from finding out.
+    /// The questions that remain open, for example because the run hit a limit or the search was only a sample.
     pub cut_short: Vec<String>,
     /// What the simulation has taken for granted, one entry for each kind.
     pub assumed: Vec<Assumption>,
@@ -59,13 +60,14 @@ pub struct Verdict {
     /// The race conditions whose outcome decided the result.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub races: Vec<DecidingRace>,
-    /// The entries of `choices` that the run could not follow. They fail a strict run.
+    /// The entries of the scenario's `choices` list, which dictates ties and timing, that the run could not follow.
+    /// They fail a strict run.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub unfollowed: Vec<String>,
     /// The known bugs of engines that concern an imported cluster. Only `check` lists them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub engine_bugs: Vec<BugExposure>,
-    /// The IDs of accepted findings that were not found.
+    /// The IDs of the entries in the file of accepted findings that match no finding.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub stale: Vec<String>,
     /// When the snapshot was taken, if the cluster is imported.
@@ -77,7 +79,7 @@ pub struct Verdict {
     /// Failures that are not findings, and so cannot be accepted.
     #[serde(skip)]
     pub(super) errors: Vec<String>,
-    /// Whether a limit has kept the command from reaching a result.
+    /// Whether the command reached no result, for example because it hit a limit or was interrupted.
     #[serde(skip)]
     pub(super) is_aborted: bool,
     /// The prefix of all finding IDs, such as `check/` or `plan/shop/`.
@@ -124,7 +126,8 @@ pub struct Assumption {
 
 impl std::fmt::Display for Assumption {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        // These lists are never cut off: the user has to set each variable, and to know of each skipped file.
+        // Never cut off a list of unset variables or skipped files. The user has to set each variable, and to know of
+        // each file.
         let is_of_files = self.is(AssumptionKind::OtherFiles)
             || self.is(AssumptionKind::ComposeFiles)
             || self.is(AssumptionKind::Unsearched);
@@ -329,7 +332,8 @@ impl Verdict {
             findings: Vec::new(),
             uptime: Vec::new(),
             causes: Vec::new(),
-            // Choices that this run did not follow may be meant for the runs with injected failures.
+            // Drop the entries of the scenario's `choices` that this run did not follow. They may be meant for the runs
+            // with injected failures.
             unfollowed: Vec::new(),
             ..self.clone()
         }
@@ -364,18 +368,18 @@ impl Verdict {
         }
     }
 
-    /// Fails the verdict because a limit has kept the command from reaching a result.
+    /// Fails the command because it reached no result, for example after hitting a limit. `why` goes into `cut_short`.
     pub(crate) fn abort(&mut self, why: String) {
         self.cut_short.push(why);
         (self.is_aborted, self.passes) = (true, false);
     }
 
-    /// Whether a limit has kept the command from reaching a result.
+    /// Whether the command reached no result, for example because it hit a limit or was interrupted.
     pub(crate) const fn is_aborted(&self) -> bool {
         self.is_aborted
     }
 
-    /// Whether the cluster of a rehearsal could not be set up as its scenario says.
+    /// Whether a command failed while the scenario's cluster was being set up for `plan`, `maintain` or `size`.
     pub(crate) const fn has_failed_setup(&self) -> bool {
         !self.setup.is_empty()
     }
@@ -391,7 +395,7 @@ impl Verdict {
         errors.map(|it| ListItem::judged(Rating::Bad, it)).collect()
     }
 
-    /// Adds the verdict on a later deployment to the same cluster.
+    /// Merges in the result of a later deployment to the same cluster. The merged result passes only if both do.
     pub(crate) fn join(&mut self, later: Self) {
         for (own, mut more) in [
             (&mut self.failed, later.failed),
@@ -414,7 +418,7 @@ impl Verdict {
         self.is_aborted |= later.is_aborted;
     }
 
-    /// Changes all texts that may quote the user's files.
+    /// Applies `edit` to the texts that may quote the user's files, for example to mask the values of variables.
     pub(crate) fn edit_texts(&mut self, edit: &dyn Fn(&mut String)) {
         let subjects = self.assumed.iter_mut().map(|it| &mut it.subjects);
         let lists = [
@@ -444,7 +448,8 @@ impl Verdict {
         }
     }
 
-    /// Adds an assumption about some subjects, if there are any.
+    /// Records that the assumption `kind` applies to `subjects`, such as services or images. Does nothing if `subjects`
+    /// is empty.
     pub(crate) fn assume(
         &mut self,
         kind: AssumptionKind,
@@ -463,7 +468,8 @@ impl Verdict {
         }
     }
 
-    /// Records how thorough a search was. Call this last, once it is known whether the search was aborted.
+    /// Records how thorough a search was. If it was a sample and `does_any_hold` is set, also notes what was not
+    /// tested. Call this last, once it is known whether the search was aborted.
     pub(crate) fn set_certainty(&mut self, certainty: Certainty, does_any_hold: bool) {
         let certainty = certainty.unless(self.is_aborted);
         self.cut_short.extend(
@@ -475,7 +481,7 @@ impl Verdict {
         self.certainty = Some(certainty);
     }
 
-    /// Adds an assumption that is about no subject in particular.
+    /// Adds an assumption that names no particular service, image or file.
     pub(crate) fn assume_in_general(&mut self, kind: AssumptionKind) {
         self.assumed.push(Assumption {
             kind: kind.as_str().to_owned(),
@@ -584,7 +590,8 @@ fn add_section(document: &mut Document, heading: &str, rating: Rating, lines: &[
     }
 }
 
-/// Adds a section of statements, each with what can be done about it.
+/// Adds a section of notes, each with what the user can do about it, and a test case with a warning. Does nothing if
+/// `notes` is empty.
 fn add_notes(document: &mut Document, heading: &str, notes: Vec<(String, &String)>) {
     if notes.is_empty() {
         return;

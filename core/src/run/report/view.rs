@@ -1,7 +1,7 @@
 //! The state of a swarm for the playground: nodes and services as objects, and tasks as rows of
 //! numbers, because there can be many.
 //!
-//! The playground shows only what the core provides.
+//! Everything that the playground shows about the swarm comes from this crate.
 
 use std::sync::Arc;
 
@@ -99,7 +99,8 @@ pub struct NodeView {
     pub memory_free_bytes: i64,
     /// Whether the node's machine has left the swarm. The managers list it until it is removed.
     pub has_left: bool,
-    /// The node's ID, where commands may need it: a machine that joins again has two nodes with one name.
+    /// The node's ID, if a node with this hostname has left the swarm. A machine that joins again has two nodes with
+    /// one name, so commands may need the ID.
     pub id_text: Option<String>,
     /// The tasks that the managers see running although their containers have ended.
     pub dead_tasks: Vec<u32>,
@@ -259,7 +260,7 @@ pub(super) struct Sight {
     free: Option<(i64, i64)>,
 }
 
-/// All nodes, ordered by number.
+/// Returns the data behind each node's [`NodeView`], ordered by node number.
 pub(super) fn sights(simulation: &Simulation) -> Vec<Sight> {
     let swarm = simulation.swarm();
     let mut raft = raft(&swarm.kernel);
@@ -311,7 +312,8 @@ fn dead_tasks(swarm: &Swarm, node: NodeId) -> Vec<u32> {
     dead.map(|task| task.id.0).collect()
 }
 
-/// The free CPU and memory of a node while there is no leader, whose scheduler counts them.
+/// Computes the unreserved CPU and memory of a node from its tasks. This is the fallback when there is no leader, and
+/// so no scheduler that tracks them.
 fn free_by_tasks(store: &Store, node: &Node) -> Option<(i64, i64)> {
     let all = node.description.as_ref()?.resources.as_ref()?;
     let tasks = store.tasks_of_node(node.id);

@@ -10,7 +10,8 @@ use super::traffic::TrafficView;
 use crate::base::time::SECOND;
 use crate::state::context::Amendment;
 
-/// The changes to try, named after docker's flags where there is one.
+/// The changes to service settings that a what-if tries, each with its label. The label is docker's flag where there is
+/// one.
 pub(crate) const AMENDMENTS: [(&str, Amendment); 7] = [
     ("as it is", NOTHING),
     (
@@ -78,7 +79,7 @@ pub struct WhatIfCase {
     pub updates: Vec<Update>,
 }
 
-/// All cases. The first is the unchanged run.
+/// The runs of a what-if, one for each changed setting. The first is the unchanged run.
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(transparent)]

@@ -33,10 +33,10 @@ pub struct Why {
     pub explanation: Option<Explanation>,
     /// The history of the task.
     pub life: Option<Life>,
-    /// The stalls of the task's service, without those about tasks that fit on no node.
+    /// What is stuck in the task's service until an operator acts, except for tasks that fit on no node.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub stalls: Vec<Stall>,
-    /// The races that have decided something for the task's service.
+    /// The race conditions whose other outcome would have changed what happened to the task's service.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub races: Vec<DecidingRace>,
 }
@@ -81,12 +81,12 @@ pub struct WhyWithCauses {
     /// The explanation of the task.
     #[serde(flatten)]
     pub why: Why,
-    /// The chains of causes of the task's service, in order of time.
+    /// The explanations of the outages and other problems of the task's service, in order of time.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub causes: Vec<CauseChain>,
 }
 
-/// Explains a task as [`ask`] does, and adds the chains of causes of its service.
+/// Explains a task as [`ask`] does, and adds the causes of the outages and other problems of its service.
 pub fn ask_with_causes(simulation: &Simulation, task: &str) -> Result<WhyWithCauses, String> {
     Ok(WhyWithCauses {
         why: ask(simulation, task)?,
@@ -94,7 +94,7 @@ pub fn ask_with_causes(simulation: &Simulation, task: &str) -> Result<WhyWithCau
     })
 }
 
-/// Returns the chains of causes of a task's service.
+/// Returns a [`CauseChain`] for each outage or other problem of a task's service. Returns none for an unknown task.
 pub fn causes_of(simulation: &Simulation, task: &str) -> Vec<CauseChain> {
     let store = &simulation.swarm().kernel.store;
     let service = simulation

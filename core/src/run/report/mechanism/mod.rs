@@ -24,10 +24,12 @@ use crate::state::model::{PortProtocol, Task, TaskState};
 use crate::state::registry::image_of;
 use crate::swarm::Swarm;
 
-/// Above these numbers of tasks or nodes, details are left out, because the picture has no room for them.
+/// Above this number of tasks, or `NODE_COUNT_MAX` nodes, details such as networks and volumes are left out, because
+/// the playground's picture has no room for them.
 const TASK_COUNT_MAX: usize = 1_000;
 const NODE_COUNT_MAX: usize = 20;
-/// Above this number of tasks, updates are left out, because counting their slots would take most of a frame.
+/// Above this number of tasks, rolling updates are not shown, because counting their slots would take most of the time
+/// that the playground has for one frame.
 const UPDATE_TASK_COUNT_MAX: usize = 3_000;
 
 /// What goes on in a swarm at a moment.
@@ -55,7 +57,7 @@ pub struct Mechanism {
     pub lacks_updates: bool,
     /// The next time at which a task starts or stops listening, in nanoseconds. This view then changes without an event.
     pub changes_at_ns: Option<u64>,
-    /// How the services stand, in a few sentences. Empty if `lacks_updates`.
+    /// A few sentences on whether the services have their tasks. Empty if `lacks_updates`.
     pub situation: Vec<Message>,
     /// The timers that the swarm waits for, the next one first. Empty if `lacks_updates`.
     pub timers: Vec<RunningTimer>,
@@ -102,7 +104,8 @@ pub fn of(simulation: &Simulation) -> Mechanism {
 }
 
 impl Mechanism {
-    /// Notes whether a running task refuses connections, and when that changes.
+    /// Adds a running task to `refusing` if it accepts no connections. Moves `changes_at_ns` earlier if the task starts
+    /// or stops listening before that.
     fn note_reception(&mut self, swarm: &Swarm, task: &Task) {
         let is_running = task.status.state == TaskState::Running
             && task.desired_state <= TaskState::Running
@@ -124,7 +127,8 @@ impl Mechanism {
         let mut ports = ports
             .filter(|it| it.protocol == PortProtocol::Tcp)
             .peekable();
-        // A task without published ports need not be a server at all.
+        // A task without published ports need not be a server, so it only counts as refusing if it is going to listen
+        // later.
         let refuses = if ports.peek().is_some() {
             !ports.any(|port| cluster.accepts(task.id, port.target_port))
         } else {

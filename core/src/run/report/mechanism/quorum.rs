@@ -21,7 +21,7 @@ pub struct QuorumSight {
     pub leader: Option<u32>,
     /// The Raft term of the leader, or the highest term of any manager if there is no leader.
     pub term: u64,
-    /// All members.
+    /// The managers that are members of the Raft group.
     pub voters: Vec<VoterSight>,
 }
 
@@ -58,7 +58,7 @@ pub struct VoterSight {
     pub timeout: Option<ElectionTimeout>,
 }
 
-/// The role of a member.
+/// The Raft role of a manager.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
@@ -74,7 +74,7 @@ pub enum VoterRole {
     Absent,
 }
 
-/// The time after which a member campaigns.
+/// The period for which a manager waits to hear from a leader before it starts an election.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]

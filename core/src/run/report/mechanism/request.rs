@@ -49,7 +49,7 @@ pub struct BackendSight {
     pub name: String,
     /// The number of the container's node.
     pub node: Option<u32>,
-    /// The container's address in the network over which it is balanced.
+    /// The container's IP address in the network that the load balancer uses.
     pub address: Option<String>,
     /// Whether the container gets new connections.
     pub is_open: bool,

@@ -28,7 +28,7 @@ pub struct UpdateSight {
     pub done: u64,
     /// The number of slots.
     pub slots: u64,
-    /// The version of each task. Empty in a large swarm.
+    /// For each task of the service, whether it is old or new. Empty in a large swarm.
     pub tasks: Vec<TaskVersion>,
     /// What the update waits for. Empty if it is paused, or if there is no leader.
     pub waits: Vec<UpdateWait>,
@@ -76,13 +76,14 @@ pub enum UpdateWaitKind {
     Start,
     /// The new task has not passed its health check yet.
     Health,
-    /// The delay after a slot.
+    /// The `--update-delay` after a slot has been updated.
     Delay,
-    /// The monitoring period after the last slot.
+    /// The `--update-monitor` period after the last slot has been updated.
     Monitor,
 }
 
-/// The update of a service, if there is one. `is_detailed` asks for the version of each task.
+/// Returns the running or paused update of a service, if there is one. With `is_detailed`, it also says which tasks are
+/// old.
 pub(super) fn of(swarm: &Swarm, service: &Service, is_detailed: bool) -> Option<UpdateSight> {
     use UpdateState::{Paused, RollbackPaused, RollbackStarted, Updating};
     let state = service.update_status.as_ref()?.state;
@@ -109,7 +110,7 @@ pub(super) fn of(swarm: &Swarm, service: &Service, is_detailed: bool) -> Option<
     let (mut done, mut slots, mut tasks) = (0, 0, Vec::new());
     for task in store.tasks_of_service(service.id) {
         let is_wanted = |task: &Task| task.desired_state <= TaskState::Running;
-        // A slot is counted at its newest task.
+        // Count each slot once, by the newest of its tasks that should run.
         let mut others = store.tasks_of_slot(service.id, task.slot_key());
         if is_wanted(task) && !others.any(|other| other.id > task.id && is_wanted(other)) {
             slots += 1;

@@ -1,4 +1,4 @@
-//! Folds the lines of restart loops.
+//! Replaces the timeline lines of long restart loops by a summary.
 //!
 //! A slot is in a loop once its tasks have ended in the same way several times. Its lines are then held
 //! back until any other line follows. If they are many, a summary replaces all but the last ones, which
@@ -16,9 +16,9 @@ use crate::state::store::Delta;
 
 /// A slot is in a restart loop once its tasks have ended with the same error more often than this.
 const ROUNDS_SHOWN: u64 = 3;
-/// Up to this many lines in a row are not folded.
+/// Up to this many consecutive lines of restart loops are shown in full. More are replaced by a summary.
 const UNFOLDED_MAX: usize = 100;
-/// The number of lines that follow a summary.
+/// The number of last lines of a restart loop that are still shown after its summary.
 const TAIL_LENGTH: usize = 8;
 
 /// The role of a timeline line in a restart loop.
@@ -83,12 +83,13 @@ impl Fold {
         self.slots.retain(|(own, _), _| *own != service);
     }
 
-    /// Whether the last line belonged to a loop.
+    /// Whether lines of a restart loop are being held back.
     pub(super) fn is_holding(&self) -> bool {
         !self.held.is_empty()
     }
 
-    /// Holds a line of a loop back.
+    /// Holds back a line of a restart loop. Once there are too many, all but the last few are dropped and only counted
+    /// for the summary.
     pub(super) fn hold(&mut self, held: Held) {
         self.held.push_back(held);
         if self.dropped.is_none() && self.held.len() <= UNFOLDED_MAX {
@@ -151,7 +152,7 @@ impl Fold {
     }
 }
 
-/// An error without the IDs of tasks, containers and endpoints, which differ in every round.
+/// Replaces the IDs of tasks, containers and endpoints in an error by `<id>`, because they differ with each restart.
 fn without_ids(error: &str) -> String {
     let words = error.split(|letter: char| !letter.is_ascii_alphanumeric());
     let ids = words.filter(|word| word.len() >= ID_LENGTH);

@@ -18,7 +18,7 @@ pub struct TimelineEntry {
     pub kind: EntryKind,
     /// The event as text. The output of a command can have several lines.
     pub text: String,
-    /// The terminal of a command, its output and its exit code.
+    /// The number of the terminal that the line belongs to, if the line is a command, its output or its exit code.
     pub terminal: Option<u32>,
     /// `text` in structured form, for translations. Absent if the text comes from a user, from docker or from the
     /// scenario.
@@ -54,7 +54,7 @@ pub enum EntryKind {
     Change,
     /// A change in the swarm that is a problem.
     Trouble,
-    /// A fault.
+    /// An injected failure, such as the crash of a node.
     Fault,
     /// A note of the scenario.
     Note,

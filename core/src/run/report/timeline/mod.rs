@@ -29,7 +29,7 @@ use crate::state::store::{Change, Delta, Store};
 use fold::{Fold, Repeat};
 use names::ObjectNames;
 
-/// The middle of a command is left out if it has more lines than this.
+/// A command with more than this many lines between its first and its last is shortened to those two.
 const TYPED_LINE_COUNT_MAX: usize = 8;
 
 /// The lines of a run. The texts of steps and expectations come from `scenario`.
@@ -50,7 +50,7 @@ pub fn lines_since(
         .lines_of(records[first..].iter().filter(|record| is_reported(record)))
 }
 
-/// The lines as plain text. Lines of the same time show it once.
+/// Formats the lines as plain text. Consecutive lines with the same time print that time once.
 pub fn text(lines: &[TimelineEntry]) -> String {
     let mut text = String::new();
     let mut last = None;
@@ -68,7 +68,7 @@ pub fn text(lines: &[TimelineEntry]) -> String {
     text
 }
 
-/// An event of a record, before equal ones are merged.
+/// A timeline event, before equal events of several tasks or nodes are merged into one line.
 #[derive(Clone, Debug)]
 pub(crate) enum Piece {
     /// An event with a line of its own.
@@ -114,7 +114,7 @@ pub(crate) fn together(pieces: impl IntoIterator<Item = Piece>) -> Vec<TimelineE
         }
     }
     lines.extend(shared.take().map(|mut pending| {
-        // Two tasks of a slot have the same name and can have the same event.
+        // Remove duplicate names. Two tasks of a slot have the same name, and can have the same event.
         pending.names.order_by(|a, b| natural(a, b));
         pending.names.dedup();
         pending.into_line()
@@ -203,7 +203,7 @@ pub struct TimelineBuilder<'s> {
     failing: FlatMap<u32, FailurePeriod>,
     /// The time of the last record.
     now: SimTime,
-    /// Present if restart loops are folded.
+    /// The state for summarizing long restart loops, or `None` if they are shown in full.
     fold: Option<Fold>,
     /// The swarm that the last record belongs to, or `None` for the main swarm, which reports are about.
     swarm: Option<u32>,
@@ -227,7 +227,7 @@ impl<'s> TimelineBuilder<'s> {
         }
     }
 
-    /// Continues a folded timeline at record number `first`.
+    /// Creates a builder that continues a timeline at record number `first`, and summarizes long restart loops.
     pub(crate) fn resuming(
         records: &[Record],
         first: usize,
@@ -304,7 +304,7 @@ impl<'s> TimelineBuilder<'s> {
         ));
     }
 
-    /// Adds a line of a terminal.
+    /// Adds a command, its output or its exit code as a line that belongs to `terminal`.
     fn print(&mut self, terminal: u32, kind: EntryKind, text: String) {
         self.push(self.now, kind, text);
         if let Some(line) = self.lines.last_mut() {
@@ -312,7 +312,7 @@ impl<'s> TimelineBuilder<'s> {
         }
     }
 
-    /// Adds the lines of all events so far.
+    /// Adds the lines of the events that wait to be merged, and the held-back lines of restart loops.
     fn flush(&mut self) {
         self.flush_pending();
         if let Some(fold) = self.fold.as_mut().filter(|fold| fold.is_holding()) {
@@ -320,7 +320,7 @@ impl<'s> TimelineBuilder<'s> {
         }
     }
 
-    /// Adds the lines of the pending events, or holds them back if they belong to a loop.
+    /// Adds the lines of the events that wait to be merged. Lines of a restart loop are held back instead.
     fn flush_pending(&mut self) {
         for mut pending in self.pending.take() {
             let message = in_swarm(self.swarm, pending.message());
@@ -426,7 +426,8 @@ impl<'s> TimelineBuilder<'s> {
         }
     }
 
-    /// A manager without a leader campaigns again and again. Only the first campaign is reported.
+    /// Adds a line for a Raft event. A manager without a leader campaigns again and again, so only its first campaign
+    /// since the last elected leader is reported.
     fn add_raft(&mut self, at: SimTime, node: NodeId, term: u64, step: RaftStep) {
         let name = self.names.node(node).to_owned();
         let (kind, message) = match step {
@@ -441,7 +442,8 @@ impl<'s> TimelineBuilder<'s> {
         self.push_message(at, kind, message);
     }
 
-    /// A period of failing requests is reported when it is over, not every second.
+    /// Tracks one second of a client's requests. A period of failing requests gets one line when it is over, not one
+    /// every second.
     fn add_traffic(&mut self, at: SimTime, interval: &Interval) {
         let (client, from_ns) = (interval.client, interval.from_ns.as_nanos());
         let has_failed = interval.counts.failed() > 0;
@@ -655,7 +657,7 @@ impl<'s> TimelineBuilder<'s> {
             TaskState::Complete | TaskState::Shutdown => {
                 Some((EntryKind::Change, event::state(state)))
             }
-            // The states in between are details of the agent.
+            // States such as `preparing` and `starting` get no line, because they are details of the agent's work.
             _ => None,
         }
     }

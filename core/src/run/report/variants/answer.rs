@@ -11,7 +11,8 @@ pub(super) struct VariantAnswer<'r> {
     rows: Vec<&'r OutcomeRow>,
 }
 
-/// Returns the most serious bad outcome that all variants share, unless one of `answers` already mentions it.
+/// Returns the first loss of data, quorum or a service that all variants usually suffer. Returns `None` if its value
+/// differs between the variants, or if one of `answers` already mentions it.
 pub(super) fn shared_bad_outcome(
     rows: &[OutcomeRow],
     answers: &[VariantAnswer<'_>],
@@ -32,8 +33,9 @@ pub(super) fn of(rows: &[OutcomeRow], column: usize) -> Option<VariantAnswer<'_>
     let has_grave_difference = rows
         .iter()
         .any(|it| it.differs && it.topic <= FactTopic::Outage && it.has_bad_outcome());
-    // Some rows are only a last resort: a harmless row that only some variants have, because it restates their change;
-    // response times and elections; and placements, if the variants differ in an outage or worse.
+    // Summarize the first candidate row, but use these only as a last resort: response times and elections; placements,
+    // if the variants differ in an outage or worse; and harmless rows that only some variants have, which just restate
+    // their change.
     let (row, cell) = candidates.min_by_key(|(row, _)| {
         matches!(row.topic, FactTopic::Latency | FactTopic::Leader)
             || (has_grave_difference && matches!(row.topic, FactTopic::Nodes | FactTopic::Zones))
@@ -53,7 +55,8 @@ pub(super) fn of(rows: &[OutcomeRow], column: usize) -> Option<VariantAnswer<'_>
     if let Some(bad) = bad.filter(|_| !cell.usual().is_bad) {
         answer = message::or(answer, with_odds(bad.value.clone(), bad));
     }
-    // A good outcome must not hide a bad one, and a temporary problem must not hide a lasting one.
+    // Look for a bad outcome in another row to add to the summary. A good outcome must not hide a bad one, and a
+    // temporary problem must not hide a lasting one.
     let topics = [
         FactTopic::Data,
         FactTopic::Update,

@@ -1,4 +1,5 @@
-//! Chooses the causes to show for a row: those of its frequent bad outcomes, or else those of its usual outcomes.
+//! Chooses the causes to show for a row of the table that compares variants. They explain the row's frequent bad
+//! outcomes, or else its most common outcomes.
 
 use std::cmp::Reverse;
 
@@ -25,7 +26,7 @@ impl VariantCause {
         self.attributed(self.cause.clone())
     }
 
-    /// Returns the cause without the parts of its chain, which documents put on lines of their own.
+    /// Returns the cause without the list of what the swarm waited for, which documents put on separate lines.
     pub(super) fn headline(&self) -> Message {
         let chain = self
             .outcome
@@ -79,9 +80,11 @@ pub(super) fn of(row: &OutcomeRow, variants: &[VariantRuns<'_>]) -> Vec<VariantC
     {
         common.variants.clear();
     }
-    // Settings that all variants have explain no difference.
+    // Drop a cause that all variants share, because it explains no difference. Keep it in a row about a bad outcome or
+    // a placement.
     all.retain(|it| has_bad_outcome || is_placement || !it.variants.is_empty());
-    // Causes that differ only in their numbers are shown once, because the cells already have the numbers.
+    // If the row is about requests or has no clear difference, show causes that differ only in their numbers once. The
+    // cells already have the numbers.
     if row.gap < OutcomeGap::Clear || row.topic == FactTopic::Requests {
         let reason = |it: &VariantCause| {
             (

@@ -14,7 +14,7 @@ use crate::base::units::Duration;
 use crate::run::report::cause::CauseChain;
 use crate::state::message::{Argument, Message, compare, experiment as message};
 
-/// An outcome is frequent if one in this many runs has it.
+/// An outcome is frequent if at least one in this many runs has it.
 const FREQUENT_PART: usize = 10;
 
 /// The outcomes of one variant in one row of the table.
@@ -22,13 +22,13 @@ const FREQUENT_PART: usize = 10;
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct OutcomeCell {
-    /// The value in the run with the scenario's own seed, or `-` if that run has no such fact.
+    /// The result of the run with the scenario's own seed, or `-` if that run has no result for this row.
     pub value: Message,
     /// Whether `value` is a bad outcome.
     pub is_bad: bool,
     /// How many runs with other seeds have the same kind of outcome as `value`, though perhaps of another duration.
     pub same_runs: usize,
-    /// A summary of the runs with other seeds. Absent if they all agree with `value`.
+    /// How the runs with other seeds differ from `value`. Absent unless some differ clearly.
     pub chance: Option<Message>,
     /// The outcomes of the runs with other seeds, the most common first. Without other seeds, the outcome of the only
     /// run.
@@ -46,13 +46,14 @@ pub struct CellOutcome {
     pub is_bad: bool,
     /// The number of runs with this outcome.
     pub runs: usize,
-    /// The smallest `amount` of the fact among the runs with this outcome.
+    /// The smallest duration or count (`amount`) among the runs with this outcome.
     pub least: u64,
-    /// The largest `amount` of the fact among the runs with this outcome.
+    /// The largest duration or count (`amount`) among the runs with this outcome.
     pub most: u64,
     /// The seed of a typical run with this outcome. Absent if the run with the scenario's own seed is typical.
     pub seed: Option<u64>,
-    /// The seed of the worst run with this outcome, if its amount is more than 1.5 times that of the typical run.
+    /// The seed of the worst run with this outcome, if its duration or count is more than 1.5 times that of the typical
+    /// run.
     pub worst_seed: Option<u64>,
     /// The cause of the outcome in the typical run, if it is known.
     pub cause: Option<Message>,
@@ -108,7 +109,8 @@ impl OutcomeCell {
         }
     }
 
-    /// Appends the most common placement by name to the usual outcome, if its runs placed the tasks differently.
+    /// If the runs with the most common outcome put their tasks on different nodes or zones, adds the most common
+    /// placement, with its names, to that outcome's text.
     pub(super) fn name_usual_nodes(&mut self, sample: &FactSample<'_>) {
         let (group, usual) = (&sample.groups[0], &mut self.outcomes[0].value);
         let mut counts = FlatMap::new();
@@ -161,7 +163,8 @@ fn chance(sample: &FactSample<'_>, same_runs: usize) -> Option<Message> {
         .then(|| message::between(value(best), value(worst), runs))
 }
 
-/// Returns a value that is true of all runs of a group.
+/// Returns one description for all runs of a group: their common value, their placement without node names, or the
+/// range of their durations or counts.
 fn range(group: &RunGroup<'_>) -> Message {
     let (Some(least), Some(most)) = (group.facts().next(), group.facts().next_back()) else {
         return value(None);
@@ -198,7 +201,8 @@ fn range(group: &RunGroup<'_>) -> Message {
     }
 }
 
-/// Returns the message `value` with the range `span` in place of its single number or duration.
+/// Returns the message `value` with the range `span` in place of its single number or duration. Returns only `span` if
+/// the message has no such form.
 fn with_span(value: &Message, span: Message) -> Message {
     let any = Duration(0);
     let forms = [

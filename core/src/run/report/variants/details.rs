@@ -1,4 +1,5 @@
-//! The details of a fact that has no [chain of causes](crate::run::report::cause): counts and settings of its run.
+//! Explains a result of a run by counts and settings, for results that have no [chain of
+//! causes](crate::run::report::cause).
 
 use crate::base::collections::{FlatMap, StableSort as _};
 use crate::base::units::Duration;
@@ -9,7 +10,7 @@ use crate::state::model::{Service, UpdateOrder};
 use crate::state::registry::image_of;
 use crate::swarm::{ServiceStatus, Swarm};
 
-/// Returns the commonest ways in which requests have failed.
+/// Describes up to three of the most common causes of failed requests, summed over `clients`.
 pub(super) fn of_requests(clients: &[TrafficView]) -> Option<Message> {
     let mut sums: FlatMap<u8, RequestFailure> = FlatMap::new();
     for &one in clients.iter().flat_map(|it| &it.failures) {
@@ -23,7 +24,8 @@ pub(super) fn of_requests(clients: &[TrafficView]) -> Option<Message> {
     joined(sums.iter().take(3).map(|it| it.message()), message::causes)
 }
 
-/// Returns only the reason from a finding about a service. The row already shows the name and the task counts.
+/// Returns only the reason from the message of a finding about a service. The table row that quotes it already shows
+/// the service's name and task counts.
 pub(super) fn of_finding(finding: &RatedFinding) -> Message {
     match finding.message.args().last() {
         Some((_, Argument::Message(reason))) => Message::clone(reason),

@@ -18,7 +18,7 @@ const WIDTH: usize = 100;
 const ANSWER_COUNT_MAX: usize = 4;
 
 impl ExperimentResult {
-    /// Returns the result for people, in any [format](document).
+    /// Returns the full report of the experiment, which can be written in any [format](document).
     pub fn document(&self) -> Document {
         self.verdict.append_to(self.with_parts(self.parts()))
     }
@@ -80,7 +80,8 @@ impl ExperimentResult {
         }
     }
 
-    /// A test report has no tables, so each row that differs is a case with a warning.
+    /// Returns a test case with a warning for each row in which the variants differ, because a test report cannot show
+    /// tables.
     fn differences(&self) -> impl Iterator<Item = TestCase> {
         self.shown_rows().filter(|it| it.differs).map(|row| {
             let cells = row
@@ -108,8 +109,8 @@ impl ExperimentResult {
         })
     }
 
-    /// Returns the rows of the table. If there are too many, the rows of single clients are left out first. Serious
-    /// outcomes that all variants share come last in the table, and must not be cut off.
+    /// Returns at most [`ROW_COUNT_MAX`] rows for the table, and drops the rows of single clients first. A few serious
+    /// outcomes that all variants share are always kept, although they come last in the table.
     fn shown_rows(&self) -> impl Iterator<Item = &OutcomeRow> {
         let mut rows: Vec<_> = self.worthy_rows().enumerate().collect();
         let grave = rows.iter().filter(|(_, it)| it.is_grave_in_all());
@@ -191,7 +192,8 @@ impl ExperimentResult {
         [self.tables(&rows), titled("Why", causes(&rows))].concat()
     }
 
-    /// Returns a `--replay` command for each frequent bad outcome that depends on chance.
+    /// Returns `--replay` commands for a few runs with a frequent bad outcome that depends on the seed, each after a
+    /// comment line.
     fn replays(&self) -> Vec<String> {
         let Some(command) = &self.command else {
             return Vec::new();
@@ -201,7 +203,7 @@ impl ExperimentResult {
             .shown_rows()
             .filter(|it| !matches!(it.topic, FactTopic::Fewest | FactTopic::Expectation))
             .collect();
-        // Failed requests mostly follow from another row.
+        // Put the rows about failed requests last. Those failures mostly follow from another row, such as an outage.
         rows.order_by_key(|it| it.topic == FactTopic::Requests);
         for row in rows {
             for (cell, variant) in row.cells.iter().zip(&self.variants) {
@@ -280,7 +282,7 @@ impl ExperimentResult {
 }
 
 impl OutcomeRow {
-    /// Says how much some rows differ, as a sentence without its full stop.
+    /// Sums up how much the variants differ in `rows`, as a sentence without its full stop.
     pub(crate) fn summary(rows: &[Self]) -> String {
         let count = |gap| rows.iter().filter(|it| it.gap == gap).count();
         let differ = |count| match count {
@@ -307,14 +309,15 @@ impl fmt::Display for ExperimentResult {
 
 fn causes(rows: &[OutcomeRow]) -> Vec<ListItem> {
     let (mut items, mut reported) = (Vec::new(), Vec::new());
-    // The cause of a placement or an election does not say why replicas were missing.
+    // Omit the causes of missing replicas if another row has causes. Rows about placement or elections do not count,
+    // because their causes do not say why replicas were missing.
     let has_worse = rows.iter().any(|it| {
         !matches!(
             it.topic,
             FactTopic::Fewest | FactTopic::Nodes | FactTopic::Leader
         ) && !it.causes.is_empty()
     });
-    // The row of all requests has the reasons of each client.
+    // With more than two clients, omit the causes of each client's row. The row for all requests sums them up.
     let has_many_clients = rows.iter().filter(|it| it.is_of_one_client()).count() > 2;
     for row in rows
         .iter()
@@ -322,7 +325,7 @@ fn causes(rows: &[OutcomeRow]) -> Vec<ListItem> {
         .filter(|it| !(it.is_of_one_client() && has_many_clients))
     {
         for cause in &row.causes {
-            // One chain can explain several rows.
+            // The same chain of events can explain several rows, so list it only for the first.
             let (headline, chain) = (cause.headline(), &cause.outcome.chain);
             if chain.is_none() || !reported.contains(&headline) {
                 let seen = if row.topic == FactTopic::Expectation {

@@ -17,7 +17,7 @@ use crate::run::scenario::{Action, Scenario};
 use crate::run::simulation::{ExpectationOutcome, Simulation};
 use crate::state::message::{Argument, Message, compare, experiment as message, finding};
 
-/// What a fact is about, the most important first.
+/// The topics on which runs are compared, the most important first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
@@ -47,7 +47,7 @@ pub enum FactTopic {
     Latency,
     /// On how many nodes a service runs at the end.
     Nodes,
-    /// Swarm works as designed, and surprises its operator.
+    /// Behaviour that is by design, but surprises operators.
     Pitfall,
     /// Whether an expectation holds.
     Expectation,
@@ -86,10 +86,10 @@ pub struct OutcomeFact {
     /// Distinguishes facts with the same topic and subject, such as two steps that run the same command.
     #[serde(skip)]
     pub(crate) place: u64,
-    /// A placement without the names of its nodes or zones.
+    /// For a placement, the task counts without the names of the nodes or zones, such as `2+1`.
     #[serde(skip)]
     pub(crate) shape: Option<Message>,
-    /// Whether a service ends with just the number of tasks that it has always wanted.
+    /// Whether the service's desired number of tasks never changed after its start, and it ends with exactly that many.
     #[serde(skip)]
     pub(crate) is_as_created: bool,
 }
@@ -121,7 +121,7 @@ impl OutcomeFact {
         }
     }
 
-    /// Gives the fact a chain as its cause, if there is one.
+    /// Sets the fact's cause to the summary of `chain`. Keeps the existing cause if `chain` is `None`.
     pub(super) fn because(self, chain: Option<Arc<CauseChain>>) -> Self {
         Self {
             cause: chain.as_ref().map(|it| it.summary()).or(self.cause),
@@ -164,7 +164,8 @@ pub(super) fn of(
     outcome: &Outcome,
 ) -> Vec<OutcomeFact> {
     let findings = outcome.verdict.findings.iter();
-    // Facts about requests and expectations are built from their own results, which also include the successes.
+    // Skip the findings about requests and expectations. Their facts are built from the run's traffic and expectation
+    // results, which also include the successes.
     let findings =
         findings.filter(|it| !matches!(it.kind, FindingKind::Requests | FindingKind::Expected));
     let mut source = FactSource {

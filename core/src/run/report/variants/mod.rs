@@ -36,7 +36,7 @@ use crate::run::scenario::Scenario;
 use crate::run::simulation::Simulation;
 use crate::state::message::{Message, experiment as message};
 
-/// What has become of one variant in one run.
+/// The results of one run of one variant of a scenario.
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
@@ -55,7 +55,8 @@ pub struct VariantOutcome {
     pub facts: Vec<OutcomeFact>,
     /// Why the variant fails: mistakes in commands, and expectations that have to hold.
     pub failed: Vec<String>,
-    /// What the run could not find out because of a limit, and the entries of `choices` that it did not follow.
+    /// What the run could not find out because of a limit, and the entries of the scenario's `choices` list that it did
+    /// not follow.
     pub cut_short: Vec<String>,
     /// The assumptions of the run.
     pub assumed: Vec<Assumption>,
@@ -107,7 +108,8 @@ impl VariantOutcome {
         }
     }
 
-    /// The fact about a service or a client. The quorum, and the requests of all clients, have an empty subject.
+    /// Returns the result on `topic` for the service or client `subject`. For the quorum, and for the requests of all
+    /// clients together, `subject` is empty.
     pub fn fact(&self, topic: FactTopic, subject: &str) -> Option<&OutcomeFact> {
         self.facts
             .iter()
@@ -132,13 +134,14 @@ pub struct ExperimentResult {
     pub verdict: Verdict,
     /// The changes that all variants have.
     pub shared_changes: Vec<String>,
-    /// The changes that have had no effect, and the variants that were left out.
+    /// Notes on the variants' changes that had no effect, and on the variants that were left out.
     pub notes: Vec<String>,
     /// The command line that started the experiment. If it is set, the document shows how to replay frequent bad
     /// outcomes.
     #[serde(skip)]
     pub command: Option<String>,
-    /// For each variant, the periods of a run with its usual outcomes.
+    /// For each variant, the time chart data of its most typical run: its outages and other periods, and the time up to
+    /// which they are known.
     #[serde(skip)]
     usual_periods: Vec<(Vec<RunPeriod>, SimTime)>,
     /// A serious outcome that all variants share, and that their summaries omit because they focus on the differences.
@@ -187,7 +190,8 @@ impl ExperimentResult {
     }
 }
 
-/// Returns a row for each fact. `sampled` has rounds of runs, each with one run of every variant.
+/// Returns the rows that compare the variants. `own` has each variant's run with the scenario's seed. `sampled` has a
+/// round of runs for each further seed, with one run of every variant.
 pub(crate) fn all_rows(own: &[VariantOutcome], sampled: &[VariantOutcome]) -> Vec<OutcomeRow> {
     let variants = own.iter().enumerate().map(|(column, variant)| VariantRuns {
         name: &variant.name,
@@ -202,8 +206,9 @@ pub(crate) fn all_rows(own: &[VariantOutcome], sampled: &[VariantOutcome]) -> Ve
     OutcomeRow::all(&variants.collect::<Vec<_>>())
 }
 
-/// Returns the first run of a variant that has the usual outcome in the most rows that the time chart shows. No run may
-/// be usual in every row, for example if a failing node always hosts one of several services.
+/// Returns the variant's most typical run, for the time chart: the first that has the most common outcome in the most
+/// charted rows. There may be no run that has it in every row, as when a failing node always hosts one of several
+/// services.
 fn most_usual<'r>(
     rows: &[OutcomeRow],
     column: usize,

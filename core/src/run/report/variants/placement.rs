@@ -11,7 +11,7 @@ use crate::state::message::{Message, experiment as message};
 use crate::state::model::{Availability, Node, Service, Task, TaskState};
 use crate::swarm::{ServiceStatus, Swarm};
 
-/// More nodes or zones than this are counted and not named.
+/// A placement over more nodes or zones than this is written as task counts only, without names.
 const NAME_COUNT_MAX: usize = 4;
 /// If more nodes or zones than this have the same task count, it is written as `7×2` instead of `2+2+…`.
 const REPEAT_COUNT_MAX: usize = 6;
@@ -121,7 +121,7 @@ fn fact(
     }
 }
 
-/// Says why a node has at least two tasks fewer than another, if that is known.
+/// Says why a node runs at least two fewer tasks of `service` than another node, if the reason is known.
 fn why_uneven(
     swarm: &Swarm,
     service: &Service,

@@ -1,4 +1,4 @@
-//! Puts the facts of several variants into rows, and chooses the rows that are worth showing.
+//! Builds the rows of the table that compares variants, and chooses the rows that are worth showing.
 
 use std::cmp::Reverse;
 
@@ -11,9 +11,11 @@ use crate::base::collections::{FlatMap, StableSort as _};
 use crate::base::time::SECOND;
 use crate::state::message::{Message, experiment as message, joined};
 
-/// Rows that neither differ nor have a bad outcome are only shown if their topic has at most this many rows.
+/// A row about a service or client that neither differs nor has a bad outcome is only shown if its topic has at most
+/// this many rows.
 const EQUAL_COUNT_MAX: usize = 3;
-/// Start-up times only get a row if they differ by more than this. A mere health check causes smaller differences.
+/// Start-up times only get a row if they differ by more than this between variants. Smaller differences can come from
+/// merely adding a health check.
 const START_GAP_MIN_NS: u64 = 10 * SECOND;
 
 /// A row of the table, which compares one fact across all variants.
@@ -38,7 +40,8 @@ pub struct OutcomeRow {
     /// The causes that `cause` consists of.
     #[serde(skip)]
     pub(super) causes: Vec<VariantCause>,
-    /// Whether the row only repeats the numbers of replicas with which the variants create a service.
+    /// Whether the service ends every run with the replicas that it was created with, so that the row only repeats the
+    /// variants' settings.
     #[serde(skip)]
     is_as_created: bool,
 }
@@ -47,12 +50,13 @@ pub struct OutcomeRow {
 pub(crate) struct VariantRuns<'r> {
     pub(crate) name: &'r str,
     pub(crate) own: Vec<&'r OutcomeFact>,
-    /// The seed and the facts of each sampled run. If the list is empty, `own` is the only sample.
+    /// The seed and the results of each run with another seed than the scenario's. If there are none, only `own` is
+    /// compared.
     pub(crate) sampled: Vec<(u64, Vec<&'r OutcomeFact>)>,
 }
 
 impl OutcomeRow {
-    /// Returns a row for each fact. Those that differ most come first.
+    /// Returns a row for each result on which the variants can be compared. The rows that differ most come first.
     pub(crate) fn all(variants: &[VariantRuns<'_>]) -> Vec<Self> {
         let (mut places, mut all) = (FlatMap::new(), Vec::new());
         for (column, variant) in variants.iter().enumerate() {
@@ -85,8 +89,8 @@ impl OutcomeRow {
         });
         let mut rows: Vec<Self> = rows.filter(Self::is_outcome).collect();
         rows.order_by_key(|it| {
-            // Harmless differences in tasks or data rank low, because they are side effects, as unused data is of an
-            // outage.
+            // Rank harmless differences in task counts or data as low as placements, because they are side effects. For
+            // example, an outage leaves a volume unused.
             let is_side_effect =
                 matches!(it.topic, FactTopic::Tasks | FactTopic::Data) && !it.has_bad_outcome();
             (
@@ -178,7 +182,8 @@ impl OutcomeRow {
         match self.topic {
             FactTopic::Expectation if !self.is_in_all() => self.cells.iter().any(|it| it.is_bad),
             FactTopic::Command | FactTopic::Expectation => self.has_bad_outcome(),
-            // If no new leader was ever elected, this row would only repeat the row of the quorum.
+            // Keep the row about the time without a leader only if a new leader was elected in some run. Otherwise it
+            // would only repeat the row about the quorum.
             FactTopic::Leader => self.outcomes().any(|it| it.most > 0),
             _ => true,
         }
@@ -219,7 +224,8 @@ impl OutcomeRow {
                 .iter()
                 .flat_map(OutcomeCell::frequent_bad)
                 .any(|it| it.most > 0),
-            // If a service runs in one zone or nowhere, the row by zone adds nothing to the row by node.
+            // Hide the row by zone if the service runs nowhere in some runs, and in at most one zone in the others. It
+            // would add nothing to the row by node.
             FactTopic::Zones
                 if self.outcomes().all(|it| it.most <= 1)
                     && self.outcomes().any(|it| it.most == 0) =>
@@ -256,7 +262,8 @@ impl OutcomeRow {
                         .is_some_and(|it| !is_clear(it) && it.is_informative(all, false))
                     && !other(FactTopic::Tasks).is_some_and(Self::has_bad_outcome)
             }
-            // The row of the task counts already shows that a variant does not have the service.
+            // If some variants lack the service, show its data or outage row only for a bad outcome. The row of task
+            // counts already shows that the service is missing.
             FactTopic::Data | FactTopic::Outage if !self.is_in_all() => self.has_bad_outcome(),
             _ => {
                 self.has_bad_outcome()

@@ -1,4 +1,5 @@
-//! Groups the runs of a variant by the outcome of one fact, and decides whether two variants differ in that fact.
+//! Groups the runs of a variant by one result, such as a service's downtime, and decides whether two variants differ in
+//! that result.
 
 use std::cmp::Reverse;
 
@@ -18,8 +19,8 @@ const TOLERANCE_MAX_NS: u64 = 10 * SECOND;
 
 /// A less common outcome needs this many runs before its median is reliable enough to compare.
 const MEDIAN_RUN_COUNT_MIN: usize = 10;
-/// An outcome that only one of two variants has is significant from this many runs on. By chance, that happens less
-/// than once in 30 times.
+/// An outcome that only one of two variants has counts as a real difference if at least this many runs have it. Chance
+/// alone would put that many into the same variant about once in 32 times.
 const ONE_SIDED_COUNT_MIN: u128 = 6;
 
 /// How much the variants differ in a row.
@@ -38,10 +39,10 @@ pub enum OutcomeGap {
     Clear,
 }
 
-/// A fact that a run may lack.
+/// One result of a run, such as a service's downtime, or `None` if the run has no such result.
 pub(super) type MaybeFact<'f> = Option<&'f OutcomeFact>;
 
-/// The runs with the same kind of outcome, as pairs of run index and fact, sorted by amount.
+/// The runs with the same kind of outcome, as pairs of run index and result, sorted by duration or count.
 pub(super) struct RunGroup<'f>(pub(super) Vec<(usize, MaybeFact<'f>)>);
 
 pub(super) struct FactSample<'f> {
@@ -65,7 +66,8 @@ impl<'f> RunGroup<'f> {
         self.0.iter().filter_map(|(_, fact)| *fact)
     }
 
-    /// Whether `fact` is of this group's kind and within its range of amounts, ignoring `margin` runs at each end.
+    /// Whether `fact` has this group's kind of outcome, and a duration or count within the group's range. The `margin`
+    /// lowest and highest runs are left out of that range.
     fn spans(&self, fact: MaybeFact<'_>, margin: usize) -> bool {
         let [least, most] = [margin, self.0.len() - 1 - margin].map(|it| self.0[it].1);
         let has_value = |run: MaybeFact<'_>| run.map(|it| &it.value) == fact.map(|it| &it.value);
@@ -75,7 +77,7 @@ impl<'f> RunGroup<'f> {
                 || (amount(least)..=amount(most)).contains(&amount(fact)))
     }
 
-    /// Whether `fact` is of this group's kind and within its full range of amounts.
+    /// Whether `fact` has this group's kind of outcome, and a duration or count between the group's lowest and highest.
     pub(super) fn covers(&self, fact: MaybeFact<'_>) -> bool {
         self.spans(fact, 0)
     }
@@ -126,8 +128,9 @@ impl<'f> FactSample<'f> {
             .count()
     }
 
-    /// Whether the runs that `is_meant` selects are significantly more frequent in one of the two samples: only one
-    /// sample has them, or their shares differ by more than three standard errors.
+    /// Whether the runs that `is_meant` selects are significantly more frequent in one of the two samples. They are if
+    /// only one sample has them, in enough or all of its runs, or if their shares differ by more than three standard
+    /// errors.
     fn has_other_odds(&self, other: &Self, is_meant: &dyn Fn(MaybeFact<'_>) -> bool) -> bool {
         let [own, own_all, others, others_all] = [
             self.count(is_meant),
@@ -164,7 +167,8 @@ impl<'f> FactSample<'f> {
         {
             return OutcomeGap::Clear;
         }
-        // An outcome that is frequent in both variants is compared too, even if it is not the usual one.
+        // Compare the medians of this variant's most common outcome, and of each other outcome that is frequent in both
+        // variants.
         let frequent = self
             .groups
             .iter()
@@ -190,8 +194,8 @@ impl<'f> FactSample<'f> {
     }
 }
 
-/// Returns the greatest difference between variants. A sweep has too many for all pairs, so each one is compared with
-/// the best and the worst.
+/// Returns the greatest difference between variants. A sweep has too many variants to compare all pairs, so each is
+/// compared only with the best and the worst.
 pub(super) fn greatest_gap(samples: &[FactSample<'_>]) -> OutcomeGap {
     let rank = |it: &&FactSample<'_>| (it.count(&is_bad), harm(it.usual()));
     let ends = samples
@@ -207,7 +211,8 @@ pub(super) fn greatest_gap(samples: &[FactSample<'_>]) -> OutcomeGap {
     gaps.max().unwrap_or(OutcomeGap::None)
 }
 
-/// Compares the facts of two runs.
+/// Returns how much one result, such as a service's downtime, differs between two runs: not at all, a little or
+/// clearly.
 pub(super) fn gap(a: MaybeFact<'_>, b: MaybeFact<'_>) -> OutcomeGap {
     let (least, most) = (amount(a).min(amount(b)), amount(a).max(amount(b)));
     let tolerance = (least / TOLERANCE_PART).clamp(TOLERANCE_MIN, TOLERANCE_MAX_NS);

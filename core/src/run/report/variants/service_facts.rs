@@ -15,7 +15,8 @@ use crate::state::model::Service;
 use crate::swarm::ServiceStatus;
 
 impl<'r> FactSource<'r> {
-    /// Adds the facts of all services, and says which have been removed.
+    /// Adds the comparable results of each service, such as its outages and task counts. A removed service only gets an
+    /// entry that says so.
     pub(super) fn services(&mut self, outcome: &'r Outcome, finder: &CauseFinder<'_>) {
         let simulation = self.simulation;
         let uptime: FlatMap<_, _> = outcome
@@ -75,7 +76,7 @@ impl<'r> FactSource<'r> {
         let is_final = self.simulation.is_settled()
             || has(FindingKind::Short)
             || has(FindingKind::RestartsUsedUp)
-            // A restart loop with a single outage has never made a task available again.
+            // In a restart loop, a single outage means that no restart made a task available, so it counts as final.
             || has(FindingKind::Loop) && uptime.outages.len() == 1;
         let start = || {
             self.chains
@@ -260,7 +261,8 @@ impl<'r> FactSource<'r> {
             if found.kind == FindingKind::UpdateStuck
                 && fact.chain.as_ref().is_some_and(|it| it.blames_node)
             {
-                // The chain only blames the node. The finding adds why the update does not recover.
+                // The recorded causes only say what happened to the node. Append the finding's reason why the update
+                // does not recover.
                 fact.cause = fact.cause.map(|it| message::causes(it, detail));
             }
             return self.facts.push(fact);
@@ -281,7 +283,8 @@ impl<'r> FactSource<'r> {
                 cause: cause(),
                 ..fact
             },
-            // An import has the state of an update that was over before the run.
+            // Add nothing if there was no update, or if it took no time, like an imported one that ended before the
+            // run.
             _ => return,
         };
         self.facts.push(fact);
@@ -341,8 +344,8 @@ impl<'r> FactSource<'r> {
     }
 }
 
-/// Returns how long none of the services of one name was available, since the first one was. Unlike their outages, that
-/// includes the time after a `docker service rm` or with 0 replicas.
+/// Returns how long no task was available under one service name, counted from the first available task. `services` are
+/// those that had the name. Unlike their outages, this includes time after `docker service rm` or with 0 replicas.
 fn unavailable_ns(services: &[&ServiceUptime], now: SimTime) -> u64 {
     let (mut covered, mut total_ns) = (None::<SimTime>, 0);
     for series in services.iter().map(|it| &it.series) {

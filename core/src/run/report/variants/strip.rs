@@ -12,9 +12,9 @@ use crate::swarm::Swarm;
 /// The width of the time chart, and the distance between two labels of its axis, in characters.
 const LENGTH: u64 = 60;
 const TICK_LENGTH: u64 = 10;
-/// With more services than this, the services share lines of the chart instead of getting one each.
+/// If more services than this appear in the time chart, they share lines instead of getting one each.
 const SERVICE_COUNT_MAX: usize = 3;
-/// A longer name of a variant gets a line of its own.
+/// A variant's name that is longer than this gets a line of its own in the time chart.
 const NAME_WIDTH_MAX: usize = 20;
 const SYMBOLS: [(FactTopic, char, &str); 4] = [
     (FactTopic::Shortage, '▄', "replicas are missing"),
@@ -99,7 +99,8 @@ pub(super) fn periods(swarm: &Swarm, outcome: &Outcome) -> Vec<RunPeriod> {
     all
 }
 
-/// Draws the periods of each variant on one axis, up to its end. Returns no line if nothing has happened.
+/// Draws each variant's outages and other periods as text on a shared time axis, up to the time given for that variant.
+/// Returns no lines if there are no periods.
 pub(super) fn lines(variants: &[(&str, &[RunPeriod], SimTime)]) -> Vec<String> {
     let all = || variants.iter().flat_map(|(_, periods, _)| *periods);
     let Some(last) = all().map(|it| it.until_ns.unwrap_or(it.from_ns)).max() else {
@@ -117,7 +118,8 @@ pub(super) fn lines(variants: &[(&str, &[RunPeriod], SimTime)]) -> Vec<String> {
         .filter(|it| !it.subject.is_empty())
         .map(|it| it.subject.as_str())
         .collect();
-    // In a shared lane, a service that stays down in every variant would hide the outages of all others.
+    // Services that stay down in every variant get a separate line of the chart. On the shared line, they would hide
+    // the outages of all other services.
     let lasting = all().filter(|it| it.topic == FactTopic::Outage && it.until_ns.is_none());
     let counts = counted(&mut lasting.map(|it| it.subject.as_str()));
     let down = counts

@@ -5,7 +5,7 @@ use std::iter::once;
 use super::{OutcomeCell, OutcomeGap, OutcomeRow};
 use crate::run::report::document::{self, DocumentPart, Table};
 
-/// A cell has at most this many outcomes.
+/// A cell lists at most this many outcomes. If there are more, its last line counts the rarer ones.
 const LINE_COUNT_MAX: usize = 3;
 const CELL_WIDTH: usize = 32;
 
@@ -13,7 +13,8 @@ const CELL_WIDTH: usize = 32;
 type CellLines = Vec<String>;
 
 impl OutcomeCell {
-    /// Returns a line for each outcome, with its share of the runs unless all have it.
+    /// Returns a line for each outcome, with its share of the runs unless all runs have it. Beyond [`LINE_COUNT_MAX`]
+    /// outcomes, the rarest share one line.
     pub(crate) fn lines(&self) -> Vec<String> {
         if let [only] = &self.outcomes[..] {
             return vec![only.value.to_string()];
@@ -66,7 +67,8 @@ fn wrapped(text: &str, width: usize) -> CellLines {
     lines.iter().map(|it| it.trim_end().to_owned()).collect()
 }
 
-/// Returns as few tables as can be, with narrower cells if that helps.
+/// Splits `grid` into tables that fit `width`, each repeating the first `fixed` columns. Cells are wrapped at half the
+/// usual width if that takes fewer tables.
 fn fitted(grid: &[Vec<CellLines>], fixed: usize, width: usize) -> Vec<DocumentPart> {
     let with_cells_of = |cell_width| {
         let cell = |lines: &CellLines| {
@@ -121,7 +123,8 @@ pub(super) fn by_column(rows: &[OutcomeRow], names: &[String], width: usize) -> 
     )
 }
 
-/// Returns tables with a line for each variant. `labels` has the headings of the first columns, and then their cells for each variant.
+/// Returns tables with a line for each variant. `labels[0]` has the headings of the leading columns, and each later
+/// entry has one variant's cells in those columns.
 pub(crate) fn by_line(
     rows: &[OutcomeRow],
     labels: Vec<Vec<String>>,
@@ -143,7 +146,8 @@ pub(crate) fn by_line(
     fitted(&lines.collect::<Vec<_>>(), fixed, width)
 }
 
-/// Returns tables that each have the `fixed` first columns, and as many others as fit.
+/// Splits `grid` into tables. Each repeats the first `fixed` columns, and has as many others as fit `width`, but at
+/// least one.
 fn split(grid: &[Vec<CellLines>], fixed: usize, width: usize) -> Vec<DocumentPart> {
     let count = grid.first().map_or(0, Vec::len);
     let width_of = |column: usize| {
