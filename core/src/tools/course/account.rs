@@ -15,7 +15,7 @@ use crate::state::message::Message;
 use crate::state::model::{Cluster, Node, NodeState, Service, Task, TaskState, UpdateState};
 use crate::state::store::{Change, Delta};
 
-/// The maximum number of entries in an account. A longer account keeps its latest entries.
+/// The maximum number of entries in the list of events for a learner. A longer list keeps its latest entries.
 const ENTRY_COUNT_MAX: usize = 16;
 const DISK_LOST: &str = "fault.disk_lost";
 const RESTORED: &str = "fault.swarm_state_restored";
@@ -33,7 +33,7 @@ pub struct AccountEntry {
     pub text: String,
 }
 
-/// Tasks of a service that reach the same state, with nothing else in between.
+/// Tasks of a service that reach the same state, with no reported event between them other than changes of tasks.
 struct TaskWave {
     at: SimTime,
     service: ServiceId,
@@ -51,7 +51,8 @@ struct Chronicle<'r> {
     removed_nodes: Vec<(NodeId, &'r str)>,
 }
 
-/// Lists the events of a finished run from `begins` on. `now` is the current time of the learner's session.
+/// Lists the events of a finished run from `begins` on, up to `ENTRY_COUNT_MAX` of the latest. `now` is the current
+/// time of the learner's session.
 pub(super) fn of(
     run: &Simulation,
     lesson: &Scenario,
@@ -79,7 +80,7 @@ pub(super) fn of(
             _ => {}
         }
     }
-    // Losing or restoring the state of the swarm rewrites the whole store.
+    // Losing or restoring the swarm's state rewrites the whole store, so skip the other records of that moment.
     let is_rewrite = |it: &RecordKind| matches!(it, RecordKind::Fault { what, .. } if [DISK_LOST, RESTORED].contains(&what.code()));
     let rewrites = records()
         .filter(|it| is_rewrite(&it.what))
@@ -156,7 +157,7 @@ impl Chronicle<'_> {
     fn note_task(&mut self, at: SimTime, old: &Task, new: &Task) -> Option<()> {
         let state = match (old.status.state, new.status.state) {
             (before, after) if before == after => return None,
-            // A manager rejects a running task whose node no longer fits.
+            // A manager rejects a running task whose node no longer fits. Report that as a stop, not as a failure.
             (TaskState::Running, TaskState::Rejected) => TaskState::Shutdown,
             (_, TaskState::Rejected) => TaskState::Failed,
             (_, state @ (TaskState::Running | TaskState::Complete | TaskState::Failed))

@@ -205,7 +205,7 @@ fn of_ports(context: &Context, service: &Service, language: &str) -> Option<Stri
     ))
 }
 
-/// Why the last update of a service loses requests, if its settings show that.
+/// Explains why the last update of a service loses requests, if its update config or health check shows a reason.
 pub(super) fn of_update(swarm: &Swarm, service: &Service, language: &str) -> Option<String> {
     service.update_status.as_ref()?;
     let (context, name, spec) = (&swarm.kernel, service.name(), &service.spec);
@@ -241,7 +241,8 @@ pub(super) fn of_update(swarm: &Swarm, service: &Service, language: &str) -> Opt
     })
 }
 
-/// Describes what the simulator had to guess about the current spec of a service. Guesses about earlier specs are ignored.
+/// Describes one thing that the simulator had to guess about the current spec of a service, if there is any. Guesses
+/// about earlier specs are ignored.
 pub(super) fn guess(swarm: &Swarm, service: &Service, language: &str) -> Option<String> {
     let (context, name, spec) = (&swarm.kernel, service.name(), &service.spec.task);
     let tasks = context
@@ -261,7 +262,8 @@ pub(super) fn guess(swarm: &Swarm, service: &Service, language: &str) -> Option<
                 command.as_deref()?
             }
             GapKind::Template => "",
-            // `docker exec` also causes these gaps, so count only the ones that the command or the health check mentions.
+            // The simulator also guesses about programs that `docker exec` runs. Count only the guesses about something
+            // that the service's command or health check mentions.
             GapKind::Program | GapKind::Absent | GapKind::Answer => {
                 let is_named =
                     |detail: &&String| command.iter().chain(&check).any(|it| it.contains(*detail));

@@ -7,7 +7,7 @@ use crate::run::simulation::{Judgement, Simulation};
 use crate::state::message::{Argument, Message};
 use crate::state::registry::familiar;
 
-/// The values that were seen when a goal was decided.
+/// The values that the run observed, such as task counts, when it evaluated a goal.
 struct SeenValues<'j>(&'j [Message]);
 
 impl SeenValues<'_> {
@@ -32,7 +32,7 @@ impl SeenValues<'_> {
         self.get(what, "value").map(ToString::to_string)
     }
 
-    /// A sentence for each property that has none of the wanted values.
+    /// Returns a sentence for each property in `wanted` whose observed value is none of the wanted ones.
     fn mismatches(
         &self,
         name: &str,
@@ -60,7 +60,7 @@ impl SeenValues<'_> {
 }
 
 /// Describes how a finished run missed a goal. The list is empty if the observed values would not help a learner.
-/// `present` is the learner's time, unless nothing changes after it.
+/// `present` is the learner's current time, if the learner can still type and the swarm changes after that time.
 pub(super) fn of(
     goal: &Expectation,
     judgement: &Judgement,
@@ -88,7 +88,7 @@ pub(super) fn of(
             "매니저에 쿼럼이 없습니다."
         )],
         Claim::Page(it) => vec![output(&format!("curl {}", it.address), &seen, language)],
-        // A script and its output only mean something to their author, so the goal's `why` has to do.
+        // The output of a shell script would mean nothing to a learner, so show only the goal's `why` text.
         Claim::Output(it) if it.line.contains(['|', ';', '$', '{']) => Vec::new(),
         Claim::Output(it) => vec![output(&it.line, &seen, language)],
         Claim::Traffic(_) if seen.count("failed").is_some_and(|it| it > 0) => {

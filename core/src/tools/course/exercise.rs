@@ -61,7 +61,8 @@ impl Exercise {
         self.scenario.lesson.as_ref().ok_or(Error::NoLesson)
     }
 
-    /// Runs the scenario up to the start of the lesson, and returns the learner's console. `budget` limits each typed line.
+    /// Runs the scenario to the start of the lesson, and returns the learner's console. `budget` limits the work and
+    /// memory of each typed line.
     pub fn begin(&self, budget: Budget) -> Result<Console, Error> {
         let begins = self.lesson()?.begins;
         let mut console = Console::start(self.source().clone(), budget).map_err(Error::Scenario)?;
@@ -71,7 +72,8 @@ impl Exercise {
         Ok(console)
     }
 
-    /// Runs the commands of a session to the end of this lesson, and evaluates each goal.
+    /// Runs the commands of a session to the end of this lesson, and evaluates each goal. If the session cannot run,
+    /// returns one open goal with the error.
     pub fn goals(&self, console: &Console, language: &str) -> Vec<Goal> {
         let goals = self
             .judge(console)
@@ -87,7 +89,8 @@ impl Exercise {
         })
     }
 
-    /// Lists the events of a session from the start of the lesson to its end. The list is empty if the session cannot run.
+    /// Lists the events of a session from the start of the lesson to its end, or the latest ones if there are many. The
+    /// list is empty if the session cannot run.
     pub fn account(&self, console: &Console, language: &str) -> Vec<AccountEntry> {
         let work = LearnerWork::at(console, &self.scenario);
         match (self.lesson(), self.judge(console).as_typed(&work, true)) {

@@ -1,7 +1,7 @@
 //! Checks a lesson with `closed: true`: whatever its `free` key does not list must be unchanged at the end.
 //!
-//! A learner may add harmless objects: labels, variables, networks, secrets, configs, files, and services and containers that are
-//! not connected to the others.
+//! A learner may add harmless objects: labels, variables, networks, secrets, configs, files, and services and
+//! containers that cannot interfere with those of the lesson.
 
 use super::properties::{self, Properties, PropertyChange, ROLLOUT, changes, fields};
 use super::words::{quotes, say, term, thing};
@@ -18,12 +18,13 @@ const CONTENT: &str = "content";
 const OVERRIDES: [&str; 5] = ["build", "command", "mounts", "secrets", "configs"];
 /// Settings that keep many real images from starting. The simulator does not model that effect.
 const RESTRICTIONS: [&str; 4] = ["ReadOnly=", "User=", "Dir=", "CapabilityDrop="];
-/// The properties through which a new service could take over the work of another.
+/// The properties through which a learner's extra service or container could take over the work of a lesson's service.
 const CONNECTIONS: [&str; 4] = ["ports", "networks", "mounts", "secrets"];
 
 /// Variables whose names begin with these change which program runs, or where it keeps its data.
 const SYSTEM_VARIABLES: [&str; 3] = ["PATH", "LD_", "PGDATA"];
-/// A shorter value, such as `1` or `true`, equals another one by chance.
+/// The minimum length of a value that counts as copied into a new variable. A shorter one, such as `1` or `true`, can
+/// match by chance.
 const COPIED_LENGTH_MIN: usize = 5;
 
 /// The objects of a cluster at one moment, with their properties.
@@ -184,7 +185,7 @@ impl LessonInventory {
         Some(changes(self.service(service)?, other.service(service)?))
     }
 
-    /// Returns the changes from this inventory to `later` that `free` does not allow.
+    /// Returns the changes from this inventory to `later` that are neither harmless nor allowed by `free`.
     pub(super) fn breaches(&self, later: &Self, free: &[Freedom]) -> Vec<Breach> {
         let is_free = |of: &Thing, property: &str, value: &str| {
             property == ROLLOUT
@@ -252,8 +253,8 @@ impl LessonInventory {
         all
     }
 
-    /// Returns whether one more variable leaves a service as it was. It must not configure the image or the loader,
-    /// override a variable, or copy a value that the lesson keeps elsewhere, such as a password.
+    /// Returns whether a service's new environment variable is harmless. It must not configure the image or the loader,
+    /// reuse the name of a variable, or copy a value that the lesson keeps elsewhere, such as a password.
     fn is_harmless_variable(&self, service: &Thing, entry: &str) -> bool {
         let (name, value) = entry.split_once('=').unwrap_or((entry, ""));
         let family = name.split('_').next();
@@ -298,7 +299,7 @@ impl LessonInventory {
 }
 
 impl Breach {
-    /// Whether something is lost that cannot be made again from what the swarm shows.
+    /// Returns whether the swarm itself or a volume with data is gone. A learner cannot recreate either.
     pub(super) const fn is_destructive(&self) -> bool {
         matches!(
             (self.kind, &self.how),

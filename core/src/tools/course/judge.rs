@@ -17,7 +17,7 @@ use crate::shell;
 use crate::state::chance::TieRule;
 use crate::state::model::{TaskState, UpdateState};
 
-/// A lesson runs at least this long after the last command, and after the end of a change that the command started.
+/// A lesson runs at least this long after the learner's current time, and after a pending update or task start ends.
 const AFTER_LINE_NS: u64 = 30 * SECOND;
 /// The longest wait for an update or for starting tasks. The console waits equally long for a command.
 const CHANGE_NS_MAX: u64 = HOUR;
@@ -33,7 +33,7 @@ pub(super) enum Rules {
 /// What a learner has done.
 #[derive(Clone, Debug)]
 pub(super) struct LearnerWork {
-    /// The commands and faults.
+    /// The commands that the learner has typed, and the failures that the learner has injected.
     pub(super) typed: Vec<Step>,
     /// The current time of the session. A goal that has failed by this time can no longer be reached.
     pub(super) now: SimTime,
@@ -118,7 +118,8 @@ pub(super) struct Judge<'e> {
     exercise: &'e Exercise,
     rules: Rules,
     budget: Budget,
-    /// A cache of whether earlier runs reached all goals. Many answers are equal once their injected failures are removed.
+    /// Whether each earlier run reached all goals. This cache helps because many answers are equal once their injected
+    /// failures are removed.
     known: Vec<(RunKey, bool)>,
 }
 
@@ -167,7 +168,8 @@ impl<'e> Judge<'e> {
         Ok(goals)
     }
 
-    /// Runs the lesson with `steps` and returns the state of each goal.
+    /// Runs the lesson with `steps` and returns the state of each goal. For a lesson with `stacks`, also deploys the
+    /// learner's stack files in a run of their own.
     fn hear(
         &self,
         steps: Vec<Step>,
@@ -199,7 +201,7 @@ impl<'e> Judge<'e> {
         )
     }
 
-    /// Generates work that only writes the learner's files and deploys the lesson's stacks from them.
+    /// Returns the steps of a learner who only writes the files as they are in `run`, and deploys the lesson's stacks.
     fn deployment(&self, run: &Simulation, work: &LearnerWork) -> LearnerWork {
         let lesson = self.exercise.source();
         let on = lesson.first_manager();
@@ -282,7 +284,8 @@ impl<'e> Judge<'e> {
         };
         let mut counted = work.typed.clone();
         if self.rules == Rules::First {
-            // In earlier releases, the `seed` command restarted at 0s instead of at the start of the lesson.
+            // Drop commands from before the start of the lesson, unless the seed was changed. In earlier releases, the
+            // `seed` command restarted at 0s instead of at the start of the lesson.
             counted.retain(|step| step.at >= begins || work.seed != scenario.seed);
             return vec![hearing(scenario.steps.clone(), &counted, None)];
         }
@@ -313,8 +316,8 @@ impl<'e> Judge<'e> {
         hearings
     }
 
-    /// Returns the verb of a simulator-only action, such as a crash, that does not count in this lesson. Returns `None`
-    /// if one of the lesson's solutions uses the verb.
+    /// Returns the console command of a simulator-only action, such as a crash, that does not count in this lesson.
+    /// Returns `None` for Ctrl-C, and if one of the lesson's solutions uses that command.
     pub(super) fn foreign_verb(&self, action: &Action) -> Option<&'static Verb> {
         let verb = action.verb()?;
         let lesson = self.exercise.scenario.lesson.as_ref()?;
@@ -328,7 +331,7 @@ impl<'e> Judge<'e> {
         let is_taught = ways
             .flat_map(|way| super::commands(way))
             .any(|line| shell::parse(&line).is_ok_and(|script| script.names_program(is_it)));
-        // Ctrl-C always counts, because real terminals have it too.
+        // Ctrl-C is allowed in every lesson, because real terminals have it too.
         (!is_taught && !matches!(action, Action::Interrupt { .. })).then_some(verb)
     }
 
@@ -360,7 +363,8 @@ impl<'e> Judge<'e> {
             ..self.budget.into()
         };
         let mut run = Simulation::start(&scenario, &options).map_err(|it| it.to_string())?;
-        // Stop just before the start of the lesson if the first line was typed at that very moment.
+        // Record the objects as the learner found them. If the first line was typed at the very start of the lesson,
+        // that means a nanosecond earlier.
         let is_taken = work.typed.iter().any(|it| it.at == self.begins());
         if let Some(untouched_ns) = self.begins().0.checked_sub(is_taken.into()) {
             run.run_until(SimTime(untouched_ns));
@@ -403,8 +407,8 @@ impl<'e> Judge<'e> {
     }
 }
 
-/// Runs until updates and starting tasks have finished, and then for `AFTER_LINE_NS`. The verdict is therefore the same
-/// with and without `--detach`.
+/// If an update or the start of a task is in progress, runs until it ends or `CHANGE_NS_MAX` after `end`, and then for
+/// `AFTER_LINE_NS`. A lesson is therefore graded the same with and without `--detach`.
 fn await_change(run: &mut Simulation, now: SimTime, end: SimTime) {
     let settled_by = now + SECOND;
     run.run_until(settled_by);
@@ -417,7 +421,7 @@ fn await_change(run: &mut Simulation, now: SimTime, end: SimTime) {
                 UpdateState::Updating | UpdateState::RollbackStarted
             )
         });
-        // Later tasks are restarts, which can go on for ever.
+        // Do not wait for tasks created after `settled_by`. They are restarts, which can go on for ever.
         let is_starting = store.tasks().any(|task| {
             task.meta.created_at <= settled_by
                 && task.desired_state <= TaskState::Complete
@@ -431,7 +435,7 @@ fn await_change(run: &mut Simulation, now: SimTime, end: SimTime) {
     }
 }
 
-/// Returns whether a claim only limits the number of failed requests. Once such a claim fails, it fails for good.
+/// Returns whether a [`Claim`] only limits the number of failed requests. Once exceeded, such a limit stays exceeded.
 fn only_grows(claim: &Claim) -> bool {
     match claim {
         Claim::Traffic(claim) => {

@@ -12,7 +12,7 @@ use crate::state::registry::familiar;
 
 /// Commands that change nothing.
 const LOOKING: [&str; 4] = ["docker service ls", "docker ps", "docker info", "status"];
-/// Commands that wait for their change unless they are detached.
+/// The subcommands of `docker service` that wait for their change unless they are detached.
 const WAITING: [&str; 4] = ["create", "update", "scale", "rollback"];
 /// The maximum number of nodes or tasks for which each kind of failure is generated.
 const TARGET_COUNT_MAX: usize = 8;
@@ -23,7 +23,8 @@ struct MadeAnswer {
     lines: Vec<String>,
 }
 
-/// Reports the generated answers that get a wrong verdict, and the entries of `exempt` that no answer needs.
+/// Reports the generated answers that the lesson wrongly accepts or rejects. Skips the kinds of answers that the
+/// lesson's `exempt` key lists, and reports the entries of that key that are not needed.
 pub(super) fn wrong_verdicts(
     exercise: &Exercise,
     lesson: &Lesson,
@@ -127,7 +128,8 @@ fn answers(
     for lines in with_other_images(lesson, &solution, &solved) {
         add(AnswerKind::OtherImage, lines);
     }
-    // Change the command of a job at its creation. A later update would run the job twice, and fail for that reason.
+    // Give a job its wrong command when it is created. A later update would run the job twice, and the answer would be
+    // rejected for that reason instead.
     let create = "docker service create ";
     if let Some(index) = solution
         .iter()
@@ -162,7 +164,7 @@ fn answers(
             .flat_map(|line| ["tick 2m".to_owned(), line.clone()]);
         add(AnswerKind::Slow, lines.collect());
     }
-    // Wait for the end before breaking the solution, because a later step of the lesson could undo the damage.
+    // Wait for the end of the lesson before each harmful command, because a later step could undo the damage.
     let wait = at("run until", ends.max(solved.simulation().moment().time));
     solved.type_line(&wait);
     for (kind, line) in spoilers::of(scenario, &solved) {
@@ -171,7 +173,8 @@ fn answers(
     answers
 }
 
-/// Returns each failure command of the console for each node or task, except for commands that a solution uses.
+/// Returns the console commands that inject a failure, each for up to `TARGET_COUNT_MAX` nodes or tasks. Leaves out the
+/// commands that one of the lesson's solutions uses.
 fn faults(start: &Console, judge: &Judge<'_>) -> Vec<String> {
     let mut lines = Vec::new();
     for verb in Verb::ALL {
@@ -205,7 +208,8 @@ fn play_solution(start: &Console, solution: &[String]) -> (Console, Vec<usize>) 
     (console, changing)
 }
 
-/// Returns copies of the solution with a wrong image, one for each service image that both the solution and the task name.
+/// Returns copies of the solution with a wrong image, one for each service image that both the solution and the text of
+/// the exercise name.
 fn with_other_images(lesson: &Lesson, solution: &[String], solved: &Console) -> Vec<Vec<String>> {
     let is_of_image = |letter: char| letter.is_ascii_alphanumeric() || "/:._-".contains(letter);
     let task = lesson.task.in_language("en");

@@ -35,7 +35,7 @@ pub struct Mark {
 }
 
 impl Mark {
-    /// The result for something that cannot be marked.
+    /// Returns the result for a submission that cannot be graded, with `error` as the reason.
     pub fn unmarked(name: &str, error: String) -> Self {
         Self {
             name: name.to_owned(),
@@ -73,7 +73,7 @@ pub struct MarkedSession {
     /// The result.
     #[serde(flatten)]
     pub mark: Mark,
-    /// The first commands that a limit has ended or that are not simulated, each with the reason.
+    /// The first few commands that are not simulated or that hit a limit of the simulator, each with the reason.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub not_simulated: Vec<String>,
     /// How many hints the learner has read; absent if the file does not say.
@@ -82,10 +82,10 @@ pub struct MarkedSession {
     /// Whether the learner has looked at the solution; absent if the file does not say.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub solution_seen: Option<bool>,
-    /// The first other hand-in that has the same lines at the same times.
+    /// The name of the first other submission that has the same commands at the same times.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub identical_to: Option<String>,
-    /// The first other hand-in that has the same lines, whatever time has passed between them.
+    /// The name of the first other submission that has the same commands, whatever time has passed between them.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub same_lines_as: Option<String>,
     #[serde(skip)]
@@ -116,7 +116,7 @@ impl MarkedSession {
         budget: Budget,
     ) -> Self {
         let mut first = None;
-        // The first run is the one that the learner has seen.
+        // Grading can take several runs. Look only at the first, which is the one that the learner has seen.
         let mut see = |run: &Simulation| _ = first.get_or_insert_with(|| not_simulated(run));
         let marked = mark_seeing(name, session, lessons, language, budget, &mut see);
         Self {
@@ -150,8 +150,9 @@ fn not_simulated(run: &Simulation) -> Vec<String> {
     first.map(|it| it.to_string()).collect()
 }
 
-/// Marks a session. The goals come from the teacher's lesson for which it was made, never from the session. There
-/// can be several revisions of one lesson. A session that exceeds the budget, usually [`Budget::LESSON`], is not marked.
+/// Grades a session. The goals come from the teacher's lesson for which it was made, never from the session. `lessons`
+/// can have several revisions of one lesson. A session that exceeds the budget, usually [`Budget::LESSON`], is not
+/// graded.
 pub fn mark_by_revision(
     name: &str,
     session: &str,
@@ -181,7 +182,7 @@ fn mark_seeing(
         Ok(lesson) => lesson,
         Err(why) => return Mark::unmarked(name, why).into(),
     };
-    // Only sessions that an earlier release has saved lack a revision.
+    // Use the old grading rules if neither file has a revision. Only earlier releases saved sessions without one.
     let rules = match session
         .scenario
         .teaching
@@ -249,13 +250,14 @@ fn lesson_of<'l>(session: &Exercise, lessons: &'l [Exercise]) -> Result<&'l Exer
     })
 }
 
-/// Returns the size of the largest session file that is marked within a budget. Parsing takes many times as much memory.
+/// Returns the size in bytes of the largest session file that is graded within `budget`. The limit is far below the
+/// budget's memory, because parsing takes many times the file's size.
 pub const fn session_bytes_max(budget: Budget) -> u64 {
     budget.memory_bytes() / 32
 }
 
-/// The first part in which a session without its typed lines differs from the lesson. Texts do not count, so
-/// a teacher can reword a lesson after handing it out.
+/// Names the first part, such as the goals, in which a session differs from its lesson. The learner's commands do not
+/// count. Neither do texts, so a teacher can reword a lesson after handing it out.
 fn altered_part(session: &ParsedScenario, lesson: &ParsedScenario) -> Option<&'static str> {
     fn step(step: &Step) -> impl PartialEq {
         (step.at, &step.action)

@@ -73,14 +73,14 @@ pub enum LessonVerdict {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Goal {
-    /// The index of the goal among the scenario's expectations. The goals of `closed` and `stacks` come after the
-    /// expectations.
+    /// The index of the goal among the scenario's expectations. The extra goals that a lesson's `closed` and `stacks`
+    /// keys add come after the expectations.
     pub index: usize,
     /// The name of the goal in the learner's language, or else the text of the expectation.
     pub title: String,
     /// Whether the goal is reached.
     pub state: GoalState,
-    /// The text to show if the goal is not reached: the lesson's reason in the learner's language, or else the expectation.
+    /// The text to show for a missed goal: the lesson's reason in the learner's language, or else the expectation.
     pub why: String,
     /// How the learner's swarm differs from the goal, in the learner's language. Empty if the goal is reached.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -128,7 +128,7 @@ impl LessonVerdict {
     }
 }
 
-/// Types several lines, such as a solution.
+/// Types each command of `text`, such as a lesson's solution, into the console.
 pub fn type_lines(console: &mut Console, text: &str) {
     for line in commands(text) {
         console.type_line(&line);
@@ -143,7 +143,7 @@ fn commands(text: &str) -> Vec<String> {
     commands
 }
 
-/// Runs a copy of a session to the end of its lesson, and returns the verdict.
+/// Runs a copy of a session to the end of its lesson. Returns that the lesson is solved, or a goal that is missed.
 pub fn verdict(console: &Console, language: &str) -> LessonVerdict {
     LessonVerdict::of(&goals(console, language))
 }

@@ -23,7 +23,7 @@ pub struct LessonReport {
     pub wrong_verdicts: Vec<String>,
     /// The texts that are missing in a language.
     pub missing_texts: Vec<String>,
-    /// Wrong verdicts that only a lesson with `closed: true` has to avoid.
+    /// The wrong answers that this lesson accepts, and that only a lesson with `closed: true` has to reject.
     pub notes: Vec<String>,
 }
 
@@ -35,7 +35,8 @@ pub(crate) fn prove(exercise: &Exercise, seed_count: u64) -> Result<Vec<String>,
 }
 
 impl Exercise {
-    /// Tests the lesson with several seeds, and checks its verdicts on generated answers:
+    /// Tests the lesson with several seeds by the rules below. If it has no defect other than missing texts, also tests
+    /// that it accepts and rejects the right generated answers.
     ///
     /// - the start alone must not reach the goal;
     /// - `solution` and each alternative in `also` must reach it, with every seed;
@@ -76,7 +77,7 @@ impl Exercise {
             _ => missing_texts(&texts, languages),
         };
         let faults = self.faults(seed_count, budget)?;
-        // The answers that are made from a faulty solution would only repeat its fault.
+        // Skip the generated answers if the lesson has a defect. They derive from the solution, and would repeat it.
         let verdicts = if faults.is_empty() {
             self.wrong_verdicts(Rules::Current, budget)?
         } else {

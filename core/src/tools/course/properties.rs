@@ -58,7 +58,7 @@ pub(super) fn changes(before: &Properties, after: &Properties) -> Vec<PropertyCh
 pub(super) fn of_swarm(cluster: &Cluster) -> Properties {
     let mut spec = cluster.spec.clone();
     let is_locked = std::mem::take(&mut spec.encryption_config.auto_lock_managers);
-    // A new root certificate changes no setting.
+    // Ignore the counter of CA rotations, because a new root certificate is not a change of settings.
     spec.ca_config.force_rotate = 0;
     vec![
         ("autolock", vec![is_locked.to_string()]),
@@ -242,7 +242,7 @@ fn pairs(labels: &Labels) -> Vec<String> {
     own.map(|(key, value)| format!("{key}={value}")).collect()
 }
 
-/// The fields that are set, as `Name=value`.
+/// Returns the fields of `value`, nested ones included, as sorted `Name=value`. Skips null, false, zero and empty ones.
 pub(super) fn fields(value: &impl Serialize) -> Vec<String> {
     let mut open = vec![(
         String::new(),

@@ -11,13 +11,13 @@ use crate::docker::cli::stack::LABEL_NAMESPACE;
 use crate::run::scenario::{Claim, ParsedScenario, Teaching};
 use crate::run::simulation::Simulation;
 
-/// A goal has at most this many differences.
+/// The maximum number of differences listed for a goal of `closed` or `stacks`, and of causes listed for another goal.
 const DIFFERENCE_COUNT_MAX: usize = 5;
 
 /// A finished run of a lesson.
 pub(super) struct PlayedLesson {
     pub(super) run: Simulation,
-    /// The learner's time, if the swarm goes on changing after it.
+    /// The learner's current time, if the learner can still type and the swarm goes on changing after that time.
     pub(super) present: Option<SimTime>,
     /// The state of each expectation.
     pub(super) states: Vec<GoalState>,
@@ -156,8 +156,8 @@ impl PlayedLesson {
         causes.chain(quorum).take(DIFFERENCE_COUNT_MAX).collect()
     }
 
-    /// Keeps a goal open and says why if the simulator had to guess about a service, so that no lesson is solved by a
-    /// guess.
+    /// If the simulator had to guess about a service, says so in the first missed goal. If no goal is missed, reopens
+    /// the first one, so that no lesson is solved by a guess.
     fn withhold_guessed(&self, goals: &mut [Goal], language: &str) {
         let swarm = self.run.swarm();
         let Some(guess) = swarm

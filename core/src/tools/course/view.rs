@@ -101,9 +101,9 @@ impl WantedTasks {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct GoalView {
-    /// The name that the lesson gives the goal, or else the claim in English.
+    /// The name that the lesson gives the goal, or else its expectation in English.
     pub text: String,
-    /// The claim as data, for translations; absent if the lesson names the goal.
+    /// The goal's expectation as a message that can be translated; absent if the lesson names the goal.
     pub message: Option<Message>,
 }
 
@@ -135,7 +135,7 @@ pub struct Prediction {
 }
 
 impl Exercise {
-    /// See [`LessonView::deadline_ns`].
+    /// Returns the last moment at which a step happens or a goal is due, if that is after the start of the lesson.
     pub(super) fn deadline(&self) -> Option<SimTime> {
         let begins = self.lesson().ok()?.begins;
         let due = self
@@ -234,7 +234,8 @@ impl Exercise {
             Some(ends) => ends.into_iter().max().unwrap_or_default(),
             None => scenario.until.unwrap_or_default(),
         };
-        // The playground reports the result itself, and must not reveal the later steps of the lesson.
+        // Drop the lesson's later steps, which must not be revealed, and the expectations, because the playground
+        // reports the result itself.
         run.steps.retain(|step| step.at <= ends);
         run.expectations.clear();
         run.uses_well_known_images = run.has_real_images();
@@ -247,7 +248,7 @@ impl Exercise {
     }
 
     /// Returns the time in nanoseconds that is shown while the lesson's question is open. That is the start of the
-    /// lesson, unless the question can only be about a failure before it.
+    /// lesson or, if the question can only be about an earlier failure, a second before that failure.
     pub fn question_at_ns(&self) -> Result<u64, Error> {
         let (steps, lesson) = (&self.source().steps, self.lesson()?);
         let is_about_past = lesson.ask.as_ref().is_some_and(|it| it.steps.is_empty())

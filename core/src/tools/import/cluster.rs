@@ -17,7 +17,7 @@ use crate::run::scenario::{
 use crate::state::api;
 use crate::state::model::{Founding, LABEL_NAMESPACE, OVERLAY};
 
-/// Docker's default.
+/// Docker's default for `--task-history-limit`.
 const TASK_HISTORY_LIMIT: i64 = 5;
 const HEARTBEAT_PERIOD_NS: u64 = 5_000_000_000;
 const ADDRESS_POOL: &str = "10.0.0.0/8";
@@ -30,7 +30,7 @@ struct Assembly<'r, 'a> {
     ids: Ids,
 }
 
-/// Builds the scenario. `None` if there is no node.
+/// Builds a scenario from the inspected objects. Returns `None` if they include no node.
 pub(super) fn assemble(
     found: &[InspectedObject],
     reader: &mut InspectReader<'_>,

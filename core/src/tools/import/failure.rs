@@ -14,14 +14,14 @@ use crate::run::scenario::{ImportedFailure, WallTime};
 use crate::state::model::{TaskState, UpdateState};
 use crate::state::observed::FailureStage;
 
-/// A task that runs longer than this has started successfully.
+/// A task that runs longer than this has started successfully, so its exit does not count as part of a restart loop.
 const LIFE_MAX_NS: u64 = 5 * MINUTE;
 /// A task counts as stable if it has run twice as long as its failed predecessors, plus this margin.
 const MARGIN_NS: u64 = 30 * SECOND;
 /// The exit code of a container whose node lost its power.
 const UNSEEN: i32 = 255;
 
-/// Returns the recurring failures of the current spec, and of a spec that was rolled back. `tasks` must be oldest first.
+/// Returns the recurring failures of the current spec and of a spec that was rolled back. `tasks` must be oldest first.
 pub(super) fn find(
     service: &ServiceRead,
     tasks: &[TaskRead],
@@ -78,7 +78,7 @@ fn of_spec(
             .enumerate()
             .rev()
             .filter(|(_, it)| it.task.state > TaskState::Running);
-        // An update or a rollback stops the last attempt before it can fail.
+        // For a spec that was rolled back, skip the last tasks if they were shut down before they could fail.
         let ended =
             ended.skip_while(|(_, it)| spec.is_some() && it.task.state == TaskState::Shutdown);
         for (index, &task) in ended {

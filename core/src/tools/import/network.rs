@@ -12,7 +12,7 @@ use crate::state::model::OVERLAY;
 const VXLAN_IDS: &str = "com.docker.network.driver.overlay.vxlanid_list";
 /// The default subnet of the ingress network.
 const INGRESS_SUBNET: &str = "10.0.0.0/24";
-/// The networks that every engine has.
+/// The networks that Docker creates itself. They are not imported.
 const PREDEFINED: [&str; 4] = ["bridge", "host", "none", "docker_gwbridge"];
 /// Keys of a network that are ignored without a message, such as its current state.
 const PASSED: &[&str] = &[
@@ -38,8 +38,8 @@ struct NetworkHead {
     name: String,
 }
 
-/// Reads a network, unless every swarm has it or it was read before. `has_own_pools` says that the swarm has custom
-/// address pools. The ingress network is then always imported, because the simulation would give it another subnet.
+/// Reads a swarm-scoped network, unless every swarm has it or it was read before. If the swarm has custom address pools
+/// (`has_own_pools`), even the ingress network is imported, because the simulation would give it another subnet.
 pub(super) fn read(
     reader: &mut InspectReader<'_>,
     part: &InputPart,

@@ -205,7 +205,7 @@ impl Inspected {
         all
     }
 
-    /// The plugins that are not built into every engine.
+    /// Returns the node's volume, network, log and CSI plugins, except those that are built into every engine.
     fn plugins(&self) -> Vec<Plugin> {
         let is_built_in = |plugin: &&PluginRead| {
             BUILT_IN

@@ -48,7 +48,7 @@ pub(super) struct InspectedObject {
 pub(super) struct InspectReader<'a> {
     sources: Vec<SourceText<'a>>,
     diagnostics: Vec<Diagnostics>,
-    /// The warnings, by input and message: the first place, and the number of further places.
+    /// For each input index and warning message, the byte range of its first occurrence and the number of further ones.
     warnings: BTreeMap<(usize, String), (Range<usize>, u32)>,
     /// The warnings about things that the scenario leaves out.
     left_out: FlatSet<String>,
@@ -125,8 +125,8 @@ impl<'a> InspectReader<'a> {
         found
     }
 
-    /// The lists and objects of an input. Other text, such as a prompt or IDs above the output, is
-    /// skipped with a warning. Stops at a syntax error and reports it.
+    /// Returns the byte ranges of the top-level JSON arrays and objects of an input. Other text, such as a prompt or
+    /// IDs above the output, is skipped with a warning. Stops at a syntax error and reports it.
     fn values(&mut self, input: usize) -> Vec<Range<usize>> {
         let text = self.sources[input].text();
         let part = |range| InputPart { input, range };

@@ -16,7 +16,7 @@ use crate::state::observed::DefaultedField;
 pub(super) struct Ids {
     pub(super) networks: FlatMap<String, String>,
     pub(super) nodes: FlatMap<String, String>,
-    /// The services that are left out.
+    /// The IDs of the services that are left out, because they run no containers or cannot be read.
     pub(super) foreign: FlatSet<String>,
 }
 
@@ -174,7 +174,7 @@ fn normalize(spec: &mut ServiceSpec, ids: &Ids) {
     }
 }
 
-/// The name of an image with a truncated digest. Managers refuse such a reference.
+/// Returns the image without its digest if the digest is truncated, because managers refuse such a reference.
 fn before_short_digest(image: &str) -> Option<&str> {
     let (name, hex) = image.split_once("@sha256:")?;
     (hex.len() < 64).then_some(name)
@@ -235,7 +235,7 @@ fn unset(field: DefaultedField, spec: &mut ServiceSpec) -> bool {
 }
 
 impl ServiceRead {
-    /// Returns whether the spec may come from `docker service inspect`, which fills in defaults. `GET /services` does not.
+    /// Returns whether the spec may come from `docker service inspect`, which fills in defaults unlike `GET /services`.
     pub(super) fn may_show_defaults(&self) -> bool {
         let spec = &self.spec;
         spec.update_config.is_some()
@@ -243,9 +243,9 @@ impl ServiceRead {
             && is_filled(&spec.task_template)
     }
 
-    /// Records that the task spec is as its client sent it, without defaults from the engine. For a service of a stack,
-    /// the empty parts must be the ones that `docker stack deploy` sends. Otherwise the input was edited, and a plan
-    /// that trusted it would replace every task.
+    /// Sets `as_sent` if the task spec looks as its client sent it, without defaults from the engine. For a service of
+    /// a stack, the empty parts must be the ones that `docker stack deploy` sends. Otherwise the input was edited, and
+    /// `swarmlab plan` would wrongly predict that every task is replaced.
     pub(super) fn trust_form(&mut self) {
         let task = &self.spec.task_template;
         let container = &task.container_spec;
@@ -298,7 +298,7 @@ impl ServiceRead {
         if spec.task_template.networks.is_empty()
             && self.spec.task_template.container_spec == task.container_spec
         {
-            // Engines up to 28 keep the networks of old clients in the service alone.
+            // Copy the service's networks to the task. Engines up to 28 omit them from tasks if the client was old.
             spec.task_template
                 .networks
                 .clone_from(&self.spec.task_template.networks);
@@ -331,7 +331,7 @@ impl ServiceRead {
         }
     }
 
-    /// The task spec of an earlier spec, or of the present one.
+    /// Returns the task spec of the earlier service spec at `index`, or of the current one for `None`.
     pub(super) fn task_spec(&self, index: Option<usize>) -> &TaskSpec {
         &index
             .map_or(&self.spec, |index| &self.earlier[index])

@@ -12,10 +12,10 @@ use crate::state::registry::familiar;
 pub(super) struct TagHistory(FlatMap<String, FlatMap<Option<String>, WallTime>>);
 
 impl TagHistory {
-    /// Notes the present image of a service, and the one that a rollback has replaced.
+    /// Records the current image of a service, and the image of its `PreviousSpec` if a task has used that.
     pub(super) fn note(&mut self, service: &ServiceRead, tasks: &[TaskRead]) {
         let labels = service.spec.labels.as_ref();
-        // A digest that the stack file names says nothing about the tag.
+        // Skip a service whose stack file pins a digest, because that digest says nothing about where the tag points.
         if labels
             .and_then(|it| it.get(LABEL_IMAGE))
             .is_some_and(|it| it.contains('@'))

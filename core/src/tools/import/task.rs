@@ -145,11 +145,11 @@ pub(super) fn read(
         .collect();
     heads.retain(|(_, it)| !mode.is_job() || Some(it.1.job_iteration.index) == latest);
     heads.order_by(|a, b| (a.0, &a.1.1.id).cmp(&(b.0, &b.1.1.id)));
-    // Two files can have the same task.
+    // Remove duplicates, because two input files can have the same task.
     heads.dedup_by(|(_, a), (_, b)| {
         !a.1.id.is_empty() && (&a.1.id, a.1.slot, &a.1.node) == (&b.1.id, b.1.slot, &b.1.node)
     });
-    // Most tasks share their spec, and decoding one is slow.
+    // Decode each distinct spec only once, because most tasks share theirs and decoding is slow.
     let mut specs: FlatMap<&str, Option<TaskSpec>> = FlatMap::new();
     let mut texts = Vec::new();
     for (_, (part, _)) in &heads {
@@ -238,8 +238,8 @@ pub(super) fn mark_expired(service: &ServiceRead, tasks: &mut [TaskRead], now: W
     }
 }
 
-/// Returns the tasks that run with the current spec, or have completed their part of a job. Moves all other tasks to
-/// `service.past`.
+/// Returns the newest task of each slot that runs with the current spec, or has completed its part of a job. Moves all
+/// other tasks to `service.past`.
 pub(super) fn sort_out(service: &mut ServiceRead, tasks: Vec<TaskRead>) -> Vec<ExistingTask> {
     let mode = service.spec.mode.to_model();
     let mut plain: FlatMap<(u64, Option<String>), ExistingTask> = FlatMap::new();

@@ -23,10 +23,10 @@ use crate::tools::rehearse::{ClientHabit, open_entrances};
 
 /// Clients send fewer requests if there would be more than about this many in all.
 const REQUEST_COUNT: u64 = 1_000_000;
-/// Each reboot changes the load-balancing table of each port on each node. Beyond this many tables, clients use fewer
-/// nodes.
+/// Each reboot changes the load-balancing table of each port on each node. If ports times nodes exceeds this number,
+/// clients send to fewer nodes, down to `NODE_COUNT_MIN` per port.
 const TABLE_COUNT_MAX: usize = 300;
-/// The minimum number of nodes through which a port of the routing mesh gets requests.
+/// The minimum number of nodes through which a port of the routing mesh gets requests, if the cluster has that many.
 const NODE_COUNT_MIN: usize = 8;
 
 /// The clients of a maintenance, and their results so far.
@@ -37,7 +37,7 @@ pub(super) struct MaintenanceClients {
     sending: Vec<usize>,
     /// The services whose clients always send, because the maintenance of any node may affect them.
     always_watched: FlatSet<ServiceId>,
-    /// The services that have changed while a client that depends on them did not send.
+    /// The services whose running tasks have changed while a client that depends on them was paused.
     missed: FlatSet<ServiceId>,
 }
 
@@ -102,7 +102,7 @@ impl MaintenanceClients {
         self.always_watched.extend(services.iter().copied());
     }
 
-    /// Starts the clients that the maintenance of `node` can affect. Stops the others, unless their requests are failing.
+    /// Starts the clients that the maintenance of `node` can affect. Stops the others, unless their requests fail.
     pub(super) fn begin_turn(&mut self, simulation: &mut Simulation, node: &Node) {
         let mut watched = services_on(&simulation.swarm().kernel.store, node);
         watched.extend(self.always_watched.iter().copied());
@@ -123,7 +123,8 @@ impl MaintenanceClients {
         for (&index, sums) in self.sending.iter().zip(simulation.final_sums()) {
             let client = &mut self.all[index];
             client.earlier.merge(&sums);
-            // Keep the client sending: a request that hangs fails only after the maintenance of its node has ended.
+            // Keep a client sending if its last requests have failed. A request that hangs fails only after the
+            // maintenance of its node has ended.
             if client.earlier.counts.failed() > client.failed_count {
                 sending.push(index);
             }
@@ -139,7 +140,7 @@ impl MaintenanceClients {
         self.sending = sending;
     }
 
-    /// Notes that a task of a service has begun or ceased to run.
+    /// Handles the start or stop of a task: adds `service` to `missed` if a client that depends on it is paused.
     pub(super) fn see_change(&mut self, service: ServiceId) {
         let misses = |(index, client): (usize, &MaintenanceClient)| {
             let needs = client.needs.as_ref();
@@ -151,7 +152,7 @@ impl MaintenanceClients {
         }
     }
 
-    /// The services that have changed while a client that depends on them did not send.
+    /// Returns the services whose running tasks have changed while a client that depends on them was paused.
     pub(super) fn missed(&self) -> &FlatSet<ServiceId> {
         &self.missed
     }
@@ -283,7 +284,7 @@ fn limit_rate(clients: &mut [MaintenanceClient], store: &Store, turns: &[String]
     }
 }
 
-/// Returns, for each host-mode port, the nodes that have or could get a task with that port. No other node answers on it.
+/// Returns, for each host-mode port, the nodes that have or could get a task with that port. Only they answer on it.
 fn hosts(context: &Context) -> FlatMap<u32, FlatSet<String>> {
     let store = &context.store;
     let ports_of = |service: &Service| -> Vec<PortConfig> {

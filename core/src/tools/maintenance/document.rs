@@ -12,10 +12,10 @@ use crate::state::message::listed;
 use crate::state::model::TaskName;
 use crate::tools::plan::Shortfall;
 
-/// The document of a maintenance. `others` are the orders that were tried as well.
+/// Returns the report of a maintenance, with its shell script. `others` are the other node orders that were tried.
 ///
-/// The script is left out if it contains a value that the mask hides. It cannot be masked, because it compares these
-/// values with the real cluster. It is also left out if the set-up has failed.
+/// The script is left out if it contains a value that reports mask. The script itself cannot be masked, because it
+/// compares these values with the real cluster. It is also left out if the set-up has failed.
 pub fn document(maintenance: &Maintenance, others: &[Maintenance]) -> Document {
     let mut document = document_without_script(maintenance, others);
     if maintenance.has_failed_setup() {
@@ -35,7 +35,7 @@ pub fn document(maintenance: &Maintenance, others: &[Maintenance]) -> Document {
     document
 }
 
-/// Like [`document`], for a caller that passes the script on in another way.
+/// Like [`document`], but without the shell script, for a caller that passes the script on in another way.
 pub fn document_without_script(maintenance: &Maintenance, others: &[Maintenance]) -> Document {
     let count = maintenance.nodes.len();
     let plural = if count == 1 { "" } else { "s" };

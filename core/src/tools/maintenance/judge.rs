@@ -7,7 +7,8 @@ use crate::run::report::finding::{
 };
 use crate::state::message::finding;
 
-/// Adds the findings to the verdict on the rehearsal: the `troubles` at its end, and the `events` during it.
+/// Adds the findings of a maintenance to its verdict: the `troubles` at its end, the `events` during it, and failed
+/// reboots and requests. Also records refused commands and waits that timed out.
 pub(super) fn judge(
     maintenance: &mut Maintenance,
     troubles: &[ServiceTrouble],

@@ -40,7 +40,7 @@ use clients::MaintenanceClients;
 /// The version of the JSON format of [`Maintenance`].
 pub const SCHEMA_VERSION: u32 = 1;
 
-/// The maintenance to rehearse.
+/// The settings of a simulated maintenance, which drains and reboots the nodes one after the other.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct MaintenanceOptions {
     /// How long a node is down for its reboot, in nanoseconds.
@@ -133,7 +133,7 @@ pub struct NodeMaintenance {
     pub interruptions: Vec<Interruption>,
     /// Tasks that fit on no other node and wait for this one.
     pub unplaced: Vec<Unplaced>,
-    /// Tasks that find an empty volume on another node.
+    /// The tasks that move to another node and find an empty volume there, because their data stays behind.
     pub left_behind: Vec<Message>,
     /// The managers that remain while this node is down, if it is a manager.
     pub managers: Option<Managers>,
@@ -160,7 +160,7 @@ pub struct Managers {
 }
 
 impl NodeMaintenance {
-    /// Whether the managers that are left cannot change anything.
+    /// Returns whether the managers lose their quorum while this node is down.
     pub fn loses_quorum(&self) -> bool {
         self.managers
             .is_some_and(|managers| managers.reachable < managers.quorum)
@@ -192,8 +192,8 @@ impl Maintenance {
         self.verdict.has_failed_setup()
     }
 
-    /// Returns whether the script contains values that the scenario's mask hides. The script needs them to recognise
-    /// the swarm.
+    /// Returns whether the shell script contains values that reports mask, such as those of variables. The script needs
+    /// them to recognise the swarm.
     pub const fn script_has_hidden_values(&self) -> bool {
         self.has_hidden_values
     }
@@ -212,7 +212,7 @@ pub struct Rehearsal {
     watch: AvailabilityWatch,
     reboot_ns: u64,
     orders: Vec<(OrderBy, Vec<String>)>,
-    /// The services whose tasks keep restarting even before the maintenance.
+    /// The services that are in a restart loop or rerun periodically even before the maintenance.
     restless: FlatSet<ServiceId>,
     patience: Patience,
     /// The expectations of the scenario, which the rehearsal does not evaluate.
@@ -223,7 +223,7 @@ pub struct Rehearsal {
 }
 
 impl Rehearsal {
-    /// Runs the steps of a scenario and waits until the cluster has settled.
+    /// Runs the steps of a scenario, waits for the cluster to settle, and prepares the clients and node orders.
     pub fn prepare(
         scenario: &ParsedScenario,
         options: &RunOptions,
@@ -270,7 +270,7 @@ impl Rehearsal {
         })
     }
 
-    /// The orders to compare.
+    /// Returns the orders of the nodes to compare, each with the rule that produced it.
     pub fn orders(&self) -> &[(OrderBy, Vec<String>)] {
         &self.orders
     }

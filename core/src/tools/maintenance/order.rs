@@ -142,7 +142,7 @@ fn harm(maintenance: &Maintenance) -> [u64; 7] {
     [
         turns().filter(|turn| turn.loses_quorum()).count() as u64,
         turns().map(|turn| turn.left_behind.len() as u64).sum(),
-        // A few milliseconds of downtime must not outweigh failed requests.
+        // Count downtime in whole seconds, so that a few milliseconds do not outweigh failed requests.
         unserved.map(|one| one.down_ns).sum::<u64>() / SECOND,
         maintenance.failed_requests,
         missing().map(|one| one.short_ns).sum(),

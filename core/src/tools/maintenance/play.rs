@@ -23,7 +23,7 @@ use crate::tools::plan::{Interruption, Shortfall};
 use crate::tools::rehearse::{self, Majority, NodeTurn, Patience, SwarmOperator, Unplaced};
 
 impl Rehearsal {
-    /// Maintains the nodes in this order.
+    /// Simulates the maintenance of `nodes`, in that order, on a copy of the cluster, and returns its effects.
     pub fn play(&self, order_by: OrderBy, nodes: &[String]) -> Maintenance {
         let mut clients = self.clients.clone();
         let began_at = self.simulation.moment().time;
@@ -80,7 +80,8 @@ impl Rehearsal {
         maintenance
     }
 
-    /// What is wrong at the end of a maintenance and was not before, and what has happened during it.
+    /// Returns the problems that services have at the end of a maintenance and did not have before, and the new
+    /// findings during it. Leaves out the services in `restless`, whose tasks kept restarting before.
     fn observe(
         &self,
         end: &Simulation,
@@ -207,7 +208,7 @@ impl MaintenanceRun<'_> {
             .count() as u64
     }
 
-    /// Returns the availability of the services since a moment, except for services that were already in a restart loop.
+    /// Returns the availability of the services since a moment, except for those that were already in a restart loop.
     fn uptime(&self, since: SimTime) -> Vec<ServiceUptime> {
         let mut services = uptime::since(self.simulation.swarm(), since);
         services.retain(|it| !self.patience.is_restless(it.id));
@@ -229,7 +230,7 @@ impl MaintenanceRun<'_> {
         left.map(LeftData::message).collect()
     }
 
-    /// Waits until the last change has had its effect, and the new tasks have warmed up. False if that takes too long.
+    /// Waits until the last change has had its effect and the new tasks have warmed up. Returns false on a timeout.
     fn settle(&mut self) -> bool {
         self.patience.settle(self, &|_| true)
     }
@@ -270,7 +271,7 @@ impl SwarmOperator for MaintenanceRun<'_> {
         !halt.is_cut_short()
     }
 
-    /// Returns the current time, because the maintenance script does not wait for a whole second.
+    /// Returns the current time for the next command, because the maintenance script does not wait for a whole second.
     fn next_moment(&self) -> SimTime {
         self.now()
     }

@@ -26,7 +26,7 @@ pub(super) const SERVICE_FORMAT: &str = "service {{.Spec.Name}}{{with .Spec.Mode
     {{end}}{{end}}{{end}}{{end}}{{end}}\
     {{with .Spec.EndpointSpec}}{{range .Ports}}{{if eq .PublishMode \"host\"}} host-port={{.PublishedPort}}{{end}}{{end}}{{end}}";
 
-/// The swarm in which a rehearsal began.
+/// The nodes and services at the start of the simulated maintenance, which the script compares with the real swarm.
 pub(super) struct RehearsedState {
     /// The `docker inspect` template that prints the line of a node that is ready.
     pub(super) node_format: String,
@@ -53,7 +53,7 @@ impl RehearsedState {
     }
 }
 
-/// Whether the rehearsed state has a value that reports hide.
+/// Returns whether a mount or a placement constraint of a service has a value that reports mask.
 pub(super) fn has_hidden_values(context: &Context) -> bool {
     context.store.services().any(|service| {
         let task = &service.spec.task;
@@ -64,7 +64,8 @@ pub(super) fn has_hidden_values(context: &Context) -> bool {
     })
 }
 
-/// A node attribute that a placement constraint uses. Other labels are not compared, since they may change or be secret.
+/// A node attribute that a placement constraint uses. The maintenance script does not compare other labels with the
+/// real swarm, since they may change or be secret.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 enum ConstrainedFact {
     Label(String),

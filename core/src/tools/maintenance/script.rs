@@ -1,4 +1,4 @@
-//! The shell script that does to a real swarm what was rehearsed. Its functions are in `script.sh`.
+//! Generates the shell script that repeats a simulated maintenance for real. Its functions are in `script.sh`.
 
 use std::fmt::Write as _;
 
@@ -23,7 +23,7 @@ const HEAD: &str = r#"#!/bin/sh
 #   TIMEOUT  seconds for each wait; default: 900
 # shellcheck disable=SC2317,SC2329 # `await` calls the checks.
 "#;
-/// Raised when a line of the progress file changes its meaning.
+/// The version of the file in which the script records its progress. Raise it when a line there changes its meaning.
 const PROGRESS_VERSION: u32 = 2;
 const FUNCTIONS: &str = include_str!("script.sh");
 
@@ -53,7 +53,8 @@ pub(super) fn script(maintenance: &Maintenance, swarm: &Swarm, restless: &[&str]
     let lines = lines.join(" \\\n    ");
     // The hash keeps the script from resuming the progress file of another rehearsal or another `PROGRESS_VERSION`.
     let hash = blake3::hash(format!("{PROGRESS_VERSION}{lines}{turns}").as_bytes()).to_hex();
-    // In a subshell, a pasted script is read to its end before it begins, and `exit` leaves the terminal open.
+    // Wrap the script in a subshell. If it is pasted, it is then read to its end before it begins, and `exit` leaves
+    // the terminal open.
     format!(
         "{HEAD}(\nrehearsal={}\nnode_format={}\nservice_format={}\nrehearsed() {{\n  printf '%s\\n' \\\n    {lines}\n}}\n\
          unwatched={unwatched}\nshort={short}\nglobal={global}\nmovable_with_data={movable}\n\n{FUNCTIONS}\n{turns}rm -f \"$PROGRESS\"\nsay \"All nodes are done.\"\n)\n",
@@ -92,7 +93,8 @@ fn is_global(service: &Service) -> bool {
     matches!(service.spec.mode, ServiceMode::Global)
 }
 
-/// Returns a `maintain` line of the script for each node, with the services that lacked tasks meanwhile in the rehearsal.
+/// Returns the script's `maintain` line for each node, which lists the services that lacked tasks during that node's
+/// simulated maintenance. Adds `unwatch` lines for services that do not recover.
 fn turns(maintenance: &Maintenance, swarm: &Swarm, restless: &[&str]) -> String {
     let (context, store) = (&swarm.kernel, &swarm.kernel.store);
     let mut lines = String::new();

@@ -4,7 +4,7 @@ use super::call::names;
 use super::draft::DraftBlock;
 use crate::base::collections::BTreeMap;
 
-/// The size of the largest file that is extended. The limit exists because each addition keeps a copy of the whole file.
+/// The size of the largest file that is extended. It is limited because each addition keeps a copy of the whole file.
 const FILE_BYTES_MAX: usize = 16 << 10;
 
 /// Sets `extended_file` for each block whose prose says to add it to an earlier file.

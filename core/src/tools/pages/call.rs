@@ -59,7 +59,7 @@ pub(super) fn bracketed(text: &str) -> impl Iterator<Item = Range<usize>> {
     })
 }
 
-/// Overwrites each placeholder with underscores, so that a shell does not read `<NODE>` as redirections. Keeps the length.
+/// Overwrites each byte of a placeholder with an underscore, so that a shell does not read `<NODE>` as redirections.
 pub(super) fn blanked(text: &str) -> String {
     let mut bytes = text.as_bytes().to_vec();
     for range in angled(text).into_iter().chain(bracketed(text)) {
@@ -83,7 +83,8 @@ pub(super) fn addresses(text: &str) -> impl Iterator<Item = Ipv4Addr> {
     all.filter(|it| !it.is_loopback() && matches!(it.octets(), [1..=223, _, _, 1..=254]))
 }
 
-/// Splits at spaces. With `opens_quotes`, a quoted text counts as words, as the shell behind `ssh` reads it.
+/// Splits a command into words, up to a comment or a here-document. With `opens_quotes`, also splits quoted text, as
+/// the remote shell of `ssh` does.
 fn split(text: &str, opens_quotes: bool) -> Vec<WrittenWord> {
     let mut words = Vec::new();
     let mut push = |range: Range<usize>| {
@@ -127,7 +128,7 @@ fn split(text: &str, opens_quotes: bool) -> Vec<WrittenWord> {
 impl WrittenCall {
     pub(super) fn of(text: &str) -> Self {
         let is_remote = text.split_whitespace().take(3).any(|it| it == "ssh");
-        // `ID=$(docker ...)` needs the same machine as its docker command.
+        // Parse `ID=$(docker ...)` as the docker command inside it, because that decides on which machine it can run.
         let assigned = text
             .strip_suffix(')')
             .and_then(|it| it.split_once("=$(docker "))
@@ -256,7 +257,7 @@ impl WrittenCall {
                 && last.is_none_or(|it| it.text.ends_with("sh")))
     }
 
-    /// For `docker exec NAME docker ...`, the container and where the inner command begins.
+    /// For `docker exec NAME docker ...`, returns the container's name and the byte offset of the inner command.
     pub(super) fn nested_docker(&self) -> Option<(&str, usize)> {
         let mut words = self
             .words

@@ -56,7 +56,7 @@ pub struct PlaceholderChoice {
     pub is_invented: bool,
 }
 
-/// The words for each kind. The first row that fits counts: `<worker1 container>` is a container.
+/// The words that show a placeholder's kind. The first matching row counts, so `<worker1 container>` is a container.
 const NAMES: [(PlaceholderKind, &[&str]); 16] = [
     (PlaceholderKind::Number, &["number", "replicas", "개수"]),
     (PlaceholderKind::Address, &["ip", "addr", "주소", "아이피"]),
@@ -104,7 +104,8 @@ impl PlaceholderKind {
         }
     }
 
-    /// The values that exist now, for a command at a machine. The most likely ones come first.
+    /// Returns the values that a placeholder of this kind can take now in a command on `machine`, the most likely
+    /// first. Numbers, ports and images get fixed examples.
     pub fn choices(self, console: &Console, machine: &str) -> Vec<PlaceholderChoice> {
         ChoiceFinder::new(console).all(self, machine)
     }
@@ -160,7 +161,7 @@ impl<'c> ChoiceFinder<'c> {
                 .is_some_and(|it| !it.is_empty());
         }
         let kind = piece.placeholder.unwrap_or(PlaceholderKind::Other);
-        // Docker's lists shorten IDs to 12 characters.
+        // Compare only the first 12 characters of IDs, because docker's lists shorten them to that length.
         let is_same = |own: &str| own == text || (is_id(text) && own.get(..12) == text.get(..12));
         let mut same = self
             .all(kind, machine)
@@ -237,10 +238,10 @@ impl<'c> ChoiceFinder<'c> {
             }
         }
         if matches!(piece.target, Some(PlaceholderTarget::Named(_))) {
-            // The newest task of a slot is listed first.
+            // A name can match several tasks of a slot. Keep the newest, which is listed first.
             found.truncate(1);
         }
-        // A constraint on `node.id` does not take a name.
+        // If the text is as long as a node ID, replace it with an ID, because a `node.id` constraint takes no hostname.
         for node in found
             .iter_mut()
             .filter(|it| kind == PlaceholderKind::Node && piece.text.len() == it.about.len())

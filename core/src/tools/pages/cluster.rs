@@ -1,4 +1,4 @@
-//! Infers the cluster of a page without a `cluster` mark from the machines that its prompts, commands and output name.
+//! Infers the cluster of a page that declares none from the machines that its prompts, commands and output name.
 
 use std::fmt::Write as _;
 use std::net::Ipv4Addr;
@@ -54,18 +54,18 @@ struct ClusterReader<'p> {
     commands: Vec<&'p TranscriptEntry>,
     /// The command that creates the swarm, if the page starts without one.
     founding: Option<&'p TranscriptEntry>,
-    /// The first machine is the one at which the reader starts.
+    /// The machines found so far. After `choose_first`, the first is the one at which the page's reader starts.
     machines: Vec<PageMachine>,
 }
 
-/// The scenario for a page. None if the page says nothing that the default cluster lacks.
+/// Returns the YAML of the scenario inferred for a page, or `None` if the default cluster fits the page.
 pub(super) fn infer(blocks: &[DraftBlock], markdown: &str) -> Option<String> {
     let commands: Vec<_> = blocks.iter().flat_map(DraftBlock::working).collect();
     let first = commands
         .iter()
         .copied()
         .find(|it| it.call.founds() || it.call.is_swarm("leave"));
-    // `docker swarm init || true` is written for a swarm that may exist.
+    // A page with `docker swarm init || true` allows for an existing swarm, so it does not have to start without one.
     let founding =
         first.filter(|it| it.call.founds() && !it.text.contains("||") && it.call.word(0) != "if");
     let mut reader = ClusterReader {
@@ -88,7 +88,7 @@ pub(super) fn infer(blocks: &[DraftBlock], markdown: &str) -> Option<String> {
     Some(reader.scenario()).filter(|it| *it != course_beginning())
 }
 
-/// Reads the lines that pair the address of a machine with a public one.
+/// Sets the public address of each machine whose private address shares a line of the page with one public address.
 pub(super) fn read_public_addresses(machines: &mut [PageMachine], markdown: &str) {
     for line in markdown.lines().filter(|it| !it.contains("docker ")) {
         let (private, public): (Vec<_>, Vec<_>) = addresses(line).partition(Ipv4Addr::is_private);
@@ -130,7 +130,7 @@ impl<'p> ClusterReader<'p> {
         rows.filter_map(move |(own, words)| (own == kind).then_some(words))
     }
 
-    /// Whether marks or commands rely on the names or the addresses of the default cluster, and on no others.
+    /// Returns whether commands or `<!-- swarmlab ... -->` comments rely on the default cluster's names or addresses.
     fn is_written_for_default(&self) -> bool {
         let is_name = |word: &str| COURSE_MACHINES.iter().any(|(name, _)| *name == word);
         let is_address = |word: &str| COURSE_MACHINES.iter().any(|(_, address)| *address == word);
@@ -142,13 +142,14 @@ impl<'p> ClusterReader<'p> {
                 .chain(block.values.values())
                 .flat_map(|it| names(it))
         });
-        // A printed `docker node ls` takes precedence, unless a command names a default machine that the list lacks.
+        // True if the page names a machine of the default cluster that no printed `docker node ls` lists, or uses the
+        // address of such a machine and lists no nodes.
         words.any(|it| {
             (is_name(it) && self.find(it).is_none()) || (is_address(it) && self.machines.is_empty())
         })
     }
 
-    /// Adds the nodes of each `docker node ls` that the page prints. Returns whether there is more than one.
+    /// Adds the nodes of each `docker node ls` that the page prints. Returns whether there is more than one node.
     fn add_listed(&mut self) -> bool {
         let promotions = self
             .commands
@@ -358,7 +359,7 @@ impl<'p> ClusterReader<'p> {
             own.is_some_and(|it| it.octets()[..3] == address.octets()[..3])
                 || (address.is_private() && !may_be_container)
         };
-        // A line of a table, a list or `/etc/hosts` pairs one name with one address.
+        // If a line has a machine's name and one likely address, as in a table or `/etc/hosts`, pair the two.
         for line in markdown
             .lines()
             .filter(|it| crate::shell::prompt_length(it).is_none() && !it.contains("docker "))
@@ -370,7 +371,7 @@ impl<'p> ClusterReader<'p> {
             }
         }
         for index in 0..self.machines.len() {
-            // EC2 names a machine after its address.
+            // Read the address from a hostname such as `ip-10-0-0-5`, because EC2 names a machine after its address.
             let digits = self.machines[index]
                 .name
                 .strip_prefix("ip-")

@@ -8,7 +8,7 @@ use super::marks::{self, BlockMarks};
 use super::{MarkdownPage, PageError, mistake};
 
 const DEPTH_MAX: usize = 40;
-/// The maximum number of elements in a page. A few bytes of a table can make many cells, and a browser has to render each.
+/// The maximum number of elements in a page. A few bytes of a table can make many cells for a browser to render.
 const ELEMENT_COUNT_MAX: usize = 30_000;
 
 /// An element of a page.
@@ -85,10 +85,10 @@ struct PageReader {
     open: Vec<PageNode>,
     marks: BlockMarks,
     blocks: Vec<DraftBlock>,
-    /// Whether a comment that looks like a mistyped mark is ignored instead of rejected.
+    /// Whether a comment that looks like a mistyped `<!-- swarmlab ... -->` is ignored instead of rejected.
     is_lenient: bool,
     cluster_line: Option<u32>,
-    /// The last paragraph, item or heading since the last block.
+    /// The text of the last paragraph, list item or heading since the previous code block.
     prose: String,
     /// The line in which the last element has begun.
     line: u32,
@@ -96,7 +96,7 @@ struct PageReader {
     is_in_table_head: bool,
 }
 
-/// Parses Markdown. Returns the page, all its code blocks, and the line of the `cluster` mark.
+/// Parses Markdown. Returns the page, all its code blocks, and the line of its `<!-- swarmlab cluster` comment, if any.
 pub(super) fn read(
     text: &str,
     is_lenient: bool,

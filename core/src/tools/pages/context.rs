@@ -32,7 +32,7 @@ pub struct CommandContext {
     pub file: Option<PageFile>,
     /// Whether an earlier command of the same block has chosen the machine, as `ssh` does.
     pub is_logged_in: bool,
-    /// Whether the command assumes that all machines have joined the swarm.
+    /// Whether the command assumes that all machines have joined the swarm, and the page has no later join.
     pub needs_nodes: bool,
     /// Whether this command or a later one is `docker swarm join`.
     pub awaits_join: bool,
@@ -40,7 +40,7 @@ pub struct CommandContext {
     pub stated_node: Option<String>,
     /// Whether the command repeats the previous one on another machine.
     pub is_repeat: bool,
-    /// The address in `docker swarm join`, if the page has created its swarm at a different address.
+    /// The address in `docker swarm join`, if the page has advertised other addresses and no machine has this one.
     pub stray_address: Option<String>,
 }
 
@@ -79,7 +79,7 @@ struct ContextReader<'p> {
     given: BTreeSet<&'p str>,
     /// The printed join tokens, each with whether it is for managers.
     tokens: BTreeMap<&'p str, bool>,
-    /// The machines that have yet to join the newest swarm.
+    /// The indices in `machines` of those that have yet to join the swarm that the page created last.
     outside: Vec<usize>,
     has_opened_shell: bool,
     has_left: bool,
@@ -279,7 +279,8 @@ impl<'p> ContextReader<'p> {
         })
     }
 
-    /// Notes the names that a command chooses and the variables that it sets. These are never placeholders.
+    /// Records the names of the objects that a command creates, and the variables that it sets, so that later commands
+    /// do not take them for placeholders.
     fn note_names(&mut self, entry: &'p TranscriptEntry) {
         let call = &entry.call;
         let is_creation = matches!(
@@ -319,7 +320,7 @@ impl<'p> ContextReader<'p> {
         places::named(&removed.text, self.machines)
     }
 
-    /// Returns whether a `docker swarm join` adds a manager, or `None` if neither its output nor its token shows the role.
+    /// Returns whether a `docker swarm join` adds a manager, or `None` if neither its output nor its token shows that.
     fn joins_as_manager(&self, entry: &TranscriptEntry) -> Option<bool> {
         let token = entry.call.flag("token").map_or(&entry.text, |it| &it.text);
         let role = entry.output.split_once("joined a swarm as a ");
@@ -329,8 +330,8 @@ impl<'p> ContextReader<'p> {
             .or_else(|| names(token).find_map(|it| self.tokens.get(it).copied()))
     }
 
-    /// The machines for a join that names none itself. Authors show the command once, so the last join for a role
-    /// stands for all machines of that role that are still outside.
+    /// Returns the machines that run a `docker swarm join` that names none. Authors show the command once, so the last
+    /// join for a role stands for all machines of that role that are still outside of the swarm.
     fn joiners(&self, entry: &TranscriptEntry, prose: &str) -> Vec<Option<usize>> {
         let is_manager = self.joins_as_manager(entry) == Some(true);
         let later = self

@@ -7,7 +7,7 @@ use super::transcript::{self, FenceKind, TranscriptEntry};
 use super::{COMMAND_COUNT_MAX, PageError, ShownLine, ShownReason, mistake, printed};
 use crate::shell::quoted;
 
-/// A block of code, and what is around it.
+/// A code block that is being classified, with the prose and the `<!-- swarmlab ... -->` settings before it.
 #[derive(Default)]
 pub(super) struct DraftBlock {
     pub(super) marks: BlockMarks,
@@ -27,7 +27,7 @@ impl DraftBlock {
         FenceKind::of(&self.language, self.marks.line.is_some())
     }
 
-    /// Returns whether the block is a file, judging by its mark, its language or its first lines.
+    /// Returns whether the block is a file, judging by its `file=` setting, its language or its first lines.
     pub(super) fn is_file(&self) -> bool {
         self.marks.block.file.is_some()
             || match self.language.as_str() {
@@ -42,7 +42,7 @@ impl DraftBlock {
         !self.marks.is_skipped && (self.marks.block.file.is_some() || !self.entries.is_empty())
     }
 
-    /// Removes each `docker-machine create` of a machine that the cluster has.
+    /// Removes and returns each `docker-machine create` of a machine that the cluster has from the start.
     pub(super) fn leave_out_creation(&mut self, machines: &[PageMachine]) -> Vec<ShownLine> {
         let is_creation = |it: &mut TranscriptEntry| {
             it.call.word(1) == "create"
@@ -175,8 +175,8 @@ fn attach(before: &mut DraftBlock, block: &mut DraftBlock) -> Option<ShownLine> 
     None
 }
 
-/// Names each file block. The name comes from the prose before the block, from its first comment, or else from the next
-/// command that reads a YAML file.
+/// Names each file block. The name comes from the prose before the block, from its first comment, or from the next
+/// command that reads a YAML file. The default is `compose.yml`, or `Dockerfile` for a block in that language.
 fn name_files(blocks: &mut [DraftBlock]) {
     let is_yaml = |name: &&str| matches!(name.rsplit_once('.'), Some((stem, "yml" | "yaml")) if !stem.is_empty());
     let commands = blocks.iter().flat_map(|it| &it.entries);

@@ -5,7 +5,7 @@ use super::draft::DraftBlock;
 use super::transcript::FenceKind;
 use crate::shell::{self, Paste};
 
-/// Sets the number of each block that version 0.3 could run or save.
+/// Sets `earlier_index` for each block that version 0.3 could run, or save as a file.
 pub(super) fn number(blocks: &mut [DraftBlock]) {
     let counted = blocks
         .iter_mut()

@@ -24,11 +24,11 @@ pub enum PagePane {
     Console,
 }
 
-/// The settings from the marks before a block.
+/// The settings from the `<!-- swarmlab ... -->` comments before a code block.
 pub(super) struct BlockMarks {
     pub(super) block: PageBlock,
     pub(super) is_skipped: bool,
-    /// The line of the last mark before the block.
+    /// The line of the last `<!-- swarmlab ... -->` comment that sets something for the block.
     pub(super) line: Option<u32>,
 }
 
@@ -45,14 +45,14 @@ impl Default for BlockMarks {
     }
 }
 
-/// What follows the word `swarmlab` in a comment that is a mark.
+/// Returns the text after the word `swarmlab` in an HTML comment, or `None` if the comment begins otherwise.
 pub(super) fn body(comment: &str) -> Option<&str> {
     let rest = comment.trim_start().strip_prefix("swarmlab")?;
     rest.starts_with(char::is_whitespace)
         .then(|| rest.trim_start())
 }
 
-/// Rejects a comment that looks like a mistyped mark, such as `<!-- swarmlab: skip -->`, which would otherwise be ignored.
+/// Rejects a mistyped `<!-- swarmlab ... -->` comment, such as `<!-- swarmlab: skip -->`, instead of ignoring it.
 pub(super) fn check_spelling(comment: &str) -> Result<(), String> {
     const KEYS: [&str; 11] = [
         "on=",
@@ -85,21 +85,21 @@ pub(super) fn check_spelling(comment: &str) -> Result<(), String> {
     Ok(())
 }
 
-/// The scenario in the mark `cluster`.
+/// Returns the scenario's YAML if `body` is the text of a `<!-- swarmlab cluster ... -->` comment.
 pub(super) fn cluster(body: &str) -> Option<&str> {
     let (first, rest) = body.split_once('\n')?;
     (first.trim() == "cluster").then_some(rest)
 }
 
 impl BlockMarks {
-    /// Reads the settings of a mark other than `cluster`.
+    /// Reads the settings of a `<!-- swarmlab ... -->` comment other than `cluster`.
     pub(super) fn read(
         &mut self,
         body: &str,
         line: u32,
         page: &mut MarkdownPage,
     ) -> Result<(), String> {
-        // Without a first word, the shell would take `on=NODE` for an assignment.
+        // Put `swarmlab` first, because the shell's parser would take a leading `on=NODE` for a variable assignment.
         let words =
             split(&format!("swarmlab {}", body.replace(['\r', '\n'], " "))).map_err(|why| {
                 format!("this mark cannot be read: {why}; put values in single quotes")

@@ -15,12 +15,13 @@ pub(super) fn node<'c>(console: &'c Console, machine: &str) -> Option<&'c Node> 
     )
 }
 
-/// The role of a machine; none outside of the swarm.
+/// Returns the role of a machine, or `None` if it is outside of the swarm.
 pub(super) fn role(console: &Console, machine: &str) -> Option<NodeRole> {
     node(console, machine).map(|it| it.role)
 }
 
-/// The machines with a role whose engines run, in the order of the scenario.
+/// Returns the machines whose engine runs and whose role is `wanted`, in the order of the scenario. `None` selects the
+/// machines outside of the swarm.
 pub(super) fn with_role(
     console: &Console,
     wanted: Option<NodeRole>,

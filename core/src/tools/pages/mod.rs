@@ -52,10 +52,10 @@ use cluster::PageMachine;
 
 const BYTES_MAX: usize = 256 << 10;
 const COMMAND_COUNT_MAX: usize = 1_000;
-/// The maximum number of unfilled placeholders in a command. Each costs a lookup in the cluster.
+/// The maximum number of unfilled placeholders, such as `<NODE>`, in a command. Each costs a lookup in the cluster.
 const PLACEHOLDER_COUNT_MAX: usize = 100;
 
-/// A page with its cluster.
+/// A parsed Markdown page, with the cluster on which its commands run.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
@@ -91,8 +91,8 @@ pub struct ShownLine {
     pub line: u32,
     /// Why the line is not run.
     pub reason: ShownReason,
-    /// The first two words of the line. The rest is dropped, because the mask cannot hide values of a command that
-    /// never runs.
+    /// The first two words of the line, up to any `=`. The rest is dropped, because secret values can be masked only in
+    /// commands that run.
     pub beginning: String,
 }
 
@@ -168,15 +168,15 @@ pub struct PageBlock {
     pub file: Option<String>,
     /// The machine on which the block runs. By default, that is the console's current machine.
     pub node: Option<String>,
-    /// Whether `node` was inferred from the surrounding text instead of set by a mark.
+    /// Whether `node` was inferred from the page instead of set by a `<!-- swarmlab ... -->` comment.
     pub is_node_guessed: bool,
     /// Whether one of the block's commands is meant to fail.
     pub fails: bool,
     /// The simulated time that passes after the block.
     pub pause_ns: u64,
-    /// The values that the page's marks give to placeholders.
+    /// The values that `<!-- swarmlab ... -->` comments give to the block's placeholders.
     pub values: BTreeMap<String, String>,
-    /// The nodes and services to point out in the picture.
+    /// The nodes and services to highlight in the playground's picture of the swarm.
     pub highlight: Vec<String>,
     /// The panes of the playground that the block needs.
     pub show: Vec<PagePane>,
@@ -184,7 +184,7 @@ pub struct PageBlock {
     pub label: Option<String>,
     /// What the page says about each command of the block.
     pub contexts: Vec<CommandContext>,
-    /// Whether `file` was inferred from the surrounding text instead of set by a mark.
+    /// Whether `file` was inferred from the page instead of set by a `<!-- swarmlab ... -->` comment.
     pub is_file_guessed: bool,
     /// The index of the block in version 0.3, if [`MarkdownPage::parse_stored`] has read a page of that version.
     pub earlier_index: Option<u32>,
@@ -216,13 +216,13 @@ fn mistake(line: u32, message: impl Into<String>) -> PageError {
 }
 
 impl MarkdownPage {
-    /// Parses a page. Any Markdown is accepted unless it exceeds a limit or has an invalid mark.
+    /// Parses a page. Any Markdown is accepted unless it exceeds a limit or has an invalid `<!-- swarmlab -->` comment.
     pub fn parse(text: &str) -> Result<Self, PageError> {
         Self::read(text, None, false)
     }
 
     /// Parses a page with the scenario that was stored with it, so that a reader's saved commands run on the same
-    /// cluster again. Version 0.3 stored no scenario, so its pages without marks start on the default cluster.
+    /// cluster again. Version 0.3 stored no scenario, so its pages that declare none get the default cluster.
     pub fn parse_stored(text: &str, scenario: Option<&str>) -> Result<Self, PageError> {
         Self::read(
             text,
@@ -300,8 +300,8 @@ fn machines_of(yaml: &str, line: u32) -> Result<Vec<PageMachine>, PageError> {
     Ok(machines.collect())
 }
 
-/// Rejects a command with too many unfilled placeholders. Also rejects a mark that misspells a placeholder, because the
-/// intended placeholder would get a guessed value.
+/// Rejects a command with too many unfilled placeholders. Also rejects a `<!-- swarmlab ... -->` comment that misspells
+/// a placeholder, because the intended placeholder would get a guessed value.
 fn check_placeholders(block: &PageBlock) -> Result<(), PageError> {
     let is_open =
         |it: &&CommandPiece| it.placeholder.is_some() && !block.values.contains_key(&it.text);

@@ -30,7 +30,7 @@ pub struct CommandPiece {
 #[serde(rename_all = "lowercase")]
 #[non_exhaustive]
 pub enum PlaceholderTarget {
-    /// The object with this name. A token has the name of its role, and a container that of its task.
+    /// The object with this name. A join token is named after its role, and a container after its task.
     Named(String),
     /// The service or the container with this image.
     Image(String),
@@ -59,11 +59,11 @@ pub(super) struct PlaceholderFinder<'p> {
     pub(super) entry: &'p TranscriptEntry,
     pub(super) machines: &'p [PageMachine],
     pub(super) printed: &'p PrintedObjects,
-    /// Whether an earlier command has chosen a name or set a variable.
+    /// Returns whether an earlier command has created an object or set a variable with the given name.
     pub(super) is_given: &'p dyn Fn(&str) -> bool,
     /// Whether the command needs the join token for managers.
     pub(super) joins_as_manager: bool,
-    /// Whether the command has wrong values on purpose, so that only explicit placeholders such as `<NAME>` are replaced.
+    /// Whether the command has wrong values on purpose, so that only explicit placeholders like `<NAME>` are replaced.
     pub(super) is_literal: bool,
 }
 
@@ -72,7 +72,8 @@ impl PlaceholderFinder<'_> {
         let (text, call) = (&self.entry.text, &self.entry.call);
         let mut written = angled(text);
         if !call.path.is_empty() {
-            // `-e LIST=[a]` and `echo {b}` in a container are valid as they stand.
+            // Brackets in an `--env` or `--label` value or in a container's command, as in `-e LIST=[a]` or `echo {b}`,
+            // are not placeholders.
             let has_program = matches!(call.path.last(), Some(&("exec" | "run" | "create")));
             let last = if has_program {
                 call.operands.first()
@@ -138,7 +139,7 @@ impl PlaceholderFinder<'_> {
         pieces
     }
 
-    /// For each byte, whether it is in quotes, a comment or a here-document, where brackets are content.
+    /// Returns for each byte whether it is in quotes, a comment or a here-document, where brackets are literal.
     fn content(&self) -> Vec<bool> {
         let (text, call) = (&self.entry.text, &self.entry.call);
         let is_remote = call.remote.is_some() && matches!(call.path[..], ["swarm" | "node", _]);
@@ -252,7 +253,7 @@ impl PlaceholderFinder<'_> {
             || variable(word).map_or_else(|| word.contains('$'), self.is_given)
     }
 
-    /// Finds a host that has to be replaced: the public address of a machine, or a word such as `machinename` after `ssh`.
+    /// Finds a host to replace: the public address of a machine, or a word such as `machinename` after `ssh`.
     fn foreign_host(&self, word: &WrittenWord) -> Option<(Range<usize>, Meaning)> {
         let call = &self.entry.call;
         if call.remote.as_ref() == Some(&word.text)
@@ -279,7 +280,8 @@ impl PlaceholderFinder<'_> {
         ))
     }
 
-    /// Whether a word is one variable in a plain command. The page may have set it on another machine.
+    /// Returns whether a word of a `docker` command is just a variable, such as `$TOKEN`. The page may have set it on
+    /// another machine.
     fn is_variable(&self, word: &str) -> bool {
         self.entry.call.word(0) == "docker" && variable(word).is_some()
     }

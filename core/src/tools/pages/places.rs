@@ -12,7 +12,7 @@ pub(super) const WORD_COUNT_MAX: usize = 100;
 /// The maximum number of bytes of a text that are searched for the names of machines.
 const TEXT_BYTES_MAX: usize = 4 << 10;
 
-/// The index of the machine with a name, which may lack its domain or be its address.
+/// Returns the index of the machine that `name` means. `name` is a hostname, with or without its domain, or an address.
 pub(super) fn named(name: &str, machines: &[PageMachine]) -> Option<usize> {
     let address = name.parse().ok();
     machines.iter().position(|it| {
@@ -118,7 +118,8 @@ pub(super) fn stated(text: &str, machines: &[PageMachine]) -> Vec<usize> {
     found
 }
 
-/// The words of a sentence that say where to type. "Start a task on worker1" has none: it is about the task.
+/// Returns the words of a sentence that say on which machine to type. "Start a task on worker1" has none, because it
+/// says where the task runs.
 fn place_phrase(sentence: &str) -> Option<&str> {
     if let Some((place, rest)) = sentence.split_once("에서") {
         let rest = rest.trim_matches([' ', ':', '.']);
@@ -159,12 +160,12 @@ fn place_phrase(sentence: &str) -> Option<&str> {
             || ["work", "manag", "master", "node", "machine", "host"].iter().any(|it| word.contains(it))
             || "a all and any both but each either every except of one or other remaining swarm the three two your".split(' ').any(|it| it == word)
     });
-    // The first word can be any hostname.
+    // Always include the first word in the phrase, because it can be any hostname.
     let first = rest.find(' ').unwrap_or(rest.len());
     Some(&rest[..words.map(str::len).sum::<usize>().max(first)])
 }
 
-/// Whether a block can be typed at one machine after the other.
+/// Returns whether the commands of a block can be repeated on several machines, as "On both workers:" asks.
 pub(super) fn is_repeatable(block: &DraftBlock) -> bool {
     block.entries.iter().all(|it| {
         let call = &it.call;
@@ -179,14 +180,15 @@ pub(super) fn is_repeatable(block: &DraftBlock) -> bool {
     })
 }
 
-/// Returns whether a node that the prose names is the subject of the command, rather than the machine that runs it.
+/// Returns whether a node that the prose names is what the command is about, rather than the machine that runs it.
 fn is_about_others(entry: &TranscriptEntry) -> bool {
     let call = &entry.call;
     (call.needs_manager() || call.is_swarm("init") || call.path == ["network", "create"])
         && printed::error(&entry.output).is_none()
 }
 
-/// Whether it matters where a command runs. Faults and `ssh` name their machine themselves.
+/// Returns whether it matters on which machine a command is typed. It does not for `ssh` or for the console commands
+/// that inject failures, which name their machine themselves.
 fn is_local(entry: &TranscriptEntry) -> bool {
     let program = entry.call.word(0);
     crate::shell::find(program).is_some() || matches!(program, "systemctl" | "service" | "reboot")

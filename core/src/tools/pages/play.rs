@@ -1,4 +1,4 @@
-//! Runs the blocks of a page without a reader, with the verdict and the budget of a scenario.
+//! Runs all blocks of a page unattended, within the work and memory budget of a scenario, and reports which ones fail.
 
 use super::call::WrittenCall;
 use super::{
@@ -38,7 +38,7 @@ struct PagePlayer<'p> {
     meter: Meter,
     /// The simulation's own count of work when it was last added to `meter`.
     paid: Expense,
-    /// The commands of containers that were reported as not simulated.
+    /// The known messages about containers whose commands are not simulated. Only a new message fails a block.
     gaps: Vec<String>,
     /// The result of the current block.
     run: BlockRun,
@@ -88,15 +88,15 @@ impl<'p> PagePlayer<'p> {
         matches!(self.run.failure, Some(BlockFailure::OverBudget(_)))
     }
 
-    /// Keeps the first failure of a block, unless a later one ends the page.
+    /// Records the first failure of the current block. An exceeded budget replaces an earlier failure.
     fn note(&mut self, result: Result<(), BlockFailure>) {
         if self.run.failure.is_none() || matches!(result, Err(BlockFailure::OverBudget(_))) {
             self.run.failure = result.err();
         }
     }
 
-    /// Lets the pause after a block pass. After the last block, also runs a copy until it is idle, to find remaining
-    /// problems.
+    /// Simulates the pause after a block. After the last block, also runs a copy until it is idle, for at most
+    /// `OVERTIME_NS`, to find remaining problems.
     fn pause(&mut self, block: &PageBlock, is_last: bool) -> Result<(), BlockFailure> {
         let next = self.console.simulation().moment().time + block.pause_ns;
         self.console.state_mut().skip_to(next);
@@ -172,7 +172,7 @@ impl<'p> PagePlayer<'p> {
                     &mut step.line,
                 )?;
                 if self.takes_repairs {
-                    // Look again, because a swarm that a repair has just created lacks the node that the line names.
+                    // Check again, because a swarm that a repair has just created lacks the node that the line names.
                     self.offer(
                         PageRepair::of_line(self.console, step.machine(), &step.line),
                         &mut step.line,
@@ -180,7 +180,8 @@ impl<'p> PagePlayer<'p> {
                 }
             }
             self.type_line(&step.line)?;
-            // Following a log also satisfies the `fails` mark, which version 0.3 required if the log was quiet.
+            // In a block marked `fails`, following a log counts as the failure, because version 0.3 required that
+            // setting if the log was quiet.
             has_failed |= self.console.has_failed() || self.console.ending().was_followed;
             let result = self.judge(step.line, block.fails, context.error.as_deref());
             self.note(result);
@@ -291,7 +292,7 @@ impl<'p> PagePlayer<'p> {
         Ok(())
     }
 
-    /// Notes repairs, and carries them out if the caller has asked for that.
+    /// Records the steps that the page leaves out. With `takes_repairs`, also runs them, which may replace `line`.
     fn offer(&mut self, repairs: Vec<PageRepair>, line: &mut String) -> Result<(), BlockFailure> {
         for repair in repairs {
             if !self.run.repairs.contains(&repair) {

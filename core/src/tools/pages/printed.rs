@@ -19,7 +19,7 @@ pub(super) fn is_id(word: &str) -> bool {
             || word.bytes().all(|it| it.is_ascii_hexdigit()))
 }
 
-/// The lines of an output, which some authors put into comments.
+/// Returns the lines of an output without leading `#` and blanks, because some authors put output into comments.
 fn lines(output: &str) -> impl Iterator<Item = &str> {
     output
         .lines()
@@ -147,7 +147,7 @@ pub(super) struct PrintedObjects {
 }
 
 impl PrintedObjects {
-    /// Records the objects in the output of a command. `is_given` returns whether an earlier command has defined a name.
+    /// Records the objects in a command's output. `is_given` returns whether an earlier command has defined a name.
     pub(super) fn learn(
         &mut self,
         call: &WrittenCall,
@@ -197,7 +197,7 @@ impl PrintedObjects {
         }
     }
 
-    /// The object whose ID or name begins with a word, or whose shortened ID the word begins with.
+    /// Returns the object with the generated name `word`, or whose ID begins with `word` or is its first 12 characters.
     pub(super) fn find(&self, word: &str) -> Option<&(PlaceholderKind, PlaceholderTarget)> {
         let next = self.by_id.range(word.to_owned()..).next();
         let found =

@@ -1,4 +1,4 @@
-//! Supplies the steps that a page leaves out. The playground offers each as a button, and `run --repair` applies them all.
+//! Supplies the steps that a page leaves out. The playground offers each as a button, and `run --repair` applies all.
 
 use std::fmt;
 
@@ -63,7 +63,7 @@ impl PageRepair {
         }
     }
 
-    /// A repair for each machine that is outside of a working swarm.
+    /// Returns a repair that joins the swarm for each running machine outside of it, if the swarm has working managers.
     pub fn joins(console: &Console) -> Vec<Self> {
         let swarm = console.simulation().swarm();
         let Some(manager) = members::manager(console)
@@ -87,7 +87,7 @@ impl PageRepair {
                 }
                 lines.push(format!("@{manager} docker node rm --force {id}"));
             }
-            // A machine whose node was removed by force still takes itself for a member.
+            // A machine whose node was removed by force still considers itself a member, so it has to leave first.
             lines.extend(
                 console
                     .simulation()
@@ -101,7 +101,7 @@ impl PageRepair {
         repairs.collect()
     }
 
-    /// The repairs for a line that would fail at a machine.
+    /// Returns the steps that are missing for the docker command `line` to succeed on `machine`.
     pub fn of_line(console: &Console, machine: &str, line: &str) -> Vec<Self> {
         let (call, simulation) = (WrittenCall::of(line), console.simulation());
         if call.word(0) != "docker"

@@ -23,7 +23,7 @@ pub struct BlockRun {
     pub filled: Vec<(String, String)>,
     /// The placeholders that need a decision, each with the value that a run with repairs chooses.
     pub chosen: Vec<(String, String)>,
-    /// The repairs that were taken, or that a run with repairs would take.
+    /// The steps that the page leaves out. They were run only if repairs were requested.
     pub repairs: Vec<PageRepair>,
     /// The files that were written from the output that the page prints.
     pub shown_files: Vec<String>,
@@ -35,7 +35,7 @@ pub struct BlockRun {
     pub warnings: Vec<String>,
 }
 
-/// Returns the setting of a mark that gives a placeholder a value, such as `'<NODE>=worker1'`.
+/// Returns the `<!-- swarmlab ... -->` setting that gives a placeholder a value, such as `'<NODE>=worker1'`.
 fn value_mark(placeholder: &str, value: &str) -> String {
     quoted(&format!(
         "<{}>={value}",
@@ -44,7 +44,7 @@ fn value_mark(placeholder: &str, value: &str) -> String {
 }
 
 impl BlockRun {
-    /// Returns the settings of a mark that would make explicit what was inferred for `block`.
+    /// Returns the `<!-- swarmlab ... -->` settings that would make explicit what was inferred for `block`.
     pub fn inferred_marks(&self, block: &super::PageBlock) -> Vec<String> {
         let mut marks = Vec::new();
         if let [node] = &self.nodes[..]
@@ -69,7 +69,8 @@ impl BlockRun {
         marks
     }
 
-    /// Each filled placeholder with its different values, in order. A mark can state only one.
+    /// Returns each filled placeholder with the distinct values that it took in the block, in order. A
+    /// `<!-- swarmlab ... -->` comment can state only one value.
     pub fn values(&self) -> Vec<(&str, Vec<&str>)> {
         let mut all: Vec<(&str, Vec<&str>)> = Vec::new();
         for (name, value) in &self.filled {
@@ -175,10 +176,11 @@ impl fmt::Display for BlockFailure {
     }
 }
 
-/// Whether a reader sees a command fail. Following a log ends with Ctrl-C, and is no failure; waiting in vain is one.
+/// Returns whether a page's reader sees a command fail. Ending a followed log with Ctrl-C is not a failure, but giving
+/// up on a command that keeps waiting is.
 ///
-/// This goes by the output alone. [`Console::has_failed`](crate::console::Console::has_failed) also sees an invalid
-/// command in a pipeline.
+/// This uses only the exit code and the output. [`Console::has_failed`](crate::console::Console::has_failed) also sees
+/// an invalid command in a pipeline.
 pub fn has_failed(exit_code: u8, output: &str) -> bool {
     (exit_code != 0 && !output.ends_with(&follow_note()) && !output.ends_with(QUIET_NOTE))
         || output.lines().any(|it| it.starts_with(GAVE_UP))

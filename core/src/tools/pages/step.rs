@@ -16,7 +16,8 @@ use crate::run::console::Console;
 use crate::shell::{COMMAND_BYTES_MAX, quoted};
 use crate::state::model::NodeRole;
 
-/// The pauses that are tried before a command, in seconds. The last one outlasts three missed heartbeats.
+/// The pauses, in seconds, that are tried in turn until a command succeeds. The last one outlasts the three missed
+/// heartbeats after which a node is down.
 const WAIT_SECONDS: [u32; 3] = [0, 5, 20];
 
 /// How to type a command.
@@ -49,8 +50,8 @@ pub struct PageStep {
 }
 
 impl PageBlock {
-    /// Prepares the command at `index`, or finds the machine for a file. Put a reader's choices into `node` and
-    /// `values` first.
+    /// Prepares the command at `index`, or finds the machine for a file. If the reader has chosen a machine or values
+    /// for placeholders, put them into `node` and `values` first.
     pub fn step(&self, index: usize, console: &Console) -> PageStep {
         self.metered_step(index, console, &mut Expense::default())
     }
@@ -178,7 +179,7 @@ impl PageBlock {
     }
 }
 
-/// The machine that a person would turn to, if a command makes no sense at the current one.
+/// Returns the machine to switch to if a command makes no sense on `machine`, such as a manager for `docker node ls`.
 fn suitable<'c>(
     console: &'c Console,
     call: &WrittenCall,
@@ -200,7 +201,7 @@ fn suitable<'c>(
         && call.flag("force").is_none()
         && role == Some(NodeRole::Manager)
     {
-        // A machine whose node was removed by force has yet to leave.
+        // Prefer a machine whose node was removed by force, because it has yet to leave.
         let removed =
             members::with_role(console, None).find(|it| console.simulation().node_of(it).is_some());
         removed.or_else(|| members::with_role(console, Some(NodeRole::Worker)).next_back())
@@ -210,7 +211,8 @@ fn suitable<'c>(
 }
 
 impl PageStep {
-    /// Tries the step in a copy of the console. A placeholder with values to choose from counts as working.
+    /// Returns whether the step succeeds in `copy`. If the reader has yet to fill a placeholder, returns whether there
+    /// are values to choose from.
     fn works_in(&self, copy: &mut Console) -> bool {
         if self.open.is_some() {
             return !self.choices.is_empty();
@@ -228,7 +230,8 @@ impl PageStep {
         self.node.as_ref().unwrap_or(&self.home)
     }
 
-    /// The value of a placeholder. None if it stays as it is written.
+    /// Returns the value of a placeholder. Returns `None` if the text stays as written, or if the reader has to choose,
+    /// in which case `open` and `choices` are set.
     fn fill(
         &mut self,
         piece: &CommandPiece,
@@ -248,15 +251,15 @@ impl PageStep {
         let choice = match (chosen, &choices[..]) {
             (Some(value), _) => choices.iter().find(|it| it.value == *value),
             (None, [only]) if !only.is_invented => Some(only),
-            // Leave the text as written, so that docker reports the missing object. The shell would misread `<NAME>`,
-            // though.
+            // If no value fits, leave the text as written, so that docker reports the missing object. `<NAME>` cannot
+            // stay, because the shell would read it as redirections.
             (None, []) if !piece.text.starts_with('<') => None,
             (None, _) => {
                 (self.open, self.choices) = (Some(piece.clone()), choices);
                 return None;
             }
         };
-        // Our scheduler may have put the container on another machine than the author's did.
+        // Switch to the container's machine, which may differ from the one in the author's cluster.
         if let Some(node) = choice
             .and_then(|it| it.node.clone())
             .filter(|it| it != self.machine())

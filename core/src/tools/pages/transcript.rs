@@ -12,7 +12,7 @@ use crate::shell::{self, prompt_length};
 #[derive(Clone, Debug, Default)]
 pub(super) struct TranscriptEntry {
     pub(super) prompt: String,
-    /// The machine that the page has logged in to for this command, with `ssh` or with `docker exec` into Docker in Docker.
+    /// The machine that the page has logged in to for this command, with `ssh` or, for Docker in Docker, `docker exec`.
     pub(super) login: Option<String>,
     /// The comments between the previous command and this one.
     pub(super) comment: String,
@@ -33,7 +33,7 @@ pub(super) struct BlockTranscript {
 /// What the word after the fence says about a block.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum FenceKind {
-    /// The block has a mark, and is therefore taken to have commands.
+    /// The block has a `<!-- swarmlab ... -->` comment before it, and is therefore taken to have commands.
     Marked,
     Shell,
     /// The block may have commands or output.
@@ -83,7 +83,7 @@ fn is_known(line: &str) -> bool {
         || shell::machine_tool(word).is_some()
 }
 
-/// Whether a line is a command of docker, even if that word is mistyped.
+/// Returns whether a line is a docker command, even if the word `docker` is mistyped.
 fn resembles_docker(line: &str) -> bool {
     let mut words = line.split_whitespace();
     words
@@ -131,7 +131,7 @@ fn is_typed(line: &str, before: Option<&TranscriptEntry>) -> bool {
             || (is_name && !is_echo))
 }
 
-/// Returns the command after a lone `#` or `>`. A line that begins with "docker" but has no subcommand or flag is prose.
+/// Returns the command after a lone `#` or `>`. A line that begins with "docker" without a subcommand or flag is prose.
 fn after_sign(line: &str, sign: char) -> Option<&str> {
     let rest = line.trim_start().strip_prefix(sign)?.trim_start();
     let is_prose =
@@ -189,7 +189,7 @@ fn is_usage(call: &WrittenCall) -> bool {
                 .iter()
                 .any(|it| inner.starts_with(it))
     };
-    // Alternatives, as in `(worker|manager)`, were split at the bar.
+    // Detect alternatives such as `(worker|manager)`, which the parser has split into three words at the `|`.
     let has_alternatives = call.words.windows(3).any(|it| {
         it[0].text.starts_with(['[', '<', '(', '{'])
             && it[0].text.ends_with(char::is_alphabetic)
@@ -199,7 +199,7 @@ fn is_usage(call: &WrittenCall) -> bool {
     if call.word(0).starts_with("docker-") {
         return call.words.iter().any(|it| is_syntax(&it.text));
     }
-    // The later operands of `exec` and `create` belong to another program.
+    // For `exec`, `run` and `create`, check only the first operand. The others belong to the container's command.
     let own = if matches!(call.path.last(), Some(&("exec" | "run" | "create"))) {
         1
     } else {
@@ -223,7 +223,8 @@ fn installs_docker(call: &WrittenCall) -> bool {
         })
 }
 
-/// Returns whether to run the commands of a block without a language. A block that only sets up a machine is not run.
+/// Returns whether to run the commands of a block that is not declared as a shell script. A block that only sets up a
+/// machine, with programs that are not simulated, is not run.
 fn is_worth_running(entries: &[TranscriptEntry]) -> bool {
     entries.first().is_some_and(|it| is_simulated(&it.text))
         || entries.iter().all(|it| {
@@ -339,9 +340,9 @@ impl BlockTranscript {
                 continue;
             }
             if let Some(remark) = remark {
-                // In a script, a comment introduces the next command.
+                // In a shell script, a comment ends the output, because it introduces the next command.
                 is_in_output &= fence == FenceKind::Plain;
-                // Rules and the rows of a table say nothing about the next command.
+                // Keep the comment for the next command, unless it is a separator line or a row of a table.
                 if remark.contains(char::is_alphanumeric) && !remark.trim().contains("  ") {
                     comment.extend([remark, "\n"]);
                 }
@@ -355,7 +356,7 @@ impl BlockTranscript {
                 {
                     self.shown.push((ShownReason::Output, line.to_owned()));
                 }
-                // `docker swarm init` prints a command that is meant for another machine.
+                // A line after "command:" is still output: `docker swarm init` prints a command for another machine.
                 (is_in_output, is_quoted) = (true, line.ends_with("command:"));
             }
             if let Some(entry) = self.entries.last_mut() {
@@ -373,7 +374,8 @@ impl TranscriptEntry {
             return self.login.as_deref();
         }
         let prompt = self.prompt.as_str();
-        // Play with Docker writes `[node1] (local) root@192.168.0.8 ~`, and the console `[5s] node1$`.
+        // The host follows the `@`, unless the prompt is like `[node1] (local) root@192.168.0.8 ~` (Play with Docker)
+        // or `[5s] node1$` (swarmlab's console).
         let from = match prompt.split_once('@') {
             Some((before, after)) if !before.contains(']') => after,
             None if prompt.starts_with(['/', '~', '➜', '→']) || prompt.contains('\\') => {

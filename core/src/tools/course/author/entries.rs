@@ -1,5 +1,5 @@
-//! Goals about labels, variables, networks, secrets and configs. No claim has a field for these, so each goal asks
-//! docker for a list and looks for an entry.
+//! Goals about labels, variables, networks, secrets and configs. Expectations have no fields for these, so each goal
+//! asks docker for a list and looks for an entry.
 
 use serde_json::json;
 
@@ -14,7 +14,8 @@ use crate::state::message::expect;
 use crate::state::model::{FileReference, Labels, Service};
 
 const LABEL: &str = "label";
-/// Templates have no variables here, so they cannot print the keys of a map.
+/// The template that prints labels as JSON. The simulator's Go templates have no variables, so they cannot loop over
+/// the keys of a map.
 const LABELS: &str = "{{json .Spec.Labels}}";
 
 /// An entry of a list that docker prints.
@@ -64,7 +65,7 @@ impl ListEntry {
             contains: is_there.then_some(whole),
             lacks: (!is_there).then_some(start),
             equals: None,
-            // Removing the whole service does not count.
+            // Require the command to succeed, so that removing the whole service does not count as removing the entry.
             exit_code: (!is_there).then_some(0),
         };
         GoalFact {

@@ -1,4 +1,4 @@
-//! Lists candidate goals for a new lesson. The caller simulates the lesson to see which candidates the solution reaches.
+//! Lists candidate goals for a new lesson. The caller simulates the lesson to see which ones the solution reaches.
 
 use super::entries;
 use crate::base::units::{Bytes, Cpus};
@@ -11,13 +11,13 @@ use crate::state::model::{Service, TaskState};
 use crate::state::registry::familiar;
 use crate::state::store::Store;
 
-/// The maximum number of nodes for which task placements are offered as goals.
+/// The number of nodes in the largest cluster for which task placements are offered as goals.
 const PLACES_MAX: usize = 10;
 
-/// A claim that may become a goal.
+/// A condition on the swarm that may become a goal of a lesson.
 pub(super) struct GoalFact {
     pub(super) claim: Claim,
-    /// The title that a learner sees, if the text of the claim would reveal a command.
+    /// The title that a learner sees, if the default one would reveal the command that checks the goal.
     pub(super) title: Option<Message>,
 }
 
@@ -135,7 +135,7 @@ fn of_node(store: &Store, name: &str) -> impl Iterator<Item = NodeClaim> {
     std::iter::once(role).chain(others.into_iter().flatten())
 }
 
-/// Returns two claims for each node: that the service runs there, and that it does not.
+/// Returns two candidate goals for each node: that the service runs there, and that it does not.
 fn places(scenario: &Scenario, service: &Service) -> impl Iterator<Item = Claim> {
     const SOME: Count = Count::Between {
         at_least: Some(1),

@@ -51,9 +51,9 @@ pub struct DraftTexts {
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct PossibleGoal {
-    /// The claim in English.
+    /// The goal in English.
     pub text: String,
-    /// The claim as data, for translations.
+    /// The goal as a message that can be translated.
     pub message: Message,
 }
 
@@ -87,7 +87,7 @@ fn unsolved(console: &Console, begins: SimTime) -> (ParsedScenario, Vec<String>)
         let mut own = own.iter();
         !own.any(|known| (known.at, &known.action) == (step.at, &step.action))
     };
-    // The steps of the scenario, and faults, belong to the lesson, whenever they happen.
+    // Move only typed commands to the solution. The scenario's own steps and injected failures stay in the lesson.
     scenario.steps.retain(|step| match &step.action {
         Action::Run { on, line } if step.at >= begins && is_typed(step) => {
             solution.push(if *on == first_manager {
@@ -127,7 +127,7 @@ pub fn lesson(console: &Console, draft: &Draft, texts: &DraftTexts) -> ParsedSce
             .as_ref()
             .map(|it| own.unwrap_or_else(|| it.to_string()));
         let title = title.unwrap_or_default();
-        // Without a reason, a learner would be shown the command of the claim.
+        // Default to the title. With an empty `why`, a learner would be shown the command that checks the goal.
         let why = if why.is_empty() { &title } else { why };
         Some(Expectation {
             goal: translated(&title),
@@ -157,8 +157,8 @@ fn translated(text: &str) -> Translated {
     text.to_owned().into()
 }
 
-/// Returns the claims that hold at the end with the teacher's solution and fail without it. Any selection of them can
-/// therefore be reached, but not by merely waiting.
+/// Returns the candidate goals that hold at the end with the teacher's solution and fail without it. Any selection of
+/// them can therefore be reached, but not by merely waiting.
 fn facts(console: &Console, begins: SimTime) -> Vec<GoalFact> {
     let mut scenarios = [solved(console), unsolved(console, begins).0];
     let [Some(with), Some(without)] = scenarios.each_ref().map(play) else {

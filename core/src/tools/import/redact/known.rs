@@ -20,13 +20,13 @@ pub(super) const ROLES: &str = "manager worker";
 pub(super) const PROPERTIES: &str =
     "node.hostname node.id node.ip node.platform.arch node.platform.os node.role";
 
-/// The first words of health checks.
+/// The keywords that begin the `Test` of a health check.
 pub(super) const TESTS: &str = "CMD CMD-SHELL NONE";
 
-/// Signals, without `SIG`.
+/// The stop signals that are kept, without their `SIG` prefix.
 pub(super) const SIGNALS: &str = "1 2 3 9 15 HUP INT KILL QUIT RTMIN+3 TERM USR1 USR2 WINCH";
 
-/// The fields of templates in a hostname.
+/// The Go template fields, as in `{{.Task.Slot}}`, that are kept in a service's hostname.
 pub(super) const PLACEHOLDERS: &str =
     ".Node.Hostname .Node.ID .Service.ID .Service.Name .Task.ID .Task.Name .Task.Slot";
 

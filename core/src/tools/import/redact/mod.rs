@@ -29,7 +29,7 @@ pub(super) fn redact(scenario: &ParsedScenario) -> ParsedScenario {
         let stack = labels.filter_map(|labels| labels.get(LABEL_NAMESPACE));
         words.stacks.extend(stack.cloned());
     }
-    // Longer names first: `shop_eu_web` may belong to the stack `shop_eu`, not `shop`.
+    // Try longer stack names first, because `shop_eu_web` may belong to the stack `shop_eu`, not `shop`.
     words
         .stacks
         .order_by_key(|name| std::cmp::Reverse(name.len()));
@@ -45,7 +45,7 @@ pub(super) fn redact(scenario: &ParsedScenario) -> ParsedScenario {
         _ => None,
     });
     let redacted = Scenario {
-        // The import has written the title and the notes of the steps itself.
+        // The title and the notes of the steps need no redaction, because the import has written them itself.
         title: scenario.title.clone(),
         seed: scenario.seed,
         task_history_limit: scenario.task_history_limit,
@@ -108,7 +108,7 @@ fn other_subnet(range: &IpamRange) -> Option<IpamRange> {
     })
 }
 
-/// The replacements so far.
+/// The replacements chosen so far for names, values and addresses, so that equal originals get the same one.
 #[derive(Default)]
 struct Words {
     /// The replacement for each kind and original word.
@@ -123,7 +123,7 @@ impl Words {
         if word.is_empty() {
             return String::new();
         }
-        // Constraints ignore case.
+        // Hostnames and values that differ only in case get the same replacement, because constraints ignore case.
         let key = match kind {
             "node" | "value" => (kind, word.to_lowercase()),
             _ => (kind, word.to_owned()),
@@ -151,7 +151,7 @@ impl Words {
         }
     }
 
-    /// Replaces a name that may begin with the name of a stack.
+    /// Replaces a name. In a name such as `shop_web`, the stack's name and the rest are replaced separately.
     fn scoped(&mut self, kind: &'static str, name: &str) -> String {
         let own = self.stacks.iter().find_map(|stack| {
             let rest = name.strip_prefix(stack.as_str())?.strip_prefix('_')?;

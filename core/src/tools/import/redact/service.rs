@@ -27,7 +27,7 @@ impl Words {
             name: self.scoped("service", &service.name),
             labels: service.labels.as_ref().map(|labels| self.labels(labels)),
             task_template: self.task(&service.task_template),
-            // The mode and the update and rollback configs have only numbers and docker's own words.
+            // The mode and the update and rollback configs are copied, since they have only numbers and docker's words.
             mode: service.mode.clone(),
             update_config: service.update_config.clone(),
             rollback_config: service.rollback_config.clone(),
@@ -183,7 +183,7 @@ impl Words {
         }
     }
 
-    /// Keeps the placeholders of a hostname, which make it differ between tasks.
+    /// Redacts a hostname but keeps its template fields, such as `{{.Task.Slot}}`, which make it differ between tasks.
     fn hostname(&mut self, hostname: &str) -> String {
         let (mut kept, mut has_text) = (Vec::new(), false);
         for part in hostname.split("{{").flat_map(|it| it.split("}}")) {
@@ -198,7 +198,7 @@ impl Words {
     }
 
     fn health_check(&mut self, check: &Healthcheck) -> Healthcheck {
-        // The first word is the kind of command.
+        // Keep the first word if it is a keyword such as `CMD-SHELL`, which says how the check runs.
         let kind = check
             .test
             .first()

@@ -118,7 +118,7 @@ impl Words {
             tasks,
             previous_spec: service.previous_spec,
             update: service.update,
-            // `ports` and `unsure` have only numbers and docker's own words.
+            // `ports` and `unsure` need no redaction, because they have only numbers and docker's own words.
             ports: service.ports.clone(),
             unsure: service.unsure.clone(),
             // Redaction drops some fields, so the spec is no longer as its client sent it.
