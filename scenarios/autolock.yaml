@@ -1,12 +1,12 @@
 version: 1
 title: Locked managers
 description: |
-  With autolock what managers keep on their disks can only be read with a key that is nowhere on the
-  disk. A manager that runs has it in memory. One that starts again waits for it: until somebody tells
-  it the key, its engine runs, its manager does not, and its node is down for the others. Workers are
-  never locked.
+  With autolock, the Raft store on each manager's disk is encrypted with a key that is not stored on
+  that disk. A running manager holds the key in memory. A restarted manager stays locked until someone
+  runs `docker swarm unlock`. Its engine runs, but the other managers mark its node as down. Workers
+  are never locked.
 
-  A manager that was away while the key was changed still needs the old one.
+  A manager that was down while the key was rotated still needs the old key.
 
 cluster:
   managers: 3
@@ -19,7 +19,7 @@ steps:
     crash: manager2
   - at: 11s
     recover: manager2
-    note: It has power again, and waits for the key.
+    note: manager2 boots and waits for the unlock key.
   - at: 20s
     on: manager2
     run: docker node ls
@@ -50,7 +50,7 @@ steps:
     on: manager3
     run: echo {unlock-key} | docker swarm unlock
     fails: true
-    note: The new key does not fit what this manager wrote last.
+    note: manager3 was down during the rotation, so the new key does not unlock it.
   - at: 80s
     run: docker swarm update --autolock=false
   - at: 81s
@@ -62,14 +62,14 @@ expect:
   - at: 40s
     node: manager2
     state: down
-    why: It was not told the key in time.
+    why: manager2 was not unlocked before its heartbeat timeout expired.
   - at: 60s
     node: manager2
     state: ready
   - at: end
     node: manager3
     state: down
-    why: The old key has not been entered.
+    why: manager3 needs the old key, which was never entered.
   - at: end
     node: worker1
     state: ready

@@ -1,13 +1,13 @@
 version: 1
 title: An update to an image that does not work
 description: |
-  The new version of a program ends with code 1 after a second. The same update under the three
-  failure actions. `pause`, the default, stops when a new task has failed: what was not replaced yet
-  goes on serving the old version. The program fails a second after it was RUNNING, and by then the
-  next slot is on its way, so two of four are lost; an `--update-delay` would have saved one.
-  `continue` replaces everything, and nothing serves any more. `rollback` puts the previous spec
-  back, and is the only one of the three that ends with all replicas running. An image that does not
-  exist is no worse than a broken one: its task is rejected, and the update pauses as well.
+  The new image exits with code 1 after one second. Three services get the same update, each with a
+  different failure action. `pause`, the default, stops the update when a new task fails, and the
+  remaining tasks keep serving the old version. The first new task fails a second after it reaches
+  RUNNING. By then the update has moved on to the next slot, so two of four replicas are lost. An
+  `--update-delay` would have saved one. `continue` replaces every task, and all of them keep
+  crashing. `rollback` restores the previous spec, and is the only action that ends with all replicas
+  running. An update to an image that does not exist also pauses, because its task is rejected.
 
 cluster:
   managers: [{name: manager1, availability: drain}]
@@ -28,7 +28,7 @@ steps:
   - at: 10s
     run: docker service update --image app:bad pausing
     fails: true
-    note: The client says why the update stopped, and ends with code 1.
+    note: The CLI prints why the update stopped and exits with code 1.
   - at: 40s
     run: docker service update --detach --image app:bad going-on
   - at: 40s
@@ -41,11 +41,11 @@ steps:
     run: docker service ls
   - at: 103s
     run: docker service update --image app:2 pausing
-    note: A paused update is not stuck. The next update begins anew, from where things are.
+    note: A paused update does not block the next update, which starts from the current tasks.
   - at: 140s
     run: docker service update --image app:tow pausing
     fails: true
-    note: This image does not exist. The client warns that it is not in the registry, and goes on.
+    note: This image does not exist. The CLI warns that it is not in the registry, and updates the service anyway.
   - at: 145s
     run: docker service ps --filter desired-state=running pausing
 
@@ -58,7 +58,7 @@ expect:
   - always: {from: 8s, to: 103s}
     service: pausing
     running: {at_least: 2}
-    why: Two slots were lost, the others were not touched.
+    why: The update broke two replicas and left the other two unchanged.
   - at: 100s
     service: going-on
     running: {at_most: 3}
@@ -68,7 +68,7 @@ expect:
   - at: 100s
     service: going-back
     running: 4
-    why: The failed task made the service go back to app:1.
+    why: The failed task triggered a rollback to app:1.
   - {at: 139s, service: pausing, running: 4}
   - at: 145s
     output_of: docker service ps --no-trunc pausing

@@ -1,13 +1,13 @@
 version: 1
 title: A node that was away for too long
 description: |
-  Certificates of nodes hold for ninety days and are renewed long before they end, without anybody
-  noticing. Here they hold for two hours. A worker that is without power for an hour comes back; one
-  that is away for a day does not: its certificate has ended, and a certificate that has ended cannot
-  be renewed. It has to leave the swarm, and to join again as a new node.
+  Node certificates are valid for 90 days and are renewed automatically long before they expire. Here
+  they are valid for two hours. worker1 is down for half an hour and reconnects. worker2 is down for a
+  day and cannot reconnect, because its certificate has expired and an expired certificate cannot be
+  renewed. worker2 has to leave the swarm and join again as a new node.
 
-  A swarm takes the life of certificates into account when its leader starts, or when the root
-  changes: `docker swarm ca --rotate --cert-expiry` does both at once.
+  A new certificate lifetime takes effect when a leader starts or when the root CA changes.
+  `docker swarm ca --rotate --cert-expiry` sets the lifetime and rotates the root CA in one command.
 
 cluster:
   managers: 1
@@ -42,7 +42,7 @@ expect:
   - at: 8h
     node: worker1
     state: ready
-    why: It came back in time.
+    why: worker1 came back before its certificate expired.
   - at: 31h5m
     node: manager1
     state: ready

@@ -1,9 +1,9 @@
 version: 1
 title: An afternoon with Docker Swarm
 description: |
-  The lines of an introductory course, from the first service to the last, as they are typed: a page
-  that shows the cluster, a service that prints, two web servers that take turns, scaling, a rolling
-  update, maintenance of a node, a stack, and a node that leaves.
+  The commands of an introductory course, in the order that students type them. They cover the
+  visualizer, service logs, load balancing between two web servers, scaling, a rolling update, node
+  maintenance, a stack, and removing a node.
 
 cluster:
   managers:
@@ -47,7 +47,7 @@ steps:
         --constraint=node.role==manager \
         --mount=type=bind,src=/var/run/docker.sock,dst=/var/run/docker.sock \
         dockersamples/visualizer
-    note: A page with the nodes and their containers.
+    note: The visualizer is a web page that shows the nodes and their containers.
   - at: 15s
     run: curl 192.168.56.10:7070
 
@@ -58,14 +58,14 @@ steps:
         --replicas 2 \
         --constraint node.role==worker \
         alpine:3 /bin/ash -c "while true; do echo 'Replicated Service'; sleep 3; done"
-    note: A service that prints a line every three seconds.
+    note: This service prints a line every three seconds.
   - at: 35s
     run: docker service ls
   - at: 36s
     run: docker service ps swarm-replicated
   - at: 37s
     run: docker service logs -f swarm-replicated
-    note: This goes on until Ctrl-C is pressed.
+    note: The command follows the logs until you press Ctrl-C.
   - at: 45s
     interrupt: swarm-manager
   - at: 46s
@@ -79,7 +79,7 @@ steps:
         --replicas 2 \
         --publish 8081:80 \
         nginx
-    note: Two web servers behind one port.
+    note: Two nginx replicas share one published port.
   - at: 75s
     run: docker service ps web-alb
   - at: 76s
@@ -104,7 +104,7 @@ steps:
     run: curl 192.168.56.10:8081
   - at: 83s
     run: curl 192.168.56.10:8081
-    note: The other one answers.
+    note: The other replica answers this request.
 
   - at: 85s
     run: docker service scale web-alb=5
@@ -117,7 +117,7 @@ steps:
     run: docker service update --image redis:6.2.5-alpine my-database
   - at: 142s
     run: docker service ps my-database
-    note: Slot after slot gets the newer image.
+    note: The update replaced the tasks with the newer image, one at a time.
 
   - at: 170s
     run: docker node update --availability drain swarm-worker2
@@ -150,7 +150,7 @@ steps:
     run: docker swarm leave
   - at: 270s
     run: docker node rm swarm-worker2
-    note: Possible as soon as the manager has missed it.
+    note: The node can be removed once the manager has marked it as down.
 
 expect:
   - {at: 15s, output_of: 'curl 192.168.56.10:7070', contains: viz_swarm.1}

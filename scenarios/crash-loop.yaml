@@ -1,11 +1,11 @@
 version: 1
 title: A container that crashes, and the policies for it
 description: |
-  The same program, ending with code 1 after three seconds, under three restart policies. By default
-  a failed task is replaced after five seconds, for ever: the service never gets better, and never
-  gives up. `--restart-max-attempts 2` tries twice more and then leaves the slot alone.
-  `--restart-condition none` does not try at all. No task is started again; each attempt is a new
-  task, and five of them are kept in the history of the slot.
+  A program that exits with code 1 after three seconds runs under three restart policies. By default,
+  Swarm replaces a failed task after five seconds and never stops trying. With
+  `--restart-max-attempts 2`, it tries twice more and then gives up. With `--restart-condition none`,
+  it does not retry at all. Swarm never restarts the same task. Each attempt is a new task, and the
+  task history keeps the last five for each slot.
 
 cluster:
   managers: 1
@@ -24,7 +24,7 @@ steps:
     run: docker service create --detach --name once --restart-condition none fragile
   - at: 60s
     run: docker service ps forever
-    note: Five tasks of the slot are left, the newest first.
+    note: The task history lists the last five tasks of the slot, newest first.
   - at: 61s
     run: docker service ps twice
   - at: 62s

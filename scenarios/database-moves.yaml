@@ -1,11 +1,11 @@
 version: 1
 title: A database moves and finds an empty volume
 description: |
-  The mistake that everybody makes once. A volume with the driver `local` lies on the disk of one
-  node. When that node fails, the database starts on another one, where a volume of the same name is
-  made: empty. Its data is not lost, but it is on the node that is away, and when the node is back
-  nothing moves home. A second stack asks for a directory that one node alone has: its task is
-  rejected everywhere else, again and again.
+  A volume with the `local` driver is stored on one node's disk. When that node fails, the database is
+  rescheduled to another node, where Docker creates an empty volume with the same name. The data is
+  not lost, but it stays on the failed node, and the task does not move back when that node returns. A
+  second stack bind-mounts a directory that exists only on worker2. Its task is constrained to
+  worker1, so it is rejected on every attempt.
 
 cluster:
   managers: [{name: manager1}]
@@ -43,17 +43,17 @@ steps:
   - at: 60s
     on: worker2
     run: docker volume ls
-    note: The same name, another disk.
+    note: worker2 has a volume with the same name, but it is a new, empty one.
   - at: 70s
     recover: worker1
   - at: 100s
     run: docker stack ps shop
-    note: Nothing moves home by itself.
+    note: worker1 is back, but the database stays on worker2.
   - at: 101s
     on: worker1
     run: docker volume rm shop_data
     fails: true
-    note: This is where the data was.
+    note: The original data is still in this volume on worker1.
   - at: 110s
     run: docker stack deploy --detach -c files.yml files
   - at: 160s

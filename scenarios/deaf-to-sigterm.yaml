@@ -1,9 +1,10 @@
 version: 1
 title: A program that does not listen
 description: |
-  Stopping a container means asking it to end, waiting for the grace period, and killing it. A
-  program that handles SIGTERM ends at once. One that does not (a shell script in front of it is
-  the usual reason) takes the whole grace period, ten seconds by default. A drain waits for it.
+  To stop a container, Docker sends SIGTERM, waits for the stop grace period, and then sends SIGKILL.
+  A program that handles SIGTERM exits at once. A program that ignores it, usually because a shell
+  script wraps it, runs for the whole grace period, ten seconds by default. During a drain, the
+  replacement task waits that long to start.
 
 cluster:
   managers: [{name: manager1, availability: drain}]

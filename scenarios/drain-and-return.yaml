@@ -1,10 +1,10 @@
 version: 1
 title: Why is nothing rebalanced when a node comes back?
 description: |
-  A node is drained for maintenance and made active again. Its tasks were replaced elsewhere and
-  stay there: Swarm moves a running task for no reason but a node that cannot have it any more.
-  The returned node is the emptiest one, so it gets the next tasks that are made. A forced update
-  makes all of them new, and is the usual way to even things out on purpose.
+  A node is drained for maintenance and then set to active again. Its tasks were rescheduled to other
+  nodes and stay there, because Swarm moves a running task only when its node can no longer run it.
+  The returning node has the fewest tasks, so it gets the next new ones. The usual way to rebalance is
+  `docker service update --force`, which replaces every task.
 
 cluster:
   managers: [{name: manager1, availability: drain}]
@@ -20,7 +20,7 @@ steps:
     run: docker service ps web
   - at: 21s
     run: docker node update --availability active worker2
-    note: Back, and empty.
+    note: worker2 is active again, but runs no tasks.
   - at: 40s
     run: docker node ps worker2
   - at: 41s
@@ -38,11 +38,11 @@ expect:
   - at: 40s
     node: worker2
     tasks: 0
-    why: Nothing is moved back to a node that returns.
+    why: Swarm does not move tasks back to a node that returns.
   - at: end
     node: worker2
     tasks: 2
-    why: The emptiest node comes first when tasks are made.
+    why: New tasks go to the node with the fewest tasks.
   - always: {from: 3s}
     service: web
     running: {at_least: 4}

@@ -1,8 +1,8 @@
 version: 1
 title: Four managers are no better than three
 description: |
-  A majority of four is three. Four managers may lose one, as three may; with two lost, two are
-  left, and two are no majority. The fourth manager is one more that can fail.
+  Four managers need three for a quorum, so they tolerate one failure, the same as three managers.
+  After two failures the quorum is lost. The fourth manager only adds a machine that can fail.
 
 cluster:
   managers: 4
@@ -12,18 +12,18 @@ steps:
     crash: manager4
   - at: 5s
     run: docker service create --detach --name web --replicas 3 nginx
-    note: Three of four are a majority.
+    note: Three of the four managers are up, which is a quorum.
   - at: 20s
     crash: manager3
   - at: 70s
     run: docker service ls
     fails: true
-    note: Two of four are none.
+    note: Two of the four managers are up, which is not a quorum.
   - at: 71s
     on: manager2
     run: docker node demote manager4
     fails: true
-    note: The lost managers cannot be removed any more.
+    note: Without a quorum, the failed managers cannot be demoted or removed.
 
 expect:
   - at: 19s

@@ -1,9 +1,9 @@
 version: 1
 title: First cluster
 description: |
-  One manager and two workers. A web service is created for the workers, scaled up and down again,
-  and one of the workers is drained. Watch three things: the scheduler spreads the tasks evenly, a
-  drained node gives away what it has, and when it is back nothing moves home by itself.
+  The swarm has one manager and two workers. A web service is created on the workers and scaled up and
+  down, and then one worker is drained. The scheduler spreads the tasks evenly. The drained node's
+  tasks are rescheduled, and they do not move back when the node is active again.
 
 cluster:
   managers:
@@ -28,17 +28,17 @@ steps:
     run: docker service scale web-alb=3
   - at: 40s
     run: docker node update --availability drain swarm-worker2
-    note: Maintenance. The tasks of the drained node are replaced on the other one.
+    note: swarm-worker2 is drained for maintenance. Its task is rescheduled to swarm-worker1.
   - at: 50s
     run: docker node ls
   - at: 51s
     run: docker service ps web-alb
   - at: 60s
     run: docker node update --availability active swarm-worker2
-    note: The node is back, and stays empty. Swarm does not rebalance.
+    note: swarm-worker2 is active again, but gets no tasks. Swarm does not rebalance.
   - at: 70s
     run: docker service create --detach --name big --reserve-memory 100GB redis
-    note: No node has that much memory, so this task waits for ever.
+    note: No node has that much memory, so this task stays pending.
   - at: 75s
     run: docker service ps --no-trunc big
 
@@ -63,14 +63,14 @@ expect:
     service: web-alb
     node: swarm-worker1
     running: 3
-    why: Drained tasks are replaced where the constraint allows.
+    why: Tasks from a drained node are rescheduled to nodes that satisfy the constraint.
   - always: {from: 11s, to: 75s}
     service: web-alb
     running: {at_least: 1}
   - at: end
     node: swarm-worker2
     tasks: 0
-    why: Nothing is moved back to a node that returns.
+    why: Swarm does not move tasks back to a node that returns.
   - at: end
     node: swarm-worker2
     availability: active

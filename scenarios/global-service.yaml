@@ -1,9 +1,10 @@
 version: 1
 title: One on every node
 description: |
-  A global service has no number of replicas: every node that may have a task gets one, nodes that
-  join later at once. A drained node loses its task and nobody else gets it instead; when the node
-  is active again it has one. The constraint works as a filter of nodes, not as a reason to wait.
+  A global service has no replica count. Every eligible node runs one task, and a node that joins
+  later gets its task at once. When a node is drained, its task is stopped and not rescheduled. The
+  node gets a new task when it is active again. A constraint only selects the eligible nodes, so it
+  leaves no tasks pending.
 
 cluster:
   managers: 1
@@ -19,12 +20,12 @@ steps:
     run: docker service ls
   - at: 10s
     join: worker3
-    note: A new worker. Nothing has to be scaled.
+    note: worker3 joins and gets a task without any scaling.
   - at: 20s
     run: docker service ps agent
   - at: 21s
     run: docker node update --availability drain worker1
-    note: Its task is stopped, and not replaced elsewhere.
+    note: The task on worker1 is stopped and not rescheduled.
   - at: 35s
     run: docker service ls
   - at: 36s
@@ -44,4 +45,4 @@ expect:
     service: agent
     node: worker2
     running: 1
-    why: Nodes do not depend on each other.
+    why: Changes to other nodes do not affect the task on worker2.

@@ -1,9 +1,10 @@
 version: 1
 title: The health check that was forgotten
 description: |
-  The same broken version as in `health-check-saves`, without a health check. Its processes run, so
-  its tasks are RUNNING, the update is completed, `docker service ls` shows 3/3, and nobody is
-  served. Failure actions, monitor windows and start-first do not help: there is nothing that fails.
+  This is the broken version from `health-check-saves`, deployed without a health check. Its processes
+  keep running, so its tasks are RUNNING, the update completes and `docker service ls` shows 3/3,
+  although the version answers no requests. Failure actions, the monitor period and start-first do not
+  help, because no task fails.
 
 cluster:
   managers: [{name: manager1, availability: drain}]
@@ -21,10 +22,10 @@ steps:
       --update-failure-action rollback --update-order start-first api:1
   - at: 20s
     run: docker service update --image api:2 api
-    note: Everything converges.
+    note: The update converges without an error.
   - at: 50s
     run: docker service ls
-    note: 3/3, of a version that answers no request.
+    note: The service shows 3/3, although this version answers no requests.
 
 expect:
   - at: 50s
@@ -33,7 +34,7 @@ expect:
   - at: 50s
     output_of: docker service inspect --format '{{.UpdateStatus.State}}' api
     contains: completed
-    why: An update can only react to what a health check tests.
+    why: Without a health check, an update cannot detect a task that runs but is broken.
   - at: 50s
     output_of: docker service ps --filter desired-state=running --format '{{.Image}}' api
     lacks: api:1

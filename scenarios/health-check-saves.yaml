@@ -1,9 +1,10 @@
 version: 1
 title: The health check that saves the day
 description: |
-  A new version starts, stays up, and answers nothing: it was given the wrong database. Its process
-  does not end, so nothing but a health check can notice. With one, the task is not RUNNING before
-  it is healthy; it fails in the monitor window, and the update is taken back by itself.
+  The new version is configured with the wrong database. It starts and keeps running, but answers no
+  requests. Its process does not exit, so only a health check can detect the problem. With a health
+  check, a task is not RUNNING until it is healthy. The new task fails as unhealthy, and the update is
+  rolled back automatically.
 
 cluster:
   managers: [{name: manager1, availability: drain}]

@@ -1,10 +1,10 @@
 version: 1
 title: Two ways to publish a port
 description: |
-  A port that is published in the mode `host` belongs to one task a node: more replicas than nodes
-  cannot be placed. A port that is published the ordinary way, through the ingress network, belongs
-  to the service: any number of replicas share it, and a second service that asks for it is refused
-  at once.
+  Only one task per node can bind a port that is published in `host` mode, so replicas beyond the
+  number of nodes stay pending. A port that is published in the default `ingress` mode belongs to the
+  service. Any number of its replicas share the port, and Docker refuses to create a second service
+  that publishes it.
 
 cluster:
   managers: [{name: manager1, availability: drain}]
@@ -18,11 +18,11 @@ steps:
     note: The third replica waits for a node whose port 80 is free.
   - at: 12s
     run: docker service create --detach --name web --replicas 5 --publish 8080:80 nginx
-    note: Through the ingress network five replicas on two nodes are no difficulty.
+    note: In ingress mode, five replicas can share one port on two nodes.
   - at: 20s
     run: docker service create --detach --name other --publish 8080:80 httpd
     fails: true
-    note: The port belongs to the service web.
+    note: Port 8080 is already published by the service web.
   - at: 25s
     run: docker service ls
 

@@ -1,10 +1,10 @@
 version: 1
 title: Why is my task pending for ever?
 description: |
-  A service asks for a node with an SSD, and no node has been labelled so. Its tasks wait: they
-  have not failed, and nothing is tried again by the clock. The scheduler looks again when a node
-  changes, so adding the label is all that it takes. `docker service ps --no-trunc` shows what
-  SwarmKit says; `swarmlab explain impossible-constraint.yaml db.1` shows it node by node.
+  A service requires a node with the label `disk=ssd`, and no node has it. The tasks stay pending.
+  They have not failed, and the scheduler does not retry on a timer. It tries again when a node
+  changes, so adding the label is enough. `docker service ps --no-trunc` shows SwarmKit's error, and
+  `swarmlab explain impossible-constraint.yaml db.1` shows the reason for each node.
 
 cluster:
   managers: [{name: manager1, availability: drain}]
@@ -15,12 +15,12 @@ steps:
     run: docker service create --detach --name db --replicas 2 --constraint node.labels.disk==ssd postgres
   - at: 20s
     run: docker service ps --no-trunc db
-    note: Nothing will happen here, however long one waits.
+    note: The tasks stay pending until a node satisfies the constraint.
   - at: 21s
     run: docker service ls
   - at: 30s
     run: docker node update --label-add disk=ssd worker2
-    note: The label arrives, and the scheduler looks again at once.
+    note: worker2 gets the label, and the scheduler assigns the pending tasks at once.
   - at: 40s
     run: docker service ps db
 

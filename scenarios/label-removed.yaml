@@ -1,9 +1,9 @@
 version: 1
 title: A label is taken away
 description: |
-  Constraints hold not only when a task is placed. When a node changes so that a task could not be
-  there, the constraint enforcer rejects the task, and it is replaced where the constraint holds.
-  Preferences have no enforcer: the second service stays where it is.
+  Constraints also apply after a task is scheduled. When a node stops satisfying a constraint, the
+  constraint enforcer rejects the task, and the task is rescheduled to a node that satisfies it.
+  Placement preferences are not enforced in this way, so the tasks of `web` stay where they are.
 
 cluster:
   managers: [{name: manager1, availability: drain}]
@@ -19,7 +19,7 @@ steps:
     run: docker service create --detach --name web --replicas 3 --placement-pref spread=node.labels.disk nginx
   - at: 10s
     run: docker node update --label-rm disk worker1
-    note: The label goes, and with it the right to have a task of db.
+    note: Without the label, worker1 no longer satisfies the constraint of db.
   - at: 25s
     run: docker service ps db
   - at: 26s
@@ -39,4 +39,4 @@ expect:
   - always: {from: 8s}
     service: web
     running: 3
-    why: A preference is only looked at when a task is placed.
+    why: A placement preference applies only when a task is scheduled.

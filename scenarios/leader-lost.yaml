@@ -1,10 +1,10 @@
 version: 1
 title: Three managers lose their leader
 description: |
-  Three managers and two workers. The leader loses power. Nobody is told: the other managers
-  notice when they have not heard of it for ten seconds or more, and elect another one. Until then
-  commands hang. The tasks of the workers run on as if nothing had happened; those of the lost manager
-  are replaced when the new leader has given it up.
+  The swarm has three managers and two workers, and the leader loses power. The other managers elect a
+  new leader after they have had no heartbeat from the old one for at least ten seconds. Commands sent
+  before the election hang. Tasks on the other nodes keep running. The task on the failed manager is
+  rescheduled once the new leader marks that node as down.
 
 cluster:
   managers: 3
@@ -21,14 +21,14 @@ steps:
     on: manager2
     run: docker node ls
     fails: true
-    note: The call goes to the lost leader, which never answers. It times out after 20 s.
+    note: manager2 forwards the request to the failed leader, which never answers. It times out after 20 s.
   - at: 30s
     on: manager2
     run: docker service ls
   - at: 60s
     on: manager2
     run: docker node ls
-    note: The new leader knew nothing of the nodes at first, and gave manager1 half a minute.
+    note: The new leader first marked every node as unknown, and waited about 30 s before marking manager1 as down.
   - at: 62s
     on: manager2
     run: docker service ps web
@@ -36,13 +36,13 @@ steps:
     recover: manager1
   - at: 90s
     run: docker node ls
-    note: The old leader is back, and a follower now.
+    note: manager1, the old leader, is back as a follower.
 
 expect:
   - always: {from: 8s, to: 90s}
     service: web
     running: {at_least: 4}
-    why: Managers do not have to agree for containers to run.
+    why: Containers keep running while the swarm has no leader.
   - at: 85s
     service: web
     running: 5
@@ -53,4 +53,4 @@ expect:
     node: manager1
     state: ready
     tasks: 0
-    why: Nothing moves back by itself.
+    why: Swarm does not move tasks back to a node that returns.

@@ -1,10 +1,9 @@
 version: 1
 title: Every node answers, and the containers take turns
 description: |
-  The exercise with which the routing mesh is usually shown. Two containers of nginx run on two
-  workers, each with a page of its own. Whoever asks any node for the published port, the manager
-  too, is answered by the one and then by the other: each node deals out connections in turn, from a
-  position of its own.
+  This is the usual demonstration of the routing mesh. Two nginx containers run on two workers, each
+  with a different page. Requests to the published port on any node, including the manager, go to the
+  two containers in turn. Each node runs its own round robin over the connections it receives.
 
 cluster:
   managers:
@@ -30,7 +29,7 @@ steps:
   - at: 31s
     on: swarm-worker1
     run: docker cp index.html $(docker ps -q --filter name=web-alb):/usr/share/nginx/html/index.html
-    note: A page of its own for this container.
+    note: This gives the container on swarm-worker1 its own page.
   - at: 32s
     on: swarm-worker2
     run: echo "<h1>Hello - Docker Swarm Worker2</h1>" > index.html
@@ -39,17 +38,17 @@ steps:
     run: docker cp index.html $(docker ps -q --filter name=web-alb):/usr/share/nginx/html/index.html
   - at: 40s
     run: curl 192.168.56.10:8081
-    note: The manager has no container, and answers.
+    note: The manager runs no container of this service, but forwards the request to one.
   - at: 41s
     run: curl 192.168.56.10:8081
-    note: The other one's turn.
+    note: The next request goes to the other container.
   - at: 42s
     run: curl 192.168.56.10:8081
   - at: 50s
     run: docker node update --availability drain swarm-worker2
   - at: 60s
     run: curl 192.168.56.12:8081
-    note: Also a node whose containers are gone answers, with those of the others.
+    note: The drained node still accepts requests and forwards them to containers on other nodes.
 
 expect:
   - {at: 19s, service: web-alb, node: swarm-worker1, running: 1}
@@ -59,4 +58,4 @@ expect:
   - at: end
     output_of: curl 192.168.56.12:8081
     contains: <h1>
-    why: A drained node is part of the mesh like all others.
+    why: A drained node stays in the routing mesh.

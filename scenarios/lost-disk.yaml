@@ -1,10 +1,10 @@
 version: 1
 title: A manager loses its disk
 description: |
-  The disk of a manager breaks and is replaced. The machine starts again with an empty one: it
-  belongs to no swarm, and nobody told the others. For them it is a member of raft that does not
-  answer, and it counts when a majority is needed. It has to join again, as a new node. Until the old
-  one is demoted and removed there are four managers, one of them lost for good.
+  A manager's disk fails and is replaced. The machine boots with an empty disk and belongs to no
+  swarm. The other managers still list it as an unreachable Raft member, and it still counts towards
+  the size of the quorum. The machine has to join again as a new node. Until the old node is demoted
+  and removed, the swarm has four managers, and one of them is permanently down.
 
 cluster:
   managers: 3
@@ -19,13 +19,13 @@ steps:
     fails: true
   - at: 40s
     run: docker node ls
-    note: A node that will never come back.
+    note: The old manager2 node is down and will never come back.
   - at: 41s
     on: manager2
     run: docker swarm join --token {token:manager} manager1:2377
   - at: 50s
     run: docker node ls
-    note: Two nodes have the same name now, so the old one has to be named by its id.
+    note: Two nodes are now called manager2, so commands have to refer to the old one by its ID.
   - at: 51s
     run: docker node rm manager2
     fails: true
@@ -40,7 +40,7 @@ expect:
   - at: 30s
     node: manager1
     state: ready
-    why: Two of three managers are a majority.
+    why: Two of the three managers are up, which is a quorum.
   - at: end
     node: manager2
     state: ready

@@ -1,10 +1,10 @@
 version: 1
 title: The replica that never came back
 description: |
-  `--restart-condition none` is sometimes taken for "do not restart a container that ended". It
-  means more: a task is not replaced for any reason. When its node is drained the task is stopped,
-  and that was that. The service beside it, with `on-failure`, is replaced, because being stopped
-  for a drain is no success.
+  `--restart-condition none` is often read as "do not restart a container that exits". In fact it
+  means that a task is never replaced, for any reason. When its node is drained, the task is stopped
+  and the service stays one replica short. The task of the second service, which uses `on-failure`, is
+  rescheduled, because a shutdown for a drain does not count as a successful exit.
 
 cluster:
   managers: [{name: manager1, availability: drain}]
@@ -19,7 +19,7 @@ steps:
     run: docker node update --availability drain worker2
   - at: 30s
     run: docker service ls
-    note: 1/2, and it stays so.
+    note: The service `none` shows 1/2 and does not recover.
   - at: 31s
     run: docker node update --availability active worker2
   - at: 60s
@@ -31,9 +31,9 @@ expect:
   - at: 30s
     service: none
     running: 1
-    why: With `none` nothing is ever replaced.
+    why: With the restart condition `none`, a task is never replaced.
   - {at: 30s, service: failure, running: 2}
   - at: end
     service: none
     running: 1
-    why: The node is back; the task is not.
+    why: worker2 is active again, but the stopped task is still not replaced.

@@ -1,9 +1,10 @@
 version: 1
 title: Not more than two on a node
 description: |
-  `--replicas-max-per-node` turns the wish for evenness into a rule. It protects against too many
-  eggs in one basket, and it has a price: when a node is lost, its replicas have nowhere to go.
-  Four replicas, at most two a node, three nodes: one node can be lost. Two cannot.
+  `--replicas-max-per-node` sets a hard limit on the replicas that one node may run. This limits how
+  many replicas one node failure takes down, but replicas stay pending when the other nodes are at the
+  limit. With four replicas, three workers and a limit of two, the service can lose one worker but not
+  two.
 
 cluster:
   managers: [{name: manager1, availability: drain}]
@@ -14,17 +15,17 @@ steps:
     run: docker service create --detach --name web --replicas 4 --replicas-max-per-node 2 nginx
   - at: 10s
     run: docker node update --availability drain worker1
-    note: The two others have room for what it had.
+    note: worker2 and worker3 have room for the two tasks from worker1.
   - at: 20s
     run: docker service ls
   - at: 21s
     run: docker node update --availability drain worker2
-    note: One node is left, with room for two.
+    note: Only worker3 is left, and it may run only two replicas.
   - at: 40s
     run: docker service ps --no-trunc web
   - at: 41s
     run: docker node update --availability active worker1
-    note: As soon as there is room, those that wait are placed.
+    note: The pending tasks are scheduled as soon as worker1 is active again.
 
 expect:
   - {at: 9s, service: web, running: 4}

@@ -1,10 +1,10 @@
 version: 1
 title: A nightly batch
 description: |
-  Services whose tasks are meant to end. `report` has five items to do and does two at a time; when
-  one is done the next begins, and when all are done nothing is left running. `import` has one
-  item, which fails: it is tried twice more, in the same slot, and then the job stops without being
-  done. `cleanup` runs once on every node. An update of a job starts it all over again, whatever it changes.
+  A job is a service whose tasks run to completion. `report` needs five completed tasks and runs two
+  at a time. When one task completes, the next starts, until all five are done. `import` has one task,
+  which fails. Swarm retries it twice in the same slot and then leaves the job incomplete. `cleanup`
+  runs once on every node. Any update of a job runs the whole job again.
 
 cluster:
   managers: 1
@@ -24,27 +24,27 @@ steps:
     note: The command returns when the job is done.
   - at: 3s
     run: docker service ls
-    note: Two run, none of five is completed.
+    note: Two tasks are running, and none of the five has completed.
   - at: 20s
     run: docker service ps report
-    note: Slots of jobs count from 0, and docker shows the first one with the node in its place.
+    note: Job slots are numbered from 0. For slot 0, docker shows the node ID instead of the number.
   - at: 21s
     run: docker service create --detach --name cleanup --mode global-job cleanup
-    note: One task on every node.
+    note: A global job runs one task on every node.
   - at: 30s
     run: docker service ls
-    note: Nothing runs any more. The tasks stay as a record.
+    note: Both jobs are done. Their completed tasks stay in the task history.
   - at: 31s
     run: >-
       docker service create --detach --name import --mode replicated-job --restart-max-attempts 2
       --restart-delay 1s import
-    note: One item that fails each time.
+    note: This job has one task, which fails on every attempt.
   - at: 45s
     run: docker service ps import
-    note: The first try and two more. Then the job stops, without being done.
+    note: The first attempt and both retries failed, so the job stays incomplete.
   - at: 46s
     run: docker service scale --detach report=3
-    note: A job is not scaled but run once more, with three items.
+    note: Scaling a job runs it again, here with three tasks.
   - at: 60s
     run: docker service ls
 
@@ -54,23 +54,23 @@ expect:
   - at: 3s
     output_of: docker service ls
     contains: 2/2 (0/5 completed)
-    why: Never more than two at once.
+    why: The job runs at most two tasks at once.
   - at: 20s
     service: report
     running: 0
-    why: A task that ends well is not replaced.
+    why: A job task that exits with code 0 is not replaced.
   - {at: 20s, task: report.1, state: complete}
   - {at: 20s, task: report.4, state: complete}
   - at: 30s
     output_of: docker service ls
     contains: 0/0 (3/3 completed)
-    why: The manager is a node like the others.
+    why: A global job also runs on the manager.
   - {at: 45s, output_of: docker service ps import, contains: 'task: non-zero exit (1)'}
   - at: 45s
     output_of: docker service ls
     contains: 0/1 (0/1 completed)
-    why: No command reports that the job will never be done.
+    why: No docker command reports that the job will never complete.
   - at: 60s
     output_of: docker service ls
     contains: 0/2 (3/3 completed)
-    why: Only the tasks of the last execution count.
+    why: Only the tasks of the job's latest run are counted.

@@ -1,11 +1,11 @@
 version: 1
 title: A node loses power
 description: |
-  Nobody tells the manager. It notices when heartbeats stay away, ten to sixteen seconds later.
-  Until then the tasks of the dead node are shown as running, and nothing is replaced. Then the
-  node is Down, its tasks are replaced, and the replacements start after the restart delay of five
-  seconds. `docker service ls` counts tasks on the dead node as running all the while: it shows
-  more than there are. When the node is back it cleans up, and gets nothing back.
+  The manager detects a power loss only when the node's heartbeat timeout expires, 10 to 16 seconds
+  later. Until then, the node's tasks are shown as running and are not replaced. Then the node is
+  marked as Down and its tasks are rescheduled. The new tasks start after the restart delay of five
+  seconds. `docker service ls` keeps counting the old tasks as running, so it shows 6/4. When the node
+  returns, it reports its old tasks as failed, and no tasks move back to it.
 
 cluster:
   managers: 1
@@ -16,15 +16,15 @@ steps:
     run: docker service create --detach --name web --replicas 4 --constraint node.role==worker nginx
   - at: 20s
     crash: worker1
-    note: From now on two of four replicas do not answer.
+    note: Two of the four replicas stop answering.
   - at: 25s
     run: docker service ls
-    note: The manager does not know yet.
+    note: The manager has not detected the failure yet and still shows 4/4.
   - at: 45s
     run: docker node ls
   - at: 46s
     run: docker service ps web
-    note: The old tasks keep the state that was seen last.
+    note: The old tasks on worker1 still show their last reported state.
   - at: 47s
     run: docker service ls
   - at: 60s
@@ -39,19 +39,19 @@ expect:
     service: web
     running: 4
     serving: 2
-    why: The manager does not know that two of them are gone.
+    why: The manager has not yet detected that two tasks are gone.
   - eventually: 37s
     node: worker1
     state: down
-    why: Three heartbeats have to be missing.
+    why: The heartbeat timeout is three heartbeat periods.
   - {at: 46s, service: web, node: worker2, running: 4}
   - at: 47s
     output_of: docker service ls
     contains: 6/4
-    why: Tasks on the dead node still count.
+    why: The tasks on the failed node are still counted as running.
   - {at: end, node: worker1, state: ready}
   - at: end
     service: web
     node: worker1
     running: 0
-    why: Nothing is moved back to a node that returns.
+    why: Swarm does not move tasks back to a node that returns.

@@ -1,10 +1,10 @@
 version: 1
 title: A node returns, too early and too late
 description: |
-  A node that is cut off for a few seconds comes back before anybody has given it up: nothing happens
-  to its tasks. One that stays away for longer is given up, and its tasks are replaced elsewhere. Its
-  containers did not hear of that and run on; when it is back it is told to stop them. It gets nothing
-  in return: tasks are not moved back.
+  A node that is partitioned for a few seconds reconnects before its heartbeat timeout expires, and
+  its tasks are not affected. After a longer partition, the manager marks the node as down and
+  reschedules its tasks. The old containers keep running on the partitioned node until it reconnects
+  and is told to stop them. No tasks move back to it.
 
 cluster:
   managers: 1
@@ -17,14 +17,14 @@ steps:
     partition: worker1
   - at: 16s
     heal: network
-    note: Not yet missed.
+    note: The partition ends before the heartbeat timeout of worker1 expires.
   - at: 30s
     run: docker service ps web
   - at: 40s
     partition: worker1
   - at: 70s
     run: docker node ps --filter desired-state=running worker2
-    note: All four are on worker2, and two more still run on worker1, where clients cannot reach them.
+    note: All four replicas are on worker2. Two old containers still run on worker1, where clients cannot reach them.
   - at: 80s
     heal: network
   - at: 100s
@@ -34,7 +34,7 @@ expect:
   - at: 39s
     node: worker1
     tasks: 2
-    why: It was back in time.
+    why: worker1 reconnected before its heartbeat timeout expired.
   - eventually: 57s
     node: worker1
     state: down
@@ -46,4 +46,4 @@ expect:
     node: worker1
     state: ready
     tasks: 0
-    why: Nothing moves back.
+    why: Swarm does not move tasks back to a node that returns.

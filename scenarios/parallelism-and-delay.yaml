@@ -1,10 +1,11 @@
 version: 1
 title: Parallelism and delay
 description: |
-  Twelve replicas, replaced one at a time, four at a time with ten seconds between, and all at once
-  (`--update-parallelism 0`). Parallelism is what is missing at any moment, and together with the
-  delay it is how long the update takes. The delay comes after each slot, not after each group: four
-  workers take a slot each, wait, and take the next.
+  Three services with twelve replicas each are updated: one task at a time, four at a time with a
+  delay of ten seconds, and all at once (`--update-parallelism 0`). The parallelism is the number of
+  replicas that can be unavailable at once. Together with the delay, it determines how long the update
+  takes. The delay applies after each task, not after each batch. With a parallelism of four, four
+  loops each replace a task, wait, and take the next task.
 
 cluster:
   managers: [{name: manager1, availability: drain}]
@@ -23,7 +24,7 @@ steps:
     run: docker service update --detach --image app:2 brisk
   - at: 10s
     run: docker service update --detach --image app:2 reckless
-    note: Every task is stopped at the same time. For a moment nothing serves.
+    note: All tasks of `reckless` are stopped at the same time, so that service is briefly down.
   - at: 11600ms
     run: docker service ls
   - at: 20s

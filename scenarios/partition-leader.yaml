@@ -1,11 +1,10 @@
 version: 1
 title: The leader is in the minority
 description: |
-  Five managers; the leader and one more are cut off from the rest. The majority elects another
-  leader. On the other side the old one believes for a while that it still leads: it answers
-  questions with what it knew, but what is written there waits for a majority, and fails when it
-  steps down. When the network is whole again there is one leader, and what the minority was asked
-  to do has never happened.
+  A network partition separates the leader and one other manager from the remaining three. Those three
+  have a quorum and elect a new leader. For a while, the old leader still acts as leader. It answers
+  reads from its own Raft store, but writes wait for a quorum and fail when it steps down. After the
+  partition heals, the swarm has one leader, and the write sent to the old leader was never applied.
 
 cluster:
   managers: 5
@@ -18,11 +17,11 @@ steps:
     partition: manager1, manager2
   - at: 11s
     run: docker service ls
-    note: A question is answered.
+    note: The old leader still answers reads from its own Raft store.
   - at: 12s
     run: docker service create --detach --name lost nginx
     fails: true
-    note: A write waits for a majority that the leader no longer has.
+    note: A write waits for a quorum that the old leader no longer has.
   - at: 55s
     run: docker node ls
     fails: true

@@ -1,9 +1,9 @@
 version: 1
 title: Pause is not drain
 description: |
-  A paused node keeps what it has and gets nothing new. That is what one wants before looking at a
-  node closely: its tasks are still there to be looked at. When one of them fails, its replacement
-  is made elsewhere.
+  A paused node keeps its running tasks and gets no new ones. This is useful for debugging a node,
+  because its tasks are still there to inspect. If one of those tasks fails, its replacement is
+  scheduled on another node.
 
 cluster:
   managers: [{name: manager1, availability: drain}]
@@ -14,19 +14,19 @@ cluster:
 steps:
   - at: 1s
     run: docker service create --detach --name web --replicas 2 nginx
-    note: There is one worker, and it gets both.
+    note: worker1 is the only worker, so it gets both replicas.
   - at: 5s
     join: worker2
   - at: 8s
     run: docker node update --availability pause worker1
   - at: 10s
     run: docker service scale --detach web=4
-    note: Both new tasks go to the other node. The paused one keeps two and gets none.
+    note: Both new tasks go to worker2. The paused worker1 keeps its two tasks.
   - at: 16s
     run: docker service ps web
   - at: 20s
     kill: web.1
-    note: The container on the paused node dies. Its slot moves away.
+    note: A container on the paused node is killed. Its task is rescheduled to worker2.
   - at: 30s
     run: docker service ps web
   - at: 31s

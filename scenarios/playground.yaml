@@ -1,7 +1,7 @@
 version: 1
 title: One manager, two workers
 description: |
-  Drain a worker: its tasks move, and nobody notices. Bring it back: nothing moves home.
+  Drain a worker and its tasks move without a failed request. Reactivate it and they do not move back.
 
 until: 60s
 cluster:
@@ -13,7 +13,7 @@ cluster:
 
 well_known_images: true
 
-# Tags that the registry has. Another one cannot be pulled.
+# The tags that the registry has. Pulling any other tag fails.
 images:
   nginx:
     tags: [latest, stable*, mainline*, alpine*, 1.25*, 1.26*, 1.27*, 1.28*, 1.29*]

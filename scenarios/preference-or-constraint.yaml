@@ -1,11 +1,11 @@
 version: 1
 title: Preference or constraint?
 description: |
-  Two services want to be near their data in zone a. One says so with a constraint, the other with
-  a spread preference on the same label. A constraint is a rule: without a node in zone a the tasks
-  wait. A preference never keeps a task waiting, and it does not mean "there first" either: it
-  divides the replicas evenly among the values of the label, and a node without the label counts
-  as one more value.
+  Two services should run near their data in zone a. One uses a constraint, and the other uses a
+  spread preference on the same label. A constraint is mandatory, so the tasks stay pending when no
+  node in zone a is available. A preference never leaves a task pending, but it does not favour one
+  zone either. It spreads the replicas evenly over the values of the label, and nodes without the
+  label count as one more value.
 
 cluster:
   managers: [{name: manager1, availability: drain}]
@@ -19,10 +19,10 @@ steps:
     run: docker service create --detach --name strict --replicas 3 --constraint node.labels.zone==a nginx
   - at: 6s
     run: docker service create --detach --name wish --replicas 3 --placement-pref spread=node.labels.zone redis
-    note: One in each zone, and one on the node that has no zone. Not three in zone a.
+    note: Zone a, zone b and the unlabelled node get one replica each. The preference does not favour zone a.
   - at: 12s
     run: docker node update --availability drain near
-    note: Now the node in zone a is away.
+    note: The only node in zone a is drained.
   - at: 25s
     run: docker service ps strict
   - at: 26s
@@ -36,8 +36,8 @@ expect:
   - at: end
     service: strict
     pending: 3
-    why: A constraint is a rule. There is no node left that satisfies it.
+    why: A constraint is mandatory, and no available node satisfies it.
   - at: end
     service: wish
     running: 3
-    why: A preference only decides among the nodes that are there.
+    why: A preference only chooses among the available nodes.

@@ -1,9 +1,9 @@
 version: 1
 title: Three managers lose two
 description: |
-  With two of three managers gone no majority is left, so nobody can lead: every line that needs the
-  managers fails, and a container that ends is not replaced. What runs goes on running. One manager
-  that comes back is enough; nothing has to be repaired by hand.
+  With two of three managers down, the swarm has no quorum and cannot elect a leader. Every command
+  that needs a manager fails, and a container that exits is not replaced. Running tasks keep running.
+  The swarm recovers without manual repair as soon as one of the two managers is back.
 
 cluster:
   managers: 3
@@ -21,12 +21,12 @@ steps:
     on: manager3
     run: docker node ls
     fails: true
-    note: For a while the manager hopes to find a leader.
+    note: manager3 gets no answer from a leader, and the command times out after 20 s.
   - at: 60s
     on: manager3
     run: docker node ls
     fails: true
-    note: It has not known one for so long that it says so at once.
+    note: manager3 has had no leader for so long that the command fails at once.
   - at: 61s
     on: manager3
     run: docker service scale web=6
@@ -37,7 +37,7 @@ steps:
     fails: true
   - at: 63s
     kill: web.1
-    note: No manager is left to replace it.
+    note: The swarm has no leader to replace the killed task.
   - at: 120s
     recover: manager2
   - at: 180s
@@ -51,15 +51,15 @@ expect:
   - at: 62s
     service: web
     running: 4
-    why: Tasks run on without managers.
+    why: Running tasks keep running without a quorum.
   - at: 119s
     service: web
     running: 4
-    why: The store does not know yet that a container is gone.
+    why: The Raft store still lists the killed task as running.
   - at: 175s
     service: web
     running: 4
-    why: The new leader has replaced the container that ended.
+    why: The new leader has replaced the killed task.
   - at: end
     service: web
     running: 6

@@ -1,10 +1,10 @@
 version: 1
 title: Reservations that do not fit
 description: |
-  Reservations are promises that the scheduler keeps an account of; what a container really uses
-  plays no part. Three nodes of 4 GiB have room for three reservations of 3 GiB, and a quarter of
-  each stays unused. The fourth replica waits until the reservation of something else ends, or is
-  made smaller. Limits, on the other hand, are no concern of the scheduler.
+  The scheduler places tasks by their reservations and ignores what containers actually use. Three
+  nodes with 4 GiB each have room for three reservations of 3 GiB, which leaves 1 GiB unreserved on
+  each node. The fourth replica stays pending until another reservation is released or reduced. The
+  scheduler ignores limits.
 
 cluster:
   managers: [{name: manager1, availability: drain}]
@@ -18,13 +18,13 @@ steps:
     run: docker service create --detach --name cache --replicas 4 --reserve-memory 3GiB redis
   - at: 10s
     run: docker service ps --no-trunc cache
-    note: The fourth one waits, though each node has a free GiB.
+    note: The fourth replica is pending, although each node has 1 GiB unreserved.
   - at: 12s
     run: docker service create --detach --name small --replicas 3 --reserve-memory 512MiB --limit-memory 64GiB nginx
-    note: What is left is enough for smaller ones. The limit of 64 GiB prevents nothing.
+    note: Reservations of 512 MiB fit in the remaining memory. The limit of 64 GiB does not affect scheduling.
   - at: 20s
     run: docker service scale --detach cache=3
-    note: The replica that waits is the first one to go.
+    note: Scaling down removes the pending replica first.
   - at: 30s
     run: docker service ls
 

@@ -1,10 +1,10 @@
 version: 1
 title: Rolling update, Redis 6.0 to 6.2.5
 description: |
-  A database service gets a newer image. Swarm replaces its tasks slot by slot: by default one at a
-  time, the old one stopped before the new one starts. While the update runs the service is short
-  of one task, never of two. The old tasks stay in the history, and so does the old spec, which a
-  rollback puts back.
+  A database service is updated to a newer image. By default, Swarm replaces one task at a time and
+  stops the old task before it starts the new one. During the update, the service is at most one
+  replica short. The old tasks stay in the task history. Swarm also keeps the previous spec, which a
+  rollback restores.
 
 cluster:
   managers:
@@ -22,17 +22,17 @@ steps:
     run: docker service create --name my-database --replicas 3 --update-delay 10s redis:6.0-alpine
   - at: 15s
     run: docker service update --image redis:6.2.5-alpine my-database
-    note: The command holds its terminal until all three are replaced and stable.
+    note: The command blocks until all three tasks are replaced and stable.
   - at: 22s
     run: docker service ps my-database
-    note: One slot is new, the next waits ten seconds.
+    note: The first task has the new image. The update waits ten seconds before it replaces the next one.
   - at: 23s
     run: docker service inspect --pretty my-database
   - at: 60s
     run: docker service ps my-database
   - at: 65s
     run: docker service rollback my-database
-    note: The previous spec is put back in the same manner, but without the delay, which belongs to updates.
+    note: The rollback also replaces one task at a time, but --update-delay does not apply to it.
 
 expect:
   - at: 14s
@@ -49,8 +49,8 @@ expect:
     output_of: docker service inspect --pretty my-database
     contains: update completed
     why: >-
-      The delay comes after the last slot, too, and then the new tasks are watched a second longer
-      than the delay, because the monitor window was no longer than that.
+      The update also waits for the delay after the last task. It then monitors the new tasks for the
+      delay plus one second, because the monitor period is not longer than the delay.
   - at: end
     output_of: docker service ps --filter desired-state=running --format '{{.Image}}' my-database
     lacks: redis:6.2.5-alpine
@@ -58,4 +58,4 @@ expect:
   - always: {from: 10s}
     service: my-database
     running: {at_least: 2}
-    why: One at a time, and one less in the meantime.
+    why: The update replaces one task at a time, so at most one replica is missing.

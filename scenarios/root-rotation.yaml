@@ -1,12 +1,13 @@
 version: 1
 title: Another root certificate
 description: |
-  Every node proves who it is by a certificate that the swarm has signed. `docker swarm ca --rotate`
-  makes another root: one node after the other gets a new certificate, and when all have one the old
-  root is forgotten, and with it the join tokens, in which the root stands. Tasks do not notice.
+  Every node authenticates with a certificate signed by the swarm's root CA.
+  `docker swarm ca --rotate` creates a new root CA and issues a new certificate to each node. When
+  every node has one, the old root CA is dropped. The join tokens change too, because they contain a
+  digest of the root certificate. Tasks are not affected.
 
-  A node that is away gets no certificate, and holds the whole up. It has to come back, or to be
-  removed.
+  A node that is down cannot get a new certificate. The rotation does not finish until that node comes
+  back or is removed.
 
 cluster:
   managers: 1
@@ -21,7 +22,7 @@ steps:
     run: docker swarm ca --rotate
   - at: 30s
     run: docker swarm join-token --quiet worker
-    note: The old token is good for nothing any more.
+    note: The rotation changed the join token, and the old token is no longer valid.
   - at: 40s
     crash: worker3
   - at: 60s
@@ -30,7 +31,7 @@ steps:
     run: docker info --format '{{.Swarm.Nodes}} nodes'
   - at: 90s
     run: docker node rm worker3
-    note: The others have long been done.
+    note: The other nodes already have new certificates, so removing worker3 lets the rotation finish.
   - at: 100s
     run: docker swarm join-token --quiet worker
 
@@ -38,4 +39,4 @@ expect:
   - at: 85s
     service: web
     running: {at_least: 3}
-    why: Certificates are no business of tasks.
+    why: Rotating certificates does not affect running tasks.

@@ -1,9 +1,9 @@
 version: 1
 title: From two to five to three
 description: |
-  Scaling up fills the lowest free slots; scaling down takes tasks away where a node has most of
-  them, so that the rest stays even. Watch which numbers go: on even nodes the highest, because
-  they came last. What is scaled away leaves no history behind.
+  Scaling up fills the lowest free slots. Scaling down removes tasks from the nodes that have the
+  most, so the remaining tasks stay evenly spread. Between equally loaded nodes, the highest slot
+  numbers are removed first. Tasks removed by scaling down do not stay in the task history.
 
 cluster:
   managers: [{name: manager1, availability: drain}]
@@ -14,15 +14,15 @@ steps:
     run: docker service create --name web --replicas 2 nginx
   - at: 15s
     run: docker service scale web=5
-    note: Slots 3, 4 and 5 are new. Nothing that runs is touched.
+    note: Slots 3, 4 and 5 are new. The running tasks are not affected.
   - at: 30s
     run: docker service scale web=3
-    note: Two nodes have two tasks each; each of them loses one.
+    note: worker1 and worker3 have two tasks each, and each loses one.
   - at: 45s
     run: docker service ps web
   - at: 46s
     run: docker service scale web=0
-    note: A service without replicas is still a service.
+    note: A service that is scaled to zero replicas still exists.
   - at: 60s
     run: docker service ls
 
@@ -37,6 +37,6 @@ expect:
   - at: 45s
     output_of: docker service ps web
     lacks: Shutdown
-    why: Tasks that were scaled away are deleted, not kept as history.
+    why: Tasks removed by scaling down are deleted and do not stay in the task history.
   - {at: end, service: web, running: 0}
   - {at: end, output_of: docker service ls, contains: 0/0}

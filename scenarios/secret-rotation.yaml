@@ -1,9 +1,9 @@
 version: 1
 title: A secret cannot be changed, so it is replaced
 description: |
-  A secret and a config never change. Deploying a stack whose secret file has another content is
-  refused. The way out is a new secret under a new name: with `docker service update` it takes the
-  place of the old one at the same path, task by task, and then the old one can go.
+  Secrets and configs are immutable, so Docker refuses to redeploy a stack whose secret file has
+  changed. Instead, create a new secret with a new name. `docker service update` mounts it at the same
+  path as the old one, replacing one task at a time. The old secret can then be removed.
 
 cluster: {managers: 1, workers: 2}
 
@@ -21,11 +21,11 @@ steps:
   - at: 15s
     run: docker secret create key-1 new.txt
     fails: true
-    note: The name is taken.
+    note: A secret named key-1 already exists and cannot be overwritten.
   - at: 16s
     run: docker secret rm key-1
     fails: true
-    note: And it is in use.
+    note: key-1 cannot be removed while a service uses it.
   - at: 17s
     run: docker secret create key-2 new.txt
   - at: 18s

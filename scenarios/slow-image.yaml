@@ -1,9 +1,9 @@
 version: 1
 title: The first task on a node pays for the image
 description: |
-  An image of 500 MiB at 50 MiB a second takes ten seconds to load. Every node loads it once: the
-  tasks that come later find it there. So scaling up on nodes that know the image is quick, and a
-  replacement on a node that has never had it is not.
+  Pulling an image of 500 MiB at 50 MiB/s takes ten seconds. Each node pulls the image once, and later
+  tasks use the local copy. A task therefore starts quickly on a node that already has the image, and
+  slowly on a node that does not.
 
 cluster:
   managers: [{name: manager1, availability: drain}]
@@ -21,13 +21,13 @@ steps:
     run: docker service create --detach --name app --replicas 2 --constraint node.hostname!=worker3 big/app
   - at: 5s
     run: docker service ps app
-    note: Preparing is where the time goes.
+    note: The tasks stay in the state Preparing while their nodes pull the image.
   - at: 20s
     run: docker service scale --detach app=4
-    note: The image is there already.
+    note: worker1 and worker2 already have the image.
   - at: 30s
     run: docker service create --detach --name app2 --constraint node.hostname==worker3 big/app
-    note: This node has never seen it.
+    note: worker3 has to pull the image first.
 
 expect:
   - {at: 5s, task: app.1, state: preparing}
@@ -36,6 +36,6 @@ expect:
   - at: 23s
     service: app
     running: 4
-    why: Loading is over in no time when the image is there.
+    why: Tasks start quickly on nodes that already have the image.
   - {at: 38s, service: app2, running: 0}
   - {at: 45s, service: app2, running: 1}

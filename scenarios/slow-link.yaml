@@ -1,10 +1,10 @@
 version: 1
 title: A slow link
 description: |
-  One worker stands in another town: a message between it and the manager takes 400 milliseconds
-  instead of a fraction of one. Everything that is said between them takes as much longer: its tasks
-  start later, and the managers learn later how they are. Nothing breaks: a heartbeat has five
-  seconds to be answered. But a node that falls silent is given up a little later, too.
+  worker2 is at a remote site, so a message between it and the manager takes 400 ms instead of less
+  than 1 ms. Its tasks start later, and the manager receives their status later. Nothing fails,
+  because a heartbeat has five seconds to be answered. If worker2 did fail, the manager would also
+  mark it as down slightly later.
 
 cluster:
   managers: 1
@@ -15,7 +15,7 @@ steps:
     slow: manager1, worker2, 400ms
   - at: 2s
     run: docker service create --detach --name web --replicas 2 --constraint node.role==worker nginx
-    note: The task on worker2 is known to run 800 milliseconds later than the other.
+    note: The manager sees the task on worker2 running 800 ms later than the task on worker1.
   - at: 10s
     run: docker service ps web
   - at: 60s
@@ -29,11 +29,11 @@ expect:
   - at: 3.5s
     service: web
     running: 1
-    why: The order has to travel, and so has the answer.
+    why: The task assignment takes 400 ms to reach worker2, and its status takes 400 ms to come back.
   - at: 5s
     service: web
     running: 2
   - at: end
     node: worker2
     state: ready
-    why: A slow node is not a lost one.
+    why: Heartbeats from worker2 still arrive in time, so the node stays ready.

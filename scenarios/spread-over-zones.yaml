@@ -1,16 +1,16 @@
 version: 1
 title: Spread over zones
 description: |
-  Six replicas, six nodes, three zones of different size: one node, two nodes, three nodes. Without
-  a preference each node gets one replica, and half of them stand in one zone. With
-  `--placement-pref spread=node.labels.zone` each zone gets a third, and the single node of the
-  smallest zone has two of them.
+  Six replicas run on six workers in three zones, which have one, two and three workers. Without a
+  placement preference, each worker gets one replica, so half of the replicas are in zone c. With
+  `--placement-pref spread=node.labels.zone`, each zone gets two replicas, and the only worker in zone
+  a runs both of that zone's replicas.
 
-  The manager is drained, and has a zone all the same. SwarmKit makes a branch of the tree for every
-  value of the label that it meets, also on nodes that can take nothing. When the manager loses its
-  label it becomes a zone of its own, whose share nobody can take: what is left over is dealt out
-  without regard to what the others have just been given. Which zone is counted last is a matter of
-  chance in a real swarm; here, where names decide, the smallest zone ends with three.
+  The manager is drained, but it also has a zone label. SwarmKit groups nodes by the value of the
+  label, including nodes that cannot run tasks. When the manager's label is removed, the manager forms
+  a fourth group that cannot run its share. The scheduler hands that share to the other zones without
+  counting the tasks it has just assigned to them. In a real swarm, the order of the zones is random.
+  Here they are ordered by name, and zone a ends up with three replicas.
 
 cluster:
   managers: [{name: manager1, availability: drain, labels: {zone: a}}]
@@ -25,19 +25,19 @@ cluster:
 steps:
   - at: 1s
     run: docker service create --detach --name plain --replicas 6 nginx
-    note: One a node, so three in zone c.
+    note: Each worker gets one replica, so zone c has three.
   - at: 10s
     run: docker service rm plain
   - at: 20s
     run: docker service create --detach --name zoned --replicas 6 --placement-pref spread=node.labels.zone nginx
-    note: Two a zone, so two on the only node of zone a.
+    note: Each zone gets two replicas, so the only worker in zone a runs two.
   - at: 30s
     run: docker service ps zoned
   - at: 35s
     run: docker service rm zoned
   - at: 40s
     run: docker node update --label-rm zone manager1
-    note: A label is forgotten, on a node that runs nothing.
+    note: The zone label is removed from the drained manager, which runs no tasks.
   - at: 41s
     run: docker service create --detach --name uneven --replicas 6 --placement-pref spread=node.labels.zone nginx
   - at: 50s
@@ -51,11 +51,11 @@ expect:
     service: zoned
     node: a1
     running: 2
-    why: The zones are equal, not the nodes.
+    why: The preference balances replicas across zones, not across nodes.
   - {at: 29s, service: zoned, node: b1, running: 1}
   - {at: 29s, service: zoned, node: b2, running: 1}
   - {at: 29s, service: zoned, running: 6}
   - at: 49s
     service: uneven
     running: 6
-    why: All have found a place, but how many a zone depends on the order of the branches.
+    why: All six replicas run, but the number in each zone depends on the order in which the scheduler visits the zones.

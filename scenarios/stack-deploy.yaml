@@ -1,9 +1,10 @@
 version: 1
 title: A stack is deployed, changed and deployed again
 description: |
-  A shop of three services from one stack file. The second version changes the image of one service,
-  adds one and leaves one out. Only what changed is replaced; what the file no longer has stays until
-  somebody asks for `--prune`. What `docker service scale` did in between is lost: the file decides.
+  A stack file defines a shop with three services. Its second version changes one service's image,
+  adds one service and drops another. Only the tasks of changed services are replaced. A service that
+  is no longer in the file keeps running until you deploy with `--prune`. Deploying also resets a
+  replica count set by `docker service scale` to the value in the file.
 
 cluster: {managers: 1, workers: 2}
 
@@ -55,10 +56,10 @@ steps:
     run: docker service scale --detach shop_web=4
   - at: 40s
     run: docker stack deploy --detach -c shop2.yml shop
-    note: Four tasks become two again, for the file says two.
+    note: shop_web goes from four replicas back to the two that the file specifies.
   - at: 80s
     run: docker stack services shop
-    note: The mailer is not in the file any more, and still runs.
+    note: shop_mailer is no longer in the file, but it still runs.
   - at: 81s
     run: docker stack deploy --detach --prune -c shop2.yml shop
   - at: 100s
@@ -79,7 +80,7 @@ expect:
   - at: 79s
     output_of: docker service ps --format '{{.DesiredState}}' shop_db
     equals: Running
-    why: Nothing of the database changed, so its task is the first one.
+    why: The spec of shop_db did not change, so its original task still runs.
   - {at: 99s, service: shop_cache, running: 1}
   - at: 99s
     output_of: docker service ls --filter name=shop_mailer -q

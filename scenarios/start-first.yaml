@@ -1,10 +1,10 @@
 version: 1
 title: Stop first, or start first?
 description: |
-  An image that takes twenty seconds to start, updated twice. The order `stop-first`, the default,
-  stops the old task and then starts the new one: for all that time the slot serves nobody. With
-  `start-first` the new task starts beside the old one, which is stopped when the new one runs. It
-  costs room for one more task, and two versions serve at once.
+  Two services are updated to an image that takes 20 seconds to start. With `stop-first`, the default,
+  Swarm stops the old task before it starts the new one, so the replica is unavailable for those 20
+  seconds. With `start-first`, the old task is stopped only once the new one is running. This needs
+  capacity for one extra task, and both versions briefly serve at the same time.
 
 cluster:
   managers: [{name: manager1, availability: drain}]
@@ -25,7 +25,7 @@ steps:
     run: docker service update --detach --image slow:2 starting
   - at: 40s
     run: docker service ls
-    note: The one is short of a task, the other is not.
+    note: The service `stopping` shows 1/2, while `starting` still shows 2/2.
   - at: 41s
     run: docker service ps --filter desired-state=running starting
   - at: 90s
@@ -38,7 +38,7 @@ expect:
   - always: {from: 25s}
     service: starting
     running: {at_least: 2}
-    why: The old task goes when the new one runs.
+    why: The old task is stopped only once the new one is running.
   - {at: end, service: stopping, running: 2}
   - at: 90s
     output_of: docker service ps --filter desired-state=running --format '{{.Image}}' starting

@@ -1,10 +1,11 @@
 version: 1
 title: One address, or the addresses of all tasks
 description: |
-  A client in a container talks to two services over their network. One has a virtual address, behind
-  which every node deals out connections. The other one gives the addresses of its tasks, and clients
-  that remember an answer for thirty seconds send everything to the same task, and go on sending it
-  there after the task is gone. A client that asks each time does not.
+  Clients in containers call two services over an overlay network. `virtual` has a virtual IP, and
+  each node balances connections to that IP across the tasks. `rotating` uses DNS round robin, so its
+  name resolves to the IPs of its tasks. A client that caches the DNS answer for 30 seconds sends
+  every request to the same task, even after an update has stopped that task. A client that resolves
+  the name for every request has no failures.
 
 cluster:
   managers: [{name: manager1}]
@@ -41,4 +42,4 @@ expect:
   - at: end
     traffic: by-old-names
     failed: {at_least: 100}
-    why: It remembers an address that no container has any more.
+    why: The client has cached the IP of a container that no longer exists.

@@ -1,10 +1,10 @@
 version: 1
 title: A drained node still answers
 description: |
-  People ask all three nodes in turn for a published port, as a load balancer in front of a swarm
-  does. Draining a node moves its container away, and the node goes on answering: it forwards every
-  connection to the tasks elsewhere. Nothing fails, because a container that is stopped takes no new
-  connections for two seconds before it hears of it.
+  Clients send requests to a published port on all three nodes in turn, as an external load balancer
+  does. Draining a node reschedules its task, but the node still accepts connections and forwards them
+  to tasks on other nodes. No request fails, because a task leaves the routing mesh two seconds before
+  its container receives SIGTERM.
 
 cluster:
   managers: [{name: manager1, availability: drain}]
@@ -21,7 +21,7 @@ steps:
     run: docker service create --detach --name shop --replicas 2 --publish 8080:80 shop:1
   - at: 30s
     run: docker node update --availability drain worker2
-    note: Its container moves. Its port stays open.
+    note: The task on worker2 is rescheduled, but the published port stays open on worker2.
 
 expect:
   - {at: 29s, service: shop, node: worker2, running: 1}
@@ -31,4 +31,4 @@ expect:
     traffic: people
     node: worker1
     ok: {at_least: 1800}
-    why: Half of the requests at first, all of them in the end.
+    why: worker1 answers half of the requests before the drain and all of them afterwards.

@@ -1,10 +1,11 @@
 version: 1
 title: A node dies under load, with host ports and with the routing mesh
 description: |
-  Two global services behind a load balancer outside of the swarm that asks every node every two
-  seconds whether it answers. One publishes its port in host mode: a dead node costs the requests that
-  were sent to it until the load balancer noticed. The other one uses the routing mesh: the nodes that
-  live also go on sending connections to the dead one, until they miss it, seven seconds later.
+  Two global services run behind an external load balancer that checks each node every two seconds.
+  `direct` publishes its port in host mode. When a node fails, requests to it are lost until the load
+  balancer's next check. `meshed` uses the routing mesh and loses more requests, because the other
+  nodes keep forwarding connections to the failed node until they detect the failure, about five
+  seconds later.
 
 cluster:
   managers: [{name: manager1, availability: drain}]
@@ -33,8 +34,8 @@ expect:
   - at: end
     traffic: of-host-mode
     timed_out: {at_least: 10, at_most: 60}
-    why: Only until the load balancer has asked once more.
+    why: Requests time out only until the load balancer's next check.
   - at: end
     traffic: of-mesh
     timed_out: {at_least: 60}
-    why: The nodes that live do not know for seven seconds.
+    why: The other nodes keep forwarding connections to worker3 for about five seconds.

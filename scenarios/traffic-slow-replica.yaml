@@ -1,10 +1,10 @@
 version: 1
 title: One slow replica
 description: |
-  Round robin knows nothing of how long a task takes. One of three machines is slow: half a second for
-  what the others do in twenty milliseconds, two requests at once. Its task gets a third of all
-  requests like the others, cannot work them off, and a queue builds up before it while the others
-  are idle. Two thirds of the people notice nothing; the others wait until they give up.
+  Round robin ignores how long a task takes to answer. Each task handles two requests at once. A
+  request takes 500 ms on worker3 and 20 ms on the other two workers. The slow task still gets a third
+  of the requests and cannot keep up, so its queue grows while the other tasks are mostly idle. Two
+  thirds of the requests are fast, and most of the rest time out.
 
 cluster:
   managers: [{name: manager1, availability: drain}]
@@ -24,12 +24,12 @@ steps:
     run: docker service create --detach --name shop --replicas 3 --publish 8080:80 shop:1
   - at: 40s
     run: docker node update --availability drain worker3
-    note: Two are enough for everybody.
+    note: The two fast workers can handle all the requests.
 
 expect:
   - {at: 20s, traffic: people, p50: 40ms}
   - at: 40s
     traffic: people
     timed_out: {at_least: 50}
-    why: Ten requests a second come to a task that does four.
+    why: The slow task receives ten requests per second and can handle four.
   - {at: end, service: shop, running: 3}

@@ -1,10 +1,10 @@
 version: 1
 title: Stop first or start first, seen by the users
 description: |
-  Two services with a single task each are updated. With `stop-first`, the default, the old task goes
-  before the new one comes: for some seconds the port is closed, and everybody is refused. With
-  `start-first` there is always a task that answers. Its image drops what it works on when it is
-  asked to stop; since a task leaves the routing mesh two seconds before, there is nothing to drop.
+  Two services with one replica each are updated. With `stop-first`, the default, the old task stops
+  before the new one starts, so all connections are refused for a few seconds. With `start-first`, one
+  task is always available. The image drops in-flight requests on SIGTERM, but none are lost, because
+  a task leaves the routing mesh two seconds before it receives the signal.
 
 cluster:
   managers: [{name: manager1, availability: drain}]
@@ -35,11 +35,11 @@ expect:
   - at: end
     traffic: of-stopping
     refused: {at_least: 100}
-    why: No task answers between the old one and the new one.
+    why: No task accepts connections after the old one stops and before the new one starts.
   - at: end
     traffic: of-starting
     failed: 0
-    why: The old task goes when the new one answers.
+    why: The old task is stopped only once the new one is running.
   - at: end
     traffic: patient
     failed: 0

@@ -1,10 +1,11 @@
 version: 1
 title: How many tasks may be replaced at once?
 description: |
-  Eight tasks answer 40 requests a second each, and people send 200: five are enough, and three can be
-  spared. An update takes as many away at once as its parallelism says. Two at once are soon done, and
-  nobody waits. With five the others are overrun, and people give up before they are answered; one at a
-  time takes twice as long for nothing. `swarmlab sweep --vary PARALLELISM=1..8` shows all of them.
+  Eight tasks handle 40 requests per second each, and clients send 200 per second, so five tasks are
+  enough. An update stops as many tasks at once as its parallelism allows. With a parallelism of two,
+  the update is quick and no request fails. With five, the remaining tasks are overloaded and requests
+  time out. With one, the update takes almost twice as long as with two, for no benefit.
+  `swarmlab sweep --vary PARALLELISM=1..8` compares all the values.
 
 cluster:
   managers: [{name: manager1, availability: drain}]
@@ -32,7 +33,7 @@ expect:
   - at: end
     traffic: people
     failed: 0
-    why: Two are missing at a time, and the others do their work.
+    why: Two tasks are unavailable at a time, and the other six handle the load.
   - at: 1m
     output_of: docker service inspect --format '{{.UpdateStatus.State}}' shop
     contains: completed

@@ -1,9 +1,9 @@
 version: 1
 title: The same update, with a health check
 description: |
-  With a health check a new task is neither running nor in the routing mesh before the check has
-  passed. The same image, which needs five seconds until it listens, is updated without one failed
-  request. The update takes longer, and meanwhile fewer tasks answer.
+  With a health check, a new task is not RUNNING and not in the routing mesh until the check passes.
+  The image still needs five seconds before it listens, but no request fails during the update. The
+  update takes longer, and the service is one replica short while each new task starts.
 
 cluster:
   managers: [{name: manager1, availability: drain}]
@@ -31,4 +31,4 @@ expect:
     traffic: people
     sent: 6000
     failed: 0
-    why: A task gets no requests before it has passed its check.
+    why: A task gets no requests until it has passed its health check.

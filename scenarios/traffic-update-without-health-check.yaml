@@ -1,10 +1,10 @@
 version: 1
 title: An update that drops requests
 description: |
-  The image needs five seconds until it listens, and nobody tells the swarm: a task counts as running
-  as soon as its process does, and the routing mesh sends connections to it. While each new task
-  warms up, its share of the requests is refused; the update goes on to the next task, and for a
-  while most of the service answers nobody. The next scenario has the same with a health check.
+  The image needs five seconds before it listens, and the service has no health check. A task counts
+  as running as soon as its process starts, so the routing mesh sends it connections, which are
+  refused. The update moves on to the next task without waiting, and for a while only one of three
+  replicas answers. `traffic-update-with-health-check` runs the same update with a health check.
 
 cluster:
   managers: [{name: manager1, availability: drain}]

@@ -1,9 +1,10 @@
 version: 1
 title: A drain in the middle of an update
 description: |
-  Maintenance begins while an update is on its way. The drained node's tasks are replaced by the
-  restart supervisor at once, by the spec that holds now: slots that the update had not reached yet
-  become new that way, outside of its parallelism. The update finds them up to date and goes on.
+  A node is drained during a rolling update. The restart supervisor reschedules the node's tasks at
+  once, using the service's new spec. Replicas that the update had not reached yet therefore get the
+  new image early, regardless of the update parallelism. The update later finds them up to date and
+  moves on.
 
 cluster:
   managers: [{name: manager1, availability: drain}]
@@ -14,10 +15,10 @@ steps:
     run: docker service create --detach --name web --replicas 6 --update-delay 5s app:1
   - at: 10s
     run: docker service update --detach --image app:2 web
-    note: One slot at a time, five seconds apart.
+    note: The update replaces one task at a time, with a delay of five seconds.
   - at: 13s
     run: docker node update --availability drain worker3
-    note: Two more slots lose their task, though the update takes one at a time.
+    note: The drain replaces two more tasks at once, although the update parallelism is 1.
   - at: 14s
     run: docker service ls
   - at: 60s

@@ -1,9 +1,9 @@
 version: 1
 title: A page that shows who runs where
 description: |
-  The visualizer is a service like any other. It wants to see the whole swarm, so it has to run on a
-  manager, and it asks the engine there, whose socket is mounted into its container. Its page is
-  published on every node, and shows the nodes with their tasks as they are when it is asked for.
+  The visualizer is an ordinary service. It reads the swarm's state through the Docker socket that is
+  mounted into its container, so it has to run on a manager. Its port is published on every node, and
+  its page shows the current nodes and their tasks.
 
 cluster:
   managers:
@@ -23,7 +23,7 @@ steps:
         dockersamples/visualizer
   - at: 15s
     run: curl 192.168.56.10:7070
-    note: Nothing runs but the visualizer itself.
+    note: The visualizer is the only task so far.
   - at: 16s
     run: docker service create --detach --name web --replicas 3 nginx
   - at: 25s
@@ -33,7 +33,7 @@ steps:
   - at: 40s
     on: swarm-worker1
     run: curl 192.168.56.12:7070
-    note: The drained node has no tasks any more, and still answers for the swarm.
+    note: The drained node runs no tasks, but the routing mesh still serves the published port on it.
 
 expect:
   - {at: 10s, service: viz_swarm, node: swarm-manager, running: 1}

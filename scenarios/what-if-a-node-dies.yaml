@@ -1,8 +1,8 @@
 version: 1
 title: What if a node dies under one replica, or under two?
 description: |
-  The managers need some 15 seconds to notice that a node is gone. A single replica on that node is down
-  until then. Whether it is on that node is a matter of chance.
+  The managers need up to about 15 seconds to mark a failed node as down. A single replica on that
+  node is down until it is rescheduled. Which node runs the replica is a matter of chance.
 
 cluster:
   managers: [{name: manager1, availability: drain}]

@@ -1,9 +1,10 @@
 version: 1
 title: What if a worker dies during the update?
 description: |
-  An update that stops a task first has one task less until the new one is healthy. If the node of the
-  other task dies just then, none is left. With start-first the old task still serves. But if the new
-  task is starting on the node that dies, the update waits for it for ever, in either order.
+  A stop-first update leaves the service one replica short until the new task is healthy. If the node
+  of the other replica fails during that time, the service is down. With start-first, the old task
+  still serves. With either order, the update gets stuck if the new task is starting on the node that
+  fails.
 
 cluster:
   managers: [{name: manager1, availability: drain}]

@@ -1,8 +1,8 @@
 version: 1
 title: What if a zone is lost?
 description: |
-  With the only manager in that zone, the lost tasks are not replaced. With a manager in each of
-  three zones, the other two are a majority.
+  If the only manager is in the failed zone, the lost tasks are not rescheduled. With one manager in
+  each of three zones, the other two managers keep the quorum and reschedule the tasks.
 
 cluster:
   nodes:

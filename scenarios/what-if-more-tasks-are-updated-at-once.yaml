@@ -1,7 +1,8 @@
 version: 1
 title: What if more tasks are updated at once?
 description: |
-  The more tasks an update replaces at once, the sooner it is over, and the fewer serve meanwhile.
+  The more tasks an update replaces at once, the sooner it finishes, and the fewer replicas are
+  available while it runs.
 
 cluster:
   managers: [{name: manager1, availability: drain}]

@@ -1,8 +1,9 @@
 version: 1
 title: What if the node of the database is away for a minute?
 description: |
-  A volume stays on its node. A database that may run anywhere is back soon, and empty. One that a
-  constraint binds to its node is down for as long as the node is, and keeps its data.
+  A local volume stays on its node. A database without a constraint is soon rescheduled to another
+  node, where its volume is empty. A database constrained to its node is down for as long as the node
+  is down, but keeps its data.
 
 cluster:
   managers: [{name: manager1, availability: drain}]

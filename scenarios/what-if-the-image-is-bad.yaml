@@ -1,8 +1,8 @@
 version: 1
 title: What if the new image crashes?
 description: |
-  By default an update pauses at the first task that fails, and leaves that one broken. It can also roll
-  back by itself, or go on and replace every task that worked.
+  By default, an update pauses at the first failed task and leaves that replica broken. It can also
+  roll back automatically, or continue and replace every working task with a broken one.
 
 cluster:
   managers: [{name: manager1, availability: drain}]

@@ -1,8 +1,9 @@
 version: 1
 title: What if the new version runs, but answers nobody?
 description: |
-  The new version listens on the wrong port. Its process does not end, so only a health check can notice.
-  Without one the update completes, and `docker service ls` shows 3/3 while every request fails.
+  The new version listens on the wrong port. Its process does not exit, so only a health check can
+  detect the problem. Without one, the update completes, and `docker service ls` shows 3/3 while every
+  request fails.
 
 cluster:
   managers: [{name: manager1, availability: drain}]

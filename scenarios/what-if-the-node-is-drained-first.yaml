@@ -1,8 +1,8 @@
 version: 1
 title: What if the node is drained before it is switched off?
 description: |
-  A drain takes the tasks out of the routing mesh before they stop. A node that just loses power stays in
-  the mesh until the others notice, and its share of the requests is lost.
+  A drain takes the tasks out of the routing mesh before they stop. A node that loses power without a
+  drain stays in the mesh until the other nodes detect the failure, and requests sent to it fail.
 
 cluster:
   managers: [{name: manager1, availability: drain}]

@@ -1,8 +1,9 @@
 version: 1
 title: What if the update has a health check?
 description: |
-  The image needs five seconds until it listens. Without a health check, a task is in the routing mesh
-  as soon as its process runs, and its share of the requests is refused. Starting first does not mend that.
+  The image needs five seconds before it listens. Without a health check, a task joins the routing
+  mesh as soon as its process runs, and requests sent to it are refused. The update order start-first
+  does not prevent that.
 
 cluster:
   managers: [{name: manager1, availability: drain}]

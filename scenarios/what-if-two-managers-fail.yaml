@@ -1,8 +1,9 @@
 version: 1
 title: What if two managers fail?
 description: |
-  Managers decide by majority. Three survive the loss of one, and so do four; it takes five to survive
-  the loss of two. Without a majority nothing can be changed, but what runs goes on serving.
+  A swarm needs a quorum, which is a majority of its managers. Three or four managers tolerate one
+  failure, and five tolerate two. Without a quorum, the swarm cannot be changed, but running tasks
+  keep serving.
 
 cluster:
   managers: [{name: manager, count: 3, availability: drain}]

@@ -1,10 +1,9 @@
 version: 1
 title: Keep the work off the managers
 description: |
-  Two services on the same cluster: one with the constraint `node.role==worker`, one without. The
-  scheduler treats managers like any other node, so only the constraint keeps the first service
-  away from them. A constraint looks at the node that is there, not at what it is called: the
-  label that somebody meant to set but did not set makes no difference.
+  Two services run on the same cluster, one with the constraint `node.role==worker` and one without.
+  The scheduler treats managers like any other node, so only the constraint keeps the first service
+  off the manager. The constraint tests the node's actual role. Hostnames and labels do not affect it.
 
 cluster:
   managers: 1
@@ -13,10 +12,10 @@ cluster:
 steps:
   - at: 1s
     run: docker service create --detach --name web --replicas 4 --constraint node.role==worker nginx
-    note: Four replicas on two workers, whatever the manager has to spare.
+    note: All four replicas go to the two workers, even though the manager is idle.
   - at: 6s
     run: docker service create --detach --name anywhere --replicas 3 redis
-    note: Without a constraint the emptiest node comes first, and that is the manager.
+    note: Without a constraint, the first task goes to the node with the fewest tasks, which is the manager.
   - at: 12s
     run: docker service ps web
   - at: 13s
@@ -33,7 +32,7 @@ expect:
     service: anywhere
     node: manager1
     running: {at_least: 1}
-    why: A manager takes tasks unless it is drained or a constraint says otherwise.
+    why: A manager runs tasks unless it is drained or a constraint excludes it.
   - always: {from: 2s}
     node: manager1
     tasks: {at_most: 3}

@@ -1,10 +1,10 @@
 version: 1
 title: A zone is lost with two of five managers
 description: |
-  Five managers in three zones, two and two and one. Whichever zone is lost, three of them are left at
-  least, and three of five are a majority. Four managers would not do as well: in three zones two of
-  them share one, and two of four are no majority. Another loss is survived only if it takes none of
-  the three that are left.
+  Five managers are spread over three zones, with two, two and one in each. Whichever zone fails, at
+  least three managers are left, which is a quorum. Four managers would not be enough, because two of
+  them would share a zone, and two of four are not a quorum. After zone a fails, losing any of the
+  three remaining managers loses the quorum.
 
 cluster:
   nodes:
@@ -32,7 +32,7 @@ steps:
     run: docker service scale --detach web=8
   - at: 100s
     crash: manager-c1
-    note: Two of five are left.
+    note: Only two of the five managers are left, so the quorum is lost.
   - at: 150s
     on: manager-b1
     run: docker service scale web=9
@@ -47,11 +47,11 @@ expect:
   - at: 99s
     service: web
     running: {at_least: 8}
-    why: Three of five managers decide.
+    why: Three of the five managers are up, which is a quorum.
   - at: 155s
     service: web
     running: {at_least: 8}
-    why: No manager decides, and running tasks go on.
+    why: Running tasks keep running without a quorum.
   - at: end
     node: manager-a1
     state: ready

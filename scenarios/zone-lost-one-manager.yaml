@@ -1,9 +1,9 @@
 version: 1
 title: A zone is lost, and with it the only manager
 description: |
-  One manager stands in one of three zones. When its zone loses power nothing that runs elsewhere
-  stops, but nobody replaces what was lost, and nobody answers. When the power is back the manager
-  finds everything on its disk, and goes on where it was.
+  The only manager is in one of three zones. When that zone loses power, tasks in the other zones keep
+  running, but the lost tasks are not rescheduled and no manager answers commands. When power returns,
+  the manager loads the Raft store from its disk and replaces the lost tasks.
 
 cluster:
   nodes:
@@ -37,7 +37,7 @@ expect:
   - at: 89s
     service: web
     running: 6
-    why: The store is on a disk without power, and knows of nothing.
+    why: The only manager is down, so its Raft store still lists all six tasks as running.
   - at: 91s
     node: worker-b
     tasks: 2

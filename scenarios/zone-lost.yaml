@@ -1,9 +1,8 @@
 version: 1
 title: A whole zone is lost
 description: |
-  Three managers, each in its own zone, and workers in all of them. A zone loses power: one
-  manager of three and a third of the workers. The others have a majority, and the tasks that were
-  lost are replaced in the zones that are left.
+  Each of three zones has one manager and one worker. One zone loses power. The other two managers
+  keep the quorum and reschedule the lost tasks to the remaining zones.
 
 cluster:
   nodes:
