@@ -360,14 +360,14 @@ impl<'s> TimelineBuilder<'s> {
             self.flush_pending();
             self.swarm = swarm;
         }
-        if !matches!(record.what, RecordKind::Change(_)) {
-            while let Some(step) = scenario.steps.get(self.steps_noted)
-                && step.at <= at
-            {
-                self.steps_noted += 1;
-                if let Some(note) = &step.note {
-                    self.push(step.at, EntryKind::Note, note.trim().to_owned());
-                }
+        // A change of the store at the time of a step may come before that step.
+        let is_change = matches!(record.what, RecordKind::Change(_));
+        while let Some(step) = scenario.steps.get(self.steps_noted)
+            && (step.at < at || step.at == at && !is_change)
+        {
+            self.steps_noted += 1;
+            if let Some(note) = &step.note {
+                self.push(step.at, EntryKind::Note, note.trim().to_owned());
             }
         }
         match &record.what {
