@@ -200,3 +200,17 @@ fn each_port_of_a_range_has_its_own_result() {
     assert_eq!(working, ["s_turn:80", "s_turn:9042"]);
     std::fs::remove_dir_all(&folder).expect("the folder");
 }
+
+#[test]
+fn a_task_that_docker_counts_on_a_lost_node_fails_no_plan() {
+    let scenario = "cluster: {managers: 1, workers: 2}
+steps: [run: docker stack deploy -d -c s.yml s, {at: 10s, crash: worker1}, {at: 1m, run: docker node ls}]";
+    let stack = "services: {web: {image: nginx, deploy: {replicas: 3}}}";
+    let project = super::projects::Project::of(&[("c.yaml", scenario), ("s.yml", stack)]);
+    let (out, code) = project.run("plan s.yml --against c.yaml");
+    assert_eq!(
+        (code, out.contains("is not updated")),
+        (Some(0), false),
+        "{out}"
+    );
+}

@@ -3,7 +3,7 @@
 use super::headline::{headline, rating, unseen};
 use super::{ChangeKind, DeploymentPlan, ObjectChange, Risk, RiskKind, Unplaced, values};
 use crate::base::collections::FlatSet;
-use crate::base::time::{MILLISECOND, format_duration};
+use crate::base::time::{briefly, format_duration};
 use crate::base::units::Cpus;
 use crate::docker::cli::print::binary_size;
 use crate::docker::compose::LABEL_IMAGE;
@@ -154,7 +154,7 @@ pub(super) fn listed(names: &[&str]) -> String {
 }
 
 pub(super) fn duration(duration_ns: u64) -> String {
-    format_duration(duration_ns / MILLISECOND * MILLISECOND)
+    format_duration(briefly(duration_ns))
 }
 
 fn title(plan: &DeploymentPlan) -> String {

@@ -12,7 +12,7 @@ use crate::base::ids::ServiceId;
 use crate::base::time::{MINUTE, SimTime, format_duration};
 use crate::docker::compose::{self, Purpose, StackConfig};
 use crate::run::report::document::FileLocation;
-use crate::run::report::finding::{ServiceTrouble, SwarmFinding, SwarmObserver};
+use crate::run::report::finding::{FindingKind, ServiceTrouble, SwarmFinding, SwarmObserver};
 use crate::run::report::uptime::{self, ServiceUptime};
 use crate::run::report::verdict::Verdict;
 use crate::run::report::{picture, timeline};
@@ -141,7 +141,11 @@ fn play(
     let observer = SwarmObserver::of(fork)
         .since(run.begun_at)
         .after_waiting(true);
-    let troubles: Vec<ServiceTrouble> = own().flat_map(|it| observer.troubles(it)).collect();
+    let troubles = own().flat_map(|it| observer.troubles(it));
+    // A pitfall, such as a task that docker still counts on a lost node, does not keep the stack from running.
+    let troubles: Vec<ServiceTrouble> = troubles
+        .filter(|it| it.kind != FindingKind::Pitfall)
+        .collect();
     let short: Vec<Shortfall> = troubles.iter().filter_map(Shortfall::of).collect();
     if settled_at.is_none() && short.is_empty() {
         unknown.push(format!(
