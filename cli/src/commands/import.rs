@@ -100,7 +100,9 @@ fn summarize(summary: &ImportSummary, arguments: &args::Import) {
     match &arguments.output {
         Some(path) => {
             let path = quoted(&path.to_string_lossy());
-            complain!("Next: swarmlab plan {file} --name {stack} --against {path}");
+            complain!(
+                "Next, with your stack file: swarmlab plan {file} --name {stack} --against {path}"
+            );
         }
         None => complain!("Next: save it with -o cluster.yaml, for swarmlab plan --against"),
     }

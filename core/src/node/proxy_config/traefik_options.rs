@@ -127,7 +127,7 @@ impl TraefikOptions {
             ),
             (
                 tagged.is_none() && major < 3,
-                "its tag is not Traefik 3, which refuses these options",
+                "its image is older than Traefik 3, which would refuse these options",
             ),
         ];
         options

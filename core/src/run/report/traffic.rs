@@ -398,7 +398,8 @@ fn rounded(ns: u64) -> String {
 }
 
 impl fmt::Display for TrafficView {
-    /// Writes a line such as `users: 4000 requests, 3622 ok, 378 refused; half within 11ms, 99% within 40ms`.
+    /// Writes a line such as
+    /// `users: 4000 requests, 3622 ok, 378 refused; half were answered within 11ms, and 99% within 40ms`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let counts = &self.counts;
         write!(
@@ -419,7 +420,10 @@ impl fmt::Display for TrafficView {
         if counts.ok > 0 {
             let Latency { p50_ns, p99_ns, .. } = self.latency;
             let (half, most) = (rounded(p50_ns), rounded(p99_ns));
-            write!(f, "; half within {half}, 99% within {most}")?;
+            write!(
+                f,
+                "; half were answered within {half}, and 99% within {most}"
+            )?;
         }
         Ok(())
     }

@@ -104,6 +104,8 @@ messages! {
     expired(nodes: &[String]) = "{nodes} came back with {nodes?an expired certificate|expired certificates}";
     /// The heartbeats of nodes have timed out, although the nodes themselves were in order.
     marked_down(nodes: &[String]) = "the managers marked {nodes} as down";
+    /// Nodes that had not failed were marked as down, usually because the manager that they used had failed.
+    found_no_manager(nodes: &[String]) = "{nodes} reached no manager in time and {nodes?was|were} marked as down";
     /// The tasks of a service got a new spec.
     updated(services: &[String]) = "{services} {services?was|were} updated";
     /// The tasks of a service got their previous spec.

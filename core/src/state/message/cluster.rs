@@ -15,7 +15,7 @@ messages! {
          but if one more fails, nothing can be changed";
     /// So many managers are unreachable that the others cannot decide anything.
     quorum_lost(managers: &[String], left: u64, total: u64) =
-        "{managers} {managers?is|are} unreachable: {left} of {total} managers are not a majority. \
+        "{managers} {managers?is|are} unreachable: {left} of {total} managers {left?is|are} not a majority. \
          Running tasks keep running, but nothing can be changed and tasks that end are not replaced";
     /// The only manager is unreachable.
     only_manager_unreachable(manager: &str) =
@@ -27,16 +27,16 @@ messages! {
          Running tasks keep running, but nothing can be changed and tasks that end are not replaced";
 
     /// A worker is DOWN.
-    node_down(node: &str) = "{node} is down: its tasks are replaced on other nodes";
+    node_down(node: &str) = "{node} is down, so its tasks are replaced on other nodes";
     /// A worker does not answer, and the managers have not marked it DOWN yet.
     node_silent(node: &str) =
-        "{node} does not answer: the managers count its tasks as running until it has missed three \
+        "{node} does not answer, but the managers replace its tasks only after it has missed three \
          heartbeats";
     /// A worker is drained.
     node_drained(node: &str) =
-        "{node} is drained: its tasks are replaced on other nodes, and it gets no new ones";
+        "{node} is drained, so its tasks are replaced on other nodes, and it gets no new ones";
     /// A worker is paused.
-    node_paused(node: &str) = "{node} is paused: it keeps its tasks and gets no new ones";
+    node_paused(node: &str) = "{node} is paused, so it keeps its tasks and gets no new ones";
 
     /// What starts a node that has lost power.
     start_node(line: CommandLine) = "{line} starts that node again";

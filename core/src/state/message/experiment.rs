@@ -114,7 +114,7 @@ messages! {
     between(best: Message, worst: Message, runs: u64) = "in {runs} runs, from \"{best}\" to \"{worst}\"";
 
     /// A cause that only some variants have.
-    in_variants(variants: &[String], cause: Message) = "{variants}: {cause}";
+    in_variants(variants: &[String], cause: Message) = "in {variants?variant|variants} \"{variants}\": {cause}";
     /// The causes of several variants.
     causes(first: Message, rest: Message) = "{first}; {rest}";
     /// Why a service was off.

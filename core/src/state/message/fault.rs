@@ -35,7 +35,7 @@ messages! {
     /// An engine cannot hang, because none runs.
     no_engine_to_freeze(node: &str) = "no engine runs on {node} that could be frozen";
     /// A frozen engine continues.
-    engine_resumed(node: &str) = "the engine of {node} goes on";
+    engine_resumed(node: &str) = "the engine of {node} resumes";
     /// There is nothing to thaw.
     not_frozen(node: &str) = "the engine of {node} is not frozen";
 
@@ -61,9 +61,9 @@ messages! {
     /// Nodes can receive messages but not send any.
     muted(nodes: &str) = "nothing that {nodes} sends arrives anywhere else";
     /// All partitions and slow links end.
-    network_healed() = "the network is whole again";
+    network_healed() = "the network is repaired";
     /// There is nothing to heal.
-    network_whole() = "the network is whole: nothing to heal";
+    network_whole() = "the network has no failure, so there is nothing to heal";
     /// A link gets another latency.
     slow_link(node: &str, other: &str, latency_ns: Duration) =
         "a message between {node} and {other} takes {latency_ns}";
@@ -101,14 +101,14 @@ messages! {
     no_swarm_to_join(machine: &str) = "there is no swarm that {machine} could join";
 
     /// There is no line to interrupt.
-    no_line_waits(node: &str) = "no line waits at {node}: nothing to interrupt";
+    no_line_waits(node: &str) = "no command is running on {node}, so there is nothing to interrupt";
     /// A task has moved, and its volume has not.
     volume_left_behind(task: &str, volume: &str, new: &str, old: &str) =
-        "{task} finds an empty volume {volume} on {new}: what it had is on {old}";
+        "{task} finds an empty volume {volume} on {new}, while its data is on {old}";
     /// The run stops, because it has done all the work that it may.
     over_work(steps: u64) = "the run is over its budget of work, {steps} steps";
     /// The run stops, because it needs more memory than it may hold.
     over_memory(mebibytes: u64) = "the run is over its budget of memory, {mebibytes} MiB";
     /// A node cannot come back, because its certificate has expired.
-    certificate_ended(node: &str) = "the certificate of {node} has ended while it was away";
+    certificate_ended(node: &str) = "the certificate of {node} expired while the node was down";
 }

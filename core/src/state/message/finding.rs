@@ -15,9 +15,9 @@ messages! {
     /// The error of the task of a service that has failed last.
     task_failed(error: &str) = "a task failed with \"{error}\"";
     /// An expectation does not hold.
-    unmet(claim: Message, seen: Message) = "the expectation `{claim}` does not hold (the run has {seen})";
+    unmet(claim: Message, seen: Message) = "the expectation `{claim}` does not hold (observed: {seen})";
     /// A requirement is violated, and no more is known.
-    violated(requirement: Message, cost: Message) = "the requirement `{requirement}` does not hold (the run has {cost})";
+    violated(requirement: Message, cost: Message) = "the requirement `{requirement}` does not hold (observed: {cost})";
     /// A finding of a check, with the failure in its worst run.
     after(what: Message, failure: Message) = "if {failure}, {what}";
     /// A finding of a search for sequences, with the operations of its worst run.

@@ -2,7 +2,7 @@
 
 #![expect(unreachable_pub, reason = "`messages!` declares public functions")]
 
-use super::{Message, messages};
+use super::{CommandLine, Message, messages};
 
 messages! {
     in "narration";
@@ -55,7 +55,7 @@ messages! {
     reported_late(tasks: &[String], nodes: &[String]) =
         "{nodes} reported the old {tasks?container|containers} of {tasks} as failed";
     /// Commands have failed for lack of a leader.
-    refused(nodes: &[String]) = "a command on {nodes} failed without a leader";
+    refused(#[quoted] command: CommandLine, nodes: &[String]) = "{command} failed on {nodes}, because it reached no leader";
 
     /// The swarm has no services apart from jobs.
     no_service(count: u64) = "the swarm has {count} {count?node|nodes} and no long-running service";

@@ -60,31 +60,34 @@ impl FailingPart<'_> {
 }
 
 impl FaultEffect<'_> {
-    /// Describes the effect as an item in a list of effects of the same kind.
+    /// Says what happens to the subject of the requirement.
     fn text(&self) -> String {
-        let lasting = || format_duration(briefly(self.cost.size));
+        let (lasting, cost) = (|| format_duration(briefly(self.cost.size)), &self.cost.text);
         match self.requirement {
-            Requirement::Served { service } | Requirement::Alone { service } => {
-                format!("{service} for {}", lasting())
+            Requirement::Served { service } => format!("{service} is down for {}", lasting()),
+            Requirement::Alone { service } => format!("{service} runs twice for {}", lasting()),
+            Requirement::Recovers { service } => format!("{service} does not recover ({cost})"),
+            Requirement::Updated { service } => {
+                format!("the update of {service} does not complete ({cost})")
             }
-            Requirement::Recovers { service } | Requirement::Updated { service } => {
-                format!("{service} ({})", self.cost.text)
+            Requirement::Answered { client } => format!("requests fail for {client} ({cost})"),
+            Requirement::Expected { claim, .. } => {
+                format!("`{claim}` does not hold (observed: {cost})")
             }
-            Requirement::Answered { client } => format!("{client} ({})", self.cost.text),
-            Requirement::Expected { .. } | Requirement::KeepsData { .. } => self.cost.text.clone(),
+            Requirement::KeepsData { .. } => cost.clone(),
         }
     }
 }
 
-/// What a requirement of this kind is called when it is violated.
+/// Returns what the advice against a violated requirement is for. Effects with the same words share a line.
 fn heading(requirement: &Requirement) -> String {
     match requirement {
-        Requirement::Served { .. } => "no task serves".to_owned(),
-        Requirement::Alone { .. } => "runs twice".to_owned(),
-        Requirement::Recovers { .. } => "does not recover".to_owned(),
-        Requirement::Updated { .. } => "the update does not complete".to_owned(),
-        Requirement::Answered { .. } => "requests fail".to_owned(),
-        Requirement::KeepsData { .. } => "data is left behind".to_owned(),
+        Requirement::Served { .. } => "an outage".to_owned(),
+        Requirement::Alone { .. } => "a task that runs twice".to_owned(),
+        Requirement::Recovers { .. } => "a service that does not recover".to_owned(),
+        Requirement::Updated { .. } => "an update that does not complete".to_owned(),
+        Requirement::Answered { .. } => "failed requests".to_owned(),
+        Requirement::KeepsData { .. } => "data that is left behind".to_owned(),
         Requirement::Expected { claim, .. } => claim.clone(),
     }
 }
@@ -116,7 +119,7 @@ impl EffectGroup<'_> {
                 })
                 .collect();
             let kinds: FlatSet<Kind> = alike.flat_map(|effect| &effect.kinds).copied().collect();
-            let mut line = format!("{kind}: {}", listed(&texts));
+            let mut line = listed(&texts);
             if matches!(self.cause, FailingPart::Node(_)) {
                 let kinds: Vec<&str> = kinds.iter().map(|kind| kind.as_str()).collect();
                 let _ = write!(line, " [{}]", kinds.join(", "));
@@ -162,7 +165,7 @@ pub(super) fn rare_item(titles: &[String]) -> Option<ListItem> {
         ListItem::judged(
             Rating::Bad,
             format!(
-                "Rare choices, which no random run has made, also break {}",
+                "Rare ties and timings, which no random run had, also break {}",
                 listed(titles)
             ),
         )
@@ -328,7 +331,7 @@ fn tried(findings: &Findings) -> String {
     let cases = findings.tried();
     if draw_count > findings.runs.iter().sum::<usize>() as u64 {
         format!(
-            "{cases}; with other choices, {} in all",
+            "{cases}; {} runs in all, counting other ties and timings",
             grouped(draw_count)
         )
     } else {
@@ -356,7 +359,7 @@ fn remedies(findings: &Findings) -> Vec<ListItem> {
         {
             let item = ListItem::new(match &finding.promise {
                 Requirement::Expected { .. } => remedy.to_string(),
-                requirement => format!("{} (not tested): {remedy}", heading(requirement)),
+                requirement => format!("Not tested, against {}: {remedy}", heading(requirement)),
             });
             if !items.contains(&item) {
                 items.push(item);

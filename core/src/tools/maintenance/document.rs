@@ -70,7 +70,7 @@ pub fn document_without_script(maintenance: &Maintenance, others: &[Maintenance]
     let chart = Chart::of_uptime(&maintenance.verdict.uptime, maintenance.began_at, until);
     if !chart.lines.is_empty() {
         parts.push(DocumentPart::Heading(
-            "Available tasks over time".to_owned(),
+            "Available tasks over time (█ all, · none)".to_owned(),
         ));
         parts.push(DocumentPart::Chart(chart));
     }

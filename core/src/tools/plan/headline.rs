@@ -56,8 +56,8 @@ pub(super) fn headline(plan: &DeploymentPlan) -> String {
     let longest = duration(gaps.clone().map(|it| it.down_ns).max().unwrap_or(0));
     clauses.extend(clause(
         gaps.map(|it| it.service.as_str()),
-        &format!("has a gap of {longest}"),
-        &format!("have gaps of up to {longest}"),
+        &format!("is down for {longest}"),
+        &format!("are down for up to {longest}"),
     ));
     clauses.extend(clause(
         plan.reruns.iter().map(String::as_str),

@@ -9,6 +9,7 @@ use crate::run::report::document::{Document, DocumentPart, ListItem, Rating, Tab
 use crate::run::report::finding::untested;
 use crate::run::report::rooms::NodeCapacity;
 use crate::state::message::listed;
+use crate::state::model::TaskName;
 
 /// At most this many obstacles are listed.
 const OBSTACLES_SHOWN: usize = 10;
@@ -129,8 +130,15 @@ fn headline(sizing: &Sizing) -> String {
                 .iter()
                 .filter_map(|it| it.lost.as_deref());
             let lost: Vec<&str> = lost.collect::<FlatSet<_>>().into_iter().collect();
+            let subjects = sizing.unavoidable.iter();
+            let subjects = subjects.map(|it| match it.subject.as_str() {
+                QUORUM => "the quorum",
+                task => TaskName::parse(task).service,
+            });
+            let subjects: Vec<&str> = subjects.collect::<FlatSet<_>>().into_iter().collect();
             format!(
-                "{answer} More workers do not help against the loss of {}.",
+                "{answer} More workers do not protect {} against the loss of {}.",
+                listed(&subjects),
                 listed(&lost)
             )
         }

@@ -124,6 +124,7 @@ const HAPPENED: Partial<Wording> = {
   "cause.drained": ({ nodes }) => `${list(nodes)} 노드가 드레인되었습니다`,
   "cause.node_paused": ({ nodes }) => `${list(nodes)} 노드가 일시 중지되었습니다`,
   "cause.node_changed": ({ nodes }) => `${list(nodes)}의 레이블이나 역할이 바뀌었습니다`,
+  "cause.found_no_manager": ({ nodes }) => `${list(nodes)} 노드가 제때 매니저에 연결하지 못해 다운으로 표시되었습니다`,
   "cause.marked_down": ({ nodes }) => `매니저가 ${list(nodes)} 노드를 다운으로 표시했습니다`,
   "cause.scaled": ({ services }) => `${list(services)}의 레플리카 수가 바뀌었습니다`,
   "cause.killed": ({ tasks }) => `${list(tasks)} 태스크가 강제 종료되었습니다`,
@@ -144,7 +145,7 @@ export const ko: Wording = {
   "cluster.no_leader": () => `매니저들이 새 리더를 뽑을 때까지 리더가 없습니다. ${FROZEN}`,
   "cluster.node_down": ({ node }) => `${josa(node, "은/는")} down 상태입니다. 태스크는 다른 노드에서 교체됩니다`,
   "cluster.node_silent": ({ node }) =>
-    `${josa(node, "이/가")} 응답하지 않습니다. 하트비트를 세 번 놓칠 때까지 매니저는 태스크가 실행 중이라고 여깁니다`,
+    `${josa(node, "이/가")} 응답하지 않습니다. 매니저는 하트비트를 세 번 놓친 뒤에야 태스크를 교체합니다`,
   "cluster.node_drained": ({ node }) =>
     `${josa(node, "은/는")} 드레인되었습니다. 태스크는 다른 노드에서 교체되고 새 태스크를 받지 않습니다`,
   "cluster.node_paused": ({ node }) =>
@@ -947,7 +948,7 @@ export const ko: Wording = {
   "narration.listening": ({ tasks }) => `${list(tasks)} 태스크가 연결을 받기 시작했습니다`,
   "narration.reported_late": ({ nodes, tasks }) =>
     `${list(nodes)} 노드가 ${list(tasks)}의 이전 컨테이너를 실패로 보고했습니다`,
-  "narration.refused": ({ nodes }) => `리더가 없어 ${list(nodes)}에서 입력한 명령이 실패했습니다`,
+  "narration.refused": ({ command, nodes }) => `리더가 없어 ${list(nodes)}에서 입력한 ${code(command)} 명령이 실패했습니다`,
   "narration.no_service": ({ count }) => `스웜에 노드가 ${count}개 있고, 계속 실행되는 서비스는 없습니다`,
   "narration.all_running": ({ count }) => `서비스 ${count}개의 태스크가 모두 실행 중입니다`,
   "narration.running": ({ service, wanted, running }) =>
@@ -1017,6 +1018,7 @@ export const ko: Wording = {
   "cause.node_paused": ({ nodes }) => `${list(nodes)} 일시 중지`,
   "cause.node_changed": ({ nodes }) => `${list(nodes)} 레이블 또는 역할 변경`,
   "cause.marked_down": ({ nodes }) => `매니저가 ${list(nodes)} 노드를 다운으로 표시`,
+  "cause.found_no_manager": ({ nodes }) => `${list(nodes)} 노드가 제때 매니저에 연결하지 못해 다운으로 표시됨`,
   "cause.updated": ({ services }) => `${list(services)} 업데이트`,
   "cause.rolled_back": ({ services }) => `${list(services)} 롤백`,
   "cause.scaled": ({ services }) => `${list(services)} 레플리카 수 변경`,

@@ -135,7 +135,7 @@ fn write_ranking(out: &mut String, ranking: &[Ranked]) {
         if !ranked.is_candidate && before.is_none_or(|before| before.is_candidate) {
             let _ = writeln!(
                 out,
-                "  and, in other branches or beyond the size of the group:"
+                "  Other suitable nodes, which this batch of tasks did not need or its spread preference passed over:"
             );
         }
         let mark = if ranked.is_chosen { "→" } else { " " };

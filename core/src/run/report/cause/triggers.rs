@@ -527,7 +527,7 @@ impl TriggerKind<'_> {
             Self::Container(ContainerSetback::Signalled) => message::signalled,
             Self::Container(ContainerSetback::Paused) => message::container_paused,
             Self::Container(ContainerSetback::FailsChecks) => message::fails_checks,
-            Self::MarkedDown => message::marked_down,
+            Self::MarkedDown => message::found_no_manager,
             Self::Unhealthy => message::unhealthy,
             Self::Exited(code) => return message::exited(subjects, code.unsigned_abs().into()),
             Self::Failed(error) => return message::failed(subjects, error),

@@ -12,9 +12,10 @@ use crate::base::collections::{FlatSet, StableSort as _};
 use crate::base::ids::{NodeId, TaskId};
 use crate::base::time::{MILLISECOND, SECOND, SimTime};
 use crate::docker::cli::print::natural;
+use crate::run::report::command_name::within_sentence;
 use crate::run::simulation::Simulation;
 use crate::state::context::{Record, RecordKind};
-use crate::state::message::{Message, cause, narration as message};
+use crate::state::message::{CommandLine, Message, cause, narration as message};
 use crate::state::model::{Service, TaskState, UpdateState};
 use crate::state::store::{Change, Delta};
 use crate::swarm::TaskObstacle;
@@ -59,7 +60,7 @@ enum NarratedKind<'s> {
     QuorumLost,
     LeaderLost,
     Elected,
-    Refused,
+    Refused(&'s str),
     MarkedReady,
     Created,
     Removed,
@@ -81,7 +82,7 @@ enum NarratedKind<'s> {
 struct NarratedEvent<'s> {
     at: SimTime,
     kind: NarratedKind<'s>,
-    /// The name of the node, the service or the task.
+    /// The name of the node, the service or the task, or the command that has failed.
     subject: String,
     node: Option<NodeId>,
     task: Option<TaskId>,
@@ -192,7 +193,7 @@ fn event_of_record<'s>(record: &Record) -> Option<NarratedEvent<'s>> {
 
 impl<'s> SwarmPast<'s> {
     /// Returns the event to narrate for a cause log entry about a node, a service or the managers, if there is one.
-    fn event_of_entry(&self, at: SimTime, entry: &CauseEntry) -> Option<NarratedEvent<'s>> {
+    fn event_of_entry(&self, at: SimTime, entry: &'s CauseEntry) -> Option<NarratedEvent<'s>> {
         use NarratedKind as Kind;
         let mut causes = Vec::new();
         let (kind, node) = match *entry {
@@ -247,10 +248,17 @@ impl<'s> SwarmPast<'s> {
             }
             CauseEntry::QuorumLost(_) => (Kind::QuorumLost, None),
             CauseEntry::Refused {
+                ref command,
                 node,
                 lacks_leader: true,
                 ..
-            } => (Kind::Refused, Some(node)),
+            } => {
+                let shown = within_sentence(&self.swarm.kernel.mask.text(command));
+                return Some(NarratedEvent {
+                    node: Some(node),
+                    ..NarratedEvent::new(at, Kind::Refused(command), &shown)
+                });
+            }
             _ => return None,
         };
         Some(NarratedEvent {
@@ -385,6 +393,10 @@ fn sorted(mut names: Vec<String>) -> Vec<String> {
 impl NarratedKind<'_> {
     fn message(self, subjects: &[String], nodes: &[String], chains: &[Message]) -> Message {
         match self {
+            // The narrator also reports this for nodes that have failed.
+            Self::Trigger(TriggerKind::MarkedDown) => {
+                message::happened(cause::marked_down(subjects))
+            }
             Self::Trigger(kind) => message::happened(kind.message(subjects)),
             Self::Healed => message::healed(),
             Self::EngineStarted => message::engine_started(nodes),
@@ -394,7 +406,7 @@ impl NarratedKind<'_> {
             Self::QuorumLost => message::quorum_lost(),
             Self::LeaderLost => message::leader_lost(),
             Self::Elected => message::elected(nodes),
-            Self::Refused => message::refused(nodes),
+            Self::Refused(_) => message::refused(CommandLine::typed(&subjects[0]), nodes),
             Self::MarkedReady => message::marked_ready(nodes),
             Self::Created => message::created(subjects),
             Self::Removed => message::removed(subjects),

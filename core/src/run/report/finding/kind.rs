@@ -110,7 +110,7 @@ findings! {
     Route "route", Client, High..=High;
     /// The cluster needs more workers.
     TooSmall "too-small", Swarm, High..=High;
-    /// Some tasks of a service fit on no other node while theirs is away.
+    /// Some tasks of a service fit on no other node while their node is down.
     Loss "loss" or DOWN, Service, Medium..=Medium;
     /// A service is removed, and no task uses its volume any more.
     DataPruned "data-pruned", Service, Critical..=Critical;
@@ -158,11 +158,11 @@ findings! {
     SharedData "shared-data" or &["two-writers"], Service, High..=High, finding::own_volume;
     /// A task gets no requests for more than a minute, until its first health check.
     LateHealthCheck "late-health-check", Service, Medium..=Medium, finding::add_start_period;
-    /// `max_attempts` has no `window`, so restarts add up for as long as the spec stays. It fails no gate.
+    /// `max_attempts` has no `window`, so restarts add up for as long as the spec stays. It never fails a command.
     NoRestartWindow "no-restart-window" or &["restarts-used-up"], Service, Low..=Low, finding::add_window;
-    /// The memory limits of the tasks on a node are more than its memory. It fails no gate.
+    /// The memory limits of the tasks on a node are more than its memory. It never fails a command.
     Overcommitted "overcommitted", Node, Low..=Low, finding::reserve;
-    /// No service reserves CPU or memory. It fails no gate.
+    /// No service reserves CPU or memory. It never fails a command.
     NothingReserved "nothing-reserved", Swarm, Low..=Low, finding::reserve;
     /// A database keeps its data in a path of the host, and may move to another node.
     HostData "host-data" or &["data-left-behind"], Service, High..=High, finding::keep_with_data;
@@ -174,7 +174,7 @@ findings! {
     UpdateGap "update-gap" or DOWN, Service, Low..=Low, finding::start_first;
     /// No node meets the constraints of a global service, so it has no task.
     NoNode "no-node", Service, High..=High, finding::compare_constraints;
-    /// A task reserves more than 64 GiB or 32 CPUs, and the cluster is a generated one. It fails no gate.
+    /// A task reserves more than 64 GiB or 32 CPUs, and the cluster is a generated one. It never fails a command.
     LargeMachine "large-machine", Service, Medium..=Medium, finding::check_reservation;
 }
 
