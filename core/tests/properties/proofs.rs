@@ -166,6 +166,19 @@ proptest! {
     }
 
     #[test]
+    fn more_runs_keep_a_proof_of_sequences(cluster in cluster(1), few in 10..400_usize, more in 1..30_000_usize) {
+        let limits = time_limits("service: web, serving: {at_least: 1}");
+        let lab = expecting(&format!("operations: {{only: [outage, update]}}\n{}", cluster.text), &limits);
+        let [before, after] = [few, few + more].map(|run_count_max| {
+            let mut search = one_operation(Kind::Power, 0).only_expected();
+            search.run_count_max = run_count_max;
+            let findings = lab.search(&search).expect("a search");
+            proved(limits.clone(), findings.requirements.iter().map(|it| it.certainty).collect())
+        });
+        prop_assert!(before.iter().all(|it| after.contains(it)), "{before:?} {after:?}");
+    }
+
+    #[test]
     fn both_searches_pass_or_fail_the_same_history(
         action in select(&["pause", "continue", "rollback"][..]),
         flags in subsequence(&FLAGS[..], 0..=2),

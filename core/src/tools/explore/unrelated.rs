@@ -4,10 +4,11 @@
 
 use super::fault::{Mishap, Target};
 use super::requirement::MonitoredRequirement;
-use crate::base::collections::FlatSet;
+use crate::base::collections::{FlatMap, FlatSet};
 use crate::base::ids::NodeId;
 use crate::manager::orchestrator::task::{node_meets, parse_constraints};
 use crate::run::scenario::Operation;
+use crate::state::facts::digest_all;
 use crate::state::model::{Availability, Node, NodeRole, Service, TaskName};
 use crate::swarm::Swarm;
 use crate::tools::rehearse::live_nodes;
@@ -68,6 +69,28 @@ impl Unrelated {
             services: others.iter().map(|it| it.0.name().to_owned()).collect(),
             workers: workers.map(|it| it.hostname().to_owned()).collect(),
         }
+    }
+
+    /// Hashes where the tasks of the related services are. Nodes that differ only in their names are interchangeable.
+    pub(super) fn related_placement(&self, swarm: &Swarm) -> u64 {
+        let store = &swarm.kernel.store;
+        let mut on_node = FlatMap::<NodeId, Vec<&str>>::new();
+        for service in store
+            .services()
+            .filter(|it| !self.services.contains(it.name()))
+        {
+            let tasks = store
+                .tasks_of_service(service.id)
+                .filter(|it| it.is_wanted());
+            for node in tasks.filter_map(|it| it.node_id) {
+                on_node.entry(node).or_default().push(service.name());
+            }
+        }
+        digest_all(on_node.iter().filter_map(|(&id, services)| {
+            let node = store.node(id)?;
+            let labels: Vec<_> = node.spec.annotations.labels.iter().collect();
+            Some((node.role == NodeRole::Manager, labels, services))
+        }))
     }
 
     pub(super) fn has_failure(&self, failure: &Mishap) -> bool {

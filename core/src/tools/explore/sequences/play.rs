@@ -64,6 +64,8 @@ pub(super) struct RunEnd {
     /// A hash that is equal for states which behave alike from here on. None if the state must not be merged with
     /// another.
     pub(super) key: Option<u64>,
+    /// A hash of where the tasks are that can concern a requirement.
+    pub(super) placement: u64,
     /// For each operation, the index of the first one that has the same effect in this state.
     pub(super) operations: Vec<u32>,
 }
@@ -204,7 +206,7 @@ impl SearchSpace {
         RunEnd {
             script,
             key: digest.filter(|_| self.search.prunes).map(|it| it.whole),
-
+            placement: self.unrelated.related_placement(branch.run.swarm()),
             operations: same.map(short).collect(),
         }
     }

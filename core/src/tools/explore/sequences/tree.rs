@@ -11,7 +11,7 @@ use super::findings::Coverage;
 use super::operations::sequence_count;
 use super::play::{LevelRun, SequenceMove, SequencePlayer, SequenceResult};
 use super::space::SearchSpace;
-use crate::base::collections::{BTreeMap, FlatSet};
+use crate::base::collections::{BTreeMap, BTreeSet, FlatSet};
 use crate::base::rng::Stream;
 use crate::state::chance::{DrawScript, Tape};
 use crate::tools::explore::draws::{DrawLimits, GUESS_SLACK, guess};
@@ -81,7 +81,8 @@ struct TreeState {
     script: DrawScript,
     /// Whether this state is reached with default ties and timing only. Such states are enough to cover every sequence.
     is_first: bool,
-
+    /// A hash of where the tasks are that can concern a requirement.
+    placement: u64,
     /// For each operation, the index of the first one that has the same effect in this state.
     operations: Vec<u32>,
     /// For each operation, the index of the run that simulates it, or an equivalent one, from this state. Empty if the
@@ -201,7 +202,7 @@ impl SequenceTree {
                     run,
                     script: end.script,
                     is_first,
-
+                    placement: end.placement,
                     operations: end.operations,
                     runs: Vec::new(),
                 });
@@ -338,26 +339,22 @@ impl SequenceTree {
                 .iter()
                 .all(|&state| self.expand(space, state, before + share.div_ceil(least)));
         }
-        let first_count = self.runs.len() - before;
+        // Sequences with an unrelated operation are simulated once, and do not count against the sample. So services on
+        // other nodes take no runs from those that a requirement is about.
+        let listed = &self.runs[before..];
+        let unrelated_count = listed.iter().filter(|it| it.is_unrelated(space)).count();
+        let first_count = listed.len() - unrelated_count;
         let size = (sample_size(space) / search.depth)
             .max(first_count * least)
-            .min(share);
+            .min(share.saturating_sub(unrelated_count));
         lots.shuffle(&mut others);
         others.retain(|_| !self.is_brief);
-        // Sequences with an unrelated operation are simulated only once, so they leave room for more states.
-        let count_unrelated = |tree: &Self| {
-            tree.runs[before..]
-                .iter()
-                .filter(|it| it.is_unrelated(space))
-                .count()
-        };
-        let unrelated_count = count_unrelated(self);
-        let most = before
-            + first_count.max(unrelated_count + size.saturating_sub(unrelated_count) / (4 * least));
+        self.put_new_placements_first(&firsts, &mut others);
+        let most = before + unrelated_count + first_count.max(size / (4 * least));
         _ = others.iter().all(|&state| self.expand(space, state, most));
-        let unrelated_count = count_unrelated(self);
-        let related_count = self.runs.len() - before - unrelated_count;
-        let draws = (size.saturating_sub(unrelated_count) / related_count.max(1)).max(1);
+        let listed = self.runs[before..].iter();
+        let related_count = listed.filter(|it| !it.is_unrelated(space)).count();
+        let draws = (size / related_count.max(1)).max(1);
         let limits = DrawLimits::sample(match least {
             _ if std::mem::take(&mut self.is_brief) => BRIEF_DRAW_COUNT,
             1 => draws.min(DRAW_COUNT_MAX),
@@ -370,6 +367,18 @@ impl SequenceTree {
                 limits
             };
         }
+    }
+
+    /// Sorts the states in `others` so that a sample meets each placement before it meets any twice. States with the same
+    /// placement differ only in their timing, or in services that no requirement is about.
+    fn put_new_placements_first(&self, firsts: &[usize], others: &mut Vec<usize>) {
+        let placement = |state: &usize| self.states[*state].placement;
+        let mut seen = BTreeSet::new();
+        seen.extend(firsts.iter().map(placement));
+        let repeated: Vec<usize> = others
+            .extract_if(.., |it| !seen.insert(placement(it)))
+            .collect();
+        others.extend(repeated);
     }
 
     /// Divides `share` simulations among the runs from index `before` on: half evenly, and half by estimated need.
