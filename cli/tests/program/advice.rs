@@ -170,7 +170,13 @@ fn assert_cured<'f>(
         cured.iter().all(|(id, _)| !after.contains_key(*id)),
         "a finding stays:\n{report}"
     );
-    for (id, new) in after.iter().filter(|(id, _)| !before.contains_key(*id)) {
+    // The ID of a requirement can pass from one kind of finding to another.
+    let is_known = |new: &Value| {
+        let is_like = |it: &Value| (&it["kind"], &it["subject"]) == (&new["kind"], &new["subject"]);
+        let mut known = before.values().filter(|it| is_like(it));
+        known.any(|it| it["id"] == new["id"] || new["fails"] == false)
+    };
+    for (id, new) in after.iter().filter(|(_, it)| !is_known(it)) {
         let text = new["text"].as_str().expect("a text");
         assert!(
             fix.contains(&format!("Cost: {text}")),
@@ -509,6 +515,21 @@ fn no_advice_is_harmful() {
             "node.hostname",
         ),
         (
+            "scheduler: {image: app}, a: {image: crazymax/swarm-cronjob}",
+            "single points of failure",
+            "replicas: 2",
+        ),
+        (
+            "a: {image: traefik, command: [--docker, --docker.swarmMode], ports: ['80:80'], deploy: {replicas: 2}}",
+            "Not tested: write a health check",
+            "healthcheck:",
+        ),
+        (
+            "a: {image: redis, volumes: ['data:/data']}, b: {image: app, volumes: ['data:/data'], deploy: {replicas: 0}}",
+            "the other users of its volume (s_b) run on that node too",
+            "node.hostname",
+        ),
+        (
             "a: {image: app, deploy: {resources: {reservations: {memory: 900G}}}}",
             "unusually large machine",
             "Fix",
@@ -617,4 +638,73 @@ services:
 
         ! The check passes with 3 warnings, in a sample of 1 seed.
     "#]].assert_eq(&out);
+}
+
+#[test]
+fn a_broken_requirement_does_not_reject_the_fix_of_another_finding() {
+    let owner = Owner::of(
+        "a: {image: app, volumes: ['data:/data'], deploy: {update_config: {order: start-first}}}",
+    );
+    let report = one_line(&owner.ask("check --kind network --runs 60").0);
+    assert!(
+        report.contains("runs: update s_a in the order stop-first."),
+        "{report}"
+    );
+}
+
+#[test]
+fn a_cost_is_named_if_it_takes_the_id_of_a_known_finding() {
+    let scenario = include_str!("../../../docs/sample/outage.yaml");
+    let followed = follow_settings(&Project::of(&[("c.yaml", scenario)]), "check --kind power");
+    assert!(followed.concat().contains("managers=+2"), "{followed:?}");
+}
+
+#[test]
+fn a_route_that_always_fails_is_not_blamed_on_a_failure() {
+    let stack = "services:
+  proxy: {image: 'nginx:1.27', ports: ['80:80'], configs: [{source: site, target: /etc/nginx/conf.d/default.conf}], deploy: {replicas: 2}}
+  agent: {image: agent, deploy: {mode: global}}
+configs: {site: {file: site.conf}}";
+    let site = "server { listen 80; location /api { proxy_pass http://gone:8080; } }";
+    let project = Project::of(&[("s.yml", stack), ("site.conf", site)]);
+    let report = one_line(&project.run("check s.yml --kind process").0);
+    assert!(
+        report
+            .contains("s.yml:2: 359 of 359 requests fail for s_proxy:80/api. s_proxy:80/api: 502"),
+        "{report}"
+    );
+    assert!(
+        !report.contains("s_agent") && !report.contains("per node"),
+        "{report}"
+    );
+}
+
+#[test]
+fn a_limit_per_node_is_no_fix_for_replicas_that_are_apart() {
+    // The failure strikes before the tasks are healthy, so the outage is a warning without a requirement.
+    let owner = Owner::of(
+        "a: {image: app, healthcheck: {test: 'true', interval: 5s}, deploy: {replicas: 2}}",
+    );
+    let (report, findings) = owner.ask("check --kind network");
+    assert!(
+        findings.values().any(|it| it["kind"] == "outage"),
+        "{report}"
+    );
+    assert!(!one_line(&report).contains("runs: limit s_a"), "{report}");
+}
+
+#[test]
+fn an_outage_that_no_random_run_has_is_a_trade_off() {
+    let report = one_line(
+        &Owner::of("a: {image: app, deploy: {replicas: 2}}")
+            .ask("check")
+            .0,
+    );
+    for said in [
+        "That is rare",
+        "reached no manager in time",
+        "Only trade-offs fail",
+    ] {
+        assert!(report.contains(said), "{report}");
+    }
 }

@@ -201,7 +201,8 @@ expect: [{always: {from: 10s}, service: web, serving: {at_least: 1}}]",
         What breaks if something fails
 
           ✗ If all nodes with zone=b fail
-              web: serving at least 1: serving 0 for 22s (in 9 of 100 random runs)
+              `web: serving at least 1` does not hold (observed: serving 0 for 22s) (in 9 of 100 random
+                runs)
 
         What helps:
           `web: serving at least 1` does not hold
@@ -212,7 +213,7 @@ expect: [{always: {from: 10s}, service: web, serving: {at_least: 1}}]",
                   --set web.placement-pref-add=spread=node.labels.zone
               Cost: it takes a forced update of web to move its tasks.
 
-        3 runs, 2 of them with one failure that lasts 1m0s; with other choices, 639 in all
+        3 runs, 2 of them with one failure that lasts 1m0s; 639 runs in all, counting other ties and timings
 
         Only single failures were tried. `--depth 2` also tries one operation after another.
 
@@ -485,4 +486,48 @@ steps: [{run: docker service create -d --name web nginx}]",
         (it.fault_count_max, it.run_count_max) = (1, 1_000);
     });
     assert!(findings.hold(), "{findings}");
+}
+
+#[test]
+fn services_on_other_nodes_take_no_runs_from_a_hazard() {
+    let others = (0..10).map(|it| {
+        let replicas = 1 + it % 3;
+        format!("- {{at: 1s, run: docker service create -d --name other{it} --replicas {replicas} --constraint node.labels.pool==extra nginx}}\n")
+    });
+    let members = (1..=3).map(|it| {
+        format!("- {{after: 1s, run: docker service create -d --name zk{it} --constraint node.labels.pool==core nginx}}\n")
+    });
+    let lab = Lab::new(format!(
+        "cluster:
+  managers: [{{name: m, availability: drain}}]
+  workers: [{{name: w, count: 5, labels: {{pool: core}}}}, {{name: x, count: 4, labels: {{pool: extra}}}}]
+expect: [{{always: {{from: 15s}}, service: zk*, serving: {{at_least: 2}}}}]
+steps:
+{}- {{at: 2s, run: docker service create -d --name batch --replicas 2 --constraint node.labels.pool==core nginx}}
+{}",
+        others.collect::<String>(),
+        members.collect::<String>()
+    ));
+    let findings = search(&lab, 2, |_| {});
+    let length = breaking_length(&findings, &findings.requirements[0].text);
+    assert_eq!(length, Some(2), "{findings}");
+}
+
+#[test]
+fn a_fix_has_to_help_the_running_cluster() {
+    // Created with two replicas, `db` gets both big nodes. Scaled later, it may find `cache` on the second.
+    let lab = Lab::new(
+        "cluster:
+  managers: [{name: m, availability: drain}]
+  workers: [{name: small, count: 2, memory: 4GiB}, {name: big, count: 2, memory: 8GiB}]
+steps:
+- {at: 1s, run: docker service create -d --name db --reserve-memory 6g nginx}
+- {at: 3s, run: docker service create -d --name cache --reserve-memory 3g nginx}
+expect: [{always: {from: 15s}, service: db, serving: {at_least: 1}, tolerate: 40s}]
+operations: {only: [outage]}",
+    );
+    let findings = search(&lab, 1, |it| it.tries_remedies = true);
+    let trial = findings.requirements[0].remedy.as_ref().expect("a trial");
+    let rejected = "run 2 replicas of db (it helps a new cluster, but not the running one)";
+    assert!(trial.rejected.iter().any(|it| it == rejected), "{findings}");
 }

@@ -20,7 +20,7 @@ pub(super) use values::{duration_ns, is_true, items};
 
 use crate::state::context::Context;
 use crate::state::message::Message;
-use crate::state::model::Task;
+use crate::state::model::{Task, TaskSpec};
 
 /// Why the process of a task exits at its start, if it is a proxy that refuses its configuration.
 pub(crate) fn refusal(context: &Context, task: &Task) -> Option<Message> {
@@ -28,4 +28,9 @@ pub(crate) fn refusal(context: &Context, task: &Task) -> Option<Message> {
         return options.refusal;
     }
     has_nginx_files(&task.spec).then(|| NginxConfig::of(context, task).err())?
+}
+
+/// Whether a task runs version 1 of Traefik, according to its tag or else to its options.
+pub(crate) fn is_traefik_1(spec: &TaskSpec) -> bool {
+    TraefikOptions::of(spec).is_some_and(|it| it.version.0[0] == 1)
 }

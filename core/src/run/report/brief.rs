@@ -445,7 +445,7 @@ fn item_of(group: &[&RatedFinding], is_explained: bool, is_fix_shown: bool) -> L
         .map(|it| it.subject.name.as_str())
         .collect();
     let others = (!others.is_empty()).then(|| {
-        let names = if is_explained {
+        let names = if is_explained || others.len() <= 2 {
             listed(&others)
         } else {
             format!("{} more", others.len())
@@ -469,7 +469,7 @@ fn item_of(group: &[&RatedFinding], is_explained: bool, is_fix_shown: bool) -> L
     let says_more = |chain: &CauseChain| {
         !chain.parts.is_empty() || chain.triggers.iter().skip(1).any(|it| it.steps.is_empty())
     };
-    if lines.is_empty() && one.cause.as_deref().is_some_and(says_more) {
+    if lines.is_empty() && one.cause.as_deref().is_none_or(says_more) {
         lines = one.cause_lines();
     }
     if let Some(fix) = review.change.as_ref().filter(|_| is_fix_shown) {

@@ -114,8 +114,8 @@ impl Verdict {
             .collect()
     }
 
-    /// Whether the command fails only for what the user may well choose to live with: single points of failure, and
-    /// outages of less than a minute, failed requests or duplicate tasks that no tested change removes.
+    /// Whether the verdict fails only for what the user may well choose to live with: single points of failure, and
+    /// outages of less than a minute that no tested change removes or that no random run had.
     pub fn fails_only_for_trade_offs(&self) -> bool {
         let is_trade_off = |it: &RatedFinding| {
             it.is_obvious()
@@ -123,10 +123,9 @@ impl Verdict {
                     it.kind,
                     FindingKind::Outage | FindingKind::Requests | FindingKind::RunsTwice
                 ) && it.severity <= FindingSeverity::Medium
-                    && it
-                        .review
-                        .as_ref()
-                        .is_some_and(|it| it.file.is_some() && it.change.is_none())
+                    && it.review.as_ref().is_some_and(|review| {
+                        review.file.is_some() && (review.change.is_none() || it.is_minor())
+                    })
         };
         !self.passes
             && self.error_count() == 0

@@ -468,14 +468,14 @@ impl Verdict {
         }
     }
 
-    /// Records how thorough a search was. If it was a sample and `does_any_hold` is set, also notes what was not
+    /// Records how thorough a search was. If it was a sample and `is_any_sampled` is set, also notes what was not
     /// tested. Call this last, once it is known whether the search was aborted.
-    pub(crate) fn set_certainty(&mut self, certainty: Certainty, does_any_hold: bool) {
+    pub(crate) fn set_certainty(&mut self, certainty: Certainty, is_any_sampled: bool) {
         let certainty = certainty.unless(self.is_aborted);
         self.cut_short.extend(
             certainty
                 .unknown()
-                .filter(|_| does_any_hold)
+                .filter(|_| is_any_sampled)
                 .map(str::to_owned),
         );
         self.certainty = Some(certainty);

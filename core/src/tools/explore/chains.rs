@@ -6,6 +6,8 @@ use super::requirement::{MonitoredRequirement, Requirement};
 use crate::base::collections::FlatMap;
 use crate::run::report::cause::{self, CauseChain, EffectKind, explain_findings};
 use crate::run::report::finding::{FindingKind, RatedFinding, SwarmFinding};
+use crate::run::report::routes::RouteResult;
+use crate::run::report::traffic;
 use crate::run::report::verdict::Verdict;
 use crate::run::scenario::Claim;
 use crate::run::simulation::Simulation;
@@ -28,25 +30,35 @@ pub(super) struct FindingOrigin {
 impl FindingOrigin {
     /// Whether this finding is the reason why the requirement is violated.
     pub(super) fn explains(&self, requirement: &Requirement) -> bool {
-        requirement.kinds().1.contains(&self.reported.kind)
-            && self.reported.subject.name == requirement.subject()
+        requirement.is_about(&self.reported)
     }
 
-    /// Returns the worst finding of each kind and subject over all runs. `describe` takes the index of a run and a
-    /// message, and adds that run's failures or operations to the message.
-    pub(super) fn worst_of(
+    /// Whether a run has this finding, with the same message.
+    pub(super) fn is_among(&self, seen: &[SwarmFinding]) -> bool {
+        seen.iter().any(|it| it.message == self.observed)
+    }
+
+    /// Returns the worst finding of each kind and subject over all runs. Of equally bad ones, it takes the first with
+    /// the lowest `rank`. `describe` adds the failures or operations of a run to a message. Both callbacks take the
+    /// index of a run.
+    pub(super) fn worst_of<K: Ord>(
         runs: &[&[SwarmFinding]],
+        rank: &dyn Fn(usize, &SwarmFinding) -> K,
         describe: &dyn Fn(usize, Message) -> Message,
     ) -> Vec<Self> {
         let worst = rating::worst_of(runs.iter().copied().flatten());
-        let origins = worst.into_iter().filter_map(|mut reported| {
-            let run = runs.iter().position(|it| it.contains(&reported))?;
-            let observed = reported.message;
-            reported.message = describe(run, observed.clone());
+        let origins = worst.into_iter().filter_map(|worst| {
+            let is_as_bad = |it: &&SwarmFinding| it.is_like(&worst) && it.harm() == worst.harm();
+            let all = runs.iter().enumerate();
+            let all = all.filter_map(|(run, seen)| Some((run, seen.iter().find(is_as_bad)?)));
+            let (run, observed) = all.min_by_key(|&(run, it)| rank(run, it))?;
             Some(Self {
                 run,
-                observed,
-                reported,
+                observed: observed.message.clone(),
+                reported: SwarmFinding {
+                    message: describe(run, observed.message.clone()),
+                    ..observed.clone()
+                },
             })
         });
         origins.collect()
@@ -70,7 +82,7 @@ pub(super) fn explain(
         .into_iter()
         .chain(&verdict.findings)
     {
-        if !EffectKind::of(finding.kind).is_empty()
+        if (finding.kind == FindingKind::Requests || !EffectKind::of(finding.kind).is_empty())
             && let Some(origin) = origins
                 .iter()
                 .find(|it| it.reported.message == finding.message)
@@ -92,11 +104,25 @@ pub(super) fn explain(
                         .findings
                         .iter_mut()
                         .filter(|it| it.message == origin.reported.message);
-                    same.for_each(|it| it.cause.clone_from(&own.cause));
+                    for finding in same {
+                        finding.cause.clone_from(&own.cause);
+                        note_failed_requests(finding, run);
+                    }
                 }
             }
             !open.is_empty()
         });
+    }
+}
+
+/// If a finding is about failed requests, notes why they have failed in `run`.
+pub(super) fn note_failed_requests(finding: &mut RatedFinding, run: &Simulation) {
+    if finding.kind == FindingKind::Requests {
+        let mut clients = traffic::sums(run).into_iter();
+        let own = clients.find(|it| it.client == finding.subject.name);
+        finding.request_causes = own
+            .map(|it| RouteResult::of(&it).causes)
+            .unwrap_or_default();
     }
 }
 

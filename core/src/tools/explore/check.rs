@@ -476,6 +476,17 @@ impl Check {
         run.expect("the scenario has been played")
     }
 
+    /// Returns the run without faults at its end.
+    pub(super) fn ended_baseline(&self) -> Simulation {
+        let baseline = Case {
+            seed: self.given.seed,
+            faults: Vec::new(),
+        };
+        let mut run = self.start_baseline(baseline.seed, None, |_, _| {});
+        self.finish(&mut run, &baseline);
+        run
+    }
+
     /// Runs a case on a simulation from `fork`, which must be just before the first fault. Clients that the faults
     /// should not affect are stopped. If their services change after all, the case is repeated with all clients.
     pub(super) fn finish_fork(

@@ -3,14 +3,17 @@
 use std::cmp::Reverse;
 
 use super::check::{Case, Check, CheckPlayer, violations};
+use super::check_draws::InitialState;
 use super::conclusion::leading_findings;
 use super::counterexample::{Counterexample, FindingDetails, StoryFault, StoryStep};
 use super::draws::choices_of;
+use super::fault::Target;
 use super::findings::{Findings, Way};
 use super::reduction::{BranchFault, RecipeRunner, RunRecipe};
 use super::requirement::Requirement;
+use crate::run::report::finding::{RatedFinding, SwarmObserver};
 use crate::run::scenario::ParsedScenario;
-use crate::run::simulation::Simulation;
+use crate::run::simulation::{End, Simulation};
 use crate::state::chance::{Choice, Tape};
 use crate::state::message::finding::violated;
 
@@ -69,41 +72,14 @@ impl WayRunner<'_> {
             ..RunRecipe::default()
         };
         if !self.breaks(&recipe, requirement) {
-            recipe.choices = self.searched_choices(requirement).unwrap_or_default();
+            let choices = self
+                .check
+                .searched_choices(&self.way.worst, &|run, _, start| {
+                    self.is_shown_by(run, requirement) && !start.excused.contains(&requirement)
+                });
+            recipe.choices = choices.unwrap_or_default();
         }
         recipe.reduced(self, requirement)
-    }
-
-    /// Searches the ties and timings of the worst case again, and returns those of the first run that shows the
-    /// violation.
-    fn searched_choices(&self, requirement: usize) -> Option<Vec<Choice>> {
-        let (check, case) = (self.check, &self.way.worst);
-        let (draws, mut found) = (check.draws.as_ref()?, None);
-        CheckPlayer::default().each_draw(check, case, &mut |run, _, initial_state| {
-            if self.is_shown_by(run, requirement)
-                && !draws.initial_states[initial_state]
-                    .excused
-                    .contains(&requirement)
-            {
-                found = run.explorer().map(|it| (initial_state, it.tape.script()));
-            }
-            found.is_none()
-        });
-        let (initial_state, script) = found?;
-        let explorer = draws.explorer(Tape::new(
-            draws.initial_states[initial_state].script.clone(),
-            None,
-        ));
-        let mut run =
-            check.start_baseline(case.seed, Some(explorer), |_, it| it.notes_choices = true);
-        if let Some(first) = case.faults.first() {
-            run.run_up_to(first.at_ns);
-            let mut tape = Tape::new(script, None);
-            tape.decide(draws.initial_states.len());
-            run.explorer()?.begin(tape);
-        }
-        check.finish(&mut run, case);
-        Some(choices_of(&run))
     }
 
     /// Returns a scenario that repeats a [`RunRecipe`], with the requirement as its only expectation.
@@ -144,7 +120,57 @@ impl WayRunner<'_> {
     }
 }
 
+impl Check {
+    /// Searches the ties and timings of a case again, and returns those of the first run that `is_wanted` accepts.
+    fn searched_choices(
+        &self,
+        case: &Case,
+        is_wanted: &dyn Fn(&Simulation, End, &InitialState) -> bool,
+    ) -> Option<Vec<Choice>> {
+        let (draws, mut found) = (self.draws.as_ref()?, None);
+        CheckPlayer::default().each_draw(self, case, &mut |run, end, initial_state| {
+            if is_wanted(run, end, &draws.initial_states[initial_state]) {
+                found = run.explorer().map(|it| (initial_state, it.tape.script()));
+            }
+            found.is_none()
+        });
+        let (initial_state, script) = found?;
+        let explorer = draws.explorer(Tape::new(
+            draws.initial_states[initial_state].script.clone(),
+            None,
+        ));
+        let mut run =
+            self.start_baseline(case.seed, Some(explorer), |_, it| it.notes_choices = true);
+        if let Some(first) = case.faults.first() {
+            run.run_up_to(first.at_ns);
+            let mut tape = Tape::new(script, None);
+            tape.decide(draws.initial_states.len());
+            run.explorer()?.begin(tape);
+        }
+        self.finish(&mut run, case);
+        Some(choices_of(&run))
+    }
+}
+
 impl Findings {
+    /// Returns a scenario that repeats the run in which a finding was seen, whether or not it breaks a requirement.
+    pub(super) fn kept_origin(&self, finding: &RatedFinding) -> Option<ParsedScenario> {
+        let mut origins = self.origins.iter();
+        let origin = origins.find(|it| it.reported.message == finding.message)?;
+        let case = &self.check.cases[origin.run];
+        let choices = self.check.searched_choices(case, &|run, end, _| {
+            let observer = SwarmObserver::of(run).after_waiting(end == End::Overtime);
+            origin.is_among(&observer.findings())
+        });
+        let recipe = RunRecipe {
+            choices: choices.unwrap_or_default(),
+            ..RunRecipe::default()
+        };
+        let mut scenario = self.check.scenario(case);
+        scenario.choices = recipe.choices_after(&scenario.choices);
+        Some(scenario)
+    }
+
     /// Returns a scenario that repeats the worst run of `self.promises[requirement].ways[way]`, with the requirement as
     /// its expectation.
     pub fn kept(&self, requirement: usize, way: usize) -> Option<ParsedScenario> {
@@ -169,10 +195,12 @@ impl Findings {
                 .position(|way| way.worst == self.check.cases[it.run])
         });
         let rank = |&way: &usize| {
-            let index = (requirement, way);
+            let (index, mishaps) = ((requirement, way), &finding.ways[way].mishaps);
             let broken_count = self.odds_of(index).map(|it| it.broken);
             (
-                finding.ways[way].mishaps.len(),
+                mishaps.len(),
+                // The loss of a zone is that of several nodes.
+                mishaps.iter().any(|it| it.kind.target() == Target::Zone),
                 self.unsure.contains_key(&index),
                 Reverse(broken_count),
             )

@@ -70,8 +70,7 @@ impl InitialState {
             .excused
             .iter()
             .map(|&it| &check.requirements[it].requirement);
-        requirements
-            .any(|it| it.kinds().1.contains(&finding.kind) && finding.subject.name == it.subject())
+        requirements.any(|it| it.is_about(finding))
     }
 }
 

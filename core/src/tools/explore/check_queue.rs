@@ -65,7 +65,7 @@ pub(super) struct CaseShares {
     /// The number of runs that a case gets beyond its first, indexed by [`CaseRank`].
     further: [usize; 3],
     /// The time of the latest single failure, at which the cluster is taken to be idle.
-    idle_at: Option<SimTime>,
+    pub(super) idle_at: Option<SimTime>,
     /// The most runs that a [`Case`] may take to try every tie and timing. If set, it replaces the limit from
     /// `further`.
     for_proof: Option<usize>,

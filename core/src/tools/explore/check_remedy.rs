@@ -70,7 +70,7 @@ impl Findings {
                 .verdict
                 .findings
                 .iter()
-                .find(|it| effect.requirement.is_violated_by(it));
+                .find(|it| effect.requirement.is_reported_as(it));
             worst.extend(
                 finding
                     .filter(|it| worst.len() < FINDING_COUNT_MAX && !worst.contains(it))
@@ -142,6 +142,13 @@ impl Findings {
             .position(|it| !it.ways.is_empty() && it.promise.is_violated_by(finding))
     }
 
+    /// Returns the index of the broken requirement whose ID a finding has.
+    fn reported_as(&self, finding: &RatedFinding) -> Option<usize> {
+        self.promises
+            .iter()
+            .position(|it| it.promise.is_reported_as(finding))
+    }
+
     /// Tests changes that may remove one finding of the verdict.
     pub(crate) fn trials<'n>(
         &'n self,
@@ -155,7 +162,7 @@ impl Findings {
         else {
             return Trials::default();
         };
-        let (finding, index) = (need.finding, self.violated_by(need.finding));
+        let (finding, index) = (need.finding, self.reported_as(need.finding));
         if let Some(index) = index {
             let ways = &self.promises[index].ways;
             // Try no remedy for an expectation that always fails even without a failure. That is a mistake in the
@@ -183,7 +190,10 @@ impl Findings {
                 .services()
                 .any(|it| it.update_status.is_some());
         }
-        let kept = index.and_then(|it| self.kept(it, self.reported_way(it)));
+        let kept = match index {
+            Some(index) => self.kept(index, self.reported_way(index)),
+            None => self.kept_origin(finding),
+        };
         cluster.try_changes(&self.verdict, &need, kept.as_ref(), &mut |changed, _| {
             self.check_again(changed, index, go_on)
         })
@@ -239,7 +249,7 @@ impl Findings {
         self.verdict
             .note_trial(&|it| it.id == finding.id, found.as_ref(), &rejected);
         if let Some(requirement) = self
-            .violated_by(finding)
+            .reported_as(finding)
             .filter(|_| found.is_some() || !rejected.is_empty() || !untried.is_empty())
         {
             let certainty = found.as_ref().and_then(|it| it.certainty);

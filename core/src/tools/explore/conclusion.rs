@@ -8,14 +8,14 @@ use serde::Serialize;
 use super::check::{CaseResult, Check};
 use super::check_batch::CaseBatch;
 use super::document::{Extent, document};
-use super::findings::Findings;
+use super::findings::{Findings, ZONE_BOUND};
 use super::proof;
 use super::sequences::{GoOn, SequenceBatch, SequenceFindings, SequenceResult};
 use crate::run::report::document::Document;
 use crate::run::report::finding::RatedFinding;
 use crate::run::report::problems::{Problem, ProblemSeverity};
 use crate::run::report::verdict::Verdict;
-use crate::run::scenario::ParsedScenario;
+use crate::run::scenario::{OperationKind, ParsedScenario};
 use crate::run::simulation::Budget;
 use crate::tools::remedy::{RemedyInput, RemedyNeed, ScenarioInput};
 
@@ -324,6 +324,16 @@ impl SearchReport for SequenceFindings {
             .map(|it| it + " ")
             .unwrap_or_default()
             + &self.covered()
+            + if self.verdict.passes
+                && self
+                    .operations
+                    .iter()
+                    .any(|it| it.kind == OperationKind::Outage && it.subject.contains('='))
+            {
+                ZONE_BOUND
+            } else {
+                ""
+            }
             + if self.fault_count_max == 0 {
                 " Partitions, frozen engines and failing processes need `--faults 1`."
             } else {

@@ -14,6 +14,7 @@ use crate::run::scenario::{Operation, ParsedScenario, Scenario, When};
 use crate::run::simulation::{Budget, RunLimit, RunOptions, Simulation};
 use crate::state::chance::Choice;
 use crate::state::message::Message;
+use crate::state::model::TaskName;
 use crate::swarm::Swarm;
 
 /// A counterexample shows at most this many services besides those that the requirement names.
@@ -195,10 +196,21 @@ impl Counterexample {
         let Some((run, pending)) = replay(&scenario, monitored, budget) else {
             return Self::new(steps, &[], LOST.to_owned(), scenario);
         };
-        let (named, cost) = (
+        let (mut named, cost) = (
             monitored.main_services(run.swarm()),
             monitored.cost(0, &run),
         );
+        // A service whose tie the violation needs takes part in it.
+        let tied = choices.iter().filter_map(|it| it.of.as_deref());
+        let tied = tied.map(|it| TaskName::parse(it).service);
+        let tied = tied.filter(|it| run.swarm().kernel.store.service_by_name(it).is_some());
+        if !named.is_empty() {
+            named.extend(
+                tied.filter(|it| !named.contains(it))
+                    .take(OTHERS_SHOWN)
+                    .collect::<Vec<_>>(),
+            );
+        }
         if pending.is_none() && !named.is_empty() {
             // No task was pending, so hide the other services. They are only shown to explain why a task found no node.
             for step in &mut steps {

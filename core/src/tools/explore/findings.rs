@@ -1,5 +1,7 @@
 //! The result of `check`: for each requirement the failures that violate it, the worst first.
 
+use std::cell::OnceCell;
+use std::cmp::Reverse;
 use std::fmt;
 
 use serde::Serialize;
@@ -10,24 +12,27 @@ pub use super::check_odds::WayOdds;
 use super::check_odds::{UnsureWay, WayIndex, unsure_ways};
 pub use super::check_remedy::CheckRemedy;
 use super::document::{Extent, document};
-use super::fault::{Kind, Mishap};
+use super::fault::{Kind, Mishap, Target};
 use super::proof::{self, SearchEvidence};
 use super::rating;
 use super::requirement::{Cost, Requirement};
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::base::units::Duration;
 use crate::run::report::document::text;
-use crate::run::report::finding::SwarmObserver;
+use crate::run::report::finding::{FindingKind, SwarmFinding, SwarmObserver};
 use crate::run::report::problems::Problem;
 use crate::run::report::verdict::{AssumptionKind, CertaintyKind, Verdict};
 
 use crate::run::simulation::End;
 use crate::state::message::{AnyOf, Message, check as message, finding, joined};
+use crate::state::model::NodeRole;
 
 /// The version of the JSON format of [`Findings`].
 pub const SCHEMA_VERSION: u32 = 1;
 /// The width of the findings as text.
 const TEXT_WIDTH: usize = 100;
+/// What a search leaves out if it cuts the power of a zone. The first node that comes back may get all waiting tasks.
+pub(super) const ZONE_BOUND: &str = " The nodes of a zone fail and come back at the same moment.";
 
 /// The result of a search.
 #[derive(Clone, Debug, Serialize)]
@@ -103,13 +108,59 @@ fn worst_findings(check: &Check, verdicts: &[CaseResult]) -> Vec<FindingOrigin> 
         .iter()
         .map(|it| it.findings.as_deref().unwrap_or_default())
         .collect();
-    FindingOrigin::worst_of(&runs, &|run, observed| {
+    let rank = |run: usize, finding: &SwarmFinding| {
+        let is_meant = |it: usize| {
+            let monitored = check.requirements.get(it);
+            monitored.is_some_and(|it| it.requirement.is_about(finding))
+        };
+        let case = &check.cases[run];
+        (
+            case.faults.len(),
+            CaseRarity::of(check, case, &verdicts[run], &is_meant),
+        )
+    };
+    FindingOrigin::worst_of(&runs, &rank, &|run, observed| {
         let faults = check.cases[run].faults.iter().map(|it| it.mishap.message());
         match joined(faults, message::failures) {
             Some(faults) => finding::after(observed, faults),
             None => observed,
         }
     })
+}
+
+/// How unlikely a case is, compared with an equally bad one. The fields are in order of weight.
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+struct CaseRarity {
+    /// Whether the case may break the requirement only under some ties and timings.
+    is_by_chance: bool,
+    /// Whether a manager fails. That often does its harm only through a worker which is slow to reconnect.
+    is_of_manager: bool,
+    /// Whether the failure strikes before the swarm has settled.
+    is_early: bool,
+}
+
+impl CaseRarity {
+    /// Rates a case for the requirements whose indexes `is_meant` accepts. Cases that the seed decides are all equal.
+    fn of(
+        check: &Check,
+        case: &Case,
+        result: &CaseResult,
+        is_meant: &dyn Fn(usize) -> bool,
+    ) -> Self {
+        let is_manager = |name: &str| {
+            let mut nodes = check.scenario.nodes.iter();
+            nodes.any(|it| it.name == name && it.role == NodeRole::Manager)
+        };
+        result
+            .draws
+            .as_ref()
+            .map_or_else(Self::default, |draws| Self {
+                is_by_chance: draws.count == 1 && !draws.is_whole
+                    || draws.by_chance.iter().any(|&it| is_meant(it)),
+                is_of_manager: case.faults.iter().any(|it| is_manager(&it.mishap.subject)),
+                is_early: case.faults.first().map(|it| it.at_ns) != check.shares.idle_at,
+            })
+    }
 }
 
 /// How many runs have no fault, how many have one, and so on.
@@ -129,14 +180,16 @@ fn by_requirement(check: &Check, verdicts: &[CaseResult]) -> Vec<Finding> {
     for (case, verdict) in check.cases.iter().zip(verdicts) {
         for (requirement, cost) in &verdict.broken {
             let ways = broken[*requirement].entry(failures(case));
+            let rarity = CaseRarity::of(check, case, verdict, &|it| it == *requirement);
             let way = ways.or_insert_with(|| Broken {
                 count: 0,
                 cost: cost.clone(),
                 worst: case,
+                rarity,
             });
             way.count += 1;
-            if cost.size > way.cost.size {
-                (way.cost, way.worst) = (cost.clone(), case);
+            if (cost.size, Reverse(rarity)) > (way.cost.size, Reverse(way.rarity)) {
+                (way.cost, way.worst, way.rarity) = (cost.clone(), case, rarity);
             }
         }
     }
@@ -279,6 +332,14 @@ impl Findings {
                 )
             });
         });
+        // The origins have only what failures add. Requests can also fail without any.
+        let (baseline, ended) = (check.baseline_findings.iter().flatten(), OnceCell::new());
+        for own in baseline.filter(|it| it.kind == FindingKind::Requests) {
+            let mut findings = self.verdict.findings.iter_mut();
+            if let Some(finding) = findings.find(|it| it.message == own.message) {
+                chains::note_failed_requests(finding, ended.get_or_init(|| check.ended_baseline()));
+            }
+        }
     }
 
     /// Whether every run was simulated and met every requirement, and the scenario itself has no
@@ -291,6 +352,7 @@ impl Findings {
     pub(super) fn bounds(&self) -> String {
         let failures = self.check.cases.iter().flat_map(|it| &it.faults);
         let kinds: FlatSet<Kind> = failures.map(|it| it.mishap.kind).collect();
+        let has_zone = kinds.iter().any(|it| it.target() == Target::Zone);
         let kinds: Vec<&str> = kinds.iter().map(|it| it.as_str()).collect();
         let count = match self.runs.len() {
             0 | 1 => return "No failure was tried.".to_owned(),
@@ -298,9 +360,10 @@ impl Findings {
             length => format!("up to {} failures", length - 1),
         };
         format!(
-            "A run has {count} ({}), repaired after {}.",
+            "Each run had {count} ({}), repaired after {}.{}",
             kinds.join(", "),
-            Duration(self.lasting_ns)
+            Duration(self.lasting_ns),
+            if has_zone { ZONE_BOUND } else { "" }
         )
     }
 
@@ -347,6 +410,7 @@ struct Broken<'c> {
     count: usize,
     cost: Cost,
     worst: &'c Case,
+    rarity: CaseRarity,
 }
 
 fn failures(case: &Case) -> Vec<&Mishap> {

@@ -13,11 +13,7 @@ use crate::state::message::finding;
 pub(super) fn beyond(baseline: &[SwarmFinding], mut seen: Vec<SwarmFinding>) -> Vec<SwarmFinding> {
     seen.retain(|it| {
         let mut known = baseline.iter().filter(|known| known.is_like(it));
-        // Only the message has the number of failed requests, so compare the messages too.
-        known.all(|known| {
-            known.harm() < it.harm()
-                || it.kind == FindingKind::Requests && known.message != it.message
-        })
+        known.all(|known| known.harm() < it.harm() || known.failed_count < it.failed_count)
     });
     seen
 }
@@ -45,9 +41,7 @@ pub(super) fn rated(
     let all = worst_of(worst.iter().map(|it| &it.reported).chain(baseline));
     let of_requirement = |monitored: &MonitoredRequirement, cost: &Cost| {
         let (requirement, (word, kinds)) = (&monitored.requirement, monitored.requirement.kinds());
-        let is_own = |it: &&SwarmFinding| {
-            kinds.contains(&it.kind) && it.subject.name == requirement.subject()
-        };
+        let is_own = |it: &&SwarmFinding| requirement.is_about(it);
         let former = former_severity(requirement, cost);
         let mut own: Vec<SwarmFinding> = all.iter().filter(is_own).cloned().collect();
         if own.is_empty() {
@@ -59,7 +53,7 @@ pub(super) fn rated(
             own.push(one);
         }
         let own = own.into_iter().enumerate().map(|(index, it)| match index {
-            0 => RatedFinding::from(it).called(word).failing(true),
+            0 => RatedFinding::from(it).of_requirement(word),
             _ => it.into(),
         });
         own.map(|it| it.formerly(word, former)).collect::<Vec<_>>()

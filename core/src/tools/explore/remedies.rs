@@ -1,10 +1,11 @@
 //! Tests a remedy for a finding of a search: replays the counterexample with the change, and then searches again.
 
+use crate::base::time::{SECOND, SimTime};
 use crate::run::report::finding::{FindingKind, RatedFinding, SwarmObserver};
 use crate::run::report::verdict::Verdict;
-use crate::run::scenario::ParsedScenario;
+use crate::run::scenario::{ParsedScenario, Step, When};
 use crate::run::simulation::{Budget, End, ExpectationOutcome, RunOptions, Simulation};
-use crate::tools::rehearse::{PATIENCE_NS, SettledCluster};
+use crate::tools::rehearse::{PATIENCE_NS, SettledCluster, next_second};
 use crate::tools::remedy::{
     RemedyChange, RemedyInput, RemedyNeed, TrialCluster, TrialFailure, Trials,
 };
@@ -73,8 +74,16 @@ impl<'s> SearchedCluster<'s> {
             let replay = kept
                 .filter(|_| !matches!(change, RemedyChange::ForcedUpdate(_)))
                 .and_then(|it| change.applied_to(it));
-            if replay.is_some_and(|it| self.shows(&it, need.finding)) {
+            if replay.is_some_and(|it| self.shows(&it, need.finding, SimTime::ZERO)) {
                 return Err(TrialFailure::Rejected);
+            }
+            // The replay and the search have the change from the start. The printed command meets tasks that are placed
+            // already, and these may hold the room that the change needs.
+            let typed = kept.filter(|_| input.takes_settings());
+            let typed = typed.and_then(|it| self.with_command(it, change));
+            if typed.is_some_and(|(it, since)| self.shows(&it, need.finding, since)) {
+                let why = "it helps a new cluster, but not the running one";
+                return Err(TrialFailure::RejectedFor(why.to_owned()));
             }
             let changed = input
                 .changed(scenario, change)
@@ -89,8 +98,40 @@ impl<'s> SearchedCluster<'s> {
         })
     }
 
-    /// Whether running the counterexample `kept` still produces the finding. Also true if `kept` cannot start.
-    fn shows(&self, kept: &ParsedScenario, finding: &RatedFinding) -> bool {
+    /// Returns a counterexample in which the docker command of a change is typed once the cluster has settled. Its
+    /// failures and operations wait for that command, until the time that is also returned. None if the change has no
+    /// such command, or if a failure strikes during the scenario's own steps.
+    fn with_command(
+        &self,
+        kept: &ParsedScenario,
+        change: &RemedyChange,
+    ) -> Option<(ParsedScenario, SimTime)> {
+        let is_own = |step: &Step| self.scenario.steps.contains(step);
+        let first = kept.steps.iter().position(|it| !is_own(it))?;
+        if change.service().is_none() || kept.steps[first..].iter().any(is_own) {
+            return None;
+        }
+        let at = next_second(&self.settled);
+        let since = (at + PATIENCE_NS).max(kept.steps[first].at);
+        let delay_ns = since.since(kept.steps[first].at) + SECOND;
+        let mut typed = kept.edited(|it| {
+            for step in &mut it.steps[first..] {
+                step.at = step.at + delay_ns;
+            }
+            for expectation in &mut it.expectations {
+                if let When::Always { from, to } = &mut expectation.when {
+                    (*from, *to) = (since.max(*from), to.map(|to| to + delay_ns));
+                }
+            }
+            it.until = it.until.map(|until| until + delay_ns);
+        });
+        change.make(&mut typed, at)?;
+        Some((typed, since))
+    }
+
+    /// Whether running the counterexample `kept` still produces the finding from `since` on. Also true if `kept` cannot
+    /// start.
+    fn shows(&self, kept: &ParsedScenario, finding: &RatedFinding, since: SimTime) -> bool {
         // Extend the run, because an operation may take longer with the remedy.
         let kept = kept.edited(|it| it.until = it.until.map(|until| until + PATIENCE_NS));
         let Ok(mut run) = Simulation::start(&kept, &self.options) else {
@@ -106,6 +147,7 @@ impl<'s> SearchedCluster<'s> {
                 .any(|it| it.outcome == ExpectationOutcome::Fails);
         }
         let found = SwarmObserver::of(&run)
+            .since(since)
             .after_waiting(end == End::Overtime)
             .findings();
         found

@@ -18,7 +18,9 @@ use crate::base::time::{SimTime, briefly};
 use crate::base::units::Duration;
 use crate::base::yaml::ScalarPlace;
 use crate::run::report::availability::{Availability, Point};
-use crate::run::report::finding::{FindingKind, RatedFinding, SwarmObserver, outage_remedy};
+use crate::run::report::finding::{
+    FindingKind, RatedFinding, SwarmFinding, SwarmObserver, outage_remedy,
+};
 use crate::run::scenario::{
     Claim, Count, Expectation, ParsedScenario, ServiceClaim, TrafficClaim, Translated, When,
 };
@@ -602,6 +604,17 @@ impl Requirement {
     /// Whether a finding is the reason why the requirement is violated.
     pub(super) fn is_violated_by(&self, finding: &RatedFinding) -> bool {
         self.kinds().1.contains(&finding.kind) && finding.subject.name == self.subject()
+    }
+
+    /// Whether a finding of a run is of a kind that violates the requirement, and has its subject.
+    pub(super) fn is_about(&self, finding: &SwarmFinding) -> bool {
+        self.kinds().1.contains(&finding.kind) && finding.subject.name == self.subject()
+    }
+
+    /// Whether a finding is the one with the ID of this requirement. The requirement holds once that finding is gone,
+    /// which need not be so for a second finding of its kinds.
+    pub(super) fn is_reported_as(&self, finding: &RatedFinding) -> bool {
+        self.is_violated_by(finding) && finding.requirement_word == Some(self.kinds().0)
     }
 
     /// What helps if the requirement is violated.

@@ -27,16 +27,28 @@ const NAME_WORDS: [&str; 14] = [
     "setup",
 ];
 
+/// Words in the names of services and images that start work on a timer. A second task would start it twice.
+const TIMER_WORDS: [&str; 7] = [
+    "beat",
+    "celerybeat",
+    "clock",
+    "cron",
+    "cronjob",
+    "ofelia",
+    "scheduler",
+];
+
+/// Returns the words of a service's name, without the name of its stack.
+fn name_words(service: &Service) -> impl Iterator<Item = &str> {
+    let stack = service.spec.annotations.labels.get(LABEL_NAMESPACE);
+    let name = stack.and_then(|it| service.name().strip_prefix(it.as_str()));
+    name.unwrap_or(service.name()).split(['_', '-', '.'])
+}
+
 /// Whether a service looks as if its task were meant to end. The simulator cannot run its program, so this is a guess.
 pub(crate) fn is_one_off(service: &Service) -> bool {
     let (task, container) = (&service.spec.task, &service.spec.task.container);
-    let stack = service.spec.annotations.labels.get(LABEL_NAMESPACE);
-    let name = stack
-        .and_then(|it| service.name().strip_prefix(it.as_str()))
-        .unwrap_or(service.name());
-    let is_named_so = name
-        .split(['_', '-', '.'])
-        .any(|it| NAME_WORDS.contains(&it));
+    let is_named_so = name_words(service).any(|it| NAME_WORDS.contains(&it));
     !is_server(service)
         && match task.restart.unwrap_or_default().condition {
             RestartCondition::None => {
@@ -62,16 +74,20 @@ fn is_server(service: &Service) -> bool {
         || image.is_some_and(|it| it.port.is_some() && it.starts_server(container))
 }
 
-/// Returns whether one more task of a service is likely to be harmless. A second task of a single-replica database is
-/// not, even without a volume.
+/// Returns whether one more task of a service is likely to be harmless. A second task of a single-replica database or
+/// scheduler is not, even without a volume.
 pub(crate) fn may_run_twice(service: &Service) -> bool {
     let container = &service.spec.task.container;
-    let mut words = image_name(container.origin()).split(['-', '_']);
-    let is_database = words.any(|word| STATEFUL_IMAGES.split(' ').any(|it| it == word));
+    let words = || image_name(container.origin()).split(['-', '_']);
+    let is_database = words().any(|word| STATEFUL_IMAGES.split(' ').any(|it| it == word));
+    let has_timer = words()
+        .chain(name_words(service))
+        .any(|it| TIMER_WORDS.contains(&it));
     match replicas(service) {
         Some(1) => {
             container.mounts.iter().all(|it| it.read_only)
                 && !is_database
+                && !has_timer
                 && !may_be_one_off(service)
         }
         count => count > Some(1),

@@ -59,6 +59,12 @@ impl<'n> RemedyNeed<'n> {
         }
     }
 
+    /// Whether the finding is an expectation on the image of a service, or on the state of its update.
+    fn is_about_version(&self) -> bool {
+        let claim = self.claim.map(Claim::strict);
+        matches!(claim, Some(Claim::Service(it)) if it.image.is_some() || it.update.is_some())
+    }
+
     /// Whether the finding is about local data that a task of the service can leave behind.
     fn calls_for_pin(&self, service: &Service) -> bool {
         use FindingKind as Kind;
@@ -213,33 +219,12 @@ impl TrialCluster<'_> {
                 each(repairs::loosened(swarm, service)),
             ]
             .concat(),
+            // The placement and the number of tasks are not to blame for requests that fail while all tasks run.
+            Kind::Requests if !need.has_failure && !need.has_update => {
+                each(repairs::health_check(swarm, service))
+            }
             Kind::Outage | Kind::Requests | Kind::Expected | Kind::Short => {
-                let mut all = Vec::new();
-                if need.has_failure {
-                    all.extend(each(self.restarts(service)));
-                }
-                if need.has_failure || !need.has_update || need.finding.kind == Kind::Expected {
-                    all.extend(each(self.spreads(service)));
-                }
-                if need.has_update {
-                    all.extend(
-                        [
-                            self.smooth_updates(service),
-                            each(stop_first),
-                            each(early_check),
-                            each(self.rollback(service)),
-                        ]
-                        .concat(),
-                    );
-                } else if need.finding.kind == Kind::Requests
-                    || matches!(
-                        need.claim.map(Claim::strict),
-                        Some(Claim::Traffic(_) | Claim::Page(_))
-                    )
-                {
-                    all.extend(each(repairs::health_check(swarm, service)));
-                }
-                [all, each(self.more_replicas(service))].concat()
+                self.against_outage(need, service, [stop_first, early_check])
             }
             Kind::SameNode => each(self.spreads(service)),
             Kind::UpdateGap | Kind::UpdateStopsAll => self.smooth_updates(service),
@@ -281,6 +266,45 @@ impl TrialCluster<'_> {
         edits
             .map(|it| RemedyChange::Spec(service.name().to_owned(), it))
             .collect()
+    }
+
+    /// Returns the changes that may keep a service available, by what has taken its tasks. `of_update` has further edits
+    /// to try if that was an update.
+    fn against_outage(
+        &self,
+        need: &RemedyNeed<'_>,
+        service: &Service,
+        of_update: [Option<SpecEdit>; 2],
+    ) -> Vec<Vec<SpecEdit>> {
+        use FindingKind as Kind;
+        let mut all = Vec::new();
+        if need.has_failure {
+            all.extend(each(self.restarts(service)));
+        }
+        if need.has_failure || !need.has_update || need.finding.kind == Kind::Expected {
+            all.extend(each(self.spreads(service)));
+        }
+        if need.has_update {
+            all.extend(
+                [
+                    self.smooth_updates(service),
+                    each(of_update.into_iter().flatten()),
+                    each(self.rollback(service)),
+                ]
+                .concat(),
+            );
+        } else if need.finding.kind == Kind::Requests
+            || matches!(
+                need.claim.map(Claim::strict),
+                Some(Claim::Traffic(_) | Claim::Page(_))
+            )
+        {
+            all.extend(each(repairs::health_check(self.swarm(), service)));
+        }
+        if need.has_failure && need.has_update && need.is_about_version() {
+            all.extend(each([SpecEdit::ContinueOnFailure]));
+        }
+        [all, each(self.more_replicas(service))].concat()
     }
 
     /// Returns the edits that let the restart policy replace more tasks.

@@ -5,9 +5,10 @@ use crate::base::units::{Bytes, Duration};
 use crate::run::report::finding::Advice;
 use crate::run::scenario::{ParsedScenario, ScenarioEdit};
 use crate::shell::quoted;
-use crate::state::model::{SpecEdit, UpdateOrder};
+use crate::state::message::listed;
+use crate::state::model::{Service, SpecEdit, UpdateOrder};
 use crate::swarm::Swarm;
-use crate::swarm::local_data::has_local_data;
+use crate::swarm::local_data::{has_local_data, is_local_volume};
 use crate::tools::rehearse::replicas;
 
 /// A change to try.
@@ -207,6 +208,11 @@ impl RemedyChange {
             .iter()
             .filter_map(|(name, it)| assumption(swarm, name, it))
             .collect();
+        assumes.extend(
+            self.service()
+                .filter(|_| matches!(self, Self::Pin { .. }))
+                .and_then(|it| other_users(swarm, it)),
+        );
         let (what, costs) = match self {
             Self::Spec(..) | Self::Pin { .. } => (
                 words.join(", and "),
@@ -272,6 +278,27 @@ fn is_single(swarm: &Swarm, service: &str) -> bool {
         .store
         .service_by_name(service)
         .is_some_and(|it| replicas(it) == Some(1))
+}
+
+/// Says that the other services with a local volume of `service` have to follow it to its node, if there are any.
+fn other_users(swarm: &Swarm, service: &str) -> Option<String> {
+    let store = &swarm.kernel.store;
+    let volumes = |service: &Service| {
+        let mounts = service.spec.task.container.mounts.iter();
+        let local = mounts.filter(|it| is_local_volume(it));
+        local.map(|it| it.source.clone()).collect::<Vec<_>>()
+    };
+    let own = volumes(store.service_by_name(service)?);
+    let others = store
+        .services()
+        .filter(|it| it.name() != service && volumes(it).iter().any(|it| own.contains(it)));
+    let others: Vec<&str> = others.map(|it| it.name()).collect();
+    (!others.is_empty()).then(|| {
+        format!(
+            "the other users of its volume ({}) run on that node too",
+            listed(&others)
+        )
+    })
 }
 
 fn may_repeat(service: &str) -> String {

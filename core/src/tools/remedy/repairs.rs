@@ -5,6 +5,7 @@ use crate::base::diagnostic::nearest;
 use crate::base::time::{SECOND, SimTime};
 use crate::docker::cli::stack::LABEL_NAMESPACE;
 use crate::docker::compose;
+use crate::node::proxy_config::is_traefik_1;
 use crate::shell::quoted;
 use crate::state::constraint::{Constraint, Operator, strip_prefix_fold};
 use crate::state::engine::WellKnownImage;
@@ -39,6 +40,10 @@ pub(super) fn health_check(swarm: &Swarm, service: &Service) -> Option<SpecEdit>
     if container.healthcheck.is_some()
         || image_of(&swarm.kernel.settings, task).is_some_and(|it| it.health.is_some())
     {
+        return None;
+    }
+    // An image without a version is taken for the newest, unless its options are those of Traefik 1, which has no shell.
+    if is_traefik_1(task) {
         return None;
     }
     let image = WellKnownImage::of(container.origin())?;

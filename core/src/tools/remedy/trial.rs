@@ -103,17 +103,7 @@ impl TrialCluster<'_> {
                     return Err(TrialFailure::RejectedFor(why.to_owned()));
                 }
                 for added in self.added(need.finding, &change, &after)? {
-                    // The first search may have missed this finding if it was only a sample. It may also have missed a
-                    // lost quorum, since a `--depth` search ends early if the set-up already breaks every requirement.
-let may_be_old = self.verdict.certainty.is_some_and(|it| it.kind == CertaintyKind::Sample || added.kind == FindingKind::Quorum);
-                    let is_of_other =
-                        change.service().is_some() && added.service() != change.service();
-                    let note = match added.kind {
-                        _ if may_be_old && is_of_other => ". The first search may only have missed that",
-                        FindingKind::TwoWriters if added.is_obvious() => ". A node that comes back starts the new task while the old one stops, so the program has to lock its files",
-                        FindingKind::Outage if matches!(change, RemedyChange::Pin { .. }) && !is_of_other && added.lasting_ns > 0 => ". It waits for that node, however long that takes",
-                        _ => "",
-                    };
+                    let note = self.note_on(added, &change);
                     advice.costs.push(format!("{}{note}", added.text));
                     advice.adds.push(added.id.clone());
                 }
@@ -199,6 +189,13 @@ let may_be_old = self.verdict.certainty.is_some_and(|it| it.kind == CertaintyKin
                     }
                 },
             ));
+        let node_count = |swarm: &Swarm| swarm.kernel.store.nodes().count();
+        if node_count(settled.swarm()) > node_count(self.swarm()) {
+            let count = node_count(settled.swarm());
+            costs.push(format!(
+                "it needs more machines, so the test had a cluster of {count} nodes"
+            ));
+        }
         let added = new
             .of_update
             .iter()
@@ -213,6 +210,27 @@ let may_be_old = self.verdict.certainty.is_some_and(|it| it.kind == CertaintyKin
             ));
         }
         Ok(costs)
+    }
+
+    /// Returns the sentence that explains a finding which a change adds, with the period before it. Most have none.
+    fn note_on(&self, added: &RatedFinding, change: &RemedyChange) -> &'static str {
+        // The first search may have missed this finding if it was only a sample. It may also have missed a lost quorum,
+        // since a `--depth` search ends early if the set-up already breaks every requirement.
+        let may_be_old = self.verdict.certainty.is_some_and(|it| {
+            it.kind == CertaintyKind::Sample || added.kind == FindingKind::Quorum
+        });
+        let is_of_other = change.service().is_some() && added.service() != change.service();
+        let is_pinned = matches!(change, RemedyChange::Pin { .. }) && !is_of_other;
+        match added.kind {
+            _ if may_be_old && is_of_other => ". The first search may only have missed that",
+            FindingKind::TwoWriters if added.is_obvious() => {
+                ". A node that comes back starts the new task while the old one stops, so the program has to lock its files"
+            }
+            FindingKind::Outage if is_pinned && added.lasting_ns > 0 => {
+                ". It waits for that node, however long that takes"
+            }
+            _ => "",
+        }
     }
 
     /// Returns the findings that are new or more severe with a change. Fails if the finding stays, or is only traded
@@ -230,11 +248,19 @@ let may_be_old = self.verdict.certainty.is_some_and(|it| it.kind == CertaintyKin
                     && it.severity >= finding.severity
                     && !it.is_obvious()
         });
-        let is_known = |new: &RatedFinding| {
+        let as_severe = |new: &RatedFinding| {
+            let least = new.severity;
             self.verdict
                 .findings
                 .iter()
-                .any(|it| it.id == new.id && it.severity >= new.severity)
+                .filter(move |it| it.severity >= least)
+        };
+        // The ID of a requirement goes to the worst of its findings, so a change can pass it on to another one.
+        let is_known = |new: &RatedFinding| {
+            as_severe(new).any(|it| {
+                (&it.id, it.kind) == (&new.id, new.kind)
+                    || !new.fails && it.weakness() == new.weakness()
+            })
         };
         let added: Vec<&RatedFinding> = after.findings.iter().filter(|it| !is_known(it)).collect();
         let service = change
@@ -243,6 +269,7 @@ let may_be_old = self.verdict.certainty.is_some_and(|it| it.kind == CertaintyKin
         // A service's other problems only show once it runs, so they are not blamed on the change that starts it.
         let was_down = service.is_some_and(|it| self.lacks_tasks(it));
         let is_worse = |it: &&RatedFinding| match it.kind {
+            _ if as_severe(it).any(|known| known.id == it.id) => false,
             Kind::Expected | Kind::Short | Kind::Loop | Kind::UpdateStuck => true,
             Kind::DataLeftBehind if service.is_none() => true,
             _ => {

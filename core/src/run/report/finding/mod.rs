@@ -71,6 +71,9 @@ pub struct SwarmFinding {
     /// The chain of causes, if the finding also occurred in a run that kept its trace.
     #[serde(skip)]
     pub(crate) cause: Option<Arc<CauseChain>>,
+    /// The number of failed requests, if the finding is about a client.
+    #[serde(skip)]
+    pub(crate) failed_count: u64,
 }
 
 impl SwarmFinding {
@@ -93,6 +96,7 @@ impl SwarmFinding {
             from: SimTime::ZERO,
             is_over: false,
             cause: None,
+            failed_count: 0,
         }
     }
 
@@ -186,6 +190,12 @@ pub struct RatedFinding {
     /// files of accepted findings working.
     #[serde(skip)]
     pub(super) former: Option<(&'static str, FindingSeverity)>,
+    /// The word of a search's requirement, such as `served`, if the finding reports that it is broken.
+    #[serde(skip)]
+    pub(crate) requirement_word: Option<&'static str>,
+    /// Why the requests of a client have failed in a search, with one line for each cause.
+    #[serde(skip)]
+    pub(crate) request_causes: Vec<String>,
 }
 
 impl From<SwarmFinding> for RatedFinding {
@@ -211,6 +221,8 @@ impl From<SwarmFinding> for RatedFinding {
             repeats: None,
             place: None,
             former: None,
+            requirement_word: None,
+            request_causes: Vec::new(),
         }
     }
 }
@@ -220,6 +232,14 @@ impl RatedFinding {
     pub(crate) fn called(self, word: &str) -> Self {
         let subject = self.subject.name.clone();
         self.with_id(word, &subject)
+    }
+
+    /// Returns this finding as the report of a broken requirement, which has `word` in its ID and fails the search.
+    pub(crate) fn of_requirement(self, word: &'static str) -> Self {
+        Self {
+            requirement_word: Some(word),
+            ..self.called(word).failing(true)
+        }
     }
 
     /// Returns this finding with the ID `word/subject`.
@@ -254,7 +274,7 @@ impl RatedFinding {
     /// Returns the lines that follow the finding in a report: what caused it, and what the swarm waited for meanwhile.
     pub fn cause_lines(&self) -> Vec<String> {
         let Some(chain) = &self.cause else {
-            return Vec::new();
+            return self.request_causes.clone();
         };
         let reason = chain.reason.as_ref().map(|it| format!("because {it}"));
         reason.into_iter().chain(chain.part_lines()).collect()

@@ -241,7 +241,10 @@ impl SwarmFinding {
     /// Returns the finding about the requests of a client, if any have failed.
     pub(crate) fn requests(client: &str, failed: u64, sent: u64) -> Option<Self> {
         let message = || message::requests_fail(client, failed, sent);
-        (failed > 0).then(|| Self::new(FindingKind::Requests, client, message()))
+        (failed > 0).then(|| Self {
+            failed_count: failed,
+            ..Self::new(FindingKind::Requests, client, message())
+        })
     }
 
     pub(crate) fn locked(node: &str) -> Self {

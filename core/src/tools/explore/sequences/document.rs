@@ -111,10 +111,8 @@ impl SequenceFindings {
             grouped(self.coverage.runs as u64),
             if self.coverage.runs == 1 { "" } else { "s" },
         );
-        let is_ended = self
-            .requirements
-            .iter()
-            .all(|it| it.counterexample.is_some());
+        let mut requirements = self.requirements.iter();
+        let is_ended = requirements.len() > 0 && requirements.all(|it| it.counterexample.is_some());
         if is_ended && (self.coverage.depth == 0 || self.coverage.covered < self.coverage.sequences)
         {
             return format!(

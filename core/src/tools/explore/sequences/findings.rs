@@ -389,12 +389,17 @@ impl SequenceBatch {
             .iter()
             .map(|it| it.findings.as_deref().unwrap_or_default())
             .collect();
-        FindingOrigin::worst_of(&runs, &|index, observed| match &self.tree.runs[index] {
-            run if run.operation.is_some() => {
-                after_operations(observed, &self.space.name(&run.operations()))
-            }
-            _ => observed,
-        })
+        // The runs are in order of length, so the first is the shortest.
+        FindingOrigin::worst_of(
+            &runs,
+            &|_, _| (),
+            &|index, observed| match &self.tree.runs[index] {
+                run if run.operation.is_some() => {
+                    after_operations(observed, &self.space.name(&run.operations()))
+                }
+                _ => observed,
+            },
+        )
     }
 
     /// Adds to the verdict the violations, notes on what was not tested, and the assumptions of the counterexamples.

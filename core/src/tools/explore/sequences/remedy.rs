@@ -117,7 +117,7 @@ impl SequenceFindings {
             self.verdict
                 .note_trial(&|it| it.id == finding.id, trial.advice(), &trial.rejected);
         }
-        if let Some(index) = self.violated_by(finding) {
+        if let Some(index) = self.reported_as(finding) {
             self.requirements[index].remedy = trial;
         }
     }
@@ -131,13 +131,14 @@ impl SequenceFindings {
         self.verdict
             .findings
             .iter()
-            .find(|it| violated.requirement.is_violated_by(it))
+            .find(|it| violated.requirement.is_reported_as(it))
     }
 
-    fn violated_by(&self, finding: &RatedFinding) -> Option<usize> {
+    /// Returns the index of the broken requirement whose ID a finding has.
+    fn reported_as(&self, finding: &RatedFinding) -> Option<usize> {
         self.requirements
             .iter()
-            .position(|it| it.counterexample.is_some() && it.requirement.is_violated_by(finding))
+            .position(|it| it.counterexample.is_some() && it.requirement.is_reported_as(finding))
     }
 }
 
@@ -172,7 +173,7 @@ impl SequenceBatch {
         finding: &RatedFinding,
         go_on: GoOn<'_>,
     ) -> Option<RemedyTrial> {
-        let (space, index) = (&self.space, findings.violated_by(finding));
+        let (space, index) = (&self.space, findings.reported_as(finding));
         let counterexample = index.and_then(|it| findings.requirements[it].counterexample.as_ref());
         // Try no remedy for a requirement that always fails in the set-up. That is a mistake in the scenario, which
         // `swarmlab run` explains.
