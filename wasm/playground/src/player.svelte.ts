@@ -10,6 +10,7 @@ import { layout } from "./layout.svelte";
 import { t } from "./messages";
 import { pointAt } from "./narrator/sentences";
 import { renew } from "./news";
+import { presentRequests, runningTasks } from "./standing";
 import { AFTERGLOW_MS, all, isOver, type Task } from "./tasks";
 
 /** Seconds of the simulation in a second. */
@@ -76,9 +77,12 @@ export type Motion = "flow" | "jump";
 
 export class Player {
   view = $state.raw<View | null>(null);
-  requests = $state.raw<Requests[]>([]);
   rows = $state.raw<Uint32Array>(new Uint32Array());
   tasks: Task[] = $derived(all(this.rows));
+  running = $derived(runningTasks(this.view, this.tasks));
+  /** The requests of the whole second in which the frame lies. */
+  #requests = $state.raw<Requests[]>([]);
+  requests = $derived(this.#requests.map((one) => presentRequests(one, this.tasks, this.running)));
   /** When ended tasks start and stop being shown. */
   #fades = $derived(this.tasks.filter(isOver).flatMap((one) => [one.sinceMs, one.sinceMs + AFTERGLOW_MS]));
   /** The last of these moments so far. It gives the same picture as the clock, but does not change in every frame. */
@@ -545,7 +549,7 @@ export class Player {
   #show(frame: Frame, motion: Motion) {
     this.motion = motion;
     if (frame.news) this.view = renew(this.view, frame.news);
-    if (frame.requests) this.requests = frame.requests;
+    if (frame.requests) this.#requests = frame.requests;
     if (frame.tasks) this.rows = frame.tasks;
     this.frame = frame;
     this.fadeMs = this.#fades.reduce((last, at) => (at <= frame.now / 1e6 ? Math.max(last, at) : last), 0);

@@ -1,5 +1,5 @@
 /** What really runs, beside what the managers believe. */
-import type { NodeView, View } from "./core";
+import type { NodeView, Requests, View } from "./core";
 import { isWanted, RUNNING, type Task } from "./tasks";
 
 /** Whether the state of a task is only the last that its node has reported. Containers outlive their engine. */
@@ -25,4 +25,23 @@ export function tally(view: View | null, tasks: Task[]): Map<number | null, Tall
     found.set(task.service, own);
   }
   return found;
+}
+
+/** Returns the tasks whose containers really run, by their numbers. */
+export function runningTasks(view: View | null, tasks: Task[]): Map<number, Task> {
+  const dead = new Set(view?.nodes.flatMap((node) => node.dead_tasks));
+  return new Map(tasks.filter(({ id, state }) => state === RUNNING && !dead.has(id)).map((task) => [task.id, task]));
+}
+
+/**
+ * Returns the requests of a client without the answers that are impossible at this moment. The core counts whole
+ * seconds, and a task can end within one. The client keeps its rate while other tasks of the service run.
+ */
+export function presentRequests(requests: Requests, tasks: Task[], running: Map<number, Task>): Requests {
+  const ways = requests.ways.filter(({ task }) => task === null || running.has(task));
+  if (ways.length === requests.ways.length) return requests;
+  const called = new Set(requests.ways.map(({ task }) => task));
+  const services = new Set(tasks.filter(({ id }) => called.has(id)).map(({ service }) => service));
+  const isServed = [...running.values()].some(({ service }) => services.has(service));
+  return { ...requests, ways, counts: isServed ? requests.counts : { ...requests.counts, ok: 0 } };
 }

@@ -15,6 +15,8 @@ export type End = Fate | "timed_out";
 export interface Stream {
   key: string;
   end: End;
+  /** The task that answers, if any. */
+  task?: number | null;
   /** Requests in a second. */
   rate: number;
   colour: string;
@@ -59,6 +61,11 @@ export class Dots {
       }
       return own;
     });
+  }
+
+  /** Removes the dots that are on their way to a task that no longer runs. */
+  discardEnded(runs: (task: number) => boolean) {
+    this.#dots = this.#dots.filter(({ stream: { task = null } }) => task === null || runs(task));
   }
 
   /** Dots in a second. Failures are too important to wait for a whole dot. */

@@ -8,6 +8,7 @@
   import Cell from "./Cell.svelte";
   import type { Experiment } from "./experiment.svelte";
   import Head from "./Head.svelte";
+  import { headline } from "./headline";
   import Spread from "./Spread.svelte";
   import { texts } from "./texts";
 
@@ -44,18 +45,13 @@
   );
   const say = (message: Message) => words(message.text, message);
 
-  const LINKS = { "experiment.and": texts.and, "experiment.but": texts.but, "experiment.or": texts.or };
+  let headlines = $derived(result?.variants.map(({ answer, is_bad }) => headline(answer, is_bad)) ?? []);
 
-  /** Splits an answer into its first part, which is in large type, and the texts of the others. */
-  function clauses(answer: Message): [Message, ...string[]] {
-    if (answer.code !== "experiment.and" && answer.code !== "experiment.but" && answer.code !== "experiment.or")
-      return [answer];
-    return [...clauses(answer.args.answer), `${LINKS[answer.code]} ${say(answer.args.other)}`];
-  }
-
+  /** A column with both good and bad parts has no colour of its own. */
   function tone(index: number): string {
-    const variant = result?.variants[index];
-    return !variant || columns[index]?.isHidden ? "" : variant.is_bad ? "bad" : "good";
+    const parts = headlines[index];
+    if (!parts || columns[index]?.isHidden) return "";
+    return parts.every(({ isBad }) => isBad) ? "bad" : parts.some(({ isBad }) => isBad) ? "" : "good";
   }
 </script>
 
@@ -80,19 +76,17 @@
             {texts.guess}
           </button>
         {:else if variant}
-          {@const [first, ...rest] = clauses(variant.answer)}
-          {@const odds = first.code === "experiment.by_chance" ? first.args : null}
-          {@const answer = odds?.answer ?? first}
           <strong class="answer">
-            <span aria-hidden="true">{variant.is_bad ? "✗" : "✓"}</span>
-            <span>
-              {#if answer.code === "experiment.answer"}<Prose text={say(answer.args.what)} />:
-                <span class="unbroken"><Prose text={say(answer.args.value)} /></span>{:else}<Prose
-                  text={say(answer)}
-                />{/if}
-              {#if odds}<small>{texts.odds(odds.count, odds.runs)}</small>{/if}
-              {#each rest as clause, index (index)}<small class="further"><Prose text={clause} /></small>{/each}
-            </span>
+            {#each headlines[column.index] ?? [] as { what, value, odds, isBad }, index (index)}
+              <span class="part" class:is-bad={isBad} class:further={index > 0} class:other-row={index > 0 && what}>
+                <span aria-hidden="true">{isBad ? "✗" : "✓"}</span>
+                <span>
+                  {#if what}<Prose text={say(what)} />:{:else if index > 0}{texts.or}{/if}
+                  <span class:unbroken={what}><Prose text={say(value)} /></span>
+                  {#if odds}<small>{texts.odds(odds.count, odds.runs)}</small>{/if}
+                </span>
+              </span>
+            {/each}
           </strong>
           {#if variant.cut_short.length > 0 && !isHidden}<button class="checks muted" onclick={ondetails}>
               {texts.cutShort}
@@ -171,31 +165,42 @@
     border-radius: 0 0 0.6em 0.6em;
   }
   .bad {
-    --tone: var(--down);
     background: var(--down-wash);
   }
   .good {
-    --tone: var(--good);
     background: color-mix(in srgb, var(--good) 11%, var(--raised));
   }
   .answer {
-    display: flex;
-    gap: 0.3em;
+    display: block;
     padding: 0;
     font-size: calc(2.4em - var(--columns) * 0.22em);
     font-weight: 700;
     line-height: 1.15;
     text-align: left;
   }
-  strong.answer {
-    color: var(--tone);
+  .part {
+    display: flex;
+    gap: 0.3em;
+    color: var(--good);
   }
-  .answer small {
+  .is-bad {
+    color: var(--down);
+  }
+  .further,
+  .part small {
     font-size: max(var(--least), 11px, 0.55em);
   }
   .further {
-    display: block;
     font-weight: 600;
+  }
+  .further small {
+    font-size: 1em;
+  }
+  /* Its odds are about other runs than those above it. */
+  .other-row {
+    margin-top: 0.15em;
+    padding-top: 0.1em;
+    border-top: 1px solid var(--line-strong);
   }
   .unbroken {
     display: inline-block;
@@ -253,8 +258,13 @@
       grid-column: 1 / -1;
       padding-left: var(--inset);
     }
-    .answer {
+    .part > span {
+      display: contents;
+    }
+    .part {
       display: block;
+    }
+    .answer {
       font-size: calc(1.9em - var(--columns) * 0.2em);
     }
     .value {

@@ -2,6 +2,7 @@
 
 <script lang="ts">
   /** A lane in the timeline for each column: missing tasks, failed requests, outages, a lost quorum and updates. */
+  import { shortened, textWidth } from "../labels";
   import type { Column } from "./column.svelte";
   import type { Experiment } from "./experiment.svelte";
   import { texts } from "./texts";
@@ -39,13 +40,7 @@
       .filter((one) => one.topic === topic)
       .map((one) => span(one.from_ns, one.until_ns ?? Infinity));
 
-  function cut(name: string): string {
-    const wide = name.match(/[가-힣]/g)?.length ?? 0;
-    const room = Math.floor((left - 10) / size / (0.52 + (0.45 * wide) / name.length));
-    // Variants often begin alike, so the end of a name stays.
-    const head = Math.floor((room - 1) / 3);
-    return name.length > room ? `${name.slice(0, head)}…${name.slice(head + 1 - room)}` : name;
-  }
+  const cut = (name: string) => shortened(name, (text) => textWidth(text, size) <= left - 10);
 </script>
 
 {#each experiment.columns as column (column)}

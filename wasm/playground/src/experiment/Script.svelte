@@ -25,7 +25,14 @@
   $effect(() => {
     void height;
     const first = steps.findIndex((_, index) => moment(index) === moment(current));
-    list?.scrollTo({ top: list.querySelectorAll("li")[first]?.offsetTop ?? 0 });
+    if (!list) return;
+    // The list begins with a whole step. Near its end, that takes some empty room after the last one.
+    list.style.removeProperty("--spare");
+    const tops = [...list.querySelectorAll("li")].map((item) => item.offsetTop);
+    const most = list.scrollHeight - list.clientHeight;
+    const top = tops.find((one, index) => index >= first || one >= most) ?? 0;
+    list.style.setProperty("--spare", `${Math.max(0, top - most)}px`);
+    list.scrollTo({ top });
   });
 </script>
 
@@ -73,6 +80,11 @@
     list-style: none;
     margin: 0;
     padding: 0;
+  }
+  ol::after {
+    content: "";
+    display: block;
+    height: var(--spare, 0);
   }
   li {
     padding: 0 0 0.25em 0.6em;

@@ -41,8 +41,9 @@ export function vary(player: Player, wish: Wish): Promise<void> {
     const { columns } = experiment;
     if (columns.length >= COLUMN_COUNT_MAX) throw new Error(texts.full);
     const like = player instanceof Column ? player.index : null;
-    // A variant of a variant says what it has kept.
-    const name = like ? `${columns[like]?.name} + ${wish.what}` : wish.what;
+    // A variant names the one that it was made from, unless that is the unchanged swarm.
+    const origin = like === null ? undefined : columns[like]?.name;
+    const name = origin && origin !== texts.asItIs ? `${origin} + ${wish.what}` : wish.what;
     await experiment.apply([
       ...editsOf(wish, like, name),
       ...(like === null ? [{ question: texts.question(wish.what) }] : []),

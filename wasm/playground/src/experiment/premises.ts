@@ -8,8 +8,8 @@ export const PREMISES: Record<string, { en: string; ko: string }> = {
     ko: "워커 두 대에서 web을 운영하는데 한 대의 전원이 꺼집니다. web은 계속 동작할까요?",
   },
   "what-if-a-worker-dies-during-the-update": {
-    en: "shop has 2 replicas, and a new task needs 12 s to become healthy. A worker dies 3 s into the update. Does shop stay up, and does the update end?",
-    ko: "shop의 레플리카는 2개이고 새 태스크는 12초 뒤에 정상이 됩니다. 업데이트 3초 만에 워커가 꺼집니다. shop은 유지되고 업데이트는 끝날까요?",
+    en: "shop has 2 replicas, and a new task passes its health check after 15 s. A worker dies 3 s into the update. Does shop stay up, and does the update end?",
+    ko: "shop의 레플리카는 2개이고 새 태스크는 15초 뒤에 헬스 체크를 통과합니다. 업데이트 3초 만에 워커가 꺼집니다. shop은 유지되고 업데이트는 끝날까요?",
   },
   "what-if-a-zone-is-lost": {
     en: "Six replicas are spread over three zones. Zone a fails, and manager1 with it. Are the lost tasks replaced?",

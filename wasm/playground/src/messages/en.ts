@@ -128,6 +128,8 @@ export const en = {
   moment: "Moment",
   lookingAhead: "looking ahead…",
   failing: (count: number) => (count === 1 ? "1 expectation fails" : `${count} expectations fail`),
+  failingAfterChanges: (count: number) =>
+    `After your changes, ${count} of the scenario’s expectations ${count === 1 ? "fails" : "fail"}`,
   quietFrom: "Nothing more happens by itself.",
   tooLarge: "A large run: only its beginning is computed ahead.",
   zoomIn: "Zoom in",
@@ -185,6 +187,8 @@ export const en = {
     again: "Watch again",
     through: "Play through",
     runBlock: (number: number) => `Go on with block ${number}`,
+    choose: (value: string) => `Go on with ${value}`,
+    needsValue: "Type a value to go on",
     left: (seconds: number) => `${seconds} s left`,
     heartbeat: "heartbeat timeout:",
     more: "More",

@@ -90,11 +90,16 @@
   let step = $derived.by((): Step => {
     if (hasMore && !(offer && layout.playsThrough) && !(offer && !nextPoint && player.log.length === 0))
       return { label: t.narrator.next, act: () => player.goOn() };
+    if (reader?.asking?.isOpen) {
+      const { block: index, choice } = reader.asking;
+      const label = choice === undefined ? t.narrator.needsValue : t.narrator.choose(choice);
+      return { label, act: () => reader.starters.get(index)?.() };
+    }
     if (reader && block) {
       const index = reader.next;
       return {
         label: block.label ?? t.narrator.runBlock(index + 1),
-        line: block.file ?? block.text,
+        line: block.file ?? linesOf(block).join("; "),
         act: () => (tour ? reader.run(index, block.node, linesOf(block)) : reader.starters.get(index)?.()),
       };
     }
@@ -175,7 +180,7 @@
     {#if step.line}<code title={step.line}>{step.line}</code>{/if}
     {#if !isOpening}
       <span class="pace">
-        {#if tour && block}<span>{t.tour.step(Math.max(1, tour.next), tour.page.blocks.length)}</span>{/if}
+        {#if tour}<span>{t.tour.step(Math.max(1, tour.next), tour.page.blocks.length)}</span>{/if}
         <button onclick={goBack} aria-keyshortcuts="ArrowLeft">{t.tour.back}</button>
         <label>
           <input

@@ -6,7 +6,7 @@
   import type { Player } from "../player.svelte";
   import { shownDescription } from "../scenarios";
   import { taskName } from "../tasks";
-  import { capitalized, sentence } from "./sentences";
+  import { capitalized, noteAt, sentence } from "./sentences";
   import Timer from "./Timer.svelte";
 
   /** `isBrief` leaves out all that can be clicked. `hasRoom` unfolds the remarks. */
@@ -28,12 +28,9 @@
   ]);
   let shown = $derived(notices.slice(0, isOpen || hasRoom ? COUNT_MAX : 1));
   /** The author's note on the step that has led here. It need not hold once the user has changed the run. */
-  let note = $derived.by(() => {
-    const point = player.turningPoint;
-    if (!point || player.log.length > 0 || hasRoom) return undefined;
-    const from = player.turningPoints.findLast((one) => one.at_ns < point.at_ns)?.at_ns ?? -1;
-    return player.lines.findLast(({ kind, at_ns }) => kind === "note" && from < at_ns && at_ns <= point.at_ns);
-  });
+  let note = $derived(
+    player.log.length > 0 || hasRoom ? undefined : noteAt(player.lines, player.turningPoints, player.frame?.now ?? 0),
+  );
   let title = $derived(player.view?.title ?? "");
   let description = $derived(player.view?.description ?? "");
 

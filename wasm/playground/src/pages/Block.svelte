@@ -30,6 +30,7 @@
   let runs = $derived(reader.runs.filter((run) => run.block === index));
   let failure = $state("");
   let button: HTMLElement | undefined = $state();
+  let picker: { focus: () => void } | undefined = $state();
 
   async function start(lines: string[], file?: Named) {
     failure = (await reader.run(index, machine, lines, file)) ? "" : common.notWritten(file?.name ?? "");
@@ -45,6 +46,9 @@
 
   $effect(() => {
     reader.starters.set(index, () => {
+      const { open, choices: [choice] = [] } = stop?.step ?? {};
+      if (open && choice) return proceed({ [open.text]: choice.value });
+      if (open) return picker?.focus();
       button?.scrollIntoView({ block: "center" });
       void begin();
     });
@@ -52,7 +56,7 @@
 
   $effect(() => {
     if (!stop) return;
-    reader.asking = index;
+    reader.asking = { block: index, choice: stop.step.choices[0]?.value, isOpen: !!stop.step.open };
     return () => (reader.asking = null);
   });
 
@@ -80,7 +84,7 @@
 
 <div
   class="block"
-  class:present={index === (reader.asking ?? Math.max(0, reader.next - 1))}
+  class:present={index === (reader.asking?.block ?? Math.max(0, reader.next - 1))}
   class:next={reader.next === index}
   role="group"
   aria-label={texts.block(index + 1)}
@@ -130,7 +134,7 @@
   </div>
   {#if stop?.step.open}
     {@const { text } = stop.step.open}
-    <Picker {text} choices={stop.step.choices} onpick={(value) => proceed({ [text]: value })} />
+    <Picker bind:this={picker} {text} choices={stop.step.choices} onpick={(value) => proceed({ [text]: value })} />
   {/if}
 </div>
 

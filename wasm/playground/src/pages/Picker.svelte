@@ -1,5 +1,6 @@
 <script lang="ts">
   /** Asks for the value of a placeholder, and offers those that the cluster has. */
+  import { onMount } from "svelte";
   import type { PlaceholderChoice } from "../core";
   import Prose from "../parts/Prose.svelte";
   import { texts } from "./texts";
@@ -13,14 +14,16 @@
   let { text, choices, onpick }: Props = $props();
 
   let typed = $state("");
+  let element: HTMLElement | undefined = $state();
 
-  function enter(element: HTMLElement) {
-    element.scrollIntoView({ block: "nearest" });
-    element.querySelector<HTMLElement>("button, input")?.focus();
+  export function focus() {
+    element?.scrollIntoView({ block: "nearest" });
+    element?.querySelector<HTMLElement>("button, input")?.focus();
   }
+  onMount(focus);
 </script>
 
-<div class="picker" use:enter>
+<div class="picker" bind:this={element}>
   <span><Prose text={/^\w/.test(text) ? texts.pickForeign(text) : texts.pick(text)} /></span>
   {#each choices as { value, about }, place (place)}
     <button class="choice outlined mono" onclick={() => onpick(value)}>
@@ -51,6 +54,7 @@
     border-top: 1px solid var(--line);
   }
   .choice {
+    font-size: 1em;
     text-align: left;
   }
   form {

@@ -50,9 +50,9 @@ export class Reader {
   /** The answers to its commands, by their places in the log. */
   answers = $state<(Answer | undefined)[]>([]);
   isBusy = $state(false);
-  /** The block that waits for the value of a placeholder. */
-  asking = $state<number | null>(null);
-  /** What the button of each block does, by the index of the block. */
+  /** The block that has stopped, whether a placeholder is open in it, and the first value that is offered for that. */
+  asking = $state.raw<{ block: number; choice: string | undefined; isOpen: boolean } | null>(null);
+  /** What the narrator's button does for each block, by the index of the block. */
   readonly starters = new Map<number, () => void>();
   /** Those that were not undone, in their order. */
   readonly runs: Run[];

@@ -3,6 +3,7 @@
   import type { Player } from "../player.svelte";
   import type { Line, Pulse } from "../core";
   import { axis, clock, tick } from "../format";
+  import { textWidth } from "../labels";
   import { layout } from "../layout.svelte";
   import { eventText, t } from "../messages";
   import { colour } from "../palette";
@@ -27,8 +28,9 @@
   );
   /** The lane of requests: those that were answered rise from its middle, those that failed hang from it. */
   let requestLane = $derived(isLow ? 26 : 32);
+  let namesWidth = $derived(Math.max(0, ...(experiment?.columns ?? []).map(({ name }) => textWidth(name, 14) + 24)));
   /** On the left stands what the lanes are, if there is room. */
-  let left = $derived(experiment ? Math.min(170, width / 4) : width > 640 ? 78 : PAD);
+  let left = $derived(experiment ? Math.min(namesWidth, width / 3) : width > 640 ? 78 : PAD);
 
   let hasRequests = $derived(!experiment && player.pulse.length > 0);
   let lane = $derived(hasRequests ? requestLane : 0);
@@ -95,6 +97,8 @@
 
   /** Expectations that do not hold anywhere in the run. */
   let failing = $derived(lines.filter((line) => line.kind === "fails"));
+  /** The scenario's expectations need not hold once the user has changed the run, so a learner is not told. */
+  let isChanged = $derived((player.history?.undoCount ?? 0) > 0);
 
   let top = $derived.by(() => {
     let most = 1;
@@ -258,10 +262,10 @@
   {/if}
   <span class="corner">
     {#if status && !experiment}<span class="status">{status}</span>{/if}
-    {#if failing.length > 0}
+    {#if failing.length > 0 && (!isChanged || layout.showsAll)}
       <button class="failing" onclick={() => player.seek(failing[0]?.at_ns ?? 0)}>
         <span aria-hidden="true">✗</span>
-        {t.failing(failing.length)}
+        {(isChanged ? t.failingAfterChanges : t.failing)(failing.length)}
       </button>
     {/if}
     {#if end > LONG_NS}
@@ -318,6 +322,8 @@
   }
   .corner .failing {
     width: auto;
+    height: auto;
+    min-height: 1.25rem;
     padding: 0 0.45rem;
     color: var(--trouble);
   }

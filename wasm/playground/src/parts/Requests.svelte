@@ -47,7 +47,7 @@
       const found = shown.map(({ door, task, fate, count }): Stream => {
         const key = `${client} ${door} ${task} ${fate}`;
         const at = along(key, () => route(client, door, task));
-        return { key, end: fate, rate: count, colour: colour(tasks.get(task ?? -1)?.service ?? null), at };
+        return { key, task, end: fate, rate: count, colour: colour(tasks.get(task ?? -1)?.service ?? null), at };
       });
       const key = `${client} timed out`;
       const at = along(key, () => besideClient(places, client));
@@ -89,6 +89,7 @@
   $effect(() => {
     void [player.view, paths];
     dots.follow(streams(), player.motion === "jump" || reducedMotion.matches);
+    dots.discardEnded((task) => player.running.has(task));
     worth = player.requests.length > 0 ? dots.worth : 0;
     if (!isMoving) draw();
   });

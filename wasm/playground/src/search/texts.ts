@@ -79,8 +79,8 @@ const en = {
   repeat: "This has to be done each time, so it cannot be applied here.",
   apply: "Apply",
   notApplied: "The scenario with this change has errors.",
-  noRemedy: "No remedy was found.",
-  rejected: "These do not help, or break something else:",
+  noRemedy: "No fix was found.",
+  rejected: "Tried:",
   untried: "No run was left for:",
 };
 
@@ -163,7 +163,7 @@ export const ko: typeof en = {
   apply: "적용",
   notApplied: "이 변경을 적용한 시나리오에 오류가 있습니다.",
   noRemedy: "해결책을 찾지 못했습니다.",
-  rejected: "효과가 없거나 다른 것을 깨뜨리는 변경:",
+  rejected: "시험해 본 변경:",
   untried: "실행 횟수가 모자라 시험하지 못한 변경:",
 };
 

@@ -268,7 +268,15 @@ test("an experiment on a phone, in Korean", async ({ page }) => {
 test("a cell leads with its usual outcome, and the lanes show the update and the outage", async ({ page }) => {
   await open(page, `#${UPDATE}@25`);
   await answered(page, 2);
-  await expect(answers(page).last()).toContainText(/✗.*stuck/s);
+  await expect(answers(page).first().locator(".part")).toHaveText([
+    /^✓\s+shop:\s+stays up/,
+    /^✗\s+or\s+down for/,
+    /^✗\s+update of shop:\s+stuck/,
+  ]);
+  await expect(answers(page).last().locator(".is-bad")).toHaveText(/^✗\s+update of shop:\s+stuck/);
+  await expect(page.locator(".plate.bad")).toHaveCount(0);
+  const [, seconds] = /health check after (\d+) s/.exec(await page.locator(".premise").innerText()) ?? [];
+  await expect(outcomes(page)).toContainText(`${seconds}s until shop.1 had passed its health check`);
   const cell = outcomes(page)
     .getByRole("row", { name: /^update of shop/ })
     .getByRole("cell")
@@ -278,3 +286,30 @@ test("a cell leads with its usual outcome, and the lanes show the update and the
   await expect(page.locator('[data-topic="outage"][d^="M"]')).toHaveCount(1);
   await expect.poll(() => unseen(page)).toEqual([]);
 });
+
+for (const [width, height] of [
+  [1280, 720],
+  [390, 844],
+] as const) {
+  test(`a variant names its origin, and no label or step is sliced (${width})`, async ({ page }) => {
+    await page.setViewportSize({ width, height });
+    await page.addInitScript(() => localStorage.removeItem("swarmlab.layout"));
+    await open(page, `#${UPDATE}@15`);
+    await answered(page, 2);
+    await whatIf(page, "What if…", "there is one worker more", 3);
+    await expect(page.getByRole("columnheader").last()).toHaveText("stop-first + there is one worker more");
+    const label = page.locator(".chart g text").last();
+    await expect(label).toHaveText(width > 1000 ? "stop-first + there is one worker more" : /… (one )?(worker )?more$/);
+    expect(await label.evaluate((text: SVGTextElement) => text.getBBox().x)).toBeGreaterThanOrEqual(0);
+    await expect
+      .poll(() =>
+        page
+          .locator(".script ol")
+          .evaluate((list) =>
+            [...list.querySelectorAll("li")].some((one) => Math.abs(one.offsetTop - list.scrollTop) <= 1),
+          ),
+      )
+      .toBe(true);
+    expect(await violations(page)).toEqual([]);
+  });
+}

@@ -66,6 +66,34 @@ test("the first minute says what the run does when the visitor leaves its script
   await expect(narrator(page)).toContainText(/no suitable node.*0 of 4 tasks running/s);
 });
 
+test("dead tasks answer nothing, and the first minute counts its steps to the end", async ({ page }) => {
+  await open(page);
+  await goOnTo(page, /lost power/);
+  await expect(page.getByRole("button", { name: /was running/ })).toHaveCount(4);
+  await expect(page.locator("[data-client] .counts")).toContainText(/^\s*0\/s answered/);
+  await expect(page.locator(".rate")).toHaveCount(0);
+  expect(await violations(page)).toEqual([]);
+  await goOnTo(page, /An update of web-alb began/);
+  await expect(narrator(page)).toContainText("Step 5 of 5");
+});
+
+test("a note is shown at its step only", async ({ page }) => {
+  await open(page, "#stack-deploy@80");
+  await expect(narrator(page)).toContainText("is no longer in the file");
+  await goOnTo(page, /shop_mailer was removed/);
+  await expect(narrator(page)).not.toContainText("is no longer in the file");
+});
+
+test("expectations that the user has broken are hidden, or explained", async ({ page }) => {
+  await open(page, "#node-lost@10");
+  await type(page, "docker service scale -d web=1");
+  await expect(page.locator(".mark.fails").first()).toBeAttached();
+  await expect(page.locator(".failing")).toHaveCount(0);
+  await button(page, "Show everything").click();
+  await expect(page.locator(".failing")).toContainText(/After your changes, \d+ of the scenario’s expectations fail/);
+  expect(await violations(page)).toEqual([]);
+});
+
 /** The texts that are drawn smaller than 14 px. */
 const smallTexts = (page: Page) =>
   page.locator(".page *").evaluateAll((all) =>
@@ -135,6 +163,25 @@ test("a page is taught in full screen with one key, and its tables are whole", a
     await page.locator(".present > pre").evaluate((it) => parseFloat(getComputedStyle(it).fontSize)),
   ).toBeGreaterThan(24);
   expect(await violations(page)).toEqual([]);
+});
+
+test("the key of a lecture takes the first choice for a placeholder", async ({ page }) => {
+  await open(page);
+  const drain = sh("# Empty the node first.\ndocker node update --availability drain <NODE>");
+  await drop(page, { "a.md": `${NOTES.split("\n")[0]}\n\nDrain.${drain}\nList.${sh("docker node ls")}` });
+  await button(page, "Full screen").click();
+  await expect(narrator(page).locator(".steps code")).toHaveText(/^docker node update/);
+  await page.keyboard.press("PageDown");
+  const choice = page.locator(".choice").first();
+  await expect(choice).toHaveCSS(
+    "font-size",
+    await page.locator(".picker").evaluate((it) => getComputedStyle(it).fontSize),
+  );
+  const [node] = (await choice.innerText()).split(/\s/);
+  await expect(button(page, `Go on with ${node}`)).toBeVisible();
+  expect(await violations(page)).toEqual([]);
+  await page.keyboard.press("PageDown");
+  await expect(happened(page)).toContainText(`${node} was drained`);
 });
 
 test("a line lands within a running block, and the rest of the block still runs", async ({ page }) => {

@@ -7,9 +7,9 @@ import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { Console } from "../../../pkg/swarmlab_wasm_bg.js";
 import { at, leading } from "../../src/actions";
-import type { Mechanism, Message, News, NodeView, TurningPoint } from "../../src/core";
+import type { Line, Mechanism, Message, News, NodeView, TurningPoint } from "../../src/core";
 import { say } from "../../src/messages/words.ko";
-import { sentences } from "../../src/narrator/sentences";
+import { noteAt, sentences } from "../../src/narrator/sentences";
 import { nodeActions } from "../../src/node-actions";
 import { isLost } from "../../src/standing";
 import { all, isOver, isWanted, RUNNING, taskName } from "../../src/tasks";
@@ -203,4 +203,19 @@ test("a node that returns just after its timeout is down at the turning point th
   swarm.standAtNs(40_000_000_000n);
   const point = pointsOf(swarm).find(({ at_ns }) => at_ns >= timeout);
   expect(cardsAt(swarm, point?.at_ns ?? 0).view.nodes[1]?.state).toBe("down");
+});
+
+test.each([
+  ["node-lost", 20, /Two of the four/],
+  ["node-lost", 25, /still shows 4\/4/],
+  ["node-lost", 30, /^$/],
+  ["node-lost", 46, /old tasks/],
+  ["node-lost", 61.5, /^$/],
+  ["stack-deploy", 80, /still runs/],
+  // The next step has removed the service.
+  ["stack-deploy", 81, /^$/],
+])("a note of %s stays with its step (%d s)", (name, seconds, text) => {
+  const swarm = open(name);
+  swarm.standAtNs(BigInt(100e9));
+  expect(noteAt(JSON.parse(swarm.lines()) as Line[], pointsOf(swarm), seconds * 1e9)?.text ?? "").toMatch(text);
 });

@@ -315,6 +315,13 @@ describe("requests on their way", () => {
     for (let step = 0; step < 16; step++) dots.pass(0.1);
     expect(dots.count).toBe(0);
   });
+
+  test("do not reach a task that has ended", () => {
+    const dots = new Dots();
+    dots.follow([stream(8), { ...stream(8), key: "other", task: 7 }], true);
+    dots.discardEnded((task) => task !== 7);
+    expect(dots.count).toBe(12);
+  });
 });
 
 test("every scenario is in the menu once", () => {
