@@ -28,7 +28,7 @@ steps:
   - at: 10s
     run: docker service update --image app:bad pausing
     fails: true
-    note: The CLI prints why the update stopped and exits with code 1.
+    note: The CLI waits for the update. If the update stops, it prints why and exits with code 1.
   - at: 40s
     run: docker service update --detach --image app:bad going-on
   - at: 40s

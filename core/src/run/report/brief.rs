@@ -477,13 +477,7 @@ fn item_of(group: &[&RatedFinding], is_explained: bool, is_fix_shown: bool) -> L
             .with(lines)
             .with([format!("→ The fix above ({}) removes this too.", fix.what)]);
     }
-    // If changes against an outage were tested and rejected, omit the generic remedy, because it was one of them.
-    let is_refuted = one.kind == FindingKind::Outage && !review.rejected.is_empty();
     lines.extend(trial_lines(review.change.as_ref(), &review.rejected, &[]));
-    lines.extend(
-        one.fitting_remedy()
-            .filter(|_| review.change.is_none() && !is_refuted)
-            .map(untested),
-    );
+    lines.extend(one.untested_remedy().map(untested));
     item.with(lines)
 }

@@ -58,7 +58,7 @@ pub struct FindingView {
     pub is_minor: bool,
     /// The chain of causes in one message.
     pub cause: Option<Message>,
-    /// Advice that no run has tested. Absent once changes were tested.
+    /// Advice that no run has tested. Absent if a fix was found.
     pub untested: Option<Message>,
     /// The run that shows the finding. Absent if the specs alone show it.
     pub run: Option<FindingRun>,
@@ -168,12 +168,11 @@ impl CheckedInput {
             .map(|(finding, is_minor)| {
                 let review = finding.review.as_deref();
                 let fix = review.and_then(|it| it.change.as_ref());
-                let is_tested = fix.is_some() || review.is_some_and(|it| !it.rejected.is_empty());
                 FindingView {
                     finding: finding.clone(),
                     is_minor,
                     cause: finding.cause.as_deref().map(CauseChain::summary),
-                    untested: finding.fitting_remedy().filter(|_| !is_tested).cloned(),
+                    untested: finding.untested_remedy().cloned(),
                     run: all.violated_by(finding).map(|requirement| FindingRun {
                         requirement,
                         counterexample: all.reported_way(requirement),

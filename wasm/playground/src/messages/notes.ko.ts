@@ -8,8 +8,8 @@ export const notes: Record<string, string> = {
     "새 키는 이 매니저가 마지막으로 저장한 내용에 맞지 않습니다.",
   "manager2 was not unlocked before its heartbeat timeout expired.": "제때 키를 입력하지 않았습니다.",
   "manager3 needs the old key, which was never entered.": "이전 키를 입력하지 않았습니다.",
-  "The CLI prints why the update stopped and exits with code 1.":
-    "클라이언트가 업데이트가 멈춘 이유를 알려 주고 종료 코드 1로 끝납니다.",
+  "The CLI waits for the update. If the update stops, it prints why and exits with code 1.":
+    "클라이언트는 업데이트를 기다립니다. 업데이트가 멈추면 이유를 알려 주고 종료 코드 1로 끝납니다.",
   "A paused update does not block the next update, which starts from the current tasks.":
     "일시 중지된 업데이트가 막힌 것은 아닙니다. 다음 업데이트가 지금 상태에서 새로 시작합니다.",
   "This image does not exist. The CLI warns that it is not in the registry, and updates the service anyway.":

@@ -948,7 +948,8 @@ export const ko: Wording = {
   "narration.listening": ({ tasks }) => `${list(tasks)} 태스크가 연결을 받기 시작했습니다`,
   "narration.reported_late": ({ nodes, tasks }) =>
     `${list(nodes)} 노드가 ${list(tasks)}의 이전 컨테이너를 실패로 보고했습니다`,
-  "narration.refused": ({ command, nodes }) => `리더가 없어 ${list(nodes)}에서 입력한 ${code(command)} 명령이 실패했습니다`,
+  "narration.refused": ({ command, nodes }) =>
+    `리더가 없어 ${list(nodes)}에서 입력한 ${code(command)} 명령이 실패했습니다`,
   "narration.no_service": ({ count }) => `스웜에 노드가 ${count}개 있고, 계속 실행되는 서비스는 없습니다`,
   "narration.all_running": ({ count }) => `서비스 ${count}개의 태스크가 모두 실행 중입니다`,
   "narration.running": ({ service, wanted, running }) =>

@@ -17,10 +17,6 @@
 
   let isWhole = $state(false);
   let shown = $derived(findings.filter((one) => isWhole || !one.is_minor));
-
-  /** As in `swarmlab check`, the general advice follows rejected changes, except for an outage: there it was tried. */
-  const untestedAdvice = ({ untested, finding }: FindingView) =>
-    untested ?? (finding.kind === "outage" ? null : finding.remedy);
 </script>
 
 <ol class="findings">
@@ -41,14 +37,13 @@
           </p>{/if}
         {#if change.assumes}<p class="muted">{texts.assumes} <span lang="en">{change.assumes}</span></p>{/if}
       {:else}
-        {@const advice = untestedAdvice(one)}
         {#if rejected.length > 0}<p class="muted">
             {texts.noRemedy}
             {texts.rejected} <span lang="en">{rejected.join("; ")}.</span>
           </p>{/if}
-        {#if advice && apply}<p class="muted">
+        {#if one.untested && apply}<p class="muted">
             → {texts.untested}
-            <Prose text={words(advice.text, advice)} />
+            <Prose text={words(one.untested.text, one.untested)} />
           </p>{/if}
       {/if}
       <p class="buttons">

@@ -193,7 +193,7 @@ pub(super) struct SwarmPast<'s> {
     pub(super) nodes: FlatMap<NodeId, NodePast<'s>>,
     pub(super) services: FlatMap<ServiceId, ServicePast<'s>>,
     pub(super) leader_gaps: Vec<LeaderGap<'s>>,
-    names: FlatMap<ServiceId, std::sync::Arc<str>>,
+    pub(super) names: FlatMap<ServiceId, std::sync::Arc<str>>,
 }
 
 impl<'s> SwarmPast<'s> {

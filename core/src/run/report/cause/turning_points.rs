@@ -105,7 +105,17 @@ impl<'s> NarratedEvent<'s> {
 /// Returns the turning points of a run so far, in order of time. A run without a trace has none.
 pub fn turning_points(simulation: &Simulation) -> Vec<TurningPoint> {
     let swarm = simulation.swarm();
-    let past = SwarmPast::of(swarm);
+    let mut past = SwarmPast::of(swarm);
+    // The past knows only the services that can have an outage. The names of jobs are in the store, or else in the trace.
+    let recorded = simulation.records().iter().filter_map(|it| match &it.what {
+        RecordKind::Change(Change::Service(Delta::Deleted(service))) => Some(service),
+        _ => None,
+    });
+    for service in swarm.kernel.store.services().chain(recorded) {
+        past.names
+            .entry(service.id)
+            .or_insert_with(|| service.name().into());
+    }
     let mut events: Vec<_> = swarm
         .causes
         .entries()

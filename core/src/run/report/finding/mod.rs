@@ -271,6 +271,15 @@ impl RatedFinding {
         self.remedy.as_ref().filter(|_| fits)
     }
 
+    /// Returns the general advice to show if no fix was found. Against an outage, that advice was among the changes which
+    /// were tested, so it is not repeated once they have been rejected.
+    pub(crate) fn untested_remedy(&self) -> Option<&Message> {
+        let is_settled = self.review.as_ref().is_some_and(|it| {
+            it.change.is_some() || self.kind == FindingKind::Outage && !it.rejected.is_empty()
+        });
+        self.fitting_remedy().filter(|_| !is_settled)
+    }
+
     /// Returns the lines that follow the finding in a report: what caused it, and what the swarm waited for meanwhile.
     pub fn cause_lines(&self) -> Vec<String> {
         let Some(chain) = &self.cause else {
