@@ -23,17 +23,17 @@ fn everything_goes_wrong_once() {
             What breaks if something fails
 
               ✗ if worker1 loses power, web is down for 1m2.5s.
-                  because worker1 lost power at 2.1s
+                  because worker1 lost power at 12.1s
                   1m1.4s until worker1 was back; web.1 was pending with "no suitable node (1 node not available
                     for new tasks; scheduling constraints not satisfied on 1 node)"
                   1.1s until web.1 had started on worker1
                   → No fix was found. Tried: run 2 replicas of web; add a worker like worker1.
-              ✗ if manager1 is cut off, web runs twice for 250ms.
+              ✗ if worker1 is cut off, web runs twice for 250ms.
                   → Not tested: swarm cannot stop a task on an unreachable node, so the storage has to lock out
                     the second one.
               ! if manager1 loses power, the quorum is lost for 1m1.4s, with manager1 unreachable (0 of 1 left),
                 so nothing can be changed and no task is replaced.
-                  because manager1 lost power at 2.1s
+                  because manager1 lost power at 12.1s
                   1m1.4s until manager1 was back
                   → Fix, tested in a sample of 298 runs: run 3 managers.
                   To try it in the simulator, add:
@@ -56,7 +56,7 @@ fn everything_goes_wrong_once() {
         &expect![[r#"
             What breaks if something fails
 
-            A run has one failure (freeze), repaired after 1m0s.
+            Each run had one failure (freeze), repaired after 1m0s.
             `--depth 2` tries updates, drains and power losses in a row instead.
 
               `--all` shows the whole report.

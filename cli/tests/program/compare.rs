@@ -43,7 +43,7 @@ fn a_file_is_compared_with_itself() {
             Identical, event by event: fingerprint fc413b03ebf74a41
 
             In both runs:
-              ! the expectation `worker1: tasks 5` does not hold (the run has tasks 1)
+              ! the expectation `worker1: tasks 5` does not hold (observed: tasks 1)
             ? assumed: these images start within a second and keep running: app:latest
                 → `images.NAME` with `size`, `warm_up` or `exits`
         "#]],

@@ -129,7 +129,7 @@ fn a_manager_is_asked() {
     assert_eq!((stdout.as_str(), code), ("", Some(0)), "{stderr}");
     expect![[r#"
         Imported: 1 manager, 2 workers, 2 services with 3 tasks.
-        Next: swarmlab plan my.yml --name my --against cluster.yaml
+        Next, with your stack file: swarmlab plan my.yml --name my --against cluster.yaml
     "#]]
     .assert_eq(&stderr);
     let cluster = std::fs::read_to_string(home.join("cluster.yaml")).expect("the scenario");
@@ -441,7 +441,7 @@ fn a_socket_proxy_leads_to_an_engine() {
         warning: HOST refuses GET /configs: the import continues without it
         warning: HOST refuses GET /secrets: the import continues without it
         Imported: 1 manager, 2 workers, 2 services with 3 tasks.
-        Next: swarmlab plan my.yml --name my --against cluster.yaml
+        Next, with your stack file: swarmlab plan my.yml --name my --against cluster.yaml
         (ok)
         swarmlab: docker at HOST: GET /services: 403 Forbidden: <html>Request forbidden by administrative rules.</html>
         (fails)

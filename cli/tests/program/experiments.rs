@@ -41,10 +41,10 @@ fn a_count_is_a_total_and_the_report_names_the_machines() {
               requests                 none fail         none fail         none fail
 
             Why:
-              web at the end — workers=2: web has had 2/3 replicas available since 2s
+              web at the end — in variant "workers=2": web has had 2/3 replicas available since 2s
                   59s so far, and web.3 is pending with "no suitable node (max replicas per node limit exceed; 1
                     node not available for new tasks)"
-              expected web: serving 3, but seen — workers=2: serving 2
+              expected web: serving 3, but seen — in variant "workers=2": serving 2
 
             Machines, compared with `workers=3`:
               workers=2: -w3 (zone=c)

@@ -56,7 +56,7 @@ fn accepted_findings_pass_until_they_get_worse() {
 
           ! The accepted entry check/served/gone is stale. Remove it if its finding is fixed.
 
-        A run has one failure (power), repaired after 30s.
+        Each run had one failure (power), repaired after 30s.
         `--depth 2` tries updates, drains and power losses in a row instead.
 
           `--all` shows the whole report, with 1 accepted finding and 1 routine assumption.
@@ -108,11 +108,11 @@ fn a_plan_has_the_worst_first_and_fails_for_it_on_request() {
     });
     expect![[r#"
         Some(0)
-        ::warning title=Stack shop%3A 0 to create%2C 1 to change%2C 0 to remove; 1 stays as it is::shop_db starts without its data; shop_db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set; everything else would run, after 9.1s; shop_db has a gap of 2.45s.
+        ::warning title=Stack shop%3A 0 to create%2C 1 to change%2C 0 to remove; 1 stays as it is::shop_db starts without its data; shop_db runs postgres, which exits at its first start unless POSTGRES_PASSWORD is set; everything else would run, after 9.1s; shop_db is down for 2.4s.
         ::warning file=moved.yml,line=2,title=shop_db::finds an empty volume shop_data on worker2, while its data is on worker1
         Some(1)
         ::error title=Stack shop%3A 0 to create%2C 1 to change%2C 0 to remove; 1 stays as it is::shop_db starts without its data; shop_db is down for 1m42.4s; everything would run, after 1m43.9s. Findings: 2 failing, 1 below --fail-on.
-        ::error file=moved.yml,line=2,title=plan/shop/data-left-behind/shop_db::shop_db.1 finds an empty volume shop_data on worker2: what it had is on worker1
+        ::error file=moved.yml,line=2,title=plan/shop/data-left-behind/shop_db::shop_db.1 finds an empty volume shop_data on worker2, while its data is on worker1
         ::error file=moved.yml,line=2,title=plan/shop/one-node/shop_db::shop_db can run on worker2 only, so it is unavailable while that node is down
         Some(0)
         ::warning title=Stack shop%3A 1 to create%2C 0 to change%2C 1 to remove; 1 stays as it is::shop_db is removed and leaves its data unused; everything would run, after 3.8s.

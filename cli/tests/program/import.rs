@@ -85,7 +85,7 @@ fn a_change_to_a_real_cluster_is_rehearsed() {
         3 |     "Spec": {
           |             ^
         Imported: 1 manager, 0 workers, 1 service.
-        Next: swarmlab plan shop.yml --name shop --against FOLDER/cluster.yaml
+        Next, with your stack file: swarmlab plan shop.yml --name shop --against FOLDER/cluster.yaml
     "#]].assert_eq(&stderr.replace(&*directory.to_string_lossy(), "FOLDER"));
     let (stdout, _, _) = run(
         &["plan", &path("shop.yml"), "--against", &output, "--all"],
@@ -101,7 +101,7 @@ fn a_change_to_a_real_cluster_is_rehearsed() {
               Image: shop/web:1 → shop/web:2
 
         Fewer tasks than before for a while:
-          shop_web drops to 1 of 2 tasks, and lacks tasks for 5.65s in total
+          shop_web drops to 1 of 2 tasks, and lacks tasks for 5.6s in total
 
         Existing risks:
           Runs on one node only

@@ -65,7 +65,7 @@ fn a_maintenance_says_what_is_interrupted() {
                   4 went to a node whose engine was down or had just started
                   2 went to a node that was down or cut off
 
-            Available tasks over time:
+            Available tasks over time (█ all, · none):
               web   ██████████████████████▅███████████▅▅███████████▅████████████
               db    ···········█████████████████████████████████████████████████
               once  ███████████·················································
@@ -240,7 +240,7 @@ fn a_size_names_its_limit() {
               what the files refer to exists: node db1
                   → `--against` with your cluster
 
-            ! 3 managers and 1 worker are enough. More workers do not help against the loss of db1.
+            ! 3 managers and 1 worker are enough. More workers do not protect shop_db against the loss of db1.
         "#]],
     );
     check(
@@ -258,7 +258,8 @@ fn a_size_names_its_limit() {
 
               `--all` shows the whole report, with 2 routine assumptions.
 
-            ! 3 managers without workers are enough. More workers do not help against the loss of zone=a.
+            ! 3 managers without workers are enough. More workers do not protect shop_db against the loss of
+              zone=a.
         "#]],
     );
     let (text, _, code) = run(&["size", &shop, "--against", &two, "--lose", "nothing"], "");
@@ -292,7 +293,7 @@ fn reports_have_formats() {
                 - ⚠️ web:8080: 1 of 945
                   - 1 went to a node whose engine was down or had just started
 
-                ### Available tasks over time
+                ### Available tasks over time (█ all, · none)
 
                 ```text
                   db  ····························································

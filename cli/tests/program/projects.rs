@@ -407,7 +407,7 @@ fn the_last_line_is_no_plain_success_with_a_known_fault() {
         ! the databases both_db and both_other can both write to both_data; everything would run, after
           1.3s.
         ✗ late_web waits for its first health check.
-        ! 33 of 151 requests fail; everything would run, after 9.1s; web_web has a gap of 2.4s.
+        ! 33 of 151 requests fail; everything would run, after 9.1s; web_web is down for 2.4s.
     "#]].assert_eq(&lines.map(|it| project.answer(it)).concat());
     assert!(
         project

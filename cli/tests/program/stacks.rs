@@ -137,11 +137,11 @@ steps: [run: docker stack deploy -d -c shop.yml shop]
     std::fs::remove_dir_all(folder).expect("the directory");
     expect![[r#"
         plan shop.yml --detailed-exitcode --against c.yaml: 0 ✓ Everything runs and stays as it is.
-        plan shop.yml --detailed-exitcode --against c.yaml --save two.yaml: 2 ✓ Everything would run, after 9.1s; shop_web has a gap of 2.6s.
+        plan shop.yml --detailed-exitcode --against c.yaml --save two.yaml: 2 ✓ Everything would run, after 9.1s; shop_web is down for 2.6s.
         plan shop.yml --detailed-exitcode --against two.yaml: 0 ✓ Everything runs and stays as it is.
-        plan shop.yml --detailed-exitcode --against two.yaml: 2 ✓ Everything would run, after 9.1s; shop_web has a gap of 2.6s.
-        plan shop.yml --detailed-exitcode --against c.yaml: 2 ! shop_web starts without its data; everything would run, after 9.1s; shop_web has a gap of 2.6s.
-        plan shop.yml --detailed-exitcode --against c.yaml: 2 ✓ Everything would run, after 9.1s; shop_web has a gap of 2.6s.
+        plan shop.yml --detailed-exitcode --against two.yaml: 2 ✓ Everything would run, after 9.1s; shop_web is down for 2.6s.
+        plan shop.yml --detailed-exitcode --against c.yaml: 2 ! shop_web starts without its data; everything would run, after 9.1s; shop_web is down for 2.6s.
+        plan shop.yml --detailed-exitcode --against c.yaml: 2 ✓ Everything would run, after 9.1s; shop_web is down for 2.6s.
         size blog.yml --lose nothing --against c.yaml: 0 ✓ The cluster is just large enough with its 1 worker.
         size blog.yml --lose nothing --against c.yaml: 1 ✗ The cluster is too small: it needs 2 workers, and has 1.
     "#]].assert_eq(&said.concat());

@@ -39,20 +39,20 @@ fn one_thing_at_a_time() {
             What breaks if something fails
 
               ✗ If a fails
-                  no task serves: shop for 2.6s [power, network]
-                  requests fail: people (36 of 125 fail) [power, network, engine, freeze]
-                  the update does not complete: shop (paused) [power, network, engine, freeze]
+                  shop is down for 2.6s [power, network]
+                  requests fail for people (36 of 125 fail) [power, network, engine, freeze]
+                  the update of shop does not complete (paused) [power, network, engine, freeze]
               ✗ If b fails
-                  no task serves: shop for 2.6s [power, network]
-                  requests fail: people (35 of 125 fail) [power, network, engine, freeze]
-                  the update does not complete: shop (paused) [power, network, engine, freeze]
+                  shop is down for 2.6s [power, network]
+                  requests fail for people (35 of 125 fail) [power, network, engine, freeze]
+                  the update of shop does not complete (paused) [power, network, engine, freeze]
               ✗ If the process of a task ends
-                  no task serves: shop for 2.6s
-                  requests fail: people (15 of 125 fail)
-                  the update does not complete: shop (paused)
+                  shop is down for 2.6s
+                  requests fail for people (15 of 125 fail)
+                  the update of shop does not complete (paused)
               ✗ If m fails
-                  requests fail: people (33 of 125 fail) [power, network, engine, freeze]
-                  the update does not complete: shop (paused) [network]
+                  requests fail for people (33 of 125 fail) [power, network, engine, freeze]
+                  the update of shop does not complete (paused) [network]
 
             Also found:
               ! if m loses power, the quorum is lost for 1m1.4s, with m unreachable (0 of 1 left), so nothing
@@ -61,12 +61,12 @@ fn one_thing_at_a_time() {
                     over three zones.
 
             What helps:
-              no task serves (not tested): if its tasks gather on one node, allow more nodes and set
+              Not tested, against an outage: if its tasks gather on one node, allow more nodes and set
                 `max_replicas_per_node`
-              the update does not complete (not tested): `docker service update` resumes it;
+              Not tested, against an update that does not complete: `docker service update` resumes it;
                 --update-failure-action and --update-max-failure-ratio keep it from pausing
-              requests fail (not tested): let clients retry, or use a load balancer that checks the health of
-                the nodes
+              Not tested, against failed requests: let clients retry, or use a load balancer that checks the
+                health of the nodes
 
             54 runs, 53 of them with one failure that lasts 1m0s
 
@@ -104,11 +104,14 @@ expect:
             What breaks if something fails
 
               ✗ If a fails
-                  shop: serving at least 1: serving 0 (1 running but not available) for 2.6s [power]
+                  `shop: serving at least 1` does not hold (observed: serving 0 (1 running but not available)
+                    for 2.6s) [power]
               ✗ If b fails
-                  shop: serving at least 1: serving 0 (1 running but not available) for 2.6s [power]
+                  `shop: serving at least 1` does not hold (observed: serving 0 (1 running but not available)
+                    for 2.6s) [power]
               ✗ If the process of a task ends
-                  shop: serving at least 1: serving 0 (1 running but not available) for 2.6s
+                  `shop: serving at least 1` does not hold (observed: serving 0 (1 running but not available)
+                    for 2.6s)
 
             67 runs, 66 of them with one failure that lasts 5s
 
@@ -143,20 +146,20 @@ fn what_needs_two_faults_is_told_only_once() {
             What breaks if something fails
 
               ✗ If b fails
-                  no task serves: shop for 300ms [power]
-                  requests fail: people (29 of 125 fail) [power]
-                  the update does not complete: shop (paused) [power]
+                  shop is down for 300ms [power]
+                  requests fail for people (29 of 125 fail) [power]
+                  the update of shop does not complete (paused) [power]
               ✗ If a fails
-                  requests fail: people (27 of 125 fail) [power]
-                  the update does not complete: shop (paused) [power]
+                  requests fail for people (27 of 125 fail) [power]
+                  the update of shop does not complete (paused) [power]
               ✗ If a loses power and b loses power
-                  no task serves: shop for 1m2.5s
+                  shop is down for 1m2.5s
               ✗ If b loses power, and after its repair a loses power
-                  no task serves: shop for 18.9s
+                  shop is down for 18.9s
               ✗ If m loses power and a loses power
-                  no task serves: shop for 2.6s
+                  shop is down for 2.6s
               ✗ If m fails
-                  requests fail: people (27 of 125 fail) [power]
+                  requests fail for people (27 of 125 fail) [power]
 
             Also found:
               ! if m loses power, the quorum is lost for 1m1.4s, with m unreachable (0 of 1 left), so nothing
@@ -165,12 +168,12 @@ fn what_needs_two_faults_is_told_only_once() {
                     over three zones.
 
             What helps:
-              no task serves (not tested): if its tasks gather on one node, allow more nodes and set
+              Not tested, against an outage: if its tasks gather on one node, allow more nodes and set
                 `max_replicas_per_node`
-              the update does not complete (not tested): `docker service update` resumes it;
+              Not tested, against an update that does not complete: `docker service update` resumes it;
                 --update-failure-action and --update-max-failure-ratio keep it from pausing
-              requests fail (not tested): let clients retry, or use a load balancer that checks the health of
-                the nodes
+              Not tested, against failed requests: let clients retry, or use a load balancer that checks the
+                health of the nodes
 
             26 runs, 6 of them with one failure that lasts 1m0s, 19 with several
 
@@ -204,7 +207,7 @@ expect:
             What breaks if something fails
 
               ✗ Without any failure
-                  web on manager1: running 1: running 0
+                  `web on manager1: running 1` does not hold (observed: running 0)
 
             20 runs without a failure
 
@@ -294,7 +297,12 @@ fn an_expectation_about_tasks_does_not_hide_a_paused_update() {
     let findings = Check::prepare(&scenario, &RunOptions::default(), &few)
         .map(Check::run)
         .expect("a valid scenario");
-    assert!(findings.to_string().contains("shop (paused)"), "{findings}");
+    assert!(
+        findings
+            .to_string()
+            .contains("shop does not complete (paused)"),
+        "{findings}"
+    );
 }
 
 #[test]
@@ -316,13 +324,13 @@ expect: [{always: {from: 30s}, service: web, serving: {at_least: 3}}]
             What breaks if something fails
 
               ✗ If manager1 fails
-                  web: serving at least 3: serving 2 for 1m7s [power]
+                  `web: serving at least 3` does not hold (observed: serving 2 for 1m7s) [power]
               ✗ If worker1 fails
-                  web: serving at least 3: serving 2 for 22s [power]
+                  `web: serving at least 3` does not hold (observed: serving 2 for 22s) [power]
               ✗ If worker2 fails
-                  web: serving at least 3: serving 2 for 22s [power]
+                  `web: serving at least 3` does not hold (observed: serving 2 for 22s) [power]
 
-            4 runs, 3 of them with one failure that lasts 1m0s; with other choices, 33 in all
+            4 runs, 3 of them with one failure that lasts 1m0s; 33 runs in all, counting other ties and timings
 
             Only single failures were tried. `--depth 2` also tries one operation after another.
 
@@ -368,11 +376,12 @@ expect: [{at: end, service: app, serving: 1}]
             What breaks if something fails
 
               ✗ If worker1 loses power, and after its repair worker2 loses power
-                  app: serving 1: serving 0 (in 87 of 100 random runs)
+                  `app: serving 1` does not hold (observed: serving 0) (in 87 of 100 random runs)
               ✗ If worker2 loses power, and after its repair worker1 loses power
-                  app: serving 1: serving 0 (in 13 of 100 random runs)
+                  `app: serving 1` does not hold (observed: serving 0) (in 13 of 100 random runs)
 
-            16 runs, 3 of them with one failure that lasts 1m0s, 12 with several; with other choices, 418 in all
+            16 runs, 3 of them with one failure that lasts 1m0s, 12 with several; 418 runs in all, counting
+            other ties and timings
 
             ✗ 1 of 1 requirements break
         "#]],

@@ -219,11 +219,12 @@ fn a_task_that_cannot_be_scheduled() {
               10)
 
             Why:
-              web at the end — B: web has had 3/5 replicas available since 30s because web was scaled at 30s
+              web at the end — in variant "B": web has had 3/5 replicas available since 30s because web was
+                scaled at 30s
                   5s so far, and web.4 is pending with "no suitable node (insufficient resources on 3 nodes;
                     scheduling constraints not satisfied on 1 node)"
-              expected web: running 5 (line 9), but seen — B: running 3
-              expected web: running 5 (line 10), but seen — B: running 3
+              expected web: running 5 (line 9), but seen — in variant "B": running 3
+              expected web: running 5 (line 10), but seen — in variant "B": running 3
         "#]],
     );
     check_step(
@@ -258,8 +259,8 @@ fn a_task_that_cannot_be_scheduled() {
                                     1 on worker3
 
             Why:
-              web, fewest replicas — B: web had 4/5 replicas available for 550ms because worker3 was drained at
-                30s
+              web, fewest replicas — in variant "B": web had 4/5 replicas available for 550ms because worker3
+                was drained at 30s
                   550ms until web.3 had started on worker1
         "#]],
     );
@@ -313,10 +314,10 @@ fn a_label_that_comes_in_one_alone() {
               placement of db   nowhere                      1 on worker2
 
             Why:
-              db — A: db has never been available
+              db — in variant "A": db has never been available
                   25s so far, and db.1 is pending with "no suitable node (scheduling constraints not satisfied
                     on 4 nodes)"
-              db — B: db took 11s to become available
+              db — in variant "B": db took 11s to become available
                   10s until a node could take db.1, which was pending with "no suitable node (scheduling
                     constraints not satisfied on 4 nodes)"
                   1s until db.1 had started on worker2
@@ -356,7 +357,7 @@ fn a_node_that_crashes() {
               10)
 
             Why:
-              expected web: running 5 (line 10), but seen — B: running 7
+              expected web: running 5 (line 10), but seen — in variant "B": running 7
         "#]],
     );
 }
@@ -433,8 +434,8 @@ fn a_different_end() {
               10)
 
             Why:
-              expected web: running 5 (line 9), but seen — B: running 3
-              expected web: running 5 (line 10), but seen — B: running 3
+              expected web: running 5 (line 9), but seen — in variant "B": running 3
+              expected web: running 5 (line 10), but seen — in variant "B": running 3
         "#]],
     );
 }
@@ -534,9 +535,9 @@ fn lines_that_fail_and_images_that_are_slow() {
               10)
 
             Why:
-              scale web=5 — B: web: Error response from daemon: service web not found
-              expected web: running 5 (line 9), but seen — B: there is no service web
-              expected web: running 5 (line 10), but seen — B: there is no service web
+              scale web=5 — in variant "B": web: Error response from daemon: service web not found
+              expected web: running 5 (line 9), but seen — in variant "B": there is no service web
+              expected web: running 5 (line 10), but seen — in variant "B": there is no service web
         "#]],
     );
 }
@@ -593,13 +594,14 @@ fn clients_whose_requests_fail() {
               placement of web  1 on manager1   1 on worker1
 
             Why:
-              web — A: web was down for 2.6s because web was updated at 20s
+              web — in variant "A": web was down for 2.6s because web was updated at 20s
                   2.1s until the old container of web.1 had stopped
                   500ms until web.1 had started on manager1
-              requests — A: 58 arrived while no task accepted connections
-              update of web — A: it replaces 1 task, 1 at a time, and stops each old one first
-              update of web — B: it replaces 1 task, 1 at a time, and starts each new one first
-              copies of web — B: web runs twice for 3.4s, because its update starts the new task first
+              requests — in variant "A": 58 arrived while no task accepted connections
+              update of web — in variant "A": it replaces 1 task, 1 at a time, and stops each old one first
+              update of web — in variant "B": it replaces 1 task, 1 at a time, and starts each new one first
+              copies of web — in variant "B": web runs twice for 3.4s, because its update starts the new task
+                first
         "#]],
     );
 }

@@ -155,7 +155,7 @@ steps:
 
             Suitable nodes, best first (tasks of the service, all tasks):
               → b1  1, 1
-              and, in other branches or beyond the size of the group:
+              Other suitable nodes, which this batch of tasks did not need or its spread preference passed over:
                 a1  1, 1
                 a2  1, 1  (tie)
         "#]],
@@ -183,7 +183,7 @@ steps:
 
             Suitable nodes, best first (tasks of the service, all tasks):
               → worker2   0, 0
-              and, in other branches or beyond the size of the group:
+              Other suitable nodes, which this batch of tasks did not need or its spread preference passed over:
                 manager1  0, 1
                 worker1   0, 1  (tie)
         "#]],

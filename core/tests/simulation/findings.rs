@@ -77,7 +77,7 @@ fn data_is_left_behind_also_when_a_task_returns_to_an_old_copy() {
 - {{at: 20s, run: docker node update --availability active worker1}}"
     );
     expect![[r#"
-        run/data-left-behind/db (critical): db.1 finds an empty volume rows on worker2: what it had is on worker1
+        run/data-left-behind/db (critical): db.1 finds an empty volume rows on worker2, while its data is on worker1
         run/outage/db (low): db is down for 550ms
     "#]].assert_eq(&of_run(&text));
     let maintenance = Lab::new(text).maintain(Duration::from_mins(1));
@@ -255,7 +255,7 @@ fn an_expectation_that_repeats_a_requirement_is_shown_once() {
         What breaks if something fails
 
           ✗ If worker1 fails
-              no task serves: app_db for 1m2.5s [power]
+              app_db is down for 1m2.5s [power]
 
         Causes in the worst runs:
           app_db was down for 1m2.5s because worker1 lost power at 12.1s.
@@ -264,7 +264,7 @@ fn an_expectation_that_repeats_a_requirement_is_shown_once() {
               1.1s until app_db.1 had started on worker1
 
         What helps:
-          no task serves (not tested): replicas on several nodes would keep serving
+          Not tested, against an outage: replicas on several nodes would keep serving
 
         6 runs, 5 of them with one failure that lasts 1m0s
 
@@ -324,7 +324,7 @@ steps: [{{at: 1s, run: 'docker service create -d --name db --mount src=rows,dst=
           ✗ db leaves its data behind
               at first db on worker1
               1. maintain worker1, then db on worker2
-              during step 1: db.1 finds an empty volume rows on worker2: what it had is on worker1
+              during step 1: db.1 finds an empty volume rows on worker2, while its data is on worker1
               db.1 started on worker2 and left the data in "rows" on worker1 because worker1 was drained at
                 3s.
               → Fix, tested for every choice of ties and timing: pin db to the node that has its data.

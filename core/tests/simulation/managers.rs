@@ -92,7 +92,7 @@ steps:
             5.000s # the engine of manager1 is frozen
             6.000s $ docker node ls --format '{{.Hostname}} {{.ManagerStatus}}'
             9.000s $ docker service create --detach --name web app
-            11.000s # the engine of manager1 goes on
+            11.000s # the engine of manager1 resumes
             11.000s manager1 Leader
             manager2 Reachable
             manager3 Reachable
@@ -121,7 +121,7 @@ steps:
             5.000s # the engine of manager1 is frozen
             60.000s $ docker service create --detach --name web app
             60.000s bwjt7vhofk0d5qkaswvjgipwz
-            70.000s # the engine of manager1 goes on
+            70.000s # the engine of manager1 resumes
             70.000s $ docker service ls
             70.000s ID        NAME      MODE      REPLICAS   IMAGE     PORTS
             90.000s $ docker node ls --format '{{.Hostname}} {{.Status}} {{.ManagerStatus}}'
@@ -370,7 +370,7 @@ steps:
 
             To add a manager to this swarm, run 'docker swarm join-token manager' and follow the instructions.
             68.000s # reports and expectations follow swarm 2 from here on
-            70.000s # the network is whole again
+            70.000s # the network is repaired
             70.000s # manager2 turns to a manager of swarm 2
             130.000s $ docker node ls --format '{{.Hostname}} {{.Status}} {{.ManagerStatus}}'
             130.000s manager1 Down 
@@ -394,7 +394,7 @@ steps:
         &expect![[r#"
             1.000s # the engine of worker1 is frozen
             2.000s $ docker swarm leave
-            40.000s # the engine of worker1 goes on
+            40.000s # the engine of worker1 resumes
             40.000s Node left the swarm.
             41.000s $ docker swarm leave
             41.000s Error response from daemon: This node is not part of a swarm

@@ -119,14 +119,14 @@ fn notices_name_the_problem_and_a_fix() {
         10.000s
           big: big.1 waits for a node: no suitable node (insufficient resources on 2 nodes; 1 node not available for new tasks)
             add a node that fits; `explain big.1` shows what is missing
-          w1 does not answer: the managers count its tasks as running until it has missed three heartbeats
+          w1 does not answer, but the managers replace its tasks only after it has missed three heartbeats
             `recover w1` starts that node again
         40.000s
           web: docker shows 5/3 replicas, because 2 tasks ran on w1 when it went down, and count as running until that node is back or removed
             `docker node rm --force w1` removes the node for good
           big: big.1 waits for a node: no suitable node (2 nodes not available for new tasks; insufficient resources on 1 node)
             add a node that fits; `explain big.1` shows what is missing
-          w1 is down: its tasks are replaced on other nodes
+          w1 is down, so its tasks are replaced on other nodes
             `recover w1` starts that node again; tasks do not move back on their own
         70.001s
           big: big.1 waits for a node: no suitable node (insufficient resources on 2 nodes; 1 node not available for new tasks)
@@ -134,26 +134,26 @@ fn notices_name_the_problem_and_a_fix() {
         100.001s
           big: big.1 waits for a node: no suitable node (2 nodes not available for new tasks; insufficient resources on 1 node)
             add a node that fits; `explain big.1` shows what is missing
-          w2 is drained: its tasks are replaced on other nodes, and it gets no new ones
+          w2 is drained, so its tasks are replaced on other nodes, and it gets no new ones
             `docker node update --availability active w2` lets it take new tasks; tasks do not move back on their own
         130.001s
           m1, the only manager, is unreachable. Running tasks keep running, but nothing can be changed and tasks that end are not replaced
             `thaw m1` lets its engine continue
           big: big.1 waits for a node: no suitable node (2 nodes not available for new tasks; insufficient resources on 1 node)
             add a node that fits; `explain big.1` shows what is missing
-          w2 is drained: its tasks are replaced on other nodes, and it gets no new ones
+          w2 is drained, so its tasks are replaced on other nodes, and it gets no new ones
             `docker node update --availability active w2` lets it take new tasks; tasks do not move back on their own
         160.001s
           big: big.1 waits for a node: no suitable node (2 nodes not available for new tasks; insufficient resources on 1 node)
             add a node that fits; `explain big.1` shows what is missing
-          w2 is drained: its tasks are replaced on other nodes, and it gets no new ones
+          w2 is drained, so its tasks are replaced on other nodes, and it gets no new ones
             `docker node update --availability active w2` lets it take new tasks; tasks do not move back on their own
         190.001s
           m1, the only manager, is unreachable. Running tasks keep running, but nothing can be changed and tasks that end are not replaced
             `recover m1` starts that node again
           big: big.1 waits for a node: no suitable node (2 nodes not available for new tasks; insufficient resources on 1 node)
             add a node that fits; `explain big.1` shows what is missing
-          w2 is drained: its tasks are replaced on other nodes, and it gets no new ones
+          w2 is drained, so its tasks are replaced on other nodes, and it gets no new ones
             `docker node update --availability active w2` lets it take new tasks; tasks do not move back on their own
     "#]].assert_eq(&told);
 }
@@ -227,19 +227,19 @@ fn managers_are_counted() {
           manager1 is unreachable: 2 of 3 managers are still a majority, but if one more fails, nothing can be changed
             `recover manager1` starts that node again
         partition manager2
-          manager1, manager3 are unreachable: 1 of 3 managers are not a majority. Running tasks keep running, but nothing can be changed and tasks that end are not replaced
+          manager1, manager3 are unreachable: 1 of 3 managers is not a majority. Running tasks keep running, but nothing can be changed and tasks that end are not replaced
             `recover manager1` starts that node again
         tick 30s
-          manager1, manager2 are unreachable: 1 of 3 managers are not a majority. Running tasks keep running, but nothing can be changed and tasks that end are not replaced
+          manager1, manager2 are unreachable: 1 of 3 managers is not a majority. Running tasks keep running, but nothing can be changed and tasks that end are not replaced
             `recover manager1` starts that node again
         heal
-          manager1, manager2 are unreachable: 1 of 3 managers are not a majority. Running tasks keep running, but nothing can be changed and tasks that end are not replaced
+          manager1, manager2 are unreachable: 1 of 3 managers is not a majority. Running tasks keep running, but nothing can be changed and tasks that end are not replaced
             `recover manager1` starts that node again
         tick 60s
           manager1 is unreachable: 2 of 3 managers are still a majority, but if one more fails, nothing can be changed
             `recover manager1` starts that node again
         crash manager3
-          manager1, manager3 are unreachable: 1 of 3 managers are not a majority. Running tasks keep running, but nothing can be changed and tasks that end are not replaced
+          manager1, manager3 are unreachable: 1 of 3 managers is not a majority. Running tasks keep running, but nothing can be changed and tasks that end are not replaced
             `recover manager1` starts that node again
     "#]].assert_eq(&told);
 }

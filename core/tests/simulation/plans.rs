@@ -123,7 +123,7 @@ steps:
         Fewer tasks than before for a while:
           ! x_lost drops to 0 of 1 tasks, and lacks tasks for 14m58s in total
           ! x_crashing drops to 0 of 1 tasks, and lacks tasks for 12m42s in total
-          x_updated drops to 1 of 3 tasks, and lacks tasks for 14m57.65s in total"#]].assert_eq(text);
+          x_updated drops to 1 of 3 tasks, and lacks tasks for 14m57.6s in total"#]].assert_eq(text);
 }
 
 /// The loss of one of three managers is tested, but not that of one of two, which would stop the
@@ -172,7 +172,7 @@ fn managers_that_may_not_fail() {
           these images are on every node and start within a second: a:latest
               → `--image-size`, `--start-time`
 
-        ✓ Everything would run, after 1.35s.
+        ✓ Everything would run, after 1.3s.
 
         {managers: 2, workers: 2}
           Managers that run tasks: manager1, manager2
@@ -198,7 +198,7 @@ fn managers_that_may_not_fail() {
           these images are on every node and start within a second: a:latest
               → `--image-size`, `--start-time`
 
-        ✓ Everything would run, after 1.35s.
+        ✓ Everything would run, after 1.3s.
 
         {managers: 3, workers: 1}
           Managers that run tasks: manager1, manager2, manager3
@@ -220,7 +220,7 @@ fn managers_that_may_not_fail() {
           these images are on every node and start within a second: a:latest
               → `--image-size`, `--start-time`
 
-        ✓ Everything would run, after 1.35s.
+        ✓ Everything would run, after 1.3s.
 
     "#]].assert_eq(&text);
 }
@@ -272,7 +272,7 @@ steps:
            1.1s  shop_web.1  running on manager1
                  shop_web.2  created; will wait in the state ready
                  shop_web.2  to be shut down
-          1.15s  shop_web.2  shutdown
+           1.1s  shop_web.2  shutdown
                  shop_web.2  assigned to worker1
                  shop_web.2  may start now
            2.2s  shop_web.2  running on worker1
@@ -282,7 +282,7 @@ steps:
           these images are on every node and start within a second: nginx:latest
               → `--image-size`, `--start-time`
 
-        ✓ Everything would run, after 7.25s.
+        ✓ Everything would run, after 7.2s.
     "#]]
     .assert_eq(&planned(&run, "web.yml", "shop"));
 }

@@ -501,18 +501,18 @@ fn a_check_sends_clients_to_the_routes() {
         What breaks if something fails
 
           ✗ If manager1 fails
-              no task serves: shop_db for 1m32.5s (in 41 of 100 random runs), shop_traefik for 1m32.5s
+              shop_db is down for 1m32.5s (in 41 of 100 random runs), shop_traefik is down for 1m32.5s
                 [stop, data, gossip]
-              requests fail: shop.example.com (185 of 389 fail) [stop, data, gossip]
+              requests fail for shop.example.com (185 of 389 fail) [stop, data, gossip]
           ✗ If worker1 fails
-              no task serves: shop_db for 1m0s (in 24 of 100 random runs), shop_web for 1m0s (in 71 of 100
+              shop_db is down for 1m0s (in 24 of 100 random runs), shop_web is down for 1m0s (in 71 of 100
                 random runs) [stop, data, gossip]
-              requests fail: shop.example.com (110 of 389 fail) (in 71 of 100 random runs) [stop, data,
+              requests fail for shop.example.com (110 of 389 fail) (in 71 of 100 random runs) [stop, data,
                 gossip]
           ✗ If worker2 fails
-              no task serves: shop_db for 1m0s (in 35 of 100 random runs), shop_web for 1m0s (in 29 of 100
+              shop_db is down for 1m0s (in 35 of 100 random runs), shop_web is down for 1m0s (in 29 of 100
                 random runs) [stop, data, gossip]
-              requests fail: shop.example.com (110 of 389 fail) (in 29 of 100 random runs) [stop, data,
+              requests fail for shop.example.com (110 of 389 fail) (in 29 of 100 random runs) [stop, data,
                 gossip]
 
         Also found:
@@ -522,9 +522,10 @@ fn a_check_sends_clients_to_the_routes() {
                 over three zones.
 
         What helps:
-          no task serves (not tested): replicas on several nodes would keep serving
+          Not tested, against an outage: replicas on several nodes would keep serving
 
-        13 runs, 12 of them with one failure that lasts 1m0s; with other choices, 139 in all
+        13 runs, 12 of them with one failure that lasts 1m0s; 139 runs in all, counting other ties and
+        timings
 
         Only single failures were tried. `--depth 2` also tries one operation after another.
 

@@ -108,3 +108,17 @@ fn every_moment_can_be_reached_again() {
         assert_eq!(run.fingerprint(), fingerprint, "{name}");
     }
 }
+
+#[test]
+fn the_narrator_knows_the_name_of_every_service() {
+    for (name, text) in files() {
+        let (_, mut run) = simulation(&text, Options::default());
+        run.run_to_end();
+        for point in swarmlab_core::report::cause::turning_points(&run) {
+            for sentence in point.sentences.iter().map(ToString::to_string) {
+                let is_unnamed = |word: &str| word.starts_with('?');
+                assert!(!sentence.split(' ').any(is_unnamed), "{name}: {sentence}");
+            }
+        }
+    }
+}

@@ -32,11 +32,11 @@ export interface Advice {
   command: string | null;
   /** What the change requires, and what it makes worse. */
   costs: string[];
-  /** What to type into the stack files, if the command was given any. */
+  /** The edits that make the change in the stack files. Empty if swarmlab was not given stack files. */
   edits: StackEdit[] | null;
   /** The command that labels a node, to be run before the changed stack file is deployed. */
   preparation: string | null;
-  /** The values of `--set` with which the change was tested, if the command was given a scenario or an import. */
+  /** The values of `--set` with which the change was tested, if swarmlab was given a scenario or an import. */
   settings: string[] | null;
   /** The change as it is written under the service in a stack file. */
   stack_line: string | null;
@@ -58,7 +58,7 @@ export interface Assumption {
 
 /** A container that can get a request. */
 export interface BackendSight {
-  /** The container's address in the network over which it is balanced. */
+  /** The container's IP address in the network that the load balancer uses. */
   address: string | null;
   /** Whether the container gets new connections. */
   is_open: boolean;
@@ -100,7 +100,7 @@ export interface BugExposure {
   what: string;
 }
 
-/** An effect, the events that have set it off, and the waits that it consisted of. */
+/** The explanation of a problem such as an outage: the events that caused it, and what the swarm waited for meanwhile. */
 export interface CauseChain {
   /** The kind of problem that the chain explains. */
   effect: EffectKind;
@@ -110,7 +110,7 @@ export interface CauseChain {
   is_over: boolean;
   /** How long the effect has lasted; 0 for an update, data or a command. */
   lasting_ns: number;
-  /** The effect and its triggers in one sentence. */
+  /** One sentence that states the problem and the events that caused it. */
   message: Message;
   /** What the swarm waited for during the effect, in order. Unless the list is empty, it adds up to `lasting_ns`. */
   parts: CausePart[];
@@ -128,7 +128,7 @@ export interface CausePart {
   message: Message;
 }
 
-/** An event that has led to an effect. */
+/** An event that led to a problem such as an outage. */
 export interface CauseTrigger {
   /** When the event happened. */
   at_ns: SimTime;
@@ -138,7 +138,7 @@ export interface CauseTrigger {
   steps: BlamedStep[];
 }
 
-/** Something that fails, with all that it breaks. */
+/** A node, zone or process that fails, with the requirements that its failure breaks. */
 export interface CauseView {
   /** The effects of the failure, the worst first. */
   effects: EffectView[];
@@ -152,9 +152,9 @@ export interface CellOutcome {
   cause: Message | null;
   /** Whether the outcome is bad. */
   is_bad: boolean;
-  /** The smallest `amount` of the fact among the runs with this outcome. */
+  /** The smallest duration or count (`amount`) among the runs with this outcome. */
   least: number;
-  /** The largest `amount` of the fact among the runs with this outcome. */
+  /** The largest duration or count (`amount`) among the runs with this outcome. */
   most: number;
   /** The number of runs with this outcome. */
   runs: number;
@@ -162,7 +162,7 @@ export interface CellOutcome {
   seed: number | null;
   /** What has happened, with the range of its times or numbers. */
   value: Message;
-  /** The seed of the worst run with this outcome, if its amount is more than 1.5 times that of the typical run. */
+  /** The seed of the worst run with this outcome, if its duration or count is more than 1.5 times that of the typical run. */
   worst_seed: number | null;
 }
 
@@ -172,7 +172,7 @@ export interface Certainty {
   kind: CertaintyKind;
   /** The number of runs that the result is based on. */
   runs: number;
-  /** The number of seeds, if the `ties` setting or `--seeds` made the random choices instead of the search. */
+  /** The number of seeds tried, if the `ties` setting or `--seeds` let seeds decide ties and timing instead of the search. */
   seeds: number | null;
 }
 
@@ -181,7 +181,7 @@ export type CertaintyKind = "every-choice" | "sample" | "not-decided";
 
 /** The changes that were tested against a violated requirement. */
 export interface CheckRemedy {
-  /** For which choices of ties and timing that change removes the finding. */
+  /** Whether the change in `found` was tested with every tie and timing, or only with a sample. */
   certainty: Certainty | null;
   /** The smallest change that removes the finding. */
   found: Advice | null;
@@ -189,11 +189,11 @@ export interface CheckRemedy {
   promise: number;
   /** The changes that were tested and rejected. */
   rejected: string[];
-  /** The changes for which no run was left. */
+  /** The changes that were not tested, because no runs were left. */
   untried: string[];
 }
 
-/** A change of a client with which none of its requests fails in the same check, and nothing else breaks. */
+/** A change to a client's retries or node checks with which its requests survive the same failures, and nothing else breaks. */
 export interface ClientRemedy {
   /** Whether most requests fail because the client keeps calling a lost node, so that checking its nodes saves them without retries. */
   calls_lost_nodes: boolean;
@@ -219,7 +219,7 @@ export interface CommandContext {
   is_logged_in: boolean;
   /** Whether the command repeats the previous one on another machine. */
   is_repeat: boolean;
-  /** Whether the command assumes that all machines have joined the swarm. */
+  /** Whether the command assumes that all machines have joined the swarm, and the page has no later join. */
   needs_nodes: boolean;
   /** The machine that the page names for the command. */
   node: string | null;
@@ -227,7 +227,7 @@ export interface CommandContext {
   shell: PageShell | null;
   /** The machine on which a comment or the prose says to run the command, even if that cannot work. */
   stated_node: string | null;
-  /** The address in `docker swarm join`, if the page has created its swarm at a different address. */
+  /** The address in `docker swarm join`, if the page has advertised other addresses and no machine has this one. */
   stray_address: string | null;
 }
 
@@ -279,7 +279,7 @@ export interface Coverage {
   covered: number;
   /** The greatest number of operations. A search ends early once every requirement is broken. */
   depth: number;
-  /** The number of runs. Each simulates one operation, or the set-up, with one set of choices. */
+  /** The number of runs. Each simulates one operation, or the set-up, with one combination of ties and timing. */
   runs: number;
   /** The number of sequences of up to `depth` operations, for all seeds. */
   sequences: number;
@@ -299,17 +299,17 @@ export interface CutView {
 export interface DecidingRace {
   /** When the race first occurred. */
   at_ns: SimTime;
-  /** The race's name in `choices`, such as `instant-exit`. */
+  /** The name of the race in a scenario's `choices` list, such as `instant-exit`. */
   choice: string;
   /** The race's outcome, such as `seen-running`. */
   is: string;
-  /** What can happen instead, with the entry of `choices` that makes it so. */
+  /** A description of the other outcome, with the entry for the scenario's `choices` list that forces it. */
   otherwise: string;
   /** The probability of the outcome that occurred, in per cent. */
   percent: number;
   /** The service. */
   service: string;
-  /** What has happened. */
+  /** A description of the outcome that occurred. */
   what: string;
 }
 
@@ -356,7 +356,7 @@ export interface DocumentView {
 /** The kind of problem that a chain of causes explains. */
 export type EffectKind = "outage" | "late-start" | "shortfall" | "update" | "quorum" | "data" | "command";
 
-/** The worst that one cause does to one requirement. */
+/** The worst effect that the failure of one node, zone or process has on one requirement. */
 export interface EffectView {
   /** The effect. */
   cost: Message;
@@ -368,7 +368,7 @@ export interface EffectView {
   way: number;
 }
 
-/** The time after which a member campaigns. */
+/** The period for which a manager waits to hear from a leader before it starts an election. */
 export interface ElectionTimeout {
   /** The timeout's start, in nanoseconds. */
   from_ns: number;
@@ -404,7 +404,7 @@ export type ExperimentEdit = {
 
 /** The result of an experiment: the outcomes of its variants side by side. */
 export interface ExperimentResult {
-  /** The changes that have had no effect, and the variants that were left out. */
+  /** Notes on the variants' changes that had no effect, and on the variants that were left out. */
   notes: string[];
   /** The title of the scenario. */
   question: string | null;
@@ -430,7 +430,7 @@ export interface ExperimentView {
   variants: VariantView[];
 }
 
-/** What a fact is about, the most important first. */
+/** The topics on which runs are compared, the most important first. */
 export type FactTopic = "data" | "quorum" | "outage" | "requests" | "command" | "tasks" | "fewest" | "update" | "copies" | "notice" | "latency" | "nodes" | "pitfall" | "expectation" | "start" | "zones" | "shortage" | "leader";
 
 /** The result of requests at the end of their second. */
@@ -453,7 +453,7 @@ export interface FindingReview {
   is_old: boolean;
   /** The line of the key that the finding is about, or else of the service. */
   line: number | null;
-  /** How often the finding happens, if that depends on chance. */
+  /** How often the finding occurred in random runs, if it depends on ties and timing. */
   odds: Odds | null;
   /** The changes that were tested and do not remove the finding. */
   rejected: string[];
@@ -503,13 +503,13 @@ export type Fingerprint = string;
 export interface Goal {
   /** How the learner's swarm differs from the goal, in the learner's language. Empty if the goal is reached. */
   differences: string[] | null;
-  /** The index of the goal among the scenario's expectations. The goals of `closed` and `stacks` come after the expectations. */
+  /** The index of the goal among the scenario's expectations. The extra goals that a lesson's `closed` and `stacks` keys add come after the expectations. */
   index: number;
   /** Whether the goal is reached. */
   state: GoalState;
   /** The name of the goal in the learner's language, or else the text of the expectation. */
   title: string;
-  /** The text to show if the goal is not reached: the lesson's reason in the learner's language, or else the expectation. */
+  /** The text to show for a missed goal: the lesson's reason in the learner's language, or else the expectation. */
   why: string;
 }
 
@@ -518,9 +518,9 @@ export type GoalState = "reached" | "open" | "lost";
 
 /** The name of a goal. */
 export interface GoalView {
-  /** The claim as data, for translations; absent if the lesson names the goal. */
+  /** The goal's expectation as a message that can be translated; absent if the lesson names the goal. */
   message: Message | null;
-  /** The name that the lesson gives the goal, or else the claim in English. */
+  /** The name that the lesson gives the goal, or else its expectation in English. */
   text: string;
 }
 
@@ -629,13 +629,13 @@ export interface Line {
   kind: Kind;
   /** `text` in structured form, for translations. Absent if the text comes from a user, from docker or from the scenario. */
   message: Message | null;
-  /** The terminal of a command, its output and its exit code. */
+  /** The number of the terminal that the line belongs to, if the line is a command, its output or its exit code. */
   terminal: number | null;
   /** The event as text. The output of a command can have several lines. */
   text: string;
 }
 
-/** A page with its cluster. */
+/** A parsed Markdown page, with the cluster on which its commands run. */
 export interface MarkdownPage {
   /** The simulated time at which the first block may run. */
   begins_ns: number;
@@ -675,7 +675,7 @@ export interface Mechanism {
   refusing: number[];
   /** The last request of a program such as `curl`. */
   request: RequestSight | null;
-  /** How the services stand, in a few sentences. Empty if `lacks_updates`. */
+  /** A few sentences on whether the services have their tasks. Empty if `lacks_updates`. */
   situation: Message[];
   /** The containers that no task manages. */
   standalones: StandaloneSight[];
@@ -813,7 +813,7 @@ export interface MessageArgs {
    * @example {managers} {managers?is|are} unreachable: {left} of {total} managers are still a majority, but if one more fails, nothing can be changed */
   "cluster.managers_unreachable_last_majority": { managers: string[]; left: number; total: number };
   /** So many managers are unreachable that the others cannot decide anything.
-   * @example {managers} {managers?is|are} unreachable: {left} of {total} managers are not a majority. Running tasks keep running, but nothing can be changed and tasks that end are not replaced */
+   * @example {managers} {managers?is|are} unreachable: {left} of {total} managers {left?is|are} not a majority. Running tasks keep running, but nothing can be changed and tasks that end are not replaced */
   "cluster.quorum_lost": { managers: string[]; left: number; total: number };
   /** The only manager is unreachable.
    * @example {manager}, the only manager, is unreachable. Running tasks keep running, but nothing can be changed and tasks that end are not replaced */
@@ -822,16 +822,16 @@ export interface MessageArgs {
    * @example the managers have no leader until they elect one. Running tasks keep running, but nothing can be changed and tasks that end are not replaced */
   "cluster.no_leader": Record<never, never>;
   /** A worker is DOWN.
-   * @example {node} is down: its tasks are replaced on other nodes */
+   * @example {node} is down, so its tasks are replaced on other nodes */
   "cluster.node_down": { node: string };
   /** A worker does not answer, and the managers have not marked it DOWN yet.
-   * @example {node} does not answer: the managers count its tasks as running until it has missed three heartbeats */
+   * @example {node} does not answer, but the managers replace its tasks only after it has missed three heartbeats */
   "cluster.node_silent": { node: string };
   /** A worker is drained.
-   * @example {node} is drained: its tasks are replaced on other nodes, and it gets no new ones */
+   * @example {node} is drained, so its tasks are replaced on other nodes, and it gets no new ones */
   "cluster.node_drained": { node: string };
   /** A worker is paused.
-   * @example {node} is paused: it keeps its tasks and gets no new ones */
+   * @example {node} is paused, so it keeps its tasks and gets no new ones */
   "cluster.node_paused": { node: string };
   /** What starts a node that has lost power.
    * @example {line} starts that node again */
@@ -1345,7 +1345,7 @@ export interface MessageArgs {
    * @example in {runs} runs, from "{best}" to "{worst}" */
   "experiment.between": { best: Message; worst: Message; runs: number };
   /** A cause that only some variants have.
-   * @example {variants}: {cause} */
+   * @example in {variants?variant|variants} "{variants}": {cause} */
   "experiment.in_variants": { variants: string[]; cause: Message };
   /** The causes of several variants.
    * @example {first}; {rest} */
@@ -1516,7 +1516,7 @@ export interface MessageArgs {
    * @example no engine runs on {node} that could be frozen */
   "fault.no_engine_to_freeze": { node: string };
   /** A frozen engine continues.
-   * @example the engine of {node} goes on */
+   * @example the engine of {node} resumes */
   "fault.engine_resumed": { node: string };
   /** There is nothing to thaw.
    * @example the engine of {node} is not frozen */
@@ -1549,10 +1549,10 @@ export interface MessageArgs {
    * @example nothing that {nodes} sends arrives anywhere else */
   "fault.muted": { nodes: string };
   /** All partitions and slow links end.
-   * @example the network is whole again */
+   * @example the network is repaired */
   "fault.network_healed": Record<never, never>;
   /** There is nothing to heal.
-   * @example the network is whole: nothing to heal */
+   * @example the network has no failure, so there is nothing to heal */
   "fault.network_whole": Record<never, never>;
   /** A link gets another latency.
    * @example a message between {node} and {other} takes {latency_ns} */
@@ -1603,10 +1603,10 @@ export interface MessageArgs {
    * @example there is no swarm that {machine} could join */
   "fault.no_swarm_to_join": { machine: string };
   /** There is no line to interrupt.
-   * @example no line waits at {node}: nothing to interrupt */
+   * @example no command is running on {node}, so there is nothing to interrupt */
   "fault.no_line_waits": { node: string };
   /** A task has moved, and its volume has not.
-   * @example {task} finds an empty volume {volume} on {new}: what it had is on {old} */
+   * @example {task} finds an empty volume {volume} on {new}, while its data is on {old} */
   "fault.volume_left_behind": { task: string; volume: string; new: string; old: string };
   /** The run stops, because it has done all the work that it may.
    * @example the run is over its budget of work, {steps} steps */
@@ -1615,7 +1615,7 @@ export interface MessageArgs {
    * @example the run is over its budget of memory, {mebibytes} MiB */
   "fault.over_memory": { mebibytes: number };
   /** A node cannot come back, because its certificate has expired.
-   * @example the certificate of {node} has ended while it was away */
+   * @example the certificate of {node} expired while the node was down */
   "fault.certificate_ended": { node: string };
   /** Something about a service, a node or a task.
    * @example {subject}: {what} */
@@ -1627,10 +1627,10 @@ export interface MessageArgs {
    * @example a task failed with "{error}" */
   "finding.task_failed": { error: string };
   /** An expectation does not hold.
-   * @example the expectation `{claim}` does not hold (the run has {seen}) */
+   * @example the expectation `{claim}` does not hold (observed: {seen}) */
   "finding.unmet": { claim: Message; seen: Message };
   /** A requirement is violated, and no more is known.
-   * @example the requirement `{requirement}` does not hold (the run has {cost}) */
+   * @example the requirement `{requirement}` does not hold (observed: {cost}) */
   "finding.violated": { requirement: Message; cost: Message };
   /** A finding of a check, with the failure in its worst run.
    * @example if {failure}, {what} */
@@ -2697,6 +2697,9 @@ export interface MessageArgs {
   /** The heartbeats of nodes have timed out, although the nodes themselves were in order.
    * @example the managers marked {nodes} as down */
   "cause.marked_down": { nodes: string[] };
+  /** Nodes that had not failed were marked as down, usually because the manager that they used had failed.
+   * @example {nodes} reached no manager in time and {nodes?was|were} marked as down */
+  "cause.found_no_manager": { nodes: string[] };
   /** The tasks of a service got a new spec.
    * @example {services} {services?was|were} updated */
   "cause.updated": { services: string[] };
@@ -2917,8 +2920,8 @@ export interface MessageArgs {
    * @example {nodes} reported the old {tasks?container|containers} of {tasks} as failed */
   "narration.reported_late": { tasks: string[]; nodes: string[] };
   /** Commands have failed for lack of a leader.
-   * @example a command on {nodes} failed without a leader */
-  "narration.refused": { nodes: string[] };
+   * @example {command} failed on {nodes}, because it reached no leader */
+  "narration.refused": { command: string; nodes: string[] };
   /** The swarm has no services apart from jobs.
    * @example the swarm has {count} {count?node|nodes} and no long-running service */
   "narration.no_service": { count: number };
@@ -2987,7 +2990,7 @@ export interface NetworkSight {
 export interface News {
   /** Whether the view has all nodes. Otherwise it has only the changed ones. */
   is_whole: boolean;
-  /** The swarm. */
+  /** The current state of the swarm. */
   view: View;
 }
 
@@ -3009,7 +3012,7 @@ export interface NodeView {
   has_power: boolean;
   /** The node's number, by which tasks refer to it. */
   id: number;
-  /** The node's ID, where commands may need it: a machine that joins again has two nodes with one name. */
+  /** The node's ID, if a node with this hostname has left the swarm. A machine that joins again has two nodes with one name, so commands may need the ID. */
   id_text: string | null;
   /** Whether the node's machine or its engine is starting. */
   is_booting: boolean;
@@ -3055,7 +3058,7 @@ export interface Notice {
   what: string;
 }
 
-/** How often a finding occurs in runs whose random choices have realistic probabilities. */
+/** How often a finding occurs in random runs, in which ties and timing are as likely as in a real swarm. */
 export interface Odds {
   /** The number of runs in which the finding occurred. */
   broken: number;
@@ -3065,7 +3068,7 @@ export interface Odds {
 
 /** The outcomes of one variant in one row of the table. */
 export interface OutcomeCell {
-  /** A summary of the runs with other seeds. Absent if they all agree with `value`. */
+  /** How the runs with other seeds differ from `value`. Absent unless some differ clearly. */
   chance: Message | null;
   /** Whether `value` is a bad outcome. */
   is_bad: boolean;
@@ -3073,7 +3076,7 @@ export interface OutcomeCell {
   outcomes: CellOutcome[];
   /** How many runs with other seeds have the same kind of outcome as `value`, though perhaps of another duration. */
   same_runs: number;
-  /** The value in the run with the scenario's own seed, or `-` if that run has no such fact. */
+  /** The result of the run with the scenario's own seed, or `-` if that run has no result for this row. */
   value: Message;
 }
 
@@ -3132,11 +3135,11 @@ export interface PageBlock {
   fails: boolean;
   /** The file name, if the block is a file. */
   file: string | null;
-  /** The nodes and services to point out in the picture. */
+  /** The nodes and services to highlight in the playground's picture of the swarm. */
   highlight: string[];
-  /** Whether `file` was inferred from the surrounding text instead of set by a mark. */
+  /** Whether `file` was inferred from the page instead of set by a `<!-- swarmlab ... -->` comment. */
   is_file_guessed: boolean;
-  /** Whether `node` was inferred from the surrounding text instead of set by a mark. */
+  /** Whether `node` was inferred from the page instead of set by a `<!-- swarmlab ... -->` comment. */
   is_node_guessed: boolean;
   /** The text of the button that runs the block. */
   label: string | null;
@@ -3150,7 +3153,7 @@ export interface PageBlock {
   show: PagePane[];
   /** The text of the block, as written. */
   text: string;
-  /** The values that the page's marks give to placeholders. */
+  /** The values that `<!-- swarmlab ... -->` comments give to the block's placeholders. */
   values: Record<string, string>;
 }
 
@@ -3301,9 +3304,9 @@ export interface Placement {
 
 /** A difference that a session has made, as a possible goal. */
 export interface PossibleGoal {
-  /** The claim as data, for translations. */
+  /** The goal as a message that can be translated. */
   message: Message;
-  /** The claim in English. */
+  /** The goal in English. */
   text: string;
 }
 
@@ -3369,7 +3372,7 @@ export interface QuorumSight {
   state: QuorumState;
   /** The Raft term of the leader, or the highest term of any manager if there is no leader. */
   term: number;
-  /** All members. */
+  /** The managers that are members of the Raft group. */
   voters: VoterSight[];
 }
 
@@ -3394,7 +3397,7 @@ export interface RaftView {
   vote: string | null;
 }
 
-/** A finding in a verdict. */
+/** A finding as a command reports it: with an ID, and whether it fails the command or is accepted. */
 export interface RatedFinding {
   /** The owner, ticket and expiry date of the entry that accepts the finding, or that did until it expired. */
   acceptance: Acceptance | null;
@@ -3402,9 +3405,9 @@ export interface RatedFinding {
   accepted: string | null;
   /** The chain of causes, if the finding comes from a single run and its cause is known. */
   cause: CauseChain | null;
-  /** Whether the finding fails the verdict. */
+  /** Whether the finding makes the command fail. */
   fails: boolean;
-  /** The command, its word for the kind, and the subject, as in `check/served/shop_db`. An ID contains no time, count or line number. */
+  /** The ID, made of the command, its word for the kind of finding, and the subject: `check/served/shop_db`. It contains no time, count or line number. */
   id: string;
   /** The finding's kind, which is the same for every command. */
   kind: FindingKind;
@@ -3428,7 +3431,7 @@ export interface RemedyTrial {
   found: TestedRemedy | null;
   /** The changes that were tested and rejected. */
   rejected: string[];
-  /** The changes for which no run was left. */
+  /** The changes that were not tested, because no runs were left. */
   untried: string[];
 }
 
@@ -3505,7 +3508,7 @@ export interface Requests {
   ways: WayView[];
 }
 
-/** Ways to violate a requirement that differ only in the node or the task, in words. */
+/** A row of the report. It merges the faults that violate a requirement and differ only in their node or task. */
 export interface Row {
   /** The number of runs that violated the requirement. */
   broken: number;
@@ -3515,7 +3518,7 @@ export interface Row {
   messages: RowMessages;
   /** The number of runs with these faults. */
   of: number;
-  /** The index of the way with the worst case. */
+  /** The index of the row's worst set of faults among the requirement's `ways`. */
   way: number;
   /** What fails: `worker1 or worker2 loses power`. */
   what: string;
@@ -3583,7 +3586,7 @@ export interface ServiceUptime {
   series: UptimePoint[];
   /** The name of the service. */
   service: string;
-  /** The total time for which the service had fewer available tasks than it has had and still wants, outages included. */
+  /** The total time for which the service was under-replicated, outages included. That means fewer available tasks than the most that it has had, capped at the desired number. */
   short_ns: number;
   /** The time from `desired_at_ns` until a task was first available, which does not count as an outage. Absent if no task has been available. */
   startup_ns: number | null;
@@ -3635,7 +3638,7 @@ export interface Sheet {
 
 /** A line in a block of code that is not run. */
 export interface ShownLine {
-  /** The first two words of the line. The rest is dropped, because the mask cannot hide values of a command that never runs. */
+  /** The first two words of the line, up to any `=`. The rest is dropped, because secret values can be masked only in commands that run. */
   beginning: string;
   /** The line of the page at which the block begins. */
   line: number;
@@ -3701,7 +3704,7 @@ export interface StandaloneSight {
 export interface StoriesView {
   /** What was searched. */
   coverage: Coverage;
-  /** What breaks, the most surprising first. */
+  /** A counterexample for each broken requirement, the most surprising first. */
   stories: StoryView[];
   /** Whether the search passes, with its findings and assumptions. */
   verdict: Verdict;
@@ -3713,7 +3716,7 @@ export interface StoryStepView {
   at_ns: number;
   /** The word of the operation, such as `maintain`; empty for the start. */
   kind: string;
-  /** By service, the node of each task; none while it waits for one. */
+  /** For each service, the node of each task; none for a task that is waiting for a node. */
   placement: Record<string, (string | null)[]>;
   /** The node, zone, service or command of the operation. */
   subject: string;
@@ -3784,7 +3787,7 @@ export interface TaskView {
 export interface TestedRemedy {
   /** What has to be true of the service's program for the change to be safe. */
   assumes: string | null;
-  /** For which choices of ties and timing the requirement holds with the change. */
+  /** Whether the change was tested with every tie and timing, or only with a sample. */
   certainty: Certainty;
   /** The command that makes the change; none for new nodes. */
   command: string | null;
@@ -3826,7 +3829,7 @@ export interface UpdateSight {
   slots: number;
   /** Whether a new task starts before the old one stops. */
   starts_first: boolean;
-  /** The version of each task. Empty in a large swarm. */
+  /** For each task of the service, whether it is old or new. Empty in a large swarm. */
   tasks: TaskVersion[];
   /** What the update waits for. Empty if it is paused, or if there is no leader. */
   waits: UpdateWait[];
@@ -3855,7 +3858,7 @@ export interface UptimePoint {
   desired: number;
 }
 
-/** What has become of one variant in one run. */
+/** The results of one run of one variant of a scenario. */
 export interface VariantOutcome {
   /** The most important outcome, in a few words. When variants are compared, it is the first in which they differ. */
   answer: Message;
@@ -3863,7 +3866,7 @@ export interface VariantOutcome {
   assumed: Assumption[];
   /** What the variant changes in the scenario. */
   changes: string[];
-  /** What the run could not find out because of a limit, and the entries of `choices` that it did not follow. */
+  /** What the run could not find out because of a limit, and the entries of the scenario's `choices` list that it did not follow. */
   cut_short: string[];
   /** The results of the run that can be compared between variants, the most important first. */
   facts: OutcomeFact[];
@@ -3901,11 +3904,11 @@ export interface Verdict {
   causes: CauseChain[] | null;
   /** How completely a search has covered the possible placements and timings. Only `check` sets this. */
   certainty: Certainty | null;
-  /** What a limit has kept the simulation from finding out. */
+  /** The questions that remain open, for example because the run hit a limit or the search was only a sample. */
   cut_short: string[];
   /** The known bugs of engines that concern an imported cluster. Only `check` lists them. */
   engine_bugs: BugExposure[] | null;
-  /** What has failed. */
+  /** A line for each error and each failing finding. */
   failed: string[];
   /** What is wrong with the swarm, the worst first. */
   findings: RatedFinding[] | null;
@@ -3917,9 +3920,9 @@ export interface Verdict {
   races: DecidingRace[] | null;
   /** When the snapshot was taken, if the cluster is imported. */
   snapshot: SnapshotDate | null;
-  /** The IDs of accepted findings that were not found. */
+  /** The IDs of the entries in the file of accepted findings that match no finding. */
   stale: string[] | null;
-  /** The entries of `choices` that the run could not follow. They fail a strict run. */
+  /** The entries of the scenario's `choices` list, which dictates ties and timing, that the run could not follow. They fail a strict run. */
   unfollowed: string[] | null;
   /** When each service was available to its clients. Empty for a search, which has many runs. */
   uptime: ServiceUptime[] | null;
@@ -3947,7 +3950,7 @@ export interface View {
 
 /** A volume of a node. */
 export interface VolumeSight {
-  /** Whether the volume's data stays here unused, while a container on another node uses a volume of this name. */
+  /** Whether the volume's data stays on this node unused, while a container on another node uses a volume of the same name. */
   is_left_behind: boolean;
   /** Whether a running container has mounted the volume. */
   is_used: boolean;
@@ -3957,7 +3960,7 @@ export interface VolumeSight {
   node: number;
 }
 
-/** The role of a member. */
+/** The Raft role of a manager. */
 export type VoterRole = "leader" | "follower" | "candidate" | "absent";
 
 /** A member of the Raft group. */
@@ -4030,7 +4033,7 @@ export interface WhyBranch {
   has_task: boolean;
   /** 0 for the first spread preference. */
   level: number;
-  /** The number of tasks that each branch should have. */
+  /** The number of tasks that the scheduler aims to have in this branch and in each of its siblings. */
   target: number;
   /** The number of tasks of the service in the branch before the decision. */
   tasks: number;
