@@ -57,7 +57,7 @@ impl LearnerWork {
         }
     }
 
-    /// The work in a console, up to its current moment.
+    /// Extracts the learner's steps from a session that is still open, up to its current time.
     pub(super) fn at(console: &Console, lesson: &Scenario) -> Self {
         let now = console.simulation().moment().time;
         Self {
@@ -246,7 +246,7 @@ impl<'e> Judge<'e> {
 
     /// Returns whether every goal is reached. Reuses cached results, and stops at the first run that misses a goal.
     pub(super) fn is_solved(&mut self, work: &LearnerWork) -> bool {
-        // Go backwards, because the first run, which the learner has seen, is the least likely to be cached.
+        // Try the runs in reverse order. The first, which the learner has seen, is the least likely to be cached.
         self.hearings(work).into_iter().rev().all(|hearing| {
             let key = (hearing.steps, self.end(work), work.seed, work.ties);
             if let Some((_, is_solved)) = self.known.iter().find(|(known, _)| *known == key) {

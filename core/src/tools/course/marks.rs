@@ -11,7 +11,7 @@ use crate::run::scenario::OperationFilter;
 use crate::run::scenario::{Action, Expectation, ParsedScenario, Step};
 use crate::run::simulation::{Budget, Simulation};
 
-/// A mark names at most this many commands that were not simulated.
+/// A learner's result lists at most this many commands that could not be simulated.
 const NOT_SIMULATED_MAX: usize = 5;
 
 /// The result of a learner in a lesson.
@@ -70,7 +70,7 @@ impl Mark {
 #[cfg_attr(feature = "schema", schemars(rename = "Mark"))]
 #[non_exhaustive]
 pub struct MarkedSession {
-    /// The result.
+    /// Which goals the learner has reached, or why the session cannot be graded.
     #[serde(flatten)]
     pub mark: Mark,
     /// The first few commands that are not simulated or that hit a limit of the simulator, each with the reason.
@@ -107,7 +107,7 @@ impl From<Mark> for MarkedSession {
 }
 
 impl MarkedSession {
-    /// Marks a session as [`mark_by_revision`] does.
+    /// Grades a session as [`mark_by_revision`] does, and adds details such as the number of hints used.
     pub fn of(
         name: &str,
         session: &str,

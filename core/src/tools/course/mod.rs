@@ -69,7 +69,7 @@ pub enum LessonVerdict {
     Lost(Goal),
 }
 
-/// A goal of a lesson.
+/// A condition that a learner has to meet in a lesson, with whether it is met and the feedback if not.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Goal {

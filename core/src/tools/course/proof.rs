@@ -77,7 +77,7 @@ impl Exercise {
             _ => missing_texts(&texts, languages),
         };
         let faults = self.faults(seed_count, budget)?;
-        // Skip the generated answers if the lesson has a defect. They derive from the solution, and would repeat it.
+        // Skip the generated answers if the lesson has a defect, because they would only report that defect again.
         let verdicts = if faults.is_empty() {
             self.wrong_verdicts(Rules::Current, budget)?
         } else {

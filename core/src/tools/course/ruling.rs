@@ -21,8 +21,9 @@ pub(super) struct PlayedLesson {
     pub(super) present: Option<SimTime>,
     /// The state of each expectation.
     pub(super) states: Vec<GoalState>,
-    /// The objects of the cluster when the learner began. `after` has the objects at the end.
+    /// The objects of the cluster when the learner began.
     pub(super) before: LessonInventory,
+    /// The objects of the cluster at the end of the run.
     pub(super) after: LessonInventory,
 }
 
@@ -55,7 +56,7 @@ fn files_title(teaching: &Teaching, language: &str) -> String {
     )
 }
 
-/// Builds an extra goal, which is reached if `differences` is empty.
+/// Builds the extra goal that a lesson's `closed` or `stacks` key adds. It is reached if `differences` is empty.
 fn further_goal(index: usize, title: String, why: String, mut differences: Vec<String>) -> Goal {
     differences.truncate(DIFFERENCE_COUNT_MAX);
     let state = if differences.is_empty() {
@@ -77,7 +78,7 @@ impl PlayedLesson {
         self.before.breaches(&self.after, &lesson.teaching.free)
     }
 
-    /// Returns all goals except for the one that `files_goal` evaluates.
+    /// Returns the state and feedback of each goal in this run, except for the goal that a lesson's `stacks` key adds.
     pub(super) fn goals(&self, lesson: &ParsedScenario, language: &str) -> Vec<Goal> {
         let judged = lesson
             .expectations
@@ -127,8 +128,8 @@ impl PlayedLesson {
         goals
     }
 
-    /// Explains what is wrong with the services that the learner has created or changed. Other services are left out,
-    /// because diagnosing them is part of the exercise.
+    /// Returns up to `DIFFERENCE_COUNT_MAX` reasons for a missed goal: problems of the services that the learner has
+    /// created or changed, and a lost quorum. Diagnosing the other services is part of the exercise.
     fn causes(&self, claim: &Claim, language: &str) -> Vec<String> {
         let swarm = self.run.swarm();
         let services = swarm.kernel.store.services();

@@ -25,19 +25,19 @@ pub struct LessonView {
     pub title: String,
     /// The idea that the lesson teaches.
     pub idea: String,
-    /// What has to be achieved.
+    /// The text that tells the learner what to achieve.
     pub task: String,
     /// Hints, each closer to the solution.
     pub hints: Vec<String>,
     /// The commands that solve the lesson.
     pub solution: Vec<String>,
-    /// Lines with a typical mistake.
+    /// The commands of a typical wrong answer.
     pub wrong: Vec<String>,
-    /// For teachers: why learners make this mistake.
+    /// For teachers: why learners give the typical wrong answer in `wrong`.
     pub mistake: String,
     /// What is asked before the learner begins; often empty.
     pub question: String,
-    /// The possible answers.
+    /// The answers to `question` from which the learner chooses.
     pub answers: Vec<String>,
     /// The goals, in the order in which they are evaluated.
     pub goals: Vec<GoalView>,
@@ -126,7 +126,7 @@ impl GoalView {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Prediction {
-    /// The run, as a scenario.
+    /// The YAML of the scenario whose run shows the answer to the lesson's question.
     pub yaml: String,
     /// The indices of the correct answers.
     pub right: Vec<usize>,

@@ -13,7 +13,7 @@ use crate::run::simulation::Budget;
 /// A run with a fixed end goes on for this long after a new step.
 const AFTERMATH_NS: u64 = MINUTE;
 
-/// The columns of an experiment.
+/// An experiment as the playground shows it: its title, and its variants side by side.
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
@@ -64,7 +64,7 @@ pub enum ExperimentEdit {
     Rename(usize, String),
     /// Sets the title.
     Question(String),
-    /// Sets `hide_outcomes`.
+    /// Sets the file's `hide_outcomes` key, which hides the results at first so that students can guess them.
     Hide(bool),
     /// Applies changes to the scenario that all variants share.
     Share(Vec<String>),

@@ -43,10 +43,12 @@ use crate::run::simulation::{Budget, Prepared, RunOptions, Simulation};
 use crate::tools::explore::batch::{BatchInput, Invalid};
 use crate::tools::explore::sweep::Variation;
 
-/// The default number of further seeds per variant. It is lowered if the runs would exceed `WORK_MAX`, which counts
-/// events, and each request as a fraction of an event.
+/// The default number of seeds per variant besides the scenario's own. It is lowered if the runs would exceed
+/// `WORK_MAX`.
 const SEED_COUNT: u64 = 100;
+/// The work, in simulated events, that the runs with additional seeds may take in all by default.
 const WORK_MAX: u64 = 2_000_000;
+/// This many client requests count as one simulated event when the work of a run is estimated.
 const REQUESTS_PER_EVENT: u64 = 8;
 /// The work of setting up and evaluating one task in a run, expressed as a number of events.
 const TASK_WORK: u64 = 10;
@@ -219,7 +221,7 @@ impl Experiment {
         Cases(cases.collect())
     }
 
-    /// The number of runs.
+    /// Returns the total number of runs: one for each variant and seed.
     pub const fn run_count(&self) -> usize {
         self.columns.len() * (1 + self.seed_count)
     }

@@ -15,7 +15,7 @@ use crate::base::collections::{BTreeMap, FlatSet};
 use crate::base::diagnostic::{Code, Diagnostic, Diagnostics, SourceText};
 use crate::base::yaml::{UnknownKey, YamlDocument};
 
-/// The kind of an object.
+/// The kind of Docker object that a JSON value in the imported output describes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum InspectedKind {
     Node,
@@ -28,7 +28,7 @@ pub(super) enum InspectedKind {
     Task,
 }
 
-/// A part of an input.
+/// The position of a JSON value, or of other text, in one of the imported docker outputs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct InputPart {
     /// The index of the input.
@@ -37,14 +37,14 @@ pub(super) struct InputPart {
     pub(super) range: Range<usize>,
 }
 
-/// An object of a known kind.
+/// A Docker object in the imported output, such as a node or a service, with the position of its JSON.
 #[derive(Clone, Debug)]
 pub(super) struct InspectedObject {
     pub(super) kind: InspectedKind,
     pub(super) part: InputPart,
 }
 
-/// The inputs and their diagnostics.
+/// Reads the docker outputs that are imported, and collects the errors and warnings for each.
 pub(super) struct InspectReader<'a> {
     sources: Vec<SourceText<'a>>,
     diagnostics: Vec<Diagnostics>,
@@ -92,7 +92,7 @@ impl<'a> InspectReader<'a> {
         }
     }
 
-    /// The objects of all inputs.
+    /// Returns the Docker objects in all inputs. Reports an error for a JSON value of an unknown kind.
     pub(super) fn read(&mut self) -> Vec<InspectedObject> {
         let mut found = Vec::new();
         for input in 0..self.sources.len() {
@@ -190,7 +190,7 @@ impl<'a> InspectReader<'a> {
             .push(Diagnostic::new(Code::NotInspected, span, message).help(EXPECTED));
     }
 
-    /// Reports that something is left out.
+    /// Warns that the import leaves something out, and keeps the message for the scenario's `left_out` list.
     pub(super) fn leave_out(&mut self, part: &InputPart, message: impl Into<String>) {
         let message = message.into();
         self.left_out.insert(message.clone());
@@ -302,7 +302,7 @@ impl<'a> InspectReader<'a> {
     }
 }
 
-/// The byte at a line and column, both from 1.
+/// Returns the byte offset of a line and column, both counted from 1.
 fn byte_of(text: &str, line: usize, column: usize) -> usize {
     let before = text.split_inclusive('\n').take(line.saturating_sub(1));
     let start: usize = before.map(str::len).sum();
@@ -368,7 +368,7 @@ impl<'a> Escapes<'a> {
         }
     }
 
-    /// The range in the original text.
+    /// Converts a byte range in the text with rewritten escapes to the range in the original JSON.
     fn original(&self, range: &Range<usize>) -> Range<usize> {
         let byte = |at: usize| {
             let before = self.ends.iter().filter(|&&end| end <= at).count();
@@ -394,7 +394,7 @@ fn within(part: &InputPart, range: &Range<usize>) -> InputPart {
     }
 }
 
-/// Whether the value after a key is neither empty nor zero.
+/// Returns whether the JSON value at the start of `rest` is set: not null, false, empty or, for most keys, zero.
 fn has_value(key: &str, rest: &str) -> bool {
     let rest = rest.trim_start_matches(['"', ' ', '\n', '\r', '\t', ':']);
     let mut values = serde_json::Deserializer::from_str(rest).into_iter::<Value>();

@@ -11,7 +11,7 @@ use crate::state::constraint::Constraint;
 use crate::state::model::{LABEL_NAMESPACE, PublishMode, RestartPolicy, UpdateState};
 use crate::state::observed::DefaultedField;
 
-/// The names of objects by id.
+/// The names of the imported networks and nodes by their IDs, and the IDs of the services that are left out.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Ids {
     pub(super) networks: FlatMap<String, String>,
@@ -63,14 +63,15 @@ pub(super) struct Iteration {
     pub(super) index: u64,
 }
 
-/// A service of the inputs.
+/// A service as read from the imported docker output, with its current and earlier specs.
 pub(super) struct ServiceRead {
     pub(super) id: String,
     pub(super) part: InputPart,
     pub(super) spec: ServiceSpec,
     pub(super) previous: Option<ServiceSpec>,
-    /// When the service was last updated, if known. `spec_changed_at` is when its spec last changed.
+    /// The service's `UpdatedAt`, if known.
     pub(super) updated_at: Option<WallTime>,
+    /// When the service's spec last changed, if the service has a `PreviousSpec` and the time is known.
     pub(super) spec_changed_at: Option<WallTime>,
     pub(super) iteration: Option<u64>,
     /// The full earlier specs, of which `past.specs` has only the patches.

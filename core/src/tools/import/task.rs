@@ -81,7 +81,7 @@ impl TaskHead {
     }
 }
 
-/// A task of a known service.
+/// A task as read from the imported docker output, for a service that is imported too.
 pub(super) struct TaskRead {
     pub(super) task: ImportedTask,
     pub(super) created_at: WallTime,

@@ -159,7 +159,7 @@ fn trouble(maintenance: &Maintenance) -> Vec<ListItem> {
     items
 }
 
-/// Services that lack tasks when everything is done.
+/// Lists the services that the maintenance leaves under-replicated, each with the reason and a suggested fix if known.
 fn lasting(maintenance: &Maintenance) -> Vec<ListItem> {
     let item = |one: &Shortfall| {
         let text = format!(
@@ -215,7 +215,7 @@ fn unserved(maintenance: &Maintenance) -> Vec<ListItem> {
     services.into_iter().map(item).collect()
 }
 
-/// Services with fewer tasks than before that keep at least one.
+/// Lists the services that lose some but not all tasks while a node is maintained, with how many remain at worst.
 fn short(maintenance: &Maintenance) -> Vec<ListItem> {
     let mut services: FlatMap<&str, (u64, u64, u64)> = FlatMap::default();
     for turn in &maintenance.nodes {

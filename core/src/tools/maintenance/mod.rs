@@ -83,9 +83,9 @@ pub struct Maintenance {
     pub order_by: OrderBy,
     /// How long each node is down for its reboot, in nanoseconds.
     pub reboot_ns: u64,
-    /// How long everything takes, in nanoseconds.
+    /// How long the maintenance of all nodes takes, in nanoseconds.
     pub duration_ns: u64,
-    /// The nodes in their order.
+    /// The result for each node, in the order in which the nodes are maintained.
     pub nodes: Vec<NodeMaintenance>,
     /// The number of requests that clients sent; 0 if no service publishes a port.
     pub requests: u64,
@@ -94,7 +94,7 @@ pub struct Maintenance {
     /// The requests by published port or route.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub routes: Vec<RouteResult>,
-    /// Services that lack tasks when everything is done, and did not before.
+    /// The services that lack tasks after the last node is done, unless they lacked as many before the maintenance.
     pub short: Vec<Shortfall>,
     /// The running tasks of each service over time, as Docker counts them. `verdict.uptime` has the available ones.
     pub services: Vec<availability::Availability>,
@@ -113,7 +113,7 @@ pub struct Maintenance {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[cfg_attr(feature = "schema", schemars(rename = "Turn"))]
 pub struct NodeMaintenance {
-    /// The node.
+    /// The hostname of the node.
     pub node: String,
     /// The role of the node.
     pub role: NodeRole,
@@ -137,7 +137,7 @@ pub struct NodeMaintenance {
     pub left_behind: Vec<Message>,
     /// The managers that remain while this node is down, if it is a manager.
     pub managers: Option<Managers>,
-    /// The errors of docker's commands.
+    /// The errors of the commands that failed during the maintenance of this node.
     pub refusals: Vec<String>,
     /// Whether the node is ready again after its reboot.
     pub is_back: bool,
@@ -155,7 +155,7 @@ pub struct NodeMaintenance {
 pub struct Managers {
     /// The number of reachable managers.
     pub reachable: usize,
-    /// The number that must be reachable to change anything.
+    /// The number of managers that must be reachable for the swarm to accept changes.
     pub quorum: usize,
 }
 
@@ -208,7 +208,7 @@ impl Maintenance {
 #[derive(Clone, Debug)]
 pub struct Rehearsal {
     simulation: Simulation,
-    /// The availability of the services so far.
+    /// Docker's count of the running tasks of each service at the start of the maintenance.
     watch: AvailabilityWatch,
     reboot_ns: u64,
     orders: Vec<(OrderBy, Vec<String>)>,

@@ -8,7 +8,7 @@ use crate::base::time::SECOND;
 use crate::state::model::{Node, NodeRole, NodeState, TaskState};
 use crate::swarm::Swarm;
 
-/// The requested order.
+/// Which nodes the caller wants to maintain, and in which order.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Order {
     /// Tries several orders and takes the one with the least harm.
@@ -33,7 +33,7 @@ pub enum OrderBy {
 }
 
 impl OrderBy {
-    /// The rule in words.
+    /// Describes the order of the nodes for a report, such as "as listed, the leader last".
     pub const fn as_str(self) -> &'static str {
         match self {
             Self::Given => "as given",

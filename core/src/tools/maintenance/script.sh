@@ -32,7 +32,7 @@ begin() {
   note start "$start"
 }
 
-# This is a subshell, which would outlive a `kill` of the script. And two starts must not act side by side.
+# Stops if the script was killed, which this subshell would outlive, or if a later start of it has taken over.
 check_in_charge() {
   kill -0 $$ 2>/dev/null || stop interrupted
   [ "$(noted start :)" = "$start" ] || stop "a later start of the script has taken over"
@@ -50,7 +50,7 @@ end() {
 # run COMMAND...: sets $answer, or fails and sets $problem. The command is killed after $CALL_TIMEOUT seconds.
 run() {
   check_in_charge
-  # New files, because a child of a killed command may still write to the old ones.
+  # Use new output files, because a child of a killed command may still write to the old ones.
   rm -f "$work/answer" "$work/problem"
   "$@" </dev/null >"$work/answer" 2>"$work/problem" &
   call=$! code=0
@@ -67,7 +67,7 @@ run() {
   return 1
 }
 
-# Silence never means "none": even an empty list has a heading.
+# Runs a command, and fails if it prints nothing. Even an empty list has a heading, so no output means a failure.
 answers() { run "$@" && problem="it printed nothing" && [ -n "$answer" ]; }
 ask() { answers docker "$@" || { problem="docker $1 $2: $problem"; return 1; }; }
 must() { "$@" || stop "$NODE: $problem"; }
@@ -146,7 +146,8 @@ can_reboot() {
   look && { [ -z "$boot_command" ] || read_boot; } && has_no_tasks && has_tasks && is_ready && keeps_quorum
 }
 
-# check_cluster AVAILABILITY: what a drain of this node counts as, since an earlier start may have done it.
+# check_cluster AVAILABILITY: stops if the nodes or services differ from the rehearsal. If this node is drained, it
+# counts as having AVAILABILITY, since an earlier start of the script may have drained it.
 check_cluster() {
   allows changes && return
   # shellcheck disable=SC2046 # It is a list of IDs.
@@ -180,7 +181,8 @@ identify() {
   esac
 }
 
-# A leader can have 0.0.0.0 in its status, and nodes behind NAT have the gateway. ssh would reach another machine.
+# Sets $ADDRESS, and guards against a name or address with which ssh would reach another machine. A leader can have
+# 0.0.0.0 in its status, and nodes behind NAT have the address of the gateway.
 find_address() {
   # shellcheck disable=SC2046 # It is a list of IDs.
   must ask node inspect --format \
@@ -213,7 +215,7 @@ choose_boot_command() {
     [ -r /proc/sys/kernel/random/boot_id ]; then
     boot_command='cat /proc/sys/kernel/random/boot_id'
   fi
-  # What another command has printed cannot be compared.
+  # Record the boot ID under a checksum of its command, because the outputs of different commands cannot be compared.
   boot_key=boot-$(print "$boot_command" | cksum | awk '{ print $1 }')
 }
 read_boot() {
@@ -229,7 +231,7 @@ check_boot_command() {
   [ "$boot" = "$first" ] || stop "$NODE: BOOT_ID prints something else each time. Only a boot may change it."
 }
 
-# Succeeds if the node is up, sets $version, and notes if it is away.
+# Succeeds if the node is up. Sets $version, and records in the progress file if the node is down.
 look() {
   if ask node inspect --format \
     '{{.Version.Index}} {{.Status.State}} {{with .ManagerStatus}}{{.Reachability}}{{end}}' "$id"; then
@@ -241,7 +243,7 @@ look() {
   else
     seen='' failure=$problem
     if [ "$entry" = "$id" ] && [ "$(noted away)" = no ]; then
-      # The engine that would tell is the one that restarts. Without a quorum, it still knows its version.
+      # The client talks to the node that reboots. Ask for its version, which works even without a quorum.
       case $failure in
         *unlock*) note away silent ;;
         *) ask version --format '{{.Server.Version}}' || note away silent ;;
@@ -252,7 +254,7 @@ look() {
   return 1
 }
 
-# Without a boot ID it takes both a reboot that was accepted, and a node that was away after it.
+# Succeeds if the boot ID has changed. Without one, the reboot must have been accepted, and the node down after it.
 has_restarted() {
   if [ -n "$(noted "$boot_key")" ]; then
     read_boot && problem="BOOT_ID prints the same as before." && [ "$boot" != "$(noted "$boot_key")" ]
@@ -358,7 +360,7 @@ drain_and_reboot() {
   must keeps_quorum
   must keeps_data
   note begun yes
-  # From here on, an absence says nothing about an earlier reboot.
+  # Forget an earlier accepted reboot, because a node that goes down from here on does not prove that it happened.
   note accepted no
   waiting=$1 down=$2
   must ask node update --availability drain "$id"
@@ -373,7 +375,8 @@ drain_and_reboot() {
 
 unwatch() { unwatched="$unwatched $1"; }
 
-# maintain NODE ID ROLE AVAILABILITY WAITING [DOWN]: services with tasks that wait for this node, and with no others.
+# maintain NODE ID ROLE AVAILABILITY WAITING [DOWN]: drains, reboots and restores a node. WAITING lists the services
+# with tasks that wait for this node, and DOWN the services that have no running task without it.
 maintain() {
   NODE=$1 subject=$2 role=$3 availability=$4 waiting='' down='' seen=''
   if [ -n "$(noted finished)" ]; then say "$NODE: done since $(noted finished)"; return; fi

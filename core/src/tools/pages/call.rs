@@ -36,7 +36,7 @@ pub(super) fn angled(text: &str) -> Vec<Range<usize>> {
             ('<', _) if before != '<' && !text[at + 1..].starts_with([' ', '<', '>']) => {
                 opened = Some(at);
             }
-            // `<name/id>` is a placeholder, and `</etc/hosts>copy` two redirections.
+            // Allow a slash only after a letter: `<name/id>` is a placeholder, but `</etc/hosts>copy` is not.
             ('/', start) if before.is_alphabetic() => opened = start,
             ('\n' | '&' | '|' | ';' | '<' | '>' | '(' | '/' | '\'' | '"', _) => {}
             (_, start) => opened = start,

@@ -12,7 +12,7 @@ use crate::run::console::{COURSE_MACHINES, course_beginning, with_common_images}
 /// The maximum number of machines that are inferred, or looked for in the text of a page.
 pub(super) const MACHINE_COUNT_MAX: usize = 64;
 
-/// A machine of a page.
+/// A machine of the cluster on which the commands of a Markdown page run.
 #[derive(Clone, Debug, Default)]
 pub(super) struct PageMachine {
     pub(super) name: String,

@@ -72,7 +72,7 @@ pub struct MarkdownPage {
     pub content: Vec<PageNode>,
     /// The blocks that have commands or a file, in order.
     pub blocks: Vec<PageBlock>,
-    /// The number of other blocks of code, such as output.
+    /// The number of code blocks that are only displayed, such as output, and are therefore not in `blocks`.
     pub text_block_count: u32,
     /// The number of images and pieces of HTML that are left out.
     pub left_out_count: u32,

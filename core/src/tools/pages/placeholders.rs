@@ -219,7 +219,7 @@ impl PlaceholderFinder<'_> {
             (None, ["service", "scale"]) if before.ends_with('=') => Kind::Number,
             (Some("publish" | "publish-add"), _) => Kind::Port,
             (None, ["service", "create"] | [.., "run"]) if is_first => Kind::Image,
-            // A new object cannot take the name of an existing one.
+            // Offer no existing object here, because these values name a new object, a file or a label.
             (Some("name" | "compose-file" | "label" | "label-add"), _)
             | (None, [_, "create" | "deploy"]) => Kind::Other,
             (None, _) if is_first && Kind::of_operands(call) != Kind::Other => match own {
@@ -363,7 +363,7 @@ pub(super) fn variable(word: &str) -> Option<&str> {
         .then_some(name)
 }
 
-/// A word without its port, path or number of replicas.
+/// Returns a word up to its first `:` or `=`, and that byte range. This drops a port, a path or a number of replicas.
 fn head(word: &WrittenWord) -> (&str, Range<usize>) {
     let text = word.text.split([':', '=']).next().unwrap_or_default();
     (text, word.range.start..word.range.start + text.len())

@@ -172,7 +172,8 @@ impl<'p> PagePlayer<'p> {
                     &mut step.line,
                 )?;
                 if self.takes_repairs {
-                    // Check again, because a swarm that a repair has just created lacks the node that the line names.
+                    // Look for repairs again, because a swarm that a repair has just created lacks the node that the
+                    // line names.
                     self.offer(
                         PageRepair::of_line(self.console, step.machine(), &step.line),
                         &mut step.line,
@@ -325,7 +326,7 @@ impl<'p> PagePlayer<'p> {
     }
 
     fn type_line(&mut self, line: &str) -> Result<(), BlockFailure> {
-        // Set this before every line, because the `seed` command starts a new simulation.
+        // Make all lines share one budget. Repeat that for every line, because `seed` starts a new simulation.
         self.console.state_mut().simulation.treat_lines_as_steps();
         let (prompt, answer) = (self.console.prompt(), self.console.type_line(line));
         if answer.request.is_some_and(|it| it != CallerRequest::Exit) {

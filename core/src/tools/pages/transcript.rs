@@ -284,7 +284,7 @@ pub(super) fn read(text: &str, fence: FenceKind, has_root_prompts: bool) -> Bloc
         FenceKind::Foreign => return BlockTranscript::default(),
     };
     if is_run && transcript.entries.len() > COMMAND_COUNT_MAX {
-        // The caller rejects the page for having too many commands.
+        // Return the commands unfiltered, so that the caller rejects the page for having too many.
         return transcript;
     }
     transcript.entries.retain(|it| {

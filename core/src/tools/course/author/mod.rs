@@ -28,7 +28,7 @@ pub struct Draft {
     pub begins_ns: u64,
     /// The title of the lesson.
     pub title: String,
-    /// What has to be achieved.
+    /// The text that tells the learner what to achieve.
     pub task: String,
     /// The chosen goals. Each is an index into [`differences`], with the text that a learner sees until the goal is
     /// reached.
@@ -47,7 +47,7 @@ pub struct DraftTexts {
     pub titles: Vec<String>,
 }
 
-/// A difference that a session has made, as a possible goal.
+/// A change that the teacher's commands have made to the swarm, offered as a goal for the new lesson.
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct PossibleGoal {

@@ -1,8 +1,9 @@
 //! Rebuilds a cluster with its names, addresses and values replaced. Equal ones get the same replacement, so that the
 //! cluster still behaves as before.
 //!
-//! Each object starts empty and gets the fields that are named here, so any other field is left out. Of texts,
-//! only the names of variables, the tags of images and the words of `known` are kept.
+//! Each object starts empty and gets the fields that are named here, so any other field is left out. Of the user's own
+//! texts, only the names of variables, the tags of images, the words of `known`, and the values of labels, constraints
+//! and driver options that are booleans or have up to three digits are kept.
 
 mod known;
 mod service;

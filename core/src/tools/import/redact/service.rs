@@ -96,7 +96,8 @@ impl Words {
         }
     }
 
-    /// Replaces the label key in `node.labels.zone`, or a property that nodes do not have.
+    /// Redacts the key of a constraint or placement preference. Prefixes such as `node.labels.`, common label keys, and
+    /// built-in keys such as `node.role` are kept.
     fn property(&mut self, name: &str) -> String {
         for prefix in [NODE_LABEL_PREFIX, ENGINE_LABEL_PREFIX] {
             if let Some((start, key)) = name.split_at_checked(prefix.len())
