@@ -189,7 +189,7 @@ fn can_meet(spec: &ServiceSpec, bug: EngineBug, encrypted: &[String]) -> bool {
         EngineBug::JobsHoldReservations => {
             spec.mode.is_job() && !task.resources.reservations.is_empty()
         }
-        // A spec does not show whether these bugs apply, so they are only reported by a run that meets their conditions.
+        // A spec does not show whether these bugs apply, so only a run that meets their conditions reports them.
         EngineBug::DeniedPullRejects
         | EngineBug::LocalNamesMissing
         | EngineBug::GossipSyncWaits => false,

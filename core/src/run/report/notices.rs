@@ -22,7 +22,7 @@ const NODE_COUNT_MAX: usize = 8;
 /// The command that removes all network partitions.
 const HEAL: &str = "heal";
 
-/// A notice about the state of the swarm.
+/// Something that is wrong with the swarm right now, such as a node that is down, with its remedy.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Notice {
@@ -61,7 +61,8 @@ impl Notice {
     }
 }
 
-/// All notices at the current time.
+/// Returns notices about what is wrong with the managers, the services and the workers now. Only the first few affected
+/// workers get one.
 pub fn of(simulation: &Simulation) -> Vec<Notice> {
     let swarm = simulation.swarm();
     let mut notices: Vec<Notice> = of_managers(swarm).into_iter().collect();

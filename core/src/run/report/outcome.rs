@@ -31,7 +31,7 @@ const EVENTS_PER_LOOK: u64 = 4096;
 #[derive(Clone, Debug, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Outcome {
-    /// A hash of everything that happened in the run.
+    /// A hash of the events that the run has recorded.
     pub fingerprint: Fingerprint,
     /// When the run ended.
     pub ended_at_ns: SimTime,
@@ -41,13 +41,14 @@ pub struct Outcome {
     pub events: u64,
     /// The number of commands that failed unexpectedly.
     pub failed_lines: u32,
-    /// Everything that went wrong.
+    /// The failed commands, injected failures without effect, unmet expectations, missing tasks and restart loops.
     pub problems: Vec<Problem>,
     /// The missing files that made commands fail.
     pub missing_files: Vec<String>,
     /// The expectations and their results.
     pub expectations: Vec<Expected>,
-    /// Docker's count of the running tasks of each service, in order of creation. `verdict.uptime` says when they answered.
+    /// Docker's count of the running tasks of each service, in order of creation. `verdict.uptime` says when those
+    /// tasks could answer clients.
     pub services: Vec<Availability>,
     /// The results of client requests.
     pub traffic: Vec<TrafficView>,

@@ -11,7 +11,7 @@ use crate::base::time::{MILLISECOND, SimTime, format_duration};
 use crate::run::scenario::Scenario;
 use crate::run::simulation::ExpectationOutcome;
 
-/// The maximum number of rows of the timeline.
+/// The report's timeline shows at most this many events. Later ones are only counted.
 const EVENT_COUNT_MAX: usize = 200;
 
 /// The inputs for the report of a run, besides its outcome.

@@ -174,7 +174,7 @@ fn cards(simulation: &Simulation, now: SimTime) -> Vec<Card> {
         is_changed: false,
         name: store.task_name(task),
         state: match task.status.state {
-            // The task is lost, but the managers still have its last reported state.
+            // Show a lost task as `was running` or the like, because the managers only have its last reported state.
             state if !is_known && state <= TaskState::Running => format!("was {state}"),
             state if task.desired_state > TaskState::Complete && state <= TaskState::Running => {
                 "stopping".to_owned()

@@ -25,10 +25,10 @@ use crate::state::message::{
 use crate::state::model::{Service, SlotKey, Task, TaskName, TaskState};
 use crate::swarm::{ServiceStatus, Swarm};
 
-/// The number of failed attempts in a slot that count as a loop.
+/// A slot can count as a restart loop once this many of its tasks have failed, been rejected or completed.
 const LOOP_COUNT_MIN: usize = 3;
 
-/// A problem of a run.
+/// Something that went wrong in a run and may fail it, such as a failed command or an unmet expectation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Problem {
     /// A command failed, or should have failed and did not.

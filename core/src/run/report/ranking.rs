@@ -95,7 +95,8 @@ impl Verdict {
         self.findings.iter().any(|it| it.review.is_some())
     }
 
-    /// Returns the worst finding of each of the top [`WORST_COUNT`] groups, if it is notable. A report begins with these.
+    /// Returns the findings that a report begins with: the worst of each of the first [`WORST_COUNT`] groups of similar
+    /// findings, if it is important enough to be explained.
     pub(crate) fn worst_findings(&self) -> Vec<&RatedFinding> {
         self.ranked()
             .iter()
@@ -115,7 +116,8 @@ impl Verdict {
     }
 
     /// Whether the verdict fails only for what the user may well choose to live with: single points of failure, and
-    /// outages of less than a minute that no tested change removes or that no random run had.
+    /// outages of less than a minute, failed requests or duplicate tasks that have no tested fix, are probably
+    /// intended, or occurred in no random run.
     pub fn fails_only_for_trade_offs(&self) -> bool {
         let is_trade_off = |it: &RatedFinding| {
             it.is_obvious()

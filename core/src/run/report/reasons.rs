@@ -89,7 +89,7 @@ pub struct WhyRank {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct WhyBranch {
-    /// 0 for the first spread preference.
+    /// The branch's depth in the tree, which is 0 for the first spread preference.
     pub level: u32,
     /// The label value of the branch.
     pub value: String,

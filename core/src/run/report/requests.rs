@@ -206,7 +206,7 @@ fn is_open(simulation: &Simulation, node: NodeId) -> bool {
 }
 
 /// Returns example paths for the requests of `interval`, by distributing each entry node's requests over the tasks that
-/// answered. The remaining requests count as failed or pending. Returns none if there would be too many paths.
+/// answered. Unanswered requests count as failed or pending. Returns none if there would be too many paths.
 fn ways(interval: &Interval, is_open: impl Fn(NodeId) -> bool) -> Vec<WayView> {
     let Interval {
         counts,

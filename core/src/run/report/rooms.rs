@@ -14,7 +14,7 @@ use crate::state::store::Store;
 pub struct NodeCapacity {
     /// The node.
     pub node: String,
-    /// The number of the node's tasks.
+    /// The number of the node's tasks that have not ended.
     pub tasks: usize,
     /// The node's CPU, in billionths of a core.
     pub cpu_nano: i64,

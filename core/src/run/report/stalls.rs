@@ -29,15 +29,14 @@ use crate::state::model::{
 };
 use crate::swarm::Swarm;
 
-/// The subnet of the ingress network in older versions of docker, which did not give small subnets to
-/// all networks.
+/// The subnet to suggest when the ingress network is full. Older versions of docker gave it to that network by default.
 const LARGE_SUBNET: &str = "10.255.0.0/16";
 
 /// An update, a task or a command that is stuck until an operator acts.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Stall {
-    /// The stall's kind.
+    /// What kind of thing is stuck.
     pub kind: StallKind,
     /// The service, or the node on which the command was typed.
     pub subject: String,
@@ -64,7 +63,7 @@ impl Stall {
     }
 }
 
-/// The kinds of stalls.
+/// The kinds of things that can be stuck until an operator acts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]

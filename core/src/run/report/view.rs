@@ -38,7 +38,7 @@ pub struct View {
     pub services: Vec<ServiceView>,
     /// The network partitions, ordered by name.
     pub cuts: Vec<CutView>,
-    /// Notices about the state of the swarm.
+    /// What is wrong with the swarm right now, such as nodes that are down, with the remedies.
     pub notices: Vec<Notice>,
     /// The entries of `machines` whose engine is not running, because they were removed from the swarm while down.
     pub stopped_machines: Vec<String>,
@@ -56,7 +56,7 @@ pub struct CutView {
     pub is_both_ways: bool,
 }
 
-/// A node.
+/// A node as the playground shows it: what the managers know of it, and the real state of its machine.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[expect(clippy::struct_excessive_bools, reason = "independent faults")]
@@ -158,7 +158,7 @@ pub fn raft_table(context: &Context) -> String {
     context.raft.table(name, context.now)
 }
 
-/// A service.
+/// A service as the playground shows it: its main settings, its task counts and its last update.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct ServiceView {

@@ -96,7 +96,7 @@ pub struct CauseChain {
     /// The clause of `message` that follows "because".
     #[serde(skip)]
     pub(crate) reason: Option<Message>,
-    /// Whether something that was done to a node is among the triggers.
+    /// Whether a failure of a node, or a command such as a drain, is among the events that caused the problem.
     #[serde(skip)]
     pub(crate) blames_node: bool,
     /// Whether a change of a service is among the triggers.

@@ -75,7 +75,7 @@ pub(super) struct PastSpecChange<'s> {
 pub(super) struct LeaderGap<'s> {
     pub(super) time: Range<SimTime>,
     pub(super) last_leader: Option<NodeId>,
-    /// Each time that the quorum was lost during the gap, with the nodes that were managers at that time.
+    /// Each time that the quorum was lost while there was no leader, with the nodes that were managers at that time.
     pub(super) quorum_losses: Vec<(SimTime, &'s [NodeId])>,
 }
 
@@ -266,7 +266,7 @@ impl<'s> SwarmPast<'s> {
         past
     }
 
-    /// Adds an entry about a node or a service.
+    /// Files an entry of the cause log under the nodes or the service that it concerns.
     fn note_change(&mut self, at: SimTime, entry: &'s CauseEntry) {
         match *entry {
             CauseEntry::Setback(ref node, kind, step) => {

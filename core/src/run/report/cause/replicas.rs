@@ -113,7 +113,8 @@ impl<'s> SwarmPast<'s> {
                     slot.tasks = &slot.tasks[..count.max(1)];
                 }
             }
-            // Other replicas that were never available are ignored: nothing shows that they would have started sooner.
+            // Ignore slots that never had an available task, except the slot that ended the period. Nothing shows that
+            // their tasks would have started sooner.
             slots.retain(|it| {
                 it.loss.is_some() || it.tasks[0].task.slot_key() == life.task.slot_key()
             });
@@ -171,8 +172,8 @@ impl<'s> SwarmPast<'s> {
                         .is_none_or(|end| end > period.from)
                     && asked.insert((at, life.task.node_id))
                 {
-                    // Blame only nodes that were ruled out before scheduling first failed. The others could not take
-                    // the task anyway.
+                    // Blame only nodes that were ruled out by the time that scheduling first failed. A node that was
+                    // ruled out later had already been unable to take the task.
                     let closures = self.why_no_node(life, at.max(period.from)).into_iter();
                     own.extend(closures.filter(|it| it.at <= at));
                 }

@@ -29,7 +29,7 @@ pub(super) enum TriggerKind<'s> {
     MarkedDown,
 }
 
-/// An event that concerns one node, service or task.
+/// An event of one node, service or task, such as a crash or an update, that can be the cause of a problem.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Trigger<'s> {
     pub(super) at: SimTime,
@@ -140,7 +140,7 @@ impl<'s> SwarmPast<'s> {
                 | Kind::Left
                 | Kind::Removed
                 | Kind::NewCluster => true,
-                // The containers of a killed engine run on until it starts again.
+                // Blame a killed engine only once it has restarted, because its containers keep running until then.
                 Kind::EngineKilled => it.time.end <= by,
                 _ => false,
             };

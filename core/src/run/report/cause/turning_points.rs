@@ -38,7 +38,7 @@ const ROUND_COUNT_MAX: usize = 2;
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct TurningPoint {
-    /// The time at which all of its events have happened.
+    /// The time of the last event that this turning point covers.
     pub at_ns: SimTime,
     /// What has happened, the most important first.
     pub sentences: Vec<Message>,
@@ -106,7 +106,8 @@ impl<'s> NarratedEvent<'s> {
 pub fn turning_points(simulation: &Simulation) -> Vec<TurningPoint> {
     let swarm = simulation.swarm();
     let mut past = SwarmPast::of(swarm);
-    // The past knows only the services that can have an outage. The names of jobs are in the store, or else in the trace.
+    // Add the names of jobs, which `past` lacks because it names only services that can have an outage. A job's name is
+    // in the store, or in the trace if the job was removed.
     let recorded = simulation.records().iter().filter_map(|it| match &it.what {
         RecordKind::Change(Change::Service(Delta::Deleted(service))) => Some(service),
         _ => None,
@@ -403,7 +404,8 @@ fn sorted(mut names: Vec<String>) -> Vec<String> {
 impl NarratedKind<'_> {
     fn message(self, subjects: &[String], nodes: &[String], chains: &[Message]) -> Message {
         match self {
-            // The narrator also reports this for nodes that have failed.
+            // Say only that the nodes were marked down. The usual message for this event says that they found no
+            // manager, which is wrong for nodes that have failed.
             Self::Trigger(TriggerKind::MarkedDown) => {
                 message::happened(cause::marked_down(subjects))
             }

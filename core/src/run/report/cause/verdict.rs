@@ -11,7 +11,7 @@ use crate::run::report::verdict::Verdict;
 use crate::run::simulation::Simulation;
 use crate::swarm::Swarm;
 
-/// The chains of causes of a verdict, indexed by subject.
+/// The explanations of a run's outages and other problems, indexed by the service or command that each is about.
 pub(crate) struct ChainIndex<'v>(FlatMap<&'v str, Vec<&'v Arc<CauseChain>>>);
 
 impl<'v> ChainIndex<'v> {

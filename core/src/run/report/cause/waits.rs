@@ -64,7 +64,7 @@ impl<'p, 's> WaitList<'p, 's> {
         }
     }
 
-    /// Adds the wait for a node that was out of service before a moment.
+    /// Adds the wait for `node` to return from a failure or a drain. Only the last return up to the time `by` counts.
     pub(super) fn await_node(&mut self, node: Option<NodeId>, by: SimTime) {
         let setbacks = self
             .past
@@ -146,8 +146,8 @@ impl<'p, 's> WaitList<'p, 's> {
         }
         if let Some(old) = old {
             self.await_notice(old);
-            // For a replica, blame a missing leader first. With a leader, it would have been replaced without its old
-            // node.
+            // For a replicated service, blame a missing leader before the old node. A leader would have replaced the
+            // task without waiting for that node to return.
             if matches!(life.task.slot_key(), SlotKey::Slot(_)) {
                 self.await_leader(life.created_at);
             }

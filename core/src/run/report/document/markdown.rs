@@ -184,7 +184,7 @@ fn escaped(text: &str) -> String {
             }
             // Escape an underscore only at the start of a word. Inside one, as in many service names, it is not markup.
             '_' if !last.is_alphanumeric() => escaped.push_str("\\_"),
-            // At the start of a line, these characters could begin a list or underline a heading.
+            // Escape these characters at the start of a line, where they could begin a list or underline a heading.
             '-' | '+' | '=' if escaped.is_empty() => {
                 escaped.push('\\');
                 escaped.push(letter);

@@ -86,7 +86,7 @@ pub enum DocumentPart {
 pub struct ListItem {
     /// Whether the item is marked as good, as a warning or as bad. `None` for a neutral item.
     pub verdict: Option<Rating>,
-    /// The item.
+    /// The item's text.
     pub text: String,
     /// The lines below the item. A detail that begins with a tab is code, whose lines are shown as they are.
     pub details: Vec<String>,

@@ -71,7 +71,7 @@ pub enum PartView {
 pub struct ItemView {
     /// `✓`, `!`, `✗` or nothing.
     pub mark: String,
-    /// The item.
+    /// The item's text.
     pub text: String,
     /// The lines below the item.
     pub details: Vec<String>,

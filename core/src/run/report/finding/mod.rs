@@ -31,7 +31,7 @@ use super::document::FileLocation;
 use crate::base::time::SimTime;
 use crate::state::message::Message;
 
-/// The name of the subject of findings about the whole swarm.
+/// The name that stands in place of a service or node in a finding about the whole swarm.
 pub(crate) const SWARM: &str = "swarm";
 
 /// What a finding is about, under the name that the user has given it.
@@ -190,7 +190,7 @@ pub struct RatedFinding {
     /// files of accepted findings working.
     #[serde(skip)]
     pub(super) former: Option<(&'static str, FindingSeverity)>,
-    /// The word of a search's requirement, such as `served`, if the finding reports that it is broken.
+    /// If the finding reports that a search violated a requirement, that requirement's name in IDs, such as `served`.
     #[serde(skip)]
     pub(crate) requirement_word: Option<&'static str>,
     /// Why the requests of a client have failed in a search, with one line for each cause.
@@ -234,7 +234,8 @@ impl RatedFinding {
         self.with_id(word, &subject)
     }
 
-    /// Returns this finding as the report of a broken requirement, which has `word` in its ID and fails the search.
+    /// Marks this finding as a violated requirement, which fails the search. `word` is the requirement's name, such as
+    /// `served`, and replaces the kind in the ID.
     pub(crate) fn of_requirement(self, word: &'static str) -> Self {
         Self {
             requirement_word: Some(word),
@@ -271,8 +272,8 @@ impl RatedFinding {
         self.remedy.as_ref().filter(|_| fits)
     }
 
-    /// Returns the general advice to show if no fix was found. Against an outage, that advice was among the changes which
-    /// were tested, so it is not repeated once they have been rejected.
+    /// Returns the generic advice for this finding, or `None` if a tested fix was found. Also returns `None` for an
+    /// outage whose tested changes were rejected, because the generic advice was one of them.
     pub(crate) fn untested_remedy(&self) -> Option<&Message> {
         let is_settled = self.review.as_ref().is_some_and(|it| {
             it.change.is_some() || self.kind == FindingKind::Outage && !it.rejected.is_empty()

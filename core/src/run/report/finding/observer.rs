@@ -124,7 +124,8 @@ impl<'s> SwarmObserver<'s> {
         worst_first(all)
     }
 
-    /// Returns a finding for each outage of a service, or one if its tasks run but have never been available.
+    /// Returns a finding for each outage of a service, or one if its tasks run but have never been available. Returns
+    /// none for a service in a restart loop, or for one whose tasks are meant to run only now and then.
     fn outages(
         &self,
         id: ServiceId,

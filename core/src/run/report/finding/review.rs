@@ -5,7 +5,8 @@ use serde::Serialize;
 use super::Advice;
 use crate::run::report::certainty::Odds;
 
-/// What a finding means to the owner of the stack files.
+/// Details that help to act on a finding: its place in the stack files, whether it is obvious, intended or old, how
+/// often it occurs, and the fixes that were tested.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]

@@ -191,8 +191,9 @@ const SHORTAGE: &[StallKind] = &[
 /// The kinds of obstacles that explain why an update does not finish.
 const UPDATE: &[StallKind] = &[StallKind::Update, StallKind::Stopped];
 
-/// Whether a replicated service was never updated and has exactly its desired tasks, all of them healthy. This is a
-/// fast path: in a large swarm, a failure leaves most services untouched.
+/// Whether a replicated service was never updated and has exactly its desired tasks, all of them healthy. It is false
+/// for zero replicas, and for a restart limit that its window makes unreachable. This is a fast path: in a large swarm,
+/// a failure leaves most services untouched.
 fn is_untouched(swarm: &Swarm, service: &Service) -> bool {
     let mut tasks = swarm.kernel.store.tasks_of_service(service.id);
     let count = tasks.try_fold(0, |count, task| {

@@ -24,9 +24,11 @@ use crate::state::model::{PortProtocol, Task, TaskState};
 use crate::state::registry::image_of;
 use crate::swarm::Swarm;
 
-/// Above this number of tasks, or `NODE_COUNT_MAX` nodes, details such as networks and volumes are left out, because
-/// the playground's picture has no room for them.
+/// Above this number of tasks, details such as networks and volumes are left out, because the playground's picture has
+/// no room for them.
 const TASK_COUNT_MAX: usize = 1_000;
+/// Above this number of nodes, details such as networks and volumes are left out of the playground's picture. It is
+/// also the most timers that are listed.
 const NODE_COUNT_MAX: usize = 20;
 /// Above this number of tasks, rolling updates are not shown, because counting their slots would take most of the time
 /// that the playground has for one frame.
@@ -45,7 +47,7 @@ pub struct Mechanism {
     pub request: Option<RequestSight>,
     /// The numbers of the tasks that run but accept no connections. Empty in a large swarm (see `lacks_details`).
     pub refusing: Vec<u32>,
-    /// The networks of the swarm, without the ingress network.
+    /// The overlay networks of the swarm, without the ingress network.
     pub networks: Vec<NetworkSight>,
     /// The local volumes of all nodes.
     pub volumes: Vec<VolumeSight>,
@@ -55,7 +57,8 @@ pub struct Mechanism {
     pub lacks_details: bool,
     /// Whether `updates` is left empty because the swarm is too large.
     pub lacks_updates: bool,
-    /// The next time at which a task starts or stops listening, in nanoseconds. This view then changes without an event.
+    /// The next time at which a task starts or stops listening, in nanoseconds. This view then changes without an
+    /// event. Absent if there is no such time, or if `lacks_details`.
     pub changes_at_ns: Option<u64>,
     /// A few sentences on whether the services have their tasks. Empty if `lacks_updates`.
     pub situation: Vec<Message>,

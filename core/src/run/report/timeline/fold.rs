@@ -33,18 +33,18 @@ pub(super) enum Repeat {
 /// A line that is held back, with the tasks that it is about.
 type Held = (TimelineEntry, Repeat, Vec<String>);
 
-/// The loops of a run, and the lines that are held back.
+/// The restart loops of a run, and their timeline lines, which are held back in case a summary replaces them.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Fold {
     /// For each slot, how often its tasks have ended with each error, and whether the slot is in a restart loop.
     slots: FlatMap<(ServiceId, SlotKey), (FlatMap<String, u64>, bool)>,
     held: VecDeque<Held>,
-    /// The number of dropped lines, with the times of the first and the last.
+    /// The number of lines that the summary of restart loops replaces, with the times of the first and the last.
     dropped: Option<(u64, SimTime, SimTime)>,
     counts: Vec<FoldedCount>,
 }
 
-/// How often something happened in the dropped lines.
+/// How often an event, such as the failure of a task, occurred in the lines that the summary replaces.
 #[derive(Clone, Debug)]
 struct FoldedCount {
     what: Message,

@@ -275,7 +275,7 @@ impl<'s> TimelineBuilder<'s> {
             .collect()
     }
 
-    /// Returns the remaining lines after the last record.
+    /// Ends the timeline after the last record, and returns the lines that have not been returned yet.
     pub fn finish(mut self) -> Vec<TimelineEntry> {
         for (client, period) in std::mem::take(&mut self.failing) {
             self.add_failure_period(client, &period, self.now);
@@ -360,7 +360,8 @@ impl<'s> TimelineBuilder<'s> {
             self.flush_pending();
             self.swarm = swarm;
         }
-        // A change of the store at the time of a step may come before that step.
+        // Add the notes of the scenario's steps that have begun. A change of the store at the exact time of a step does
+        // not show that the step has begun, because the change may come first.
         let is_change = matches!(record.what, RecordKind::Change(_));
         while let Some(step) = scenario.steps.get(self.steps_noted)
             && (step.at < at || step.at == at && !is_change)
@@ -487,7 +488,7 @@ impl<'s> TimelineBuilder<'s> {
                 let mode = describe_mode(service.spec.mode);
                 Some(event::service_created(name, mode))
             }
-            // Any update of a job runs it again.
+            // Report a changed job status as an update of the job, because any update runs a job again.
             Delta::Updated { old, new } if old.job_status != new.job_status => {
                 Some(event::job_updated(name))
             }

@@ -55,7 +55,7 @@ pub enum FactTopic {
     Start,
     /// In how many zones a service runs at the end.
     Zones,
-    /// For how many nanoseconds a service had fewer available tasks than before.
+    /// For how many nanoseconds a service had fewer available tasks than both its earlier peak and its desired number.
     Shortage,
     /// For how many nanoseconds no leader could act, in total. Unlike `Quorum`, it includes elections.
     Leader,
@@ -148,7 +148,7 @@ impl OutcomeFact {
     }
 }
 
-/// Collects the facts of a finished run.
+/// Collects the results of a finished run by which variants are compared, such as the downtime of each service.
 pub(super) struct FactSource<'r> {
     scenario: &'r Scenario,
     pub(super) simulation: &'r Simulation,

@@ -53,14 +53,14 @@ pub struct VariantOutcome {
     pub is_bad: bool,
     /// The results of the run that can be compared between variants, the most important first.
     pub facts: Vec<OutcomeFact>,
-    /// Why the variant fails: mistakes in commands, and expectations that have to hold.
+    /// Why the variant fails, such as mistakes in commands, or unmet expectations that are required to hold.
     pub failed: Vec<String>,
     /// What the run could not find out because of a limit, and the entries of the scenario's `choices` list that it did
     /// not follow.
     pub cut_short: Vec<String>,
     /// The assumptions of the run.
     pub assumed: Vec<Assumption>,
-    /// A hash of everything that happened in the run.
+    /// A hash of the events that the run has recorded.
     pub fingerprint: Fingerprint,
     /// The seed of the run.
     pub seed: u64,
@@ -184,7 +184,7 @@ impl ExperimentResult {
         }
     }
 
-    /// The variant with a name.
+    /// Returns the results of the variant called `name`, from its run with the scenario's own seed.
     pub fn variant(&self, name: &str) -> Option<&VariantOutcome> {
         self.variants.iter().find(|it| it.name == name)
     }

@@ -9,8 +9,9 @@ use crate::base::time::{SECOND, SimTime, format_duration};
 use crate::run::report::outcome::Outcome;
 use crate::swarm::Swarm;
 
-/// The width of the time chart, and the distance between two labels of its axis, in characters.
+/// The width of the time chart, in characters.
 const LENGTH: u64 = 60;
+/// The distance between two labels of the time chart's axis, in characters.
 const TICK_LENGTH: u64 = 10;
 /// If more services than this appear in the time chart, they share lines instead of getting one each.
 const SERVICE_COUNT_MAX: usize = 3;
