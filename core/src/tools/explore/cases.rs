@@ -225,7 +225,7 @@ fn in_a_row(singles: &[TimedFault], seeds: &[u64], most: usize, lots: &mut Strea
     let count = (last.len() as u64)
         .saturating_pow(2)
         .saturating_mul(seeds.len() as u64);
-    // Floyd's sample without repetitions.
+    // Pick the numbers of up to `most` distinct cases at random, with Floyd's algorithm.
     let mut numbers = BTreeSet::new();
     for bound in count.saturating_sub(most as u64)..count {
         if !numbers.insert(lots.below(bound + 1)) {
@@ -272,8 +272,8 @@ fn different_first(cases: Vec<(u64, &TimedFault)>) -> Vec<(u64, &TimedFault)> {
     rounds.into_iter().map(|(_, case)| case).collect()
 }
 
-/// Picks `count` random faults that overlap in time and have different targets. `by_subject` maps each target to the
-/// indexes of its faults in `singles`.
+/// Picks `count` random faults that overlap in time and have different targets. None if too few overlap with the first
+/// pick. `by_subject` maps each target to the indexes of its faults in `singles`.
 fn together(
     singles: &[TimedFault],
     by_subject: &FlatMap<&str, Vec<usize>>,

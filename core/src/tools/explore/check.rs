@@ -1,5 +1,5 @@
-//! Fault injection: tries each fault on each node and task at every moment that matters, then several
-//! at once, and finds out which requirements they violate.
+//! Fault injection: tries each fault on each node and task at the moments that matter, then several at once, as far as
+//! the limits of the [`Search`] allow. Finds out which requirements the faults violate.
 //!
 //! A node gets no fault while the scenario runs a command on it, because an operator would notice the fault and run the
 //! command later. The report names the skipped faults. Commands that only read are not run.
@@ -48,7 +48,8 @@ pub struct Search {
     pub lasting_ns: u64,
     /// The maximum number of moments at which each fault is tried.
     pub moment_count_max: usize,
-    /// The maximum number of runs. Once each case has run, the remaining runs try other placements and timings.
+    /// The limit on the number of runs. Once each [`Case`] has run, unused runs try other placements and timings. A
+    /// small cluster may exceed a high limit, so that every tie and timing is tried.
     pub run_count_max: usize,
     /// The number of seeds. With more than one, the seeds decide ties and timing, and the search does not enumerate
     /// them.
@@ -207,7 +208,8 @@ impl Check {
                 super::clients::add(&mut scenario, options, search, list)?;
             periods.extend(scenario.expectations.iter().cloned());
         }
-        // Failures can be skipped only with `--only-expected`. Without it, any failure may lead to a finding.
+        // With `--only-expected`, skip failures before the first expectation applies, and give low priority to those
+        // with no visible bearing on one. Without that flag, any failure may lead to a finding.
         let is_narrow = search.only_expected && list == CaseList::Current;
         let limits = MomentLimits {
             count_max: search.moment_count_max,
@@ -331,7 +333,7 @@ impl Check {
             .map(|it| &it.requirement)
     }
 
-    /// The cases.
+    /// Returns the cases that the check will run, each a seed with the faults to inject.
     pub fn cases(&self) -> &[Case] {
         &self.cases
     }
@@ -390,7 +392,7 @@ impl Check {
         order
     }
 
-    /// Runs a case. A [`CheckPlayer`] is faster for many.
+    /// Runs a [`Case`], and returns the requirements that it violates. A [`CheckPlayer`] is faster for many cases.
     pub fn play(&self, case: &Case) -> Violations {
         CheckPlayer::default().play(self, case)
     }

@@ -93,7 +93,7 @@ impl CaseBatch {
         self.check.allow_proof();
     }
 
-    /// The search.
+    /// Returns the prepared check whose cases this batch runs.
     pub const fn check(&self) -> &Check {
         &self.check
     }

@@ -183,8 +183,8 @@ impl Findings {
         Some(runner.scenario(&recipe, requirement))
     }
 
-    /// Returns the index of the [`Way`] whose worst run the requirement's finding describes. If the finding describes
-    /// no run, as for an expectation, picks the likeliest among those with the fewest failures.
+    /// Returns the index of the set of failures ([`Way`]) that the requirement's finding describes. If the finding
+    /// describes no run, as for an expectation, picks the likeliest among the sets with the fewest failures.
     pub(crate) fn reported_way(&self, requirement: usize) -> usize {
         let finding = &self.promises[requirement];
         let origin = self.origins.iter().find(|it| it.explains(&finding.promise));
@@ -199,7 +199,7 @@ impl Findings {
             let broken_count = self.odds_of(index).map(|it| it.broken);
             (
                 mishaps.len(),
-                // The loss of a zone is that of several nodes.
+                // Rank a zone failure after a node failure, because it takes down several nodes.
                 mishaps.iter().any(|it| it.kind.target() == Target::Zone),
                 self.unsure.contains_key(&index),
                 Reverse(broken_count),

@@ -138,7 +138,7 @@ impl Findings {
     }
 
     /// Measures how often the worst failures have their effects in random runs, for the effects that a report of this
-    /// [`Extent`] shows.
+    /// [`Extent`] shows. Even a full report measures only as many failures as a short one lists.
     pub(super) fn measure_odds(&mut self, extent: Extent) {
         let (effects, mut open) = (
             self.effects(usize::MAX),

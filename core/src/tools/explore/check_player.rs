@@ -41,7 +41,7 @@ impl CheckPlayer {
         }
     }
 
-    /// Runs a case. All cases have to be of the same check.
+    /// Runs a [`Case`], and returns the requirements that it violates. Use a player with one [`Check`] only.
     pub fn play(&mut self, check: &Check, case: &Case) -> Violations {
         self.observe(check, case).broken
     }

@@ -21,8 +21,9 @@ const POOLED_RUN_COUNT_MAX: usize = 20_000;
 /// Below this many runs per case and initial state, a complete search is unlikely.
 const POOLED_SHARE_MIN: usize = 4;
 
-/// A cluster is small if it has one manager, and at most this many workers and services.
+/// The maximum number of workers in a cluster that counts as [small](is_small), which also has only one manager.
 const SMALL_WORKER_COUNT: usize = 4;
+/// The maximum number of services in a cluster that counts as [small](is_small).
 const SMALL_SERVICE_COUNT: usize = 2;
 /// The runs that one [`Case`] of a small cluster may take to try every tie and timing. Most need fewer than a hundred.
 /// But if the manager is cut off, each worker is marked down and comes back early or late, and these options multiply.

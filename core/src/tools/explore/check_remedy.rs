@@ -142,7 +142,8 @@ impl Findings {
             .position(|it| !it.ways.is_empty() && it.promise.is_violated_by(finding))
     }
 
-    /// Returns the index of the broken requirement whose ID a finding has.
+    /// Returns the index of the broken requirement for which `finding` is the main finding, the one that carries its
+    /// ID.
     fn reported_as(&self, finding: &RatedFinding) -> Option<usize> {
         self.promises
             .iter()

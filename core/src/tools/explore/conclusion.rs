@@ -144,7 +144,7 @@ impl ReportRequest for FullRequest<'_> {
     }
 }
 
-/// Returns the findings that a report about stack files shows in full, whatever its extent.
+/// Returns the worst findings, which a report about stack files always shows in full. Empty for other reports.
 pub(super) fn leading_findings(verdict: &Verdict) -> Vec<&RatedFinding> {
     if verdict.is_reviewed() {
         verdict.worst_findings()

@@ -200,7 +200,7 @@ impl Counterexample {
             monitored.main_services(run.swarm()),
             monitored.cost(0, &run),
         );
-        // A service whose tie the violation needs takes part in it.
+        // Also show a few services whose tasks must be placed or timed in a certain way for the violation to occur.
         let tied = choices.iter().filter_map(|it| it.of.as_deref());
         let tied = tied.map(|it| TaskName::parse(it).service);
         let tied = tied.filter(|it| run.swarm().kernel.store.service_by_name(it).is_some());

@@ -79,7 +79,8 @@ impl FaultEffect<'_> {
     }
 }
 
-/// Returns what the advice against a violated requirement is for. Effects with the same words share a line.
+/// Names the kind of harm that violating a requirement does, such as `an outage`. The report uses the name to label
+/// advice, and lists effects with the same name on one line.
 fn heading(requirement: &Requirement) -> String {
     match requirement {
         Requirement::Served { .. } => "an outage".to_owned(),

@@ -31,7 +31,8 @@ use crate::state::model::NodeRole;
 pub const SCHEMA_VERSION: u32 = 1;
 /// The width of the findings as text.
 const TEXT_WIDTH: usize = 100;
-/// What a search leaves out if it cuts the power of a zone. The first node that comes back may get all waiting tasks.
+/// The caveat that a report adds if a search cuts the power of a zone. In reality the nodes come back one by one, and
+/// the first may get all waiting tasks.
 pub(super) const ZONE_BOUND: &str = " The nodes of a zone fail and come back at the same moment.";
 
 /// The result of a search.
@@ -140,7 +141,8 @@ struct CaseRarity {
 }
 
 impl CaseRarity {
-    /// Rates a case for the requirements whose indexes `is_meant` accepts. Cases that the seed decides are all equal.
+    /// Rates how unlikely a [`Case`] is to break the requirements whose indexes `is_meant` accepts. If the check does
+    /// not vary ties and timing, all cases get the same rating.
     fn of(
         check: &Check,
         case: &Case,
@@ -332,7 +334,8 @@ impl Findings {
                 )
             });
         });
-        // The origins have only what failures add. Requests can also fail without any.
+        // Also explain the requests that fail without any injected failure. The runs repeated above cover only the
+        // findings that failures add.
         let (baseline, ended) = (check.baseline_findings.iter().flatten(), OnceCell::new());
         for own in baseline.filter(|it| it.kind == FindingKind::Requests) {
             let mut findings = self.verdict.findings.iter_mut();

@@ -32,8 +32,8 @@ pub(super) const fn just_before(change: SimTime) -> SimTime {
 }
 
 impl MomentLimits {
-    /// Returns further moments for failures: before steps, before changes of availability, and at the start of bounded
-    /// `always` periods. `ended` is the run without failures, after its last warm-up.
+    /// Returns the moments for failures that do not follow a task change: before steps, before changes of availability,
+    /// and at the start of bounded `always` periods. `ended` is the run without failures, after its last warm-up.
     pub(super) fn between(
         self,
         scenario: &Scenario,

@@ -95,8 +95,8 @@ pub(super) fn note_elections(known: &mut Vec<usize>, run: &Simulation) {
     known.dedup();
 }
 
-/// Returns a sentence that names the requirements that hold for every tie and timing. None if there are none, or unless
-/// the search as a whole was only a sample.
+/// Returns a sentence that names the requirements that hold for every tie and timing, although the search as a whole
+/// was only a sample. None if there are no such requirements, or if the search was not a sample.
 pub(super) fn proved<'r>(
     verdict: &Verdict,
     all: impl Iterator<Item = (&'r Requirement, Option<CertaintyKind>)>,

@@ -47,7 +47,8 @@ impl<'s> SearchedCluster<'s> {
         })
     }
 
-    /// Tests changes against a finding of a verdict. `kept` is its counterexample, if it violates a requirement.
+    /// Tests changes that may remove the finding in `need`, and returns which one works and which were rejected. `kept`
+    /// is a scenario that reproduces the finding, if there is one.
     pub(super) fn try_changes(
         &self,
         verdict: &Verdict,
@@ -77,8 +78,8 @@ impl<'s> SearchedCluster<'s> {
             if replay.is_some_and(|it| self.shows(&it, need.finding, SimTime::ZERO)) {
                 return Err(TrialFailure::Rejected);
             }
-            // The replay and the search have the change from the start. The printed command meets tasks that are placed
-            // already, and these may hold the room that the change needs.
+            // Also test the change as a docker command on the running cluster. The other tests have the change from the
+            // start, but here tasks are already placed, and may hold the room that the change needs.
             let typed = kept.filter(|_| input.takes_settings());
             let typed = typed.and_then(|it| self.with_command(it, change));
             if typed.is_some_and(|(it, since)| self.shows(&it, need.finding, since)) {
@@ -98,9 +99,9 @@ impl<'s> SearchedCluster<'s> {
         })
     }
 
-    /// Returns a counterexample in which the docker command of a change is typed once the cluster has settled. Its
-    /// failures and operations wait for that command, until the time that is also returned. None if the change has no
-    /// such command, or if a failure strikes during the scenario's own steps.
+    /// Returns a copy of the counterexample `kept` that runs the docker command of a change once the cluster has
+    /// settled, and the time until which its failures and operations are postponed. None if the change has no such
+    /// command, or if a failure strikes during the scenario's own steps.
     fn with_command(
         &self,
         kept: &ParsedScenario,

@@ -105,7 +105,7 @@ impl Cost {
     pub(super) fn new(size: u64, message: Message, remedy: Option<Message>) -> Self {
         Self {
             size,
-            // The output of a command may have several lines.
+            // Put the text on one line, because it may quote several lines of a command's output.
             text: message.to_string().replace('\n', " / "),
             message,
             remedy,
@@ -113,8 +113,8 @@ impl Cost {
     }
 }
 
-/// Returns the built-in requirements and the scenario's own. Runs with failures last up to `longest`. A built-in
-/// requirement that is violated within that time even without a failure is left out.
+/// Returns the scenario's own requirements and, unless `only_expected` is set, the built-in ones. Runs with failures
+/// last up to `longest`. A built-in requirement that is violated within that time even without a failure is left out.
 pub(super) fn requirements(
     scenario: &ParsedScenario,
     run: &BaselineRun,
@@ -159,7 +159,8 @@ pub(super) fn expectations(all: &[MonitoredRequirement]) -> Vec<Expectation> {
     all.iter().filter_map(|it| it.expectation.clone()).collect()
 }
 
-/// Whether an expectation is a requirement. The others are about one moment of the run without failures.
+/// Whether an expectation is checked under failures, which holds for `always` and `at: end`. Any other expectation is
+/// about one moment of the run without failures.
 pub(super) const fn is_lasting(expectation: &Expectation) -> bool {
     matches!(expectation.when, When::Always { .. } | When::End)
 }
@@ -606,13 +607,14 @@ impl Requirement {
         self.kinds().1.contains(&finding.kind) && finding.subject.name == self.subject()
     }
 
-    /// Whether a finding of a run is of a kind that violates the requirement, and has its subject.
+    /// Whether a finding of a run is of a kind that violates the requirement, and is about the same service, client or
+    /// expectation.
     pub(super) fn is_about(&self, finding: &SwarmFinding) -> bool {
         self.kinds().1.contains(&finding.kind) && finding.subject.name == self.subject()
     }
 
-    /// Whether a finding is the one with the ID of this requirement. The requirement holds once that finding is gone,
-    /// which need not be so for a second finding of its kinds.
+    /// Whether a finding is the main one for this requirement, and carries the requirement's ID. The requirement holds
+    /// once that finding is gone. Removing another finding that violates the requirement may not be enough.
     pub(super) fn is_reported_as(&self, finding: &RatedFinding) -> bool {
         self.is_violated_by(finding) && finding.requirement_word == Some(self.kinds().0)
     }

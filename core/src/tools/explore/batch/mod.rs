@@ -73,9 +73,9 @@ pub trait Batch: Sync {
 /// A scenario that cannot be simulated with some settings.
 #[derive(Clone, Debug)]
 pub struct Invalid {
-    /// The settings.
+    /// The overrides of keys and variables with which the scenario is invalid.
     pub settings: Vec<Setting>,
-    /// The errors.
+    /// The errors that the scenario has with these settings.
     pub diagnostics: Diagnostics,
 }
 

@@ -83,7 +83,7 @@ pub(in crate::tools::explore) fn to_line(value: &impl Serialize) -> String {
     line
 }
 
-/// Reads some keys of a record.
+/// Parses the keys that `T` has from the JSON line of a stored run. The error is a message for the user.
 pub(in crate::tools::explore) fn from_line<T: DeserializeOwned>(record: &str) -> Result<T, String> {
     serde_json::from_str(record.trim_end()).map_err(|error| {
         let error = error.to_string().replace(" at line 1 ", " at ");

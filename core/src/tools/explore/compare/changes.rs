@@ -274,7 +274,8 @@ impl Changes<'_> {
         }
         let mut new: Vec<&StepText> = by_words.into_values().flatten().collect();
         new.order_by_key(|step| step.0);
-        // Match each remaining step with a similar command at the same time.
+        // Report a step that only the first scenario has as changed if the second has a similar command at the same
+        // time. Otherwise report it as removed.
         for step in gone {
             let near = new.iter().position(|other| other.0 == step.0);
             let edit = near.and_then(|near| Some((near, edit(&step.1, &new[near].1)?)));

@@ -6,7 +6,7 @@ use super::{Comparison, Difference, Parting, PlacementDifference};
 use crate::base::collections::StableSort as _;
 use crate::run::report::timeline::TimelineEntry;
 
-/// The maximum number of lines for each run.
+/// The maximum number of timeline lines that the playground shows of each run for one difference.
 const LINE_COUNT_MAX: usize = 2;
 
 /// How two runs differ, in words.

@@ -51,13 +51,15 @@ struct BusyBranch<'b> {
     branch: &'b mut SequenceBranch,
     operation: Option<&'b Operation>,
     source: FaultSource<'b>,
-    /// The numbers of possible failure moments and of idle points that the operation has passed.
+    /// The number of moments so far in this operation at which a failure could have struck.
     moment_count: usize,
+    /// The number of times so far in this operation that the cluster was idle.
     rest_count: usize,
     /// A hash of the nodes and tasks at the last possible failure moment.
     seen: u64,
-    /// The nodes that have failed, and when the last is repaired.
+    /// The nodes that injected failures have hit since the cluster last recovered.
     struck: Vec<NodeId>,
+    /// When the last of the ongoing failures is repaired.
     repaired_at: Option<SimTime>,
 }
 

@@ -287,8 +287,8 @@ impl SequenceBatch {
         let mut requirements = Vec::new();
         for (index, monitored) in space.requirements.iter().chain(&space.untested).enumerate() {
             let runs = self.shortest_runs(results, index);
-            // A mere outline is only enough if a run's finding explains the violation. Otherwise the report quotes the
-            // effect of the full counterexample.
+            // Skip building the full counterexample, and only name its operations and failures, if a finding of some
+            // run explains the violation. Otherwise the report has to quote the effect of the full counterexample.
             let is_outline = extent != Extent::FULL
                 && !runs.is_empty()
                 && origins.iter().any(|it| it.explains(&monitored.requirement));
@@ -389,7 +389,8 @@ impl SequenceBatch {
             .iter()
             .map(|it| it.findings.as_deref().unwrap_or_default())
             .collect();
-        // The runs are in order of length, so the first is the shortest.
+        // Rank all runs equally, so that the first run with a finding wins. It has the shortest sequence, because the
+        // runs are in order of length.
         FindingOrigin::worst_of(
             &runs,
             &|_, _| (),

@@ -21,9 +21,9 @@ use crate::tools::explore::reduction::{BranchFault, RecipeRunner, RunRecipe};
 const ODDS_RUN_COUNTS: [usize; 2] = [100, 20];
 /// How many ties and timings are tried to make a shortened [`RunRecipe`] fail, for a small and for a large cluster.
 const RETRY_COUNTS: [u64; 2] = [24, 2];
-/// How many runs look for a likelier counterexample, and how many of those are compared, for a small and for a large
-/// cluster.
+/// The maximum number of simulations that look for a likelier counterexample, for a small and for a large cluster.
 const RIVAL_DRAW_COUNTS: [usize; 2] = [200, 8];
+/// The maximum number of alternative counterexamples whose odds are compared, for a small and for a large cluster.
 const RIVAL_COUNTS: [usize; 2] = [8, 2];
 /// The number of random runs that estimate how often an alternative counterexample breaks the requirement.
 const RIVAL_RUN_COUNT: usize = 12;
@@ -179,8 +179,8 @@ impl<'s> CounterexampleFinder<'s> {
         found
     }
 
-    /// Adds to a [`RunRecipe`] the ties and timing that `script` leads to, unless it breaks the requirement without
-    /// them.
+    /// Adds to a [`RunRecipe`] the ties and timing of the run that broke the requirement, unless the recipe breaks it
+    /// without them. `script` has the decisions that were made during that run's last operation.
     fn with_choices(
         &mut self,
         run: &TreeRun,
@@ -295,8 +295,8 @@ impl<'s> CounterexampleFinder<'s> {
         space.broken(&branch)
     }
 
-    /// Measures how often a [`RunRecipe`] breaks a requirement under random ties and timing. None if it always does and
-    /// fixes neither, or if the search does not vary them.
+    /// Measures how often a [`RunRecipe`] breaks a requirement under random ties and timing. None if the search does
+    /// not vary ties and timing, or if the recipe fixes none and breaks the requirement in every run.
     fn odds(&mut self, recipe: &RunRecipe, requirement: usize, run_count: usize) -> Option<Odds> {
         let likeness = self.space.likeness.as_ref()?;
         let space = self.space;

@@ -73,7 +73,7 @@ pub struct SequenceSearch {
 }
 
 impl SequenceSearch {
-    /// The greatest depth.
+    /// The most operations that a sequence can have. A greater `depth` is lowered to this.
     pub const DEPTH_MAX: usize = 8;
 
     /// A search for sequences of up to `depth` operations.

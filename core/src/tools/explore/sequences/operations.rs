@@ -14,7 +14,8 @@ pub(crate) fn derive(
     swarm: &Swarm,
     scenario: &ParsedScenario,
 ) -> Result<Vec<Operation>, Diagnostics> {
-    // Sessions and strategies get `grow` and `drain` only if the scenario lists them under `only`.
+    // Include the permanent operations `grow` and `drain` only if the scenario picks its operations with `only`. This
+    // function serves lab sessions and strategies, not the search.
     derive_for(swarm, scenario, scenario.operations.has_only())
 }
 

@@ -134,7 +134,8 @@ impl SequenceFindings {
             .find(|it| violated.requirement.is_reported_as(it))
     }
 
-    /// Returns the index of the broken requirement whose ID a finding has.
+    /// Returns the index of the broken requirement for which `finding` is the main finding, the one that carries its
+    /// ID.
     fn reported_as(&self, finding: &RatedFinding) -> Option<usize> {
         self.requirements
             .iter()

@@ -265,8 +265,8 @@ impl SearchSpace {
         // Find the services whose slot numbers matter when they are scaled down. That keeps the lowest slot on each
         // node, so the other numbers only matter with longer sequences or more tasks.
         let step_count = self.search.depth + self.search.fault_count_max;
-        // As the last step, scaling can only change which of two nodes keeps one more task. That only matters to
-        // another service, or to a requirement that is not just about a service as a whole.
+        // Check whether it matters which of two nodes keeps one more task, since a final scaling can change nothing
+        // else. It matters only to another service, or to a requirement that is not just about a service as a whole.
         let is_seen = swarm.kernel.store.service_count() > 1
             || self
                 .claims()

@@ -18,17 +18,20 @@ use crate::tools::explore::draws::{DrawLimits, GUESS_SLACK, guess};
 use crate::tools::explore::likeness::has_unlisted_chance;
 use crate::tools::explore::listing::listed_count_max;
 
-/// A search that only samples ties and timing uses one in this many of the allowed runs, but at least the minimum
-/// below. The set-up takes no more runs than such a sample.
+/// A search that only samples ties and timing uses one in this many of the allowed runs, but at least
+/// [`SAMPLE_COUNT_MIN`]. The set-up takes no more runs than such a sample.
 const SAMPLE_SHARE: usize = 20;
+/// A search that only samples ties and timing budgets at least this many simulations, if `--runs` allows that.
 const SAMPLE_COUNT_MIN: usize = 1_000;
 /// How many times a sample simulates the set-up, for a small and for a large cluster.
 const START_COUNTS: [usize; 2] = [100, 8];
-/// In a sample, the maximum number of simulations of one operation, and of end states that are kept from them.
+/// A sample without failures simulates one operation from one state of the cluster at most this many times.
 const DRAW_COUNT_MAX: usize = 32;
+/// A sample continues from at most this many of the states in which one operation can leave the cluster.
 const END_COUNT_MAX: usize = 8;
-/// With failures, the minimum number of simulations of an operation, and the factor by which a sample grows.
+/// A sample with failures budgets at least this many simulations for each operation, if `--runs` allows that.
 const FAULT_DRAW_COUNT_MIN: usize = 16;
+/// A search with failures samples this many times as many runs as a search without.
 const FAULT_SAMPLE_FACTOR: usize = 4;
 /// How many times each operation is simulated in the quick first pass with failures.
 const BRIEF_DRAW_COUNT: usize = 48;
@@ -269,8 +272,8 @@ impl SequenceTree {
         }
     }
 
-    /// Whether a few failures during single operations already break every requirement, so that the rest can be
-    /// skipped.
+    /// Whether a quick trial of single operations with a few failures already breaks every requirement, so that a
+    /// longer search is not needed. Always false without failures or without `only_expected`.
     fn is_soon_broken(&self, space: &SearchSpace) -> bool {
         let (search, mut player) = (&space.search, SequencePlayer::default());
         if search.fault_count_max == 0
@@ -339,8 +342,8 @@ impl SequenceTree {
                 .iter()
                 .all(|&state| self.expand(space, state, before + share.div_ceil(least)));
         }
-        // Sequences with an unrelated operation are simulated once, and do not count against the sample. So services on
-        // other nodes take no runs from those that a requirement is about.
+        // A sequence is simulated once, and does not count against the sample, if one of its operations has no visible
+        // bearing on a requirement. Services on other nodes then take no runs from those that a requirement is about.
         let listed = &self.runs[before..];
         let unrelated_count = listed.iter().filter(|it| it.is_unrelated(space)).count();
         let first_count = listed.len() - unrelated_count;
@@ -369,8 +372,8 @@ impl SequenceTree {
         }
     }
 
-    /// Sorts the states in `others` so that a sample meets each placement before it meets any twice. States with the same
-    /// placement differ only in their timing, or in services that no requirement is about.
+    /// Sorts the cluster states in `others` so that a sample meets each placement of tasks before it meets any twice.
+    /// States with the same placement differ only in their timing, or in services that no requirement is about.
     fn put_new_placements_first(&self, firsts: &[usize], others: &mut Vec<usize>) {
         let placement = |state: &usize| self.states[*state].placement;
         let mut seen = BTreeSet::new();

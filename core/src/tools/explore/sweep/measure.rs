@@ -55,7 +55,7 @@ pub(super) struct Measure {
     pub(super) what: Metric,
 }
 
-/// What is measured.
+/// The quantity that a column of a sweep's CSV measures.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Metric {
     /// Tasks of a service that fit on no node at the end.
@@ -83,7 +83,7 @@ pub(super) enum Metric {
     Quorum,
 }
 
-/// A measured value.
+/// The value of one CSV column in one run: a count or a duration.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum MeasuredValue {
     Count(u64),

@@ -8,7 +8,7 @@ use crate::run::scenario::ScenarioText;
 use crate::run::scenario::{ParsedScenario, Setting};
 use crate::run::simulation::Options;
 
-/// A run of a sweep.
+/// The parameter values and the seed for one run of a sweep.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Run {
     /// The values of the parameters, in the order of the variations.

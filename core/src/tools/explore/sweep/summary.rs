@@ -12,7 +12,7 @@ use crate::run::report::variants::VariantOutcome;
 use crate::run::report::verdict::Assumption;
 use crate::run::simulation::End;
 
-/// The summary of a run.
+/// The results of one run that a sweep keeps for its table and its CSV.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Summary {
     /// The seed of the run.
@@ -51,7 +51,7 @@ pub struct Summary {
     pub assumed: Vec<Assumption>,
 }
 
-/// A wrong command.
+/// A command that would be wrong in any cluster, or the reason why a run was aborted.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Mistake {
     /// The command and its error.
@@ -60,7 +60,7 @@ pub struct Mistake {
     pub remedy: Option<String>,
 }
 
-/// How long something took.
+/// A measured duration, or `Forever` if the period had not ended when the run did.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub(super) enum Took {
