@@ -88,7 +88,8 @@ impl Session {
             self.bring_files(&operation.subject)?;
         }
         let failed_count = self.simulation().failed_lines().len();
-        // The cluster may be busy with an earlier command, so only a known restart loop may shorten the wait.
+        // Wait until the cluster is idle, unless a service is known to be in a restart loop. A cluster that is merely
+        // busy may still be finishing an earlier command.
         let patience = Patience::among_restless(self.simulation());
         let live_count = live_nodes(self.simulation().swarm()).count();
         if !perform(self, operation, MINUTE, &patience) {

@@ -15,7 +15,7 @@ const SLOTS_MAX: u64 = 16;
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct OpenChoice {
-    /// What is chosen.
+    /// Which kind of scheduler tie, delay or race is left to chance.
     pub kind: ChoiceKind,
     /// The service or node that the tie, delay or race concerns. `None` stands for all that have no entry of their own.
     pub of: Option<String>,
@@ -125,7 +125,8 @@ fn open_in(store: &Store, scenario: &ParsedScenario) -> Vec<OpenChoice> {
         .map(|it| it.name.as_str())
         .collect();
     let mut all = vec![
-        // This order applies to the services that a test creates later.
+        // This order of equally suitable nodes names no service, so it applies to the services that a test creates
+        // later.
         OpenChoice::new(ChoiceKind::NodeOrder, None, &takers),
         OpenChoice::new(
             ChoiceKind::ServiceOrder,

@@ -24,7 +24,7 @@ pub enum Error {
     NotConverged(Vec<Problem>),
     /// There is no such node, service or task. For nodes and services, the text suggests existing names.
     Unknown(String),
-    /// Operations have broken an invariant or an expectation.
+    /// An invariant or an expectation is broken. Holds the operations, such as drains and updates, that led there.
     Violated(Box<Counterexample>),
     /// A file exceeds a limit. The text names the file and the limit.
     Limit(String),

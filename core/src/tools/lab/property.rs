@@ -11,8 +11,8 @@ use crate::run::scenario::{
     Selector, ServiceClaim, TaskTotals, Translated, When,
 };
 
-/// Something that should be true of tasks or nodes. Where a function takes `per`, that is `"node"` or the key of a
-/// label.
+/// A condition on tasks or nodes that a test expects to hold. Where a function takes `per`, that is `"node"` to look at
+/// each node, or the key of any label, such as `"zone"`, to group the nodes by its value.
 ///
 /// `service` and `nodes` are selectors: a name, a pattern (`"shop_*"`), a label (`"zone=a"`, `"node.role=manager"`), or
 /// several of these with commas between them. The tasks of several services count together. A property fails if a part
@@ -62,8 +62,8 @@ impl Property {
         }))
     }
 
-    /// Requires that `count` tasks serve on each node, or in each zone, that has a task of the service or could take
-    /// one.
+    /// Requires `count` serving tasks on each node that has a task of the service or could take one. `per` is `"node"`,
+    /// or a label such as `"zone"` to count by its values instead.
     pub fn serving_per(service: &str, per: &str, count: impl RangeBounds<u64>) -> Self {
         Self(Claim::Placement(PlacementClaim {
             serving: Some(count_of(&count)),
@@ -71,7 +71,8 @@ impl Property {
         }))
     }
 
-    /// Requires that `count` nodes or zones have a task of the service.
+    /// Requires that `count` nodes have a task of the service. `per` is `"node"`, or a label such as `"zone"` to count
+    /// its values instead.
     pub fn distinct(service: &str, per: &str, count: impl RangeBounds<u64>) -> Self {
         Self(Claim::Placement(PlacementClaim {
             distinct: Some(count_of(&count)),
@@ -79,7 +80,8 @@ impl Property {
         }))
     }
 
-    /// Requires that each node or zone with a task of `service` also has a task of `other`.
+    /// Requires that each node with a task of `service` also has a task of `other`. `per` is `"node"`, or a label such
+    /// as `"zone"` to treat the nodes with the same value as one.
     pub fn together(service: &str, other: &str, per: &str) -> Self {
         Self(Claim::Placement(PlacementClaim {
             together_with: Some(other.to_owned()),
@@ -87,7 +89,8 @@ impl Property {
         }))
     }
 
-    /// Requires that no node or zone has tasks of both `service` and `other`.
+    /// Requires that no node has tasks of both `service` and `other`. `per` is `"node"`, or a label such as `"zone"` to
+    /// treat the nodes with the same value as one.
     pub fn apart(service: &str, other: &str, per: &str) -> Self {
         Self(Claim::Placement(PlacementClaim {
             apart_from: Some(other.to_owned()),
@@ -95,8 +98,8 @@ impl Property {
         }))
     }
 
-    /// Requires that the numbers of serving tasks differ by at most `most` between the nodes or zones that have a task
-    /// of the service or could take one.
+    /// Requires that the numbers of serving tasks differ by at most `most` between the nodes that have a task of the
+    /// service or could take one. `per` is `"node"`, or a label such as `"zone"` to count by its values instead.
     pub fn max_skew(service: &str, per: &str, most: u64) -> Self {
         Self(Claim::Placement(PlacementClaim {
             max_skew: Some(most),
@@ -104,7 +107,8 @@ impl Property {
         }))
     }
 
-    /// Requires that each replica stays on the node, or in the zone, where it first ran.
+    /// Requires that each replica stays on the node where it first ran. `per` is `"node"`, or a label such as `"zone"`
+    /// to allow moves between nodes with the same value.
     pub fn stays(service: &str, per: &str) -> Self {
         Self(Claim::Placement(PlacementClaim {
             stays: true,

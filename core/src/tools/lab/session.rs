@@ -28,9 +28,9 @@ use crate::tools::explore::sequences::StoryStep;
 pub struct Session {
     pub(super) console: Console,
     files: ReadFile,
-    /// The cluster before the first operation, and after each.
+    /// The state of the cluster before the first operation, such as a drain or an update, and after each one.
     pub(super) story: Vec<StoryStep>,
-    /// The operations that did not come to an end.
+    /// A note for each operation, such as a drain, after which the cluster stayed busy or a node did not come back.
     pub(super) cut_short: Vec<String>,
 }
 

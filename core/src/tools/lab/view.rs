@@ -14,7 +14,7 @@ pub struct ClusterSnapshot<'s> {
     pub(super) swarm: &'s Swarm,
 }
 
-/// A node with its free resources and its tasks.
+/// A node with its free resources and the services that it serves.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[non_exhaustive]
 pub struct NodeSnapshot {

@@ -164,7 +164,7 @@ pub(crate) struct NodeWishes {
     services: Vec<ServiceWish>,
     /// The attributes that pin a service, and that therefore go to a single node.
     pins: FlatSet<NodeMark>,
-    /// The values of the other attributes, which are spread evenly over the nodes.
+    /// The values of the labels and platforms that pin no service. They are spread evenly over the nodes.
     shared: FlatMap<NodeTrait, FlatSet<Option<String>>>,
 }
 
@@ -227,8 +227,8 @@ impl NodeWishes {
         self.pins.iter().map(count).max().unwrap_or(0)
     }
 
-    /// Assigns attributes to nodes. Each service first gets a node that meets its constraints, and then the shared
-    /// labels are spread over the other nodes.
+    /// Assigns hostnames, labels and platforms to nodes. Each service first gets a node that meets its constraints, if
+    /// one can. Then the labels and platforms that pin no service are spread over the nodes that still lack them.
     pub(crate) fn grant(&self, nodes: &mut [NodeSetup]) -> GrantedWishes {
         let mut all: Vec<(NodeMarks, &mut NodeSetup)> =
             nodes.iter_mut().map(|it| (self.marks_of(it), it)).collect();

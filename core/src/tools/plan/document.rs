@@ -16,7 +16,7 @@ use crate::state::model::TaskName;
 
 /// The maximum number of rows of the timeline.
 const EVENTS_TOLD: usize = 60;
-/// The maximum number of remedies for a task.
+/// The maximum number of fixes that the report suggests for a task that fits on no node.
 const REMEDIES_TOLD: usize = 3;
 /// The maximum number of names in a list.
 const NAMES_TOLD: usize = 6;
@@ -30,7 +30,7 @@ pub fn render(plan: &DeploymentPlan) -> String {
     text(&document(plan), WIDTH)
 }
 
-/// The document of a plan.
+/// Returns the report of a plan as a [`Document`], which can be rendered in several formats.
 pub fn document(plan: &DeploymentPlan) -> Document {
     let mut parts = Vec::new();
     let changes: Vec<ListItem> = plan.changes.iter().filter_map(change).collect();
@@ -325,7 +325,8 @@ const fn heading(kind: RiskKind) -> &'static str {
     }
 }
 
-/// An item for each kind of risk.
+/// Returns a list item for each kind of risk, with the affected services, networks or nodes. `risks` must be sorted by
+/// kind.
 fn risks(risks: &[&Risk]) -> Vec<ListItem> {
     let item = |group: &[&Risk]| {
         let kind = group[0].kind;

@@ -15,8 +15,8 @@ use crate::state::model::{SpecPart, TaskName};
 use crate::swarm::local_data::is_local_volume;
 use crate::tools::rehearse::spec_findings;
 
-/// What an import cannot show, and so may update a service that looks unchanged. Each entry has the kind of assumption
-/// and its wording in the headline.
+/// The changes that a snapshot of a real cluster cannot reveal, and that may update a service which looks unchanged.
+/// Each entry has the kind of assumption and its wording in the headline.
 pub(super) const UNSEEN: [(AssumptionKind, &str); 3] = [
     (AssumptionKind::Tag, "a tag has moved"),
     (AssumptionKind::Content, "a secret or config has changed"),
@@ -90,8 +90,9 @@ pub(super) fn assume_unseen(
     verdict.assume(AssumptionKind::Defaults, unsure);
 }
 
-/// Adds the findings and the remaining assumptions to the verdict. `troubles` are the problems of the stack's own
-/// services, and `observed` has the findings that the deployment has caused anywhere in the cluster.
+/// Adds the findings to the verdict, and the assumptions about images, existing objects and placement
+/// ([`assume_unseen`] adds others). `troubles` are the problems of the stack's own services, and `observed` has the
+/// findings that the deployment has caused anywhere in the cluster.
 pub(super) fn judge(
     plan: &mut DeploymentPlan,
     troubles: &[ServiceTrouble],
@@ -158,8 +159,8 @@ pub(super) fn add_spec_findings(
     plan.verdict.add_findings(placed.collect());
 }
 
-/// Returns the findings about the stack's services at the end. They fail the plan, except for a waiting task that may
-/// fit in the real cluster.
+/// Returns a finding for each problem that the stack's services still have after the deployment. These fail the plan,
+/// except for a pending task that may fit in the real cluster.
 fn of_troubles(plan: &DeploymentPlan, troubles: &[ServiceTrouble]) -> Vec<RatedFinding> {
     let mut found = Vec::new();
     for own in troubles.chunk_by(|a, b| a.service == b.service) {

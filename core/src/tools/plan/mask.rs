@@ -58,7 +58,7 @@ const FREE_TEXTS: [&str; 7] = [
     "Test",
 ];
 
-/// What the plan of a stack must not show.
+/// The passwords and the values of variables that the plan of a stack must not show.
 pub(super) struct HiddenValues {
     pub(super) mask: ValueMask,
     words: StackWords,

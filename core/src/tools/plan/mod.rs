@@ -324,7 +324,8 @@ impl DeploymentPlan {
             .any(|change| change.action != ChangeKind::Keep)
     }
 
-    /// Whether docker accepts the deployment and the services get all their tasks.
+    /// Whether the plan passes: docker accepts the deployment, the services get all their tasks, and no other finding,
+    /// such as a broken route, fails it.
     pub fn succeeds(&self) -> bool {
         self.verdict.passes
     }

@@ -212,7 +212,7 @@ fn interruptions(services: &[ServiceUptime]) -> Vec<Interruption> {
     all
 }
 
-/// Whether a job has begun another iteration since `before`.
+/// Whether the deployment has started an existing job again. `before` is the store before the deployment.
 fn runs_again(before: &Store, service: &Service) -> bool {
     let iteration = |service: &Service| service.job_status.as_ref().map(|job| job.iteration);
     before
@@ -363,7 +363,7 @@ fn places(stack: &str, config: &StackConfig) -> FlatMap<String, FileLocation> {
     places.collect()
 }
 
-/// The tasks of a stack without a node, each with whether it had none before.
+/// Returns the tasks of a stack that have no node after the deployment, and marks those that had none before it either.
 fn waiting(before: &Simulation, after: &Simulation, stack: &str) -> Vec<Unplaced> {
     let waited = unplaced(before.swarm(), Some(stack));
     let mut waiting = unplaced(after.swarm(), Some(stack));

@@ -1,4 +1,4 @@
-//! The deployment as a scenario, for `check`, `sweep` and `compare`.
+//! Turns a deployment into a step of the cluster's scenario, so that `check`, `sweep` and `compare` can run it.
 
 use super::{Deployment, PlanOptions, WATCH_NS};
 use crate::base::collections::{CollectTree as _, StableSort as _};

@@ -19,7 +19,8 @@ use crate::tools::rehearse::{ClientHabit, proxy_wait_ns};
 
 /// How long gossip and the load balancer may take to catch up with a swarm that has settled.
 const CATCH_UP_NS: u64 = 3 * SECOND;
-/// How long the published ports and routes are probed after `CATCH_UP_NS`.
+/// How long test requests are sent once the deployment has settled and the load balancer has caught up. A port or route
+/// that fails in this time counts as broken.
 const PROBE_NS: u64 = 3 * SECOND;
 
 /// A route that is broken for a known reason.

@@ -119,13 +119,14 @@ fn is_gone([before, after]: [&Swarm; 2], old: &Entrance, entrances: &[Entrance])
         Handling::Forwards(call) if Some(&call.service) == old.upstream.as_ref() => false,
         Handling::Fixed(300.., _) => false,
         Handling::Fails(_) | Handling::Closed => true,
-        // Otherwise the route is gone, unless its config has new parts that are not simulated. Those are reported as
-        // assumptions instead.
+        // With any other handling of the request, the route is gone, unless the proxy's config has new parts that are
+        // not simulated. Those parts are reported as assumptions instead.
         _ => is.doubts_about(request, port).is_subset(&known),
     }
 }
 
-/// Adds the routes that are broken after the deployment to the plan, and assumptions about the others.
+/// Adds the routes that are broken after the deployment to the plan, and an assumption for the routes that only a proxy
+/// outside of the simulation could serve.
 pub(super) fn compare(plan: &mut DeploymentPlan, [before, after]: [&Swarm; 2]) {
     let (stack, verdict) = (plan.stack.as_str(), &mut plan.verdict);
     let (results, cuts) = (&mut plan.routes, &mut plan.cut_routes);

@@ -39,8 +39,8 @@ pub(crate) fn export_line(
     (!changed.is_empty()).then(|| format!("export {}", changed.join(" ")))
 }
 
-/// Sets the variables of the stack files to `caller`'s values where the cluster has others. It appends an `export`
-/// step, so the scenario's earlier steps keep their values.
+/// Gives the variables that the stack files use the values of `caller`, where the simulated shell has different ones.
+/// It appends an `export` step, so the scenario's earlier steps keep their values.
 pub fn override_variables(
     simulation: &mut Simulation,
     cluster: &mut Scenario,

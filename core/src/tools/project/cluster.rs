@@ -19,11 +19,13 @@ use crate::tools::plan::{self, NodeWishes};
 
 const MANAGER_COUNT: u32 = 3;
 const WORKER_COUNT_MAX: u64 = 100;
-/// Nodes grow up to 256 CPUs and 1 TiB: a larger reservation is a mistake.
+/// Generated nodes get at most 256 CPUs, because a larger reservation is a mistake.
 const CPU_MAX_NANO: i64 = 256_000_000_000;
+/// Generated nodes get at most 1 TiB of memory, because a larger reservation is a mistake.
 const MEMORY_MAX_BYTES: i64 = 1 << 40;
-/// Few swarms have a larger machine than this, so a task that reserves more gets a finding.
+/// Few swarms have a machine with more CPUs, so a task that reserves more gets a finding.
 const USUAL_CPU_NANO: i64 = 32_000_000_000;
+/// Few swarms have a machine with more memory, so a task that reserves more gets a finding.
 const USUAL_MEMORY_BYTES: i64 = 64 << 30;
 
 impl StackProject {
@@ -118,7 +120,7 @@ pub(super) fn large_machine(service: &Service) -> Option<SwarmFinding> {
     ))
 }
 
-/// The number of tasks of a service that may come to run on one node, and the number of nodes that it needs.
+/// Returns the most tasks of a service that can end up on one node, and the fewest nodes that the service needs.
 fn spread(spec: &ServiceSpec) -> (u64, u64) {
     let mut ports = spec.endpoint.iter().flat_map(|it| &it.ports);
     let has_host_port =

@@ -62,8 +62,9 @@ pub struct StackProject {
     unsearched: Vec<String>,
     makes_up_variables: bool,
     made_up_variables: Vec<String>,
-    /// The files that the stacks refer to but that do not exist. `stand_ins` has those that got a placeholder.
+    /// The files that the stacks refer to but that do not exist.
     missing: Vec<(String, FileUse)>,
+    /// The missing files that were replaced by a placeholder.
     stand_ins: Vec<(String, FileUse)>,
     /// A `.env` beside a stack file.
     dot_env: Option<String>,

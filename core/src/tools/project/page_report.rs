@@ -56,7 +56,7 @@ pub struct FindingView {
     pub finding: RatedFinding,
     /// Whether the short report folds the finding away.
     pub is_minor: bool,
-    /// The chain of causes in one message.
+    /// A summary of the events that led to the finding.
     pub cause: Option<Message>,
     /// Advice that no run has tested. Absent if a fix was found.
     pub untested: Option<Message>,

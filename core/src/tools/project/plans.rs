@@ -115,7 +115,7 @@ impl<'p> ProjectPlans<'p> {
         self.plans.iter_mut().map(|it| &mut it.verdict)
     }
 
-    /// The cluster and the deployment as a scenario.
+    /// Returns the cluster's scenario, with a further step that deploys the stacks.
     pub fn rehearsal(&self) -> ParsedScenario {
         self.project
             .rehearsal(&self.cluster, &self.options, self.start.moment().time)

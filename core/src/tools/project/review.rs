@@ -1,5 +1,5 @@
-//! Relates the findings of any command to lines of the stack files, and marks the findings that are obvious or
-//! intended.
+//! Relates the findings of any command to lines of the stack files. Marks the findings that any service on a single
+//! node would have as obvious, and those that the files ask for as intended.
 
 use super::StackProject;
 use super::cluster::large_machine;
@@ -402,9 +402,9 @@ impl<'p> StackReview<'p> {
                     || finding.severity == FindingSeverity::Low
             }
             FindingKind::Requests | FindingKind::RunsTwice => !self.is_of_deployment,
-            // Two writers are expected when a node comes back, since it starts the new task while it stops the old one.
-            // Start-first updates overlap too. Only services of stack files get a separate finding for that (without a
-            // duration), so other services must use stop-first to count here.
+            // Two writers are expected when a node comes back and starts the new task while the old one stops. A
+            // start-first update causes them too, but is reported separately (without a duration) only for services of
+            // stack files. So any other service must use stop-first for its two writers to count as expected.
             FindingKind::TwoWriters => {
                 !self.is_of_deployment
                     && has_local_data(&service.spec.task)
@@ -430,8 +430,8 @@ impl<'p> StackReview<'p> {
         })
     }
 
-    /// Returns the full report, with the worst findings first, and the short report, which summarizes the other
-    /// findings.
+    /// Returns the full report, with the worst findings first, and the short report, which only summarizes the less
+    /// important findings.
     pub fn reports(
         &self,
         mut document: Document,

@@ -35,7 +35,7 @@ impl ClientHabit {
     }
 }
 
-/// Returns the published ports and routes that work, and a note for each of the others, which no client can test. With
+/// Returns the published ports and routes that work, and a note for each broken one, which no client can test. With
 /// `is_fresh`, proxies are treated as if they had just reloaded their routes.
 pub(crate) fn open_entrances(swarm: &Swarm, is_fresh: bool) -> (Vec<Entrance>, Vec<String>) {
     let runs = |name: &str| {

@@ -24,12 +24,13 @@ pub(crate) trait SwarmOperator {
     fn simulation(&self) -> &Simulation;
     /// Runs to a later moment.
     fn go_to(&mut self, at: SimTime);
-    /// Runs to a moment and does something there.
+    /// Runs the simulation to the time `at`, and then performs `action`, such as a command or a crash.
     fn act_at(&mut self, at: SimTime, action: Action);
     /// Runs until `is_done` holds or nothing is left to do. Returns false if a limit stops the run first.
     fn wait(&mut self, limit: SimTime, is_done: &dyn Fn(&Simulation) -> bool) -> bool;
 
-    /// Called when one half of an operation, such as the drain of a node, is over.
+    /// Called when the cluster has had time to settle between the two halves of an operation, such as draining a node
+    /// and making it active again.
     fn rest(&mut self) {}
 
     /// Returns the earliest time at which the operator can act.
@@ -140,7 +141,7 @@ impl Patience {
 
 /// The maintenance of a node, or of all nodes with a label: they are drained, perhaps rebooted, and restored.
 pub(crate) struct NodeTurn {
-    /// The nodes, with their availability before.
+    /// The ID and hostname of each node, and its availability before the drain.
     nodes: Vec<(NodeId, String, Availability)>,
 }
 

@@ -93,7 +93,8 @@ impl RiskKind {
     }
 }
 
-/// A risk.
+/// A weakness of a service, network, node or the cluster that shows only when a node fails, a task moves or a service
+/// is updated.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub struct Risk {
@@ -138,7 +139,8 @@ impl Risk {
     pub(crate) fn finding(&self, name: &str) -> SwarmFinding {
         use RiskKind as Kind;
         let say = match self.kind {
-            // The messages of these kinds begin with a verb, so the subject's name is put directly in front.
+            // The messages of these kinds begin with a verb, so the name of the service, network or node is put
+            // directly in front.
             Kind::DataLeftBehind
             | Kind::DataPruned
             | Kind::NameTaken
@@ -170,7 +172,8 @@ impl Risk {
         }
     }
 
-    /// Returns whether both are the same risk. For the quorum and for busy managers, the counts may differ.
+    /// Returns whether two risks have the same kind, object and details. For the quorum and for managers that run
+    /// tasks, the details are only counts, and may differ.
     pub(crate) fn is_same(&self, other: &Self) -> bool {
         let only_counts = matches!(self.kind, RiskKind::Quorum | RiskKind::BusyManagers);
         self.kind == other.kind

@@ -10,7 +10,7 @@ use crate::shell::Line;
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct SettledCluster {
-    /// The run, at its end.
+    /// The simulation, stopped where the cluster has settled or at [`RunOptions::until`].
     pub simulation: Simulation,
     /// The scenario that was run, without its end, its expectations and its read-only steps.
     pub(crate) scenario: ParsedScenario,

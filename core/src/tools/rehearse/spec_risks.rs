@@ -15,7 +15,7 @@ use crate::state::model::{
 };
 use crate::swarm::local_data::{host_path, is_local_volume};
 
-/// Returns the risks of a spec.
+/// Returns the weaknesses in a service's mounts, update settings, restart policy, host ports and health check.
 pub(crate) fn spec_risks(context: &Context, service: &Service) -> Vec<Risk> {
     let (mut risks, possible) = (Vec::new(), possible_nodes(context, service));
     storage(&mut risks, service, possible.len() as u64);

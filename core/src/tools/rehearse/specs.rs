@@ -186,8 +186,8 @@ pub(crate) fn late_check_ns(spec: &ServiceSpec) -> Option<u64> {
     check.first_wait_ns().filter(|&it| it > FIRST_CHECK_MAX_NS)
 }
 
-/// Finds a reason why the real image would not keep running. A mistake that follows from the image's tag fails the
-/// verdict. A missing variable does not, because it may be unset only where swarmlab runs.
+/// Finds a reason why a container of the real image would not keep running. A mistake that follows from the image's tag
+/// fails the swarmlab command. A missing variable does not, because it may be unset only where swarmlab runs.
 fn exits(context: &Context, scenario: &Scenario, service: &Service) -> Option<RatedFinding> {
     let (name, container) = (service.name(), &service.spec.task.container);
     let image = WellKnownImage::of(container.origin())?;

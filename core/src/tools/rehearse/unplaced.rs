@@ -81,7 +81,7 @@ pub(crate) fn remedies(simulation: &Simulation, task: &str, is_loss: bool) -> (V
     (messages, explanation.fits_without_others)
 }
 
-/// Returns the tasks that wait for a node, except those in `before`.
+/// Returns the tasks that wait for a node, except the tasks in `before`, which were already waiting.
 pub(crate) fn newly_unplaced(swarm: &Swarm, before: &[Unplaced]) -> Vec<Unplaced> {
     let mut waiting = unplaced(swarm, None);
     waiting.retain(|one| before.iter().all(|known| known.task != one.task));

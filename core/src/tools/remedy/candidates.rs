@@ -20,8 +20,9 @@ use crate::tools::rehearse::{
 /// The most services, and the most kinds of new workers, for which changes are tried against one finding.
 const SUBJECTS_MAX: usize = 3;
 
-/// The check interval and the number of retries to try for a client. Both are the defaults of HAProxy.
+/// The health check interval to try for a client. It is the default of HAProxy.
 const CHECK_EVERY: Duration = Duration(2 * SECOND);
+/// The least number of retries to try for a client. It is the default of HAProxy.
 const RETRY_COUNT: u32 = 3;
 
 /// A finding that needs a remedy, and what has led to it.
@@ -44,8 +45,8 @@ pub(crate) struct RemedyNeed<'n> {
 }
 
 impl<'n> RemedyNeed<'n> {
-    /// Creates the need from the finding alone. Its recorded causes, if any, tell whether a node or an update led to
-    /// it.
+    /// Describes a finding that needs a fix, without further context. The finding's recorded causes, if any, tell
+    /// whether a node or an update led to it.
     pub(crate) fn of(finding: &'n RatedFinding) -> Self {
         Self {
             finding,
@@ -146,7 +147,7 @@ impl TrialCluster<'_> {
         })
     }
 
-    /// Returns the services that a finding is about, and then the others that have a part in it.
+    /// Returns the services that a finding is about, followed by the services that only contribute to it.
     fn services_of(&self, need: &RemedyNeed<'_>) -> impl Iterator<Item = &Service> {
         let store = &self.swarm().kernel.store;
         let mut names = Vec::from_iter(need.finding.service());
@@ -268,8 +269,8 @@ impl TrialCluster<'_> {
             .collect()
     }
 
-    /// Returns the changes that may keep a service available, by what has taken its tasks. `of_update` has further edits
-    /// to try if that was an update.
+    /// Returns the changes that may keep a service available, depending on whether a failure or an update took its
+    /// tasks down. `of_update` has further edits to try in case of an update.
     fn against_outage(
         &self,
         need: &RemedyNeed<'_>,

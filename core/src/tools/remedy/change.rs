@@ -11,7 +11,7 @@ use crate::swarm::Swarm;
 use crate::swarm::local_data::{has_local_data, is_local_volume};
 use crate::tools::rehearse::replicas;
 
-/// A change to try.
+/// A change to a service, the nodes or a client that is tested as a fix for a finding.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum RemedyChange {
     /// Changes the spec of a service.
@@ -280,7 +280,8 @@ fn is_single(swarm: &Swarm, service: &str) -> bool {
         .is_some_and(|it| replicas(it) == Some(1))
 }
 
-/// Says that the other services with a local volume of `service` have to follow it to its node, if there are any.
+/// Returns a note that the services which share a local volume with `service` must run on its node too, or `None` if no
+/// service shares one.
 fn other_users(swarm: &Swarm, service: &str) -> Option<String> {
     let store = &swarm.kernel.store;
     let volumes = |service: &Service| {

@@ -70,7 +70,7 @@ impl ServiceProbe {
     }
 }
 
-/// Whether a command succeeds on the running cluster without leaving more tasks waiting for a node.
+/// Whether a command succeeds on a copy of the running cluster without leaving more tasks waiting for a node.
 pub(super) fn takes(start: &Simulation, command: String) -> bool {
     trouble_count(&after(start, command)) <= trouble_count(start)
 }

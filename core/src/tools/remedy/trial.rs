@@ -83,7 +83,8 @@ impl TrialCluster<'_> {
         self.settled.swarm()
     }
 
-    /// Tests the candidates for a finding in turn, up to the first that passes.
+    /// Tests the possible fixes for a finding in turn, up to the first that works. Returns that fix, if any, and the
+    /// changes that were rejected or not tested to the end.
     pub(crate) fn try_changes(&self, need: &RemedyNeed<'_>, ask: AskAgain<'_>) -> Trials {
         let mut trials = Trials::default();
         for change in self.candidates(need) {
@@ -212,7 +213,8 @@ impl TrialCluster<'_> {
         Ok(costs)
     }
 
-    /// Returns the sentence that explains a finding which a change adds, with the period before it. Most have none.
+    /// Returns an explanation to append to a finding that a change adds. It starts with a period, and is empty for most
+    /// findings.
     fn note_on(&self, added: &RatedFinding, change: &RemedyChange) -> &'static str {
         // The first search may have missed this finding if it was only a sample. It may also have missed a lost quorum,
         // since a `--depth` search ends early if the set-up already breaks every requirement.
@@ -233,8 +235,8 @@ impl TrialCluster<'_> {
         }
     }
 
-    /// Returns the findings that are new or more severe with a change. Fails if the finding stays, or is only traded
-    /// for one that is as bad. So advice cannot lead in a circle.
+    /// Returns the findings that are new or more severe with a change. Fails if the original finding stays, or is only
+    /// traded for one that is as bad, so that following the advice cannot lead in a circle.
     fn added<'v>(
         &self,
         finding: &RatedFinding,
@@ -255,7 +257,8 @@ impl TrialCluster<'_> {
                 .iter()
                 .filter(move |it| it.severity >= least)
         };
-        // The ID of a requirement goes to the worst of its findings, so a change can pass it on to another one.
+        // Also recognize an old finding by its kind and object, not only by its ID. The worst finding that violates a
+        // requirement gets the requirement's ID, so a change can move that ID to another finding.
         let is_known = |new: &RatedFinding| {
             as_severe(new).any(|it| {
                 (&it.id, it.kind) == (&new.id, new.kind)

@@ -177,7 +177,7 @@ impl ResizableCluster {
     }
 }
 
-/// A cluster with a number of workers.
+/// A copy of the cluster that was resized to a given number of workers.
 pub(super) struct Grown {
     pub(crate) scenario: ParsedScenario,
     /// The assumptions about the cluster, such as `label disk=ssd`.

@@ -11,7 +11,7 @@ use crate::run::report::rooms::NodeCapacity;
 use crate::state::message::listed;
 use crate::state::model::TaskName;
 
-/// At most this many obstacles are listed.
+/// The maximum number of pending tasks and lost quorums that one section of the report lists.
 const OBSTACLES_SHOWN: usize = 10;
 
 /// Returns the parts that the short report keeps: the nodes, and what fails with one worker less.
@@ -179,7 +179,7 @@ fn rooms(nodes: &[NodeCapacity]) -> Table {
         "#free",
     ]);
     let bytes = |amount: i64| binary_size(amount.max(0).unsigned_abs());
-    // Neighbours with the same numbers share a row.
+    // Consecutive nodes with the same task counts and resources share a row.
     let is_alike = |a: &NodeCapacity, b: &NodeCapacity| {
         let (mut a, b) = (a.clone(), b.clone());
         a.node.clone_from(&b.node);

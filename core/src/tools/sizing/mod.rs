@@ -34,7 +34,7 @@ use trial::Bound;
 
 /// The version of the JSON format of [`Sizing`].
 pub const SCHEMA_VERSION: u32 = 1;
-/// At most this many workers are added.
+/// The maximum number of workers that the search for a sufficient size adds to a cluster.
 pub const ADDED_MAX: usize = 256;
 
 /// The failure that a cluster must survive.
@@ -240,8 +240,8 @@ pub(crate) fn size_and_deploy(
     Ok((sizing.judged(findings), enough.simulation))
 }
 
-/// Returns the verdict before findings are added. The scenario's steps are evaluated on the `given` cluster, because a
-/// smaller one may lack the nodes that they name.
+/// Returns the initial [`Verdict`] of a sizing, to which the caller adds the findings. The scenario's steps are
+/// evaluated on the `given` cluster, because a smaller one may lack the nodes that they name.
 fn size_verdict(
     given: &ParsedScenario,
     found: &Simulation,

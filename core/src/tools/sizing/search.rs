@@ -1,8 +1,8 @@
 //! Searches for the smallest number of workers.
 //!
-//! Failing every node at every size would take quadratic time. The search therefore fails only a few nodes at each
-//! size, and the remaining ones only at the size that it finds. If one of these failures is an obstacle, the search
-//! continues and tries that failure at each further size.
+//! Failing every node at every size would take quadratic time, so the search fails only a few nodes at each size, and
+//! the other nodes only at the size that it finds. If one of these failures leaves a task pending that more workers
+//! would place, the search continues, and tries that failure at each further size.
 
 use super::trial::{Bound, SizeTrial};
 use super::{ADDED_MAX, Error, Lose, ResizableCluster};
@@ -26,7 +26,8 @@ impl<'s> SizeSearch<'s> {
         let most_allowed = present.unwrap_or(0) + ADDED_MAX;
         let mut most = present.unwrap_or(1).max(1);
         let mut enough = self.attempt(most)?;
-        // Try all failures on the given cluster, so that its verdict is not inferred from a smaller one.
+        // Try all node or zone failures at the cluster's present size, so that whether it is large enough is not
+        // inferred from a smaller cluster.
         enough.finish()?;
         let proven = enough.holds().then(|| (most, enough.clone()));
         loop {

@@ -26,10 +26,12 @@ use std::sync::Arc;
 /// A report explains the pending tasks of at most this many services.
 const OBSTACLE_COUNT_MAX: usize = 5;
 
-/// How many node or zone failures are first simulated at each size, besides those that were fatal at another size.
+/// How many node or zone failures are simulated at first for each size, besides the failures that showed another size
+/// to be too small.
 const FIRST_LOSS_COUNT: usize = 4;
 
-/// The result for one size. Obstacles are put into words on demand: that takes long, and most trials are not reported.
+/// The result of testing one number of workers. Pending tasks are explained only on demand, because that takes long and
+/// most sizes are not reported.
 #[derive(Clone)]
 pub(super) struct SizeTrial<'t> {
     pub(super) assumed: Vec<String>,
@@ -57,7 +59,7 @@ struct FailureGroup {
 
 impl<'t> SizeTrial<'t> {
     /// Deploys the stacks to a cluster with this many workers, and fails a few nodes or zones. These include the
-    /// `suspects`, whose loss was an obstacle at another size.
+    /// `suspects`, whose failure showed another size to be too small.
     pub(super) fn play(
         cluster: &ResizableCluster,
         workers: usize,
@@ -100,13 +102,14 @@ impl<'t> SizeTrial<'t> {
         self.fatal.map(|index| self.groups[index].name.as_str())
     }
 
-    /// Simulates the remaining node or zone failures, and stops at the first that shows this size to be too small.
+    /// Simulates the node or zone failures that were not yet tried at this size, and stops at the first that shows the
+    /// size to be too small.
     pub(super) fn finish(&mut self) -> Result<(), Error> {
         self.lose_next(usize::MAX)
     }
 
-    /// Orders the failures to try: first the `suspects`, then the failures that move a task which fits on few other
-    /// nodes.
+    /// Orders the failures to simulate: first the `suspects`, then the failures that move a task which fits on few
+    /// other nodes. Leaves out a failure if the free room shows that it cannot make this size too small.
     fn choose_losses(&mut self, suspects: &[String]) {
         let room = SpareRoom::of(&self.simulation);
         let mut untried = Vec::new();
@@ -180,7 +183,8 @@ impl<'t> SizeTrial<'t> {
         Ok(first_of_services(&self.simulation, None, &self.unplaced))
     }
 
-    /// The obstacles that more nodes would not remove, each with its finding.
+    /// Returns the pending tasks, exhausted networks and lost quorums that more workers would not fix, each with its
+    /// finding.
     pub(super) fn unavoidable(&self) -> Result<Vec<(Obstacle, RatedFinding)>, Error> {
         let simulation = &*self.simulation;
         let never_placed = (self.never_placed.iter()).map(|one| obstacle(simulation, None, one));
@@ -241,7 +245,7 @@ fn first_of_services(
     first.map(|one| obstacle(simulation, lost, one)).collect()
 }
 
-/// A task without a node, with its remedy.
+/// Describes a task without a node as an [`Obstacle`], with the first change that would place it, if there is one.
 fn obstacle(simulation: &Simulation, lost: Option<&FailureGroup>, task: &Unplaced) -> Obstacle {
     let (remedies, _) = rehearse::remedies(simulation, &task.task, lost.is_some());
     Obstacle {
@@ -372,7 +376,7 @@ impl Bound {
 /// several nodes.
 const WORKERS_TRIED: usize = 6;
 
-/// The subject of the obstacle for a lost quorum.
+/// The value of [`Obstacle::subject`] for a lost quorum, in place of a task's name.
 pub(super) const QUORUM: &str = "quorum";
 
 /// Deploys the stacks to a cluster with this many workers, and returns it once it has settled. Fails if docker refuses

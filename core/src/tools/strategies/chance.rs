@@ -55,7 +55,8 @@ pub(super) fn simpler(choices: &[Choice], open: &[OpenChoice]) -> Vec<Vec<Choice
     lists
 }
 
-/// Renames the nodes, zones and other names in `choices`, and drops the entries that then match nothing in `open`.
+/// Renames the nodes, zones and other names in the fixed ties and delays `choices`. Drops the entries that then match
+/// nothing that the lab leaves to chance (`open`).
 pub(super) fn renamed(
     choices: &[Choice],
     open: &[OpenChoice],

@@ -16,11 +16,13 @@ use crate::state::model::{
 };
 use crate::tools::lab::{Fault, Lab, Session};
 
-/// The resources of a node without a description.
+/// The CPU of a node that does not describe its resources.
 const CPU_NANO: i64 = 4_000_000_000;
+/// The memory of a node that does not describe its resources.
 const MEMORY_BYTES: i64 = 8 << 30;
-/// The least CPU and memory that a node gets in the generated scenario.
+/// The least CPU that a node gets in the generated scenario.
 const CPU_MIN_NANO: i64 = 500_000_000;
+/// The least memory that a node gets in the generated scenario.
 const MEMORY_MIN_BYTES: i64 = 256 << 20;
 /// The manager on which all commands run. It accepts no tasks.
 const MANAGER: &str = "operator";

@@ -80,7 +80,7 @@ pub(super) fn any_mode() -> impl Strategy<Value = ServiceSpec> {
     (with_odds(0.08), settings).prop_map(|(spec, (mode, restart, config))| {
         let is_job = mode.is_job();
         let restart = RestartPolicy {
-            // Docker rejects jobs with the restart condition `any`.
+            // Give a job `on-failure` instead of `any`, since a job's completed tasks are never restarted.
             condition: match restart.condition {
                 RestartCondition::Any if is_job => RestartCondition::OnFailure,
                 condition => condition,

@@ -86,7 +86,7 @@ pub struct LabStory {
 }
 
 impl LabStory {
-    /// See [`Lab::play`].
+    /// Runs the lab's scenario and then this test case's operations, as [`Lab::play`] does.
     pub fn play(&self) -> Result<Session, Error> {
         self.lab.play(&self.operations)
     }
@@ -165,8 +165,8 @@ impl LabStory {
             for earlier in stage.operations.iter().take_while(|it| *it != operation) {
                 if earlier.kind == operation.kind {
                     let swapped = self.swapped(stage, &operation.subject, &earlier.subject);
-                    // After the swap, an operation that only moved a task to a later operation's target may be
-                    // needless. Try dropping operations.
+                    // Also try the renamed test case with fewer operations. An operation that only moved a task to the
+                    // node which a later operation hits may be needless once the two names are exchanged.
                     stories.extend(swapped.with_fewer_operations());
                     stories.extend((ranks(&swapped) < ranks(self)).then_some(swapped));
                 }
