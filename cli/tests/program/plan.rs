@@ -214,3 +214,25 @@ steps: [run: docker stack deploy -d -c s.yml s, {at: 10s, crash: worker1}, {at: 
         "{out}"
     );
 }
+
+#[test]
+fn the_last_running_task_is_not_taken_for_all() {
+    let stack = |image| {
+        format!(
+            "services: {{web: {{image: '{image}', deploy: {{replicas: 3, update_config: {{parallelism: 2}}}}}}}}"
+        )
+    };
+    let scenario = "cluster: {managers: 1, workers: 2}
+images: {'app:2': {missing: true}}
+steps: [run: docker stack deploy -d -c old.yml s]";
+    let files = [
+        ("c.yaml", scenario),
+        ("old.yml", &stack("app:1")),
+        ("s.yml", &stack("app:2")),
+    ];
+    let (out, _) = super::projects::Project::of(&files).run("plan s.yml --against c.yaml --all");
+    assert!(
+        out.contains("1 of 3") && !out.contains("all 3 tasks are on"),
+        "{out}"
+    );
+}

@@ -88,6 +88,10 @@ fn one_node(risks: &mut Vec<Risk>, context: &Context, service: &Service, possibl
     let tasks = context.store.tasks_of_service(service.id);
     let running = tasks.filter(|task| task.status.state == TaskState::Running);
     let mut nodes: Vec<_> = running.filter_map(|task| task.node_id).collect();
+    // A service that lacks tasks has a finding for that, and its missing tasks may go to other nodes.
+    if (nodes.len() as u64) < wanted {
+        return;
+    }
     nodes.order();
     nodes.dedup();
     if let [node] = nodes.as_slice() {
