@@ -37,10 +37,12 @@ impl Unrelated {
         let store = &swarm.kernel.store;
         let named: FlatSet<&str> = requirements
             .iter()
-            .flat_map(MonitoredRequirement::services)
+            .flat_map(|it| it.main_services(swarm))
             .collect();
         if named.is_empty()
-            || requirements.iter().any(|it| it.services().is_empty())
+            || requirements
+                .iter()
+                .any(|it| it.main_services(swarm).is_empty())
             || named.iter().any(|it| store.service_by_name(it).is_none())
         {
             return Self::default();
