@@ -3,6 +3,5 @@
   severity: high
   reason: "Only worker1 has the data. If it is lost, we restore from the backup."
 - id: "check/alone/shop_db"
-  kind: two-writers
   severity: high
   reason: "The overlap is short, and we check the data after every outage."

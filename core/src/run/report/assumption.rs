@@ -32,10 +32,10 @@ assumptions! {
         "these likely mistakes have no effect",
         "correct them, or see their effect with `well_known_images: true`";
     Server "server",
-        "commands that cannot run here start a server that keeps running",
+        "commands that the simulator cannot run start a server that keeps running",
         "`images.NAME.port` for a server, `images.NAME.exits` for a program that ends";
     HealthCheck "health-check",
-        "health checks that cannot run here pass after the warm-up",
+        "health checks that the simulator cannot run pass once the task has started up",
         "`images.NAME.health`";
     Absent "absent",
         "images and hosts lack these files and variables",

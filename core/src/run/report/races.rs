@@ -44,7 +44,10 @@ impl DecidingRace {
             is: taken.word.to_owned(),
             percent: race.percent(taken),
             what: format!("{} {}", run.subject, taken.what),
-            otherwise: format!("or it {}: `choices: [{entry}]`", other.what),
+            otherwise: format!(
+                "or it {}; to play that, add `choices: [{entry}]` to the scenario",
+                other.what
+            ),
         }
     }
 

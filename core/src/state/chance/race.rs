@@ -81,7 +81,7 @@ const fn stops(count: u64) -> RaceOutcome {
     seen(
         count,
         "stops",
-        "fails, and its update stops before the next slot",
+        "fails, and its update stops before it replaces another replica",
     )
 }
 
@@ -89,7 +89,7 @@ const fn goes_on(count: u64) -> RaceOutcome {
     seen(
         count,
         "goes-on",
-        "fails, but its update takes one more slot before it stops",
+        "fails, but its update starts to replace one more replica before it stops",
     )
 }
 

@@ -133,10 +133,7 @@ fn write_ranking(out: &mut String, ranking: &[Ranked]) {
     for (index, ranked) in ranking.iter().take(LINE_COUNT_MAX).enumerate() {
         let before = index.checked_sub(1).map(|before| &ranking[before]);
         if !ranked.is_candidate && before.is_none_or(|before| before.is_candidate) {
-            let _ = writeln!(
-                out,
-                "  Other suitable nodes, which this batch of tasks did not need or its spread preference passed over:"
-            );
+            let _ = writeln!(out, "  Also suitable, but ranked too low to be considered:");
         }
         let mark = if ranked.is_chosen { "→" } else { " " };
         let failures = match ranked.failures {
