@@ -531,3 +531,40 @@ operations: {only: [outage]}",
     let rejected = "run 2 replicas of db (it helps a new cluster, but not the running one)";
     assert!(trial.rejected.iter().any(|it| it == rejected), "{findings}");
 }
+
+#[test]
+fn a_time_limit_that_a_run_almost_reaches_is_not_proved() {
+    let lab = |tolerate: &str, failure: &str| {
+        Lab::new(format!(
+            "cluster: {{managers: [{{name: m, availability: drain}}], workers: [{{name: w, count: 2}}]}}
+expect: [{{always: {{from: 40s}}, service: db, serving: {{at_least: 1}}, tolerate: {tolerate}}}]
+steps:
+- {{at: 1s, run: docker service create -d --name db --constraint node.hostname==w1 nginx}}
+{failure}"
+        ))
+    };
+    let search = Search {
+        kinds: vec![Kind::Power],
+        only_expected: true,
+        lasting_ns: 40 * SECOND,
+        ..Search::default()
+    };
+    let limits = (424..=428).map(|tenths| format!("{tenths}00ms"));
+    let (mut proved_count, mut sampled_count) = (0, 0);
+    for tolerate in limits {
+        let findings = lab(&tolerate, "").check(&search).expect("a check");
+        sampled_count += usize::from(findings.certainties == [Some(CertaintyKind::Sample)]);
+        if findings.certainties == [Some(CertaintyKind::EveryChoice)] {
+            proved_count += 1;
+            for at_ms in (42_000..42_100).step_by(7) {
+                let failure =
+                    format!("- {{at: {at_ms}ms, crash: w1}}\n- {{after: 40s, recover: w1}}");
+                assert!(
+                    lab(&tolerate, &failure).run().is_ok(),
+                    "{tolerate}, {failure}"
+                );
+            }
+        }
+    }
+    assert_eq!((sampled_count, proved_count > 0), (1, true));
+}

@@ -52,6 +52,7 @@ use std::borrow::Cow;
 pub use crate::base::budget::Budget;
 pub use client_call::{ClientCall, TerminalInput};
 pub(crate) use convergence::ConvergenceWatch;
+pub(crate) use expectations::ToleranceDoubt;
 pub use expectations::{ExpectationOutcome, Judgement};
 pub use explain::Subject;
 pub use files::{bring_files, missing_files};
@@ -216,14 +217,9 @@ impl Simulation {
         self.history.world().expectations.has_lapse()
     }
 
-    /// Returns the indexes of the expectations that have used their tolerance during an election.
-    pub(crate) fn lapses_in_elections(&self) -> impl Iterator<Item = usize> {
-        self.history
-            .world()
-            .expectations
-            .in_election
-            .iter()
-            .copied()
+    /// Returns the indexes of the expectations whose tolerance may not be enough in a similar run, each with the reason.
+    pub(crate) fn tolerance_doubts(&self) -> impl Iterator<Item = (usize, ToleranceDoubt)> {
+        self.history.world().expectations.doubts.iter().copied()
     }
 
     /// Processes the next event. False if there is none.

@@ -29,7 +29,7 @@ use crate::run::report::finding::{RatedFinding, SwarmFinding};
 use crate::run::report::problems::{Problem, ProblemSeverity};
 use crate::run::report::verdict::{self, Assumption};
 use crate::run::scenario::{ParsedScenario, Step};
-use crate::run::simulation::{End, Prepared, RunOptions, Simulation};
+use crate::run::simulation::{End, Prepared, RunOptions, Simulation, ToleranceDoubt};
 use crate::state::chance::Explorer;
 use crate::state::chance::TieRule;
 use crate::state::context::Ties;
@@ -147,9 +147,9 @@ pub struct CaseDraws {
     pub by_chance: Vec<usize>,
     /// Whether, in any run, a worker lost the connection to its manager without failing itself.
     pub has_bystander: bool,
-    /// The indexes of the requirements whose tolerated time of violation was being used up during a leader election.
+    /// The indexes of the requirements whose time limit could be exceeded in a run that was not tried, with the reasons.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub(super) in_election: Vec<usize>,
+    pub(super) doubts: Vec<(usize, ToleranceDoubt)>,
     /// Pairs of indexes: a violated requirement, and the initial state of its worst run. Initial state 0 is omitted.
     #[serde(
         default,

@@ -15,7 +15,7 @@ use crate::base::time::SimTime;
 use crate::run::report::finding::SwarmFinding;
 use crate::run::report::verdict::Certainty;
 use crate::run::scenario::{Claim, When};
-
+use crate::run::simulation::ToleranceDoubt;
 use crate::state::chance::{DrawScript, Explorer, Likeness, Tape};
 
 /// In a check with faults, finding the initial states takes at most one in this many runs.
@@ -59,7 +59,7 @@ impl DrawTally {
         self.is_sample |= result
             .draws
             .as_ref()
-            .is_none_or(|it| !it.is_whole || !it.in_election.is_empty());
+            .is_none_or(|it| !it.is_whole || !it.doubts.is_empty());
     }
 }
 
@@ -243,6 +243,12 @@ impl Check {
                 .claim()
                 .is_some_and(likeness::sees_unlisted_chance)
             && draws.clone().all(|it| it.is_some_and(|it| it.is_whole));
+        let has = |doubt| {
+            draws
+                .clone()
+                .flatten()
+                .any(|it| it.doubts.contains(&(requirement, doubt)))
+        };
         SearchEvidence::holds(&[
             (ProofGap::Choices, !is_whole),
             (
@@ -251,12 +257,8 @@ impl Check {
                     .iter()
                     .any(|&at| self.applies_at(requirement, at)),
             ),
-            (
-                ProofGap::SplitVotes,
-                draws
-                    .flatten()
-                    .any(|it| it.in_election.contains(&requirement)),
-            ),
+            (ProofGap::SplitVotes, has(ToleranceDoubt::Election)),
+            (ProofGap::Margin, has(ToleranceDoubt::Margin)),
             (ProofGap::LaterStep, self.has_later_step(requirement)),
         ])
     }

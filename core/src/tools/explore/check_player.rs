@@ -112,7 +112,7 @@ impl CheckPlayer {
                 });
                 findings = rating::worst_of(findings.iter().chain(&seen));
             }
-            proof::note_elections(&mut draws.in_election, run);
+            proof::note_doubts(&mut draws.doubts, run);
             draws.has_bystander |= run.explorer().is_some_and(|it| it.pace.has_bystander);
             true
         });

@@ -3,7 +3,7 @@
 use super::requirement::Requirement;
 use crate::base::collections::{FlatMap, StableSort as _};
 use crate::run::report::verdict::{Certainty, CertaintyKind, Verdict};
-use crate::run::simulation::Simulation;
+use crate::run::simulation::{Simulation, ToleranceDoubt};
 use crate::state::message::listed;
 
 /// What the runs of a search have shown of one requirement.
@@ -26,6 +26,9 @@ pub(super) enum ProofGap {
     Moments,
     /// The requirement's time limit was running during a leader election, which any number of split votes can prolong.
     SplitVotes,
+    /// A run came within 100 ms of the requirement's time limit, and a failure between the moments that were tried can
+    /// add that much.
+    Margin,
     /// A failure's effect can overlap with that of a later step. The worst time to fail may then lie between the
     /// moments that were tried.
     LaterStep,
@@ -82,15 +85,16 @@ pub(super) fn certify<'r>(
             ProofGap::Choices => continue,
             ProofGap::Moments => "failures were tested only at some moments. Raise `--moments` to test more".to_owned(),
             ProofGap::SplitVotes => format!("whether an election with split votes exceeds the time limit of {titles}"),
+            ProofGap::Margin => format!("whether a failure at another moment exceeds the time limit of {titles}, which a run has almost reached"),
             ProofGap::LaterStep => format!("whether a failure whose effect lasts into a later step exceeds the time limit of {titles}"),
         });
     }
 }
 
-/// Adds to `known` the indexes of the requirements whose time limit was running during a leader election in `run`.
-/// Keeps `known` sorted and free of duplicates.
-pub(super) fn note_elections(known: &mut Vec<usize>, run: &Simulation) {
-    known.extend(run.lapses_in_elections());
+/// Adds to `known` the requirements whose time limit could be exceeded in a run much like `run`. Keeps `known` sorted and
+/// free of duplicates.
+pub(super) fn note_doubts(known: &mut Vec<(usize, ToleranceDoubt)>, run: &Simulation) {
+    known.extend(run.tolerance_doubts());
     known.order();
     known.dedup();
 }

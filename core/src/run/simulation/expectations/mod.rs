@@ -9,7 +9,7 @@ mod serving;
 
 use std::sync::Arc;
 
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 use claims::look;
 pub(super) use claims::{holds, newest_task};
@@ -20,12 +20,24 @@ use super::stage::Stage;
 use crate::base::collections::{CopyOnWrite, FlatMap, FlatSet, StableSort as _};
 use crate::base::ids::ServiceId;
 use crate::base::time::SimTime;
+use crate::manager::dispatcher::REPORT_BATCH_INTERVAL_NS;
 use crate::run::scenario::{Claim, Expectation, When};
 use crate::state::context::RecordKind;
 use crate::state::message::{Message, expect as message};
 use crate::state::model::Version;
 use crate::state::store::{Stamp, Store};
 use crate::swarm::Swarm;
+
+/// Why a claim that was false for a tolerated time could be false for too long in a similar run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub(crate) enum ToleranceDoubt {
+    /// The managers held an election meanwhile, which split votes can prolong.
+    Election,
+    /// Almost all of the tolerance was used. The managers store the reports of agents in batches, so the moment of a
+    /// failure can add up to one interval of those.
+    Margin,
+}
 
 /// The state of an expectation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -73,8 +85,8 @@ pub(super) struct Expectations {
     failing: FlatMap<usize, SimTime>,
     /// The same for those that are still within their tolerance, with the term of the leader that could act then.
     lapses: FlatMap<usize, (SimTime, Option<u64>)>,
-    /// The indexes of the expectations that have used their tolerance during an election.
-    pub(super) in_election: FlatSet<usize>,
+    /// The indexes of the expectations whose tolerance was enough in this run, but may not be in one that is much alike.
+    pub(super) doubts: FlatSet<(usize, ToleranceDoubt)>,
     watched: WatchedExpectations,
 }
 
@@ -235,7 +247,7 @@ impl Expectations {
             seen: None,
             failing: FlatMap::new(),
             lapses: FlatMap::new(),
-            in_election: FlatSet::new(),
+            doubts: FlatSet::new(),
             watched: WatchedExpectations {
                 open: (0..expectations.len()).collect(),
                 ..WatchedExpectations::default()
@@ -404,10 +416,15 @@ impl Expectations {
             && (before.is_none() || before != term())
             && raft.hosts().count() > 1
         {
-            self.in_election.insert(index);
+            self.doubts.insert((index, ToleranceDoubt::Election));
         }
         if holds {
-            self.end_lapse(index);
+            let deadline = self
+                .end_lapse(index)
+                .and_then(|it| self.deadline(index, it));
+            if deadline.is_some_and(|it| it <= now + REPORT_BATCH_INTERVAL_NS) {
+                self.doubts.insert((index, ToleranceDoubt::Margin));
+            }
             return true;
         }
         let since = self.lapses.get(&index).map(|it| it.0);

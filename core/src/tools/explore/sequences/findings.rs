@@ -15,6 +15,7 @@ use crate::run::report::certainty::grouped;
 use crate::run::report::json::SCHEMA_VERSION;
 use crate::run::report::verdict::{AssumptionKind, Certainty, CertaintyKind, Verdict};
 use crate::run::scenario::{FaultKind, Operation};
+use crate::run::simulation::ToleranceDoubt;
 use crate::state::context::Ties;
 use crate::state::message::check;
 use crate::state::message::finding::after_operations;
@@ -252,15 +253,16 @@ impl SequenceBatch {
         let is_whole = self.has_every_choice(results) && coverage.covered == coverage.sequences;
         let mut all = Vec::new();
         for (index, finding) in findings.requirements.iter_mut().enumerate() {
+            let has = |doubt| {
+                seeds.is_none() && results.iter().any(|it| it.doubts.contains(&(index, doubt)))
+            };
             let evidence = match finding.counterexample {
                 Some(_) => SearchEvidence::Broken,
                 None if findings.is_interrupted || !finding.is_tested => SearchEvidence::Undecided,
                 None => SearchEvidence::holds(&[
                     (ProofGap::Choices, !is_whole || seeds.is_some()),
-                    (
-                        ProofGap::SplitVotes,
-                        seeds.is_none() && results.iter().any(|it| it.in_election.contains(&index)),
-                    ),
+                    (ProofGap::SplitVotes, has(ToleranceDoubt::Election)),
+                    (ProofGap::Margin, has(ToleranceDoubt::Margin)),
                 ]),
             };
             finding.certainty = evidence.certainty();

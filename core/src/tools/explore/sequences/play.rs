@@ -7,6 +7,7 @@ use super::space::SearchSpace;
 use super::tree::{TreeRun, short};
 use crate::base::collections::{BTreeSet, StableSort as _};
 use crate::run::report::finding::{SwarmFinding, SwarmObserver};
+use crate::run::simulation::ToleranceDoubt;
 use crate::state::chance::{DrawScript, Tape};
 use crate::state::facts::StateDigest;
 use crate::state::message::{check, finding, joined};
@@ -40,9 +41,9 @@ pub struct SequenceResult {
     /// Whether, in any simulation, a worker lost the connection to its manager without failing itself.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_bystander: bool,
-    /// The indexes of the requirements whose tolerated time of violation was being used up during a leader election.
+    /// The indexes of the requirements whose time limit could be exceeded in a run that was not tried, with the reasons.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub(super) in_election: Vec<usize>,
+    pub(super) doubts: Vec<(usize, ToleranceDoubt)>,
 }
 
 const fn one() -> usize {
@@ -174,7 +175,7 @@ impl SearchSpace {
                 .run
                 .explorer()
                 .is_some_and(|it| it.pace.has_bystander);
-            proof::note_elections(&mut result.in_election, &branch.run);
+            proof::note_doubts(&mut result.doubts, &branch.run);
             is_whole &= branch.excused.is_empty();
             if let Some(seen) = self.findings(branch).filter(|it| !it.is_empty()) {
                 findings = rating::worst_of(findings.iter().chain(&seen));
