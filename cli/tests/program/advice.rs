@@ -708,3 +708,13 @@ fn an_outage_that_no_random_run_has_is_a_trade_off() {
         assert!(report.contains(said), "{report}");
     }
 }
+
+#[test]
+fn a_refusal_has_the_reason_below_its_heading() {
+    let project = Project::of(&[(
+        "s.yml",
+        "services: {a: {image: app, volumes: [':/certs:ro']}}",
+    )]);
+    let (out, err, _) = run_in(project.0.path(), &["check", "s.yml"], &[]);
+    assert!(err.contains("invalid spec"), "{out}{err}");
+}

@@ -89,9 +89,9 @@ impl NginxConfig {
                 .chain(reader.mounts.iter().copied()))
             .any(|it| it.starts_with("/docker-entrypoint"));
         if !is_stock {
-            reader
-                .doubts
-                .push("its image and command leave its files as they are".to_owned());
+            reader.doubts.push(
+                "whether its own image or command changes its configuration files".to_owned(),
+            );
         }
         match reader.config() {
             Err(refusal) if !is_stock => Ok(unknown(refusal.to_string())),

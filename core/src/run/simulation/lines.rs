@@ -249,11 +249,18 @@ impl RunningLine {
 
     fn failed_with(self, outcome: &CommandOutput) -> FailedLine {
         let printed = outcome.stderr.lines().next();
-        let error = match (outcome.error.as_str(), printed) {
+        let mut error = match (outcome.error.as_str(), printed) {
             ("", Some(printed)) => printed.to_owned(),
             ("", None) => format!("exit code {}", outcome.exit_code),
             (error, _) => error.to_owned(),
         };
+        // Docker's errors about the values of a stack file begin with a heading, which says nothing without the next line.
+        if error.ends_with(':')
+            && let Some((_, rest)) = outcome.stderr.split_once(&error)
+            && let Some(next) = rest.lines().map(str::trim).find(|it| !it.is_empty())
+        {
+            error = format!("{error} {next}");
+        }
         let failure = Some(outcome.failure);
         FailedLine {
             message: outcome.stderr.trim_end().to_owned(),

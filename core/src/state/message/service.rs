@@ -79,15 +79,15 @@ messages! {
 
     /// A health check that gives up before the process is ready, every time.
     stopped_before_ready(tasks: &[String], stopped_ns: Duration, ready_ns: Duration) =
-        "{tasks} {tasks?is|are} stopped by the health check {stopped_ns} after the start and replaced, \
-         again and again, because the process needs {ready_ns} until it is ready";
+        "{tasks} {tasks?is|are} stopped by the health check {stopped_ns} after each start, \
+         because the process needs {ready_ns} until it is ready";
     /// A health check that passed at first.
     turned_unhealthy(tasks: &[String]) =
         "{tasks} {tasks?was|were} stopped because the health check began to fail";
     /// A health check that no container passes.
     never_healthy(tasks: &[String], stopped_ns: Duration) =
-        "{tasks} {tasks?is|are} stopped by the health check {stopped_ns} after the start and replaced, \
-         again and again, because the check never passes";
+        "{tasks} {tasks?is|are} stopped by the health check {stopped_ns} after each start, \
+         because the check never passes";
     /// An old task that stops for longer than SwarmKit waits.
     two_in_slot(task: &str, grace_ns: Duration) =
         "{task} ran twice at once. Its old process had {grace_ns} to stop, but SwarmKit starts the new \

@@ -305,7 +305,16 @@ impl TrialCluster<'_> {
         if need.has_failure && need.has_update && need.is_about_version() {
             all.extend(each([SpecEdit::ContinueOnFailure]));
         }
-        [all, each(self.more_replicas(service))].concat()
+        // Services that an expectation counts together are often the members of a quorum, of which none may run twice.
+        let store = &self.swarm().kernel.store;
+        let is_member = replicas(service) == Some(1)
+            && need
+                .claim
+                .is_some_and(|it| it.main_services(store).len() > 1);
+        if !is_member {
+            all.extend(each(self.more_replicas(service)));
+        }
+        all
     }
 
     /// Returns the edits that let the restart policy replace more tasks.

@@ -182,8 +182,11 @@ impl TrialCluster<'_> {
         let mut costs =
             Vec::from_iter((new.waiting_count > old.waiting_count).then(
                 || match new.waiting_count {
+                    1 if pinned.is_some() => format!(
+                        "a task of {service} does not run while its node{node} is drained or down, however long that takes"
+                    ),
                     1 => {
-                        format!("a task of {service} does not run while its node{node} is drained")
+                        format!("a task of {service} does not run while its node is drained")
                     }
                     count => {
                         format!("{count} tasks of {service} do not run while their node is drained")
@@ -222,14 +225,10 @@ impl TrialCluster<'_> {
             it.kind == CertaintyKind::Sample || added.kind == FindingKind::Quorum
         });
         let is_of_other = change.service().is_some() && added.service() != change.service();
-        let is_pinned = matches!(change, RemedyChange::Pin { .. }) && !is_of_other;
         match added.kind {
             _ if may_be_old && is_of_other => ". The first search may only have missed that",
             FindingKind::TwoWriters if added.is_obvious() => {
                 ". A node that comes back starts the new task while the old one stops, so the program has to lock its files"
-            }
-            FindingKind::Outage if is_pinned && added.lasting_ns > 0 => {
-                ". It waits for that node, however long that takes"
             }
             _ => "",
         }

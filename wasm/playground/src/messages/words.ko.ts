@@ -377,11 +377,11 @@ export const ko: Wording = {
     `언제 다시 시도할지는 재시작 정책이 정합니다. ${code(line)} 명령이 시도를 모두 보여 줍니다`,
   "service.interrupt": () => "Ctrl-C로 기다림을 멈춥니다. 시작된 작업은 계속됩니다",
   "service.stopped_before_ready": ({ tasks, stopped_ns, ready_ns }) =>
-    `${josa(list(tasks), "은/는")} 시작하고 ${duration(stopped_ns)} 뒤에 헬스 체크로 중지되고 교체되기를 되풀이합니다. 프로세스가 준비되는 데 ${duration(ready_ns)}가 걸립니다`,
+    `${josa(list(tasks), "은/는")} 시작하고 ${duration(stopped_ns)} 뒤에 매번 헬스 체크로 중지됩니다. 프로세스가 준비되는 데 ${duration(ready_ns)}가 걸립니다`,
   "service.turned_unhealthy": ({ tasks }) =>
     `${josa(list(tasks), "은/는")} 헬스 체크가 실패하기 시작해서 중지되었습니다`,
   "service.never_healthy": ({ tasks, stopped_ns }) =>
-    `${josa(list(tasks), "은/는")} 시작하고 ${duration(stopped_ns)} 뒤에 헬스 체크로 중지되고 교체되기를 되풀이합니다. 헬스 체크가 한 번도 통과하지 않습니다`,
+    `${josa(list(tasks), "은/는")} 시작하고 ${duration(stopped_ns)} 뒤에 매번 헬스 체크로 중지됩니다. 헬스 체크가 한 번도 통과하지 않습니다`,
   "service.two_in_slot": ({ task, grace_ns }) =>
     `${josa(task, "이/가")} 동시에 두 번 실행되었습니다. 이전 프로세스는 ${duration(grace_ns)} 안에 멈추면 되지만, SwarmKit은 늦어도 1분 뒤에 새 태스크를 시작합니다`,
   "service.attempts_never_reached": ({ tasks, attempts, window_ns, delay_ns }) =>
