@@ -122,3 +122,23 @@ fn the_narrator_knows_the_name_of_every_service() {
         }
     }
 }
+
+#[test]
+fn the_narrator_calls_no_new_run_of_a_job_a_replacement() {
+    let text = "cluster: {managers: 1}
+images: {report: {exits: {code: 0, after: 2s}}}
+steps:
+- run: docker service create -d --name report --mode replicated-job report
+- {at: 20s, run: docker service update -d --force report}";
+    let (_, mut run) = simulation(text, Options::default());
+    run.run_to_end();
+    let points = swarmlab_core::report::cause::turning_points(&run);
+    let sentences = points.iter().flat_map(|it| &it.sentences);
+    let starts = sentences
+        .map(ToString::to_string)
+        .filter(|it| it.contains("started on"));
+    assert_eq!(
+        starts.collect::<Vec<_>>(),
+        ["report.0 started on manager1"; 2]
+    );
+}

@@ -50,10 +50,16 @@ impl WayRunner<'_> {
 
     fn is_shown_by(&self, run: &Simulation, requirement: usize) -> bool {
         let Way { cost, worst, .. } = self.way;
+        let is_of_data = matches!(
+            self.check.requirements[requirement].requirement,
+            Requirement::KeepsData { .. }
+        );
         violations(self.check, worst, run)
             .iter()
             .any(|(index, own)| {
-                *index == requirement && (own.size >= cost.size || own.message == cost.message)
+                // Lost data has no size, so only the message tells whether the task has moved to the same node.
+                let is_as_bad = own.size >= cost.size && !is_of_data;
+                *index == requirement && (is_as_bad || own.message == cost.message)
             })
     }
 

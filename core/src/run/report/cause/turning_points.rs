@@ -8,7 +8,7 @@ use serde::Serialize;
 use super::past::{SwarmPast, TaskPast};
 use super::triggers::{Trigger, TriggerKind, merged};
 use super::{EffectKind, reason};
-use crate::base::collections::{FlatSet, StableSort as _};
+use crate::base::collections::{BTreeSet, CollectTree as _, FlatSet, StableSort as _};
 use crate::base::ids::{NodeId, TaskId};
 use crate::base::time::{MILLISECOND, SECOND, SimTime};
 use crate::docker::cli::print::natural;
@@ -127,11 +127,20 @@ pub fn turning_points(simulation: &Simulation) -> Vec<TurningPoint> {
         past.add_events_of_slot(tasks, &mut events);
     }
     let mut chains = Vec::new();
+    let times: BTreeSet<SimTime> = events.iter().map(|it| it.at).collect_tree();
     for chain in super::of(simulation) {
-        if chain.effect == EffectKind::Data
-            || chain.is_over && matches!(chain.effect, EffectKind::Outage | EffectKind::Quorum)
-        {
-            let at = chain.from_ns + chain.lasting_ns;
+        let at = chain.from_ns + chain.lasting_ns;
+        let is_narrated = match chain.effect {
+            EffectKind::Data => true,
+            EffectKind::Quorum => chain.is_over,
+            // Leave out the outages in the later rounds of a restart loop, whose events are left out too.
+            EffectKind::Outage => {
+                let around = SimTime(at.0.saturating_sub(GAP_MAX_NS))..=at + GAP_MAX_NS;
+                chain.is_over && times.range(around).next().is_some()
+            }
+            _ => false,
+        };
+        if is_narrated {
             events.push(NarratedEvent::new(
                 at,
                 NarratedKind::Chain(chains.len()),
@@ -282,8 +291,10 @@ impl<'s> SwarmPast<'s> {
     fn add_events_of_slot(&self, tasks: &[TaskPast<'s>], events: &mut Vec<NarratedEvent<'s>>) {
         let mut round_count = 0;
         for (index, life) in tasks.iter().enumerate() {
+            // A job that runs again replaces no task.
             let old = tasks[..index]
                 .last()
+                .filter(|it| it.task.job_iteration == life.task.job_iteration)
                 .filter(|it| !matches!(it.unwanted(), Some((_, ShutdownReason::ScaledDown))));
             let causes = old.map_or_else(Vec::new, |it| self.why_given_up(it));
             let is_retry = old.is_some_and(|it| it.task.spec_version == life.task.spec_version)
@@ -319,7 +330,15 @@ impl<'s> SwarmPast<'s> {
     fn turning_point(&self, events: &mut [NarratedEvent<'s>], chains: &[Message]) -> TurningPoint {
         let (from, at_ns) = (events[0].at, events[events.len() - 1].at);
         // Sort the events by importance, but name the creation of a service first, since nothing can precede it.
-        events.order_by_key(|it| (it.kind != NarratedKind::Created, it.kind));
+        // What happens to a node comes before what follows for its tasks.
+        events.order_by(|a, b| natural(&a.subject, &b.subject));
+        events.order_by_key(|it| {
+            let is_of_node = matches!(
+                it.kind,
+                NarratedKind::Trigger(TriggerKind::Node(_) | TriggerKind::MarkedDown)
+            );
+            (it.kind != NarratedKind::Created, !is_of_node, it.kind)
+        });
         let has =
             |is_meant: fn(NarratedKind<'_>) -> bool| events.iter().any(|it| is_meant(it.kind));
         let lacks_quorum = has(|it| it == NarratedKind::QuorumLost);
@@ -337,13 +356,14 @@ impl<'s> SwarmPast<'s> {
         };
         for group in groups.take(SENTENCE_COUNT_MAX) {
             let nodes: FlatSet<NodeId> = group.iter().filter_map(|it| it.node).collect();
-            let hostnames = sorted(
-                nodes
+            // The nodes are in the order of the subjects, because readers pair the two lists.
+            let hostnames = distinct(
+                group
                     .iter()
-                    .map(|&it| self.hostname(Some(it)).to_owned())
-                    .collect(),
+                    .filter(|it| it.node.is_some())
+                    .map(|it| self.hostname(it.node)),
             );
-            let subjects = sorted(group.iter().map(|it| it.subject.clone()).collect());
+            let subjects = distinct(group.iter().map(|it| it.subject.as_str()));
             let mut sentence = group[0].kind.message(&subjects, &hostnames, chains);
             let causes: Vec<_> = group.iter().flat_map(|it| it.causes.clone()).collect();
             if !has_reason
@@ -395,10 +415,13 @@ fn kind_of<'s>(
     })
 }
 
-fn sorted(mut names: Vec<String>) -> Vec<String> {
-    names.order_by(|a, b| natural(a, b));
-    names.dedup();
+/// Returns the names in their order, each once.
+fn distinct<'n>(names: impl Iterator<Item = &'n str>) -> Vec<String> {
+    let mut seen = BTreeSet::new();
     names
+        .filter(|it| seen.insert(*it))
+        .map(str::to_owned)
+        .collect()
 }
 
 impl NarratedKind<'_> {
