@@ -8,22 +8,23 @@ import type {
   ExperimentEdit,
   ExperimentResult,
   ExperimentView,
-  ImportView,
-  PossibleGoal,
   Goal,
+  ImportView,
   LessonView,
+  Line,
   MarkdownPage,
   Message,
-  Line,
   News,
   PageBlock,
   PageRepair,
   PageStep,
+  PossibleGoal,
   Prediction,
   Pulse,
   RemedyView,
   ReportView,
   Requests,
+  RunPeriod,
   Sheet,
   StackMistake,
   StoriesView,
@@ -199,6 +200,8 @@ export interface Questions {
   outcomes(): ExperimentResult;
   /** The run of a variant with a seed, as a scenario. */
   replay(variant: string, seed: number): string | undefined;
+  /** Plays a scenario without variants, and returns its outages, updates and other periods. */
+  periods(yaml: string): RunPeriod[];
   /** Reads a Markdown page. */
   page(markdown: string): MarkdownPage;
   /** Reads a page on the scenario that was stored with it. Version 0.3 stored none. */

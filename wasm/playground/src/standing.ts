@@ -1,6 +1,6 @@
 /** What really runs, beside what the managers believe. */
-import type { NodeView, Requests, View } from "./core";
-import { isWanted, RUNNING, type Task } from "./tasks";
+import type { NodeView, Requests, ServiceView, View } from "./core";
+import { COMPLETE, isWanted, look, RUNNING, type Task } from "./tasks";
 
 /** Whether the state of a task is only the last that its node has reported. Containers outlive their engine. */
 export const isLost = (task: Task, node: NodeView) =>
@@ -11,17 +11,28 @@ export interface Tally {
   listed: number;
   /** Those that are told to stop, and still run. */
   stopping: number;
+  /** The tasks that should run, and really do. */
+  alive: number;
+  /** The completed and the failed tasks in the task history. For a job, that includes its earlier runs. */
+  complete: number;
+  failed: number;
 }
+
+export const NO_TASKS: Readonly<Tally> = { listed: 0, stopping: 0, alive: 0, complete: 0, failed: 0 };
+
+export const isJob = (service: ServiceView) => service.mode.endsWith("job");
 
 /** By the numbers of the services. */
 export function tally(view: View | null, tasks: Task[]): Map<number | null, Tally> {
   const dead = new Set(view?.nodes.flatMap((node) => node.dead_tasks));
   const found = new Map<number | null, Tally>();
   for (const task of tasks) {
-    if (task.state !== RUNNING) continue;
-    const own = found.get(task.service) ?? { listed: 0, stopping: 0 };
-    own.listed += 1;
-    own.stopping += Number(!isWanted(task) && !dead.has(task.id));
+    const own = found.get(task.service) ?? { ...NO_TASKS };
+    if (task.state === RUNNING) {
+      own.listed += 1;
+      if (!dead.has(task.id)) own[isWanted(task) ? "alive" : "stopping"] += 1;
+    } else if (task.state === COMPLETE) own.complete += 1;
+    else if (look(task) === "failed") own.failed += 1;
     found.set(task.service, own);
   }
   return found;

@@ -63,15 +63,15 @@ export const stateName = (task: Task): TaskState => TASK_STATES[task.state] ?? "
 
 export const isOver = (task: Task) => task.state > RUNNING;
 
-/** Whether its desired state is to run. */
-export const isWanted = (task: Task) => task.desired <= RUNNING;
+/** Whether its desired state is to run or, in a job, to complete. */
+export const isWanted = (task: Task) => task.desired <= COMPLETE;
 
 /** The scheduler sees a task only once the allocator has given it its addresses. */
 export const lacksAddress = (task: Task) => task.state < PENDING && isWanted(task);
 
 export function look(task: Task): Look {
   const state = stateName(task);
-  if (!isOver(task) && task.desired > COMPLETE) return "leaving";
+  if (!isOver(task) && !isWanted(task)) return "leaving";
   switch (state) {
     case "new":
     case "pending":

@@ -359,6 +359,15 @@ const questions: { [M in Method]: (...args: Parameters<Questions[M]>) => ReturnT
   },
   outcomes: () => JSON.parse(experiment?.result() ?? ""),
   replay: (variant, seed) => experiment?.replay(variant, BigInt(seed)),
+  periods(yaml) {
+    const single = new Experiment(yaml);
+    try {
+      single.play();
+      return JSON.parse(single.result()).variants[0].periods;
+    } finally {
+      single.free();
+    }
+  },
   page: (markdown) => JSON.parse(readPage(markdown)),
   storedPage: (markdown, scenario) => JSON.parse(readStoredPage(markdown, scenario)),
   step: (block, index, at) => JSON.parse(standing(at).pageStep(JSON.stringify(block), index)),

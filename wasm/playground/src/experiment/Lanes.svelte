@@ -35,8 +35,10 @@
     ["update", "var(--accent)", -0.35, 0.2],
     ["quorum", "var(--ink)", 0.35, 0.2],
   ] as const;
-  const periods = ({ index, seed }: Column, topic: string) =>
-    (experiment.outcomes.isStale || seed !== null ? [] : (experiment.outcomes.result?.variants[index]?.periods ?? []))
+  const ownPeriods = ({ index }: Column) =>
+    experiment.outcomes.isStale ? [] : (experiment.outcomes.result?.variants[index]?.periods ?? []);
+  const periods = (column: Column, topic: string) =>
+    (column.seed === null ? ownPeriods(column) : column.replayedPeriods)
       .filter((one) => one.topic === topic)
       .map((one) => span(one.from_ns, one.until_ns ?? Infinity));
 

@@ -5,6 +5,7 @@
   import { colour } from "../palette";
   import Glyph from "../parts/Glyph.svelte";
   import Waiting from "../parts/Waiting.svelte";
+  import { isJob, NO_TASKS, tally } from "../standing";
   import type { Column } from "./column.svelte";
   import { texts } from "./texts";
   import WhatIf from "./WhatIf.svelte";
@@ -21,6 +22,7 @@
 
   let { quorum, updates } = $derived(column.sight.facts);
   let services = $derived(column.view?.services ?? []);
+  let tallies = $derived(tally(column.view, column.tasks));
 </script>
 
 <div class="status">
@@ -37,7 +39,12 @@
     <div>
       <Glyph look="running" colour={colour(service.id)} />
       <b>{service.name}</b>
-      <span class:wrong={service.alive < wanted}>{t.runningOf(service.alive, wanted)}</span>
+      {#if isJob(service)}
+        {@const { alive, complete, failed } = tallies.get(service.id) ?? NO_TASKS}
+        <span title={t.jobTasksAbout}>{t.jobTasks(alive, complete, failed)}</span>
+      {:else}
+        <span class:wrong={service.alive < wanted}>{t.runningOf(service.alive, wanted)}</span>
+      {/if}
       <span class="ask"><WhatIf player={column} subject={{ service }} name={service.name} /></span>
     </div>
     {#if update}

@@ -238,7 +238,10 @@ export class Experiment {
       lead.pause();
       if (column.seed !== null) await this.#endReplays();
       const yaml = seed === null ? undefined : await this.outcomes.replay(column.index, seed);
-      if (yaml && (await column.load(yaml, opening))) column.seed = seed;
+      if (yaml && (await column.load(yaml, opening))) {
+        column.replayedPeriods = await column.sim.ask("periods", yaml);
+        column.seed = seed;
+      }
       lead.seek(opening);
       lead.isPlaying = true;
     });

@@ -111,6 +111,9 @@ export const en = {
   updateService: (service: string) => `Update ${service}`,
   removeService: (service: string) => `Remove ${service}`,
   runningOf: (running: number, wanted: number) => `${running} of ${wanted} running`,
+  jobTasks: (running: number, complete: number, failed: number) =>
+    `${running} running, ${complete} complete${failed > 0 ? `, ${failed} failed` : ""}`,
+  jobTasksAbout: "Counts the tasks that docker service ps lists, including those of the job's earlier runs.",
   update: (how: string) => (how === "paused" ? "update paused" : how),
   stillStopping: (count: number) => `and ${count} told to stop`,
   browse: (address: string) => `Open ${address} in the browser pane`,

@@ -183,6 +183,9 @@ export const ko: Messages = {
   updateService: (service) => `${service} 업데이트`,
   removeService: (service) => `${service} 삭제`,
   runningOf: (running, wanted) => `${running}/${wanted} 실행 중`,
+  jobTasks: (running, complete, failed) =>
+    `${running}개 실행 중, ${complete}개 완료${failed > 0 ? `, ${failed}개 실패` : ""}`,
+  jobTasksAbout: "docker service ps에 나오는 태스크 수입니다. 이전 실행의 태스크도 포함합니다.",
   update: (how) =>
     ({
       updating: "업데이트 중",

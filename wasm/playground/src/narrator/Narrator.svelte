@@ -8,6 +8,7 @@
   import { t } from "../messages";
   import Content from "../pages/Content.svelte";
   import { linesOf, type Reader } from "../pages/reader.svelte";
+  import Prose from "../parts/Prose.svelte";
   import type { Player } from "../player.svelte";
   import { first } from "../scenarios";
   import Remarks from "./Remarks.svelte";
@@ -146,12 +147,12 @@
         {#if point && !isOpening}
           <time>{clock(point.at_ns)}</time>
           {#each happened as { text, all, names } (text)}<span>
-              {#if names}<i>{names}:</i>{/if} <b>{sentences(all.slice(0, 1))}</b>
-              {sentences(all.slice(1))}
+              {#if names}<i>{names}:</i>{/if} <b><Prose text={sentences(all.slice(0, 1))} /></b>
+              <Prose text={sentences(all.slice(1))} />
             </span>{/each}
         {/if}
       </span>
-      {#if !isOpening}<span class="situation">{situation}</span>{/if}
+      {#if !isOpening}<span class="situation"><Prose text={situation} /></span>{/if}
     </div>
     <div class="remarks">
       {#if experiment}

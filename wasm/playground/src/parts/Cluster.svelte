@@ -8,7 +8,7 @@
   import type { Reader } from "../pages/reader.svelte";
   import { colour } from "../palette";
   import { settled } from "../sim";
-  import { tally } from "../standing";
+  import { isJob, NO_TASKS, tally } from "../standing";
   import { isShown, isWanted } from "../tasks";
   import Cards from "./Cards.svelte";
   import Clients from "./Clients.svelte";
@@ -112,7 +112,8 @@
       {#each services as service (service.id)}
         {@const isSelected = overview?.selected?.id === service.id}
         {@const wanted = service.replicas ?? service.wanted}
-        {@const { listed = 0, stopping = 0 } = tallies.get(service.id) ?? {}}
+        {@const { listed, stopping, alive, complete, failed } = tallies.get(service.id) ?? NO_TASKS}
+        {@const stillStopping = stopping > 0 ? ` ${t.stillStopping(stopping)}` : ""}
         {@const address = entrance(service, view, player.tasks)}
         <li class:selected={isSelected}>
           <button
@@ -127,9 +128,20 @@
             <strong title="{service.name}: {service.constraints.join(', ') || service.mode}">{service.name}</strong>
           </button>
           <span class="muted mono image">{service.image.replace(/@.*$/, "")}</span>
-          <span class:short={service.alive + stopping < wanted} class="count" data-short="{service.alive}/{wanted}">
-            {t.runningOf(service.alive, wanted)}{stopping > 0 ? ` ${t.stillStopping(stopping)}` : ""}
-          </span>
+          {#if isJob(service)}
+            <span
+              class="count"
+              class:short={failed > 0 && alive + complete === 0}
+              data-short={alive}
+              title={t.jobTasksAbout}
+            >
+              {t.jobTasks(alive, complete, failed)}{stillStopping}
+            </span>
+          {:else}
+            <span class:short={service.alive + stopping < wanted} class="count" data-short="{service.alive}/{wanted}">
+              {t.runningOf(service.alive, wanted)}{stillStopping}
+            </span>
+          {/if}
           <span class="acts">
             {#if service.replicas !== null}
               {@const replicas = service.replicas}
@@ -177,7 +189,9 @@
           </span>
           <span class="rest">
             <!-- Without a leader, docker reports nothing. -->
-            {#if service.alive < listed && player.canChange}<span class="muted">{t.unnoticed(listed)}</span>{/if}
+            {#if (isJob(service) ? alive : service.alive) < listed && player.canChange}<span class="muted">
+                {t.unnoticed(listed)}
+              </span>{/if}
             {#if lows.has(service.id)}
               {@const low = lows.get(service.id)}
               <button class="low" onclick={() => player.seek(low?.at_ns ?? 0)} title={t.fewestAbout}>
@@ -348,7 +362,13 @@
     .tools {
       min-width: 4.2rem;
     }
+    /* Above the cards, several updates would push all of them off the screen. */
+    .cluster > :global(.strips:has(.update + .update)) {
+      order: 1;
+      margin-bottom: 0.2rem;
+    }
     .legend {
+      order: 2;
       max-height: none;
     }
   }

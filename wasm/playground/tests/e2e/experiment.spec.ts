@@ -313,3 +313,18 @@ for (const [width, height] of [
     expect(await violations(page)).toEqual([]);
   });
 }
+
+test("the lane of a replayed run shows its update", async ({ page }) => {
+  await open(page, "#what-if-a-worker-dies-during-the-update");
+  const bar = page.locator('[data-topic="update"]').last();
+  await expect(bar).toHaveAttribute("d", /^M/);
+  const own = await bar.getAttribute("d");
+  const stuck = outcomes(page)
+    .getByRole("row", { name: /^update of shop/ })
+    .getByRole("button", { name: /stuck/ })
+    .last();
+  await stuck.click();
+  await expect(stuck).toHaveAttribute("aria-pressed", "true");
+  await expect(bar).toHaveAttribute("d", /^M/);
+  await expect(bar).not.toHaveAttribute("d", own ?? "");
+});

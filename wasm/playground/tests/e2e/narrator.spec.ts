@@ -301,3 +301,34 @@ for (const [language, reports, noLeader, paused] of [
     expect(await violations(page)).toEqual([]);
   });
 }
+
+test("a command in a sentence is shown as code", async ({ page }) => {
+  await open(page, "#quorum-lost@30");
+  await goOnTo(page, /docker node ls.* failed/);
+  await expect(happened(page).locator("code")).toHaveText("docker node ls");
+  await expect(happened(page)).not.toContainText("`");
+});
+
+test("the line of a job counts its running, complete and failed tasks", async ({ page }) => {
+  await open(page, "#nightly-batch@3");
+  await pause(page);
+  await seek(page, 3);
+  await expect(page.locator(".services .count")).toHaveText("2 running, 0 complete");
+  await expect(page.locator(".services")).not.toContainText("still reports");
+  await seek(page, 45);
+  await expect(page.locator(".services .count").last()).toHaveText("0 running, 0 complete, 3 failed");
+});
+
+test("several updates leave a card in view on a phone", async ({ page }) => {
+  await page.setViewportSize({ width: 390, height: 844 });
+  await open(page, "#bad-image@43");
+  await pause(page);
+  await seek(page, 43);
+  await expect(page.locator(".strips .update")).toHaveCount(3);
+  await page.evaluate(() => scrollTo(0, 0));
+  const [card, timeline] = [
+    await page.locator(".card").first().boundingBox(),
+    await page.locator(".time").boundingBox(),
+  ];
+  expect(card && card.y + card.height).toBeLessThan(timeline?.y ?? 0);
+});

@@ -121,3 +121,14 @@ test.each([
   swarm.typeLine(line);
   expect(look(swarm).view.nodes.flatMap((_, place) => [...violations(swarm, (sides) => place % sides)])).toEqual([]);
 });
+
+test.each([
+  [3, "report", { listed: 2, alive: 2, stopping: 0, complete: 0, failed: 0 }],
+  [20, "report", { listed: 0, alive: 0, stopping: 0, complete: 5, failed: 0 }],
+  [45, "import", { listed: 0, alive: 0, stopping: 0, complete: 0, failed: 3 }],
+])("at %i s, the tasks of the job %s are counted by their state", (seconds, name, counts) => {
+  const swarm = new Console(readFileSync(new URL("nightly-batch.yaml", FOLDER), "utf8"));
+  swarm.standAtNs(BigInt(seconds * 1e9));
+  const { view, tasks } = look(swarm);
+  expect(tally(view, tasks).get(view.services.find((one) => one.name === name)?.id ?? null)).toEqual(counts);
+});
