@@ -370,7 +370,6 @@ fn a_pin_and_a_repair_are_printed_as_settings() {
     }
     expect_test::expect![[r#"
         --set node-label=manager1:s_data=true --set s_a.constraint-add=node.labels.s_data==true
-        --set managers=+2
         --set node-label=manager1:s_data=true --set s_a.constraint-add=node.labels.s_data==true
         --set managers=+2
         --set 's_a.constraint-rm=node.platform.arch == amd64' --set s_a.constraint-add=node.platform.arch==x86_64
@@ -619,7 +618,8 @@ services:
                   docker node update --label-add s_db_data=true "$(docker service ps -f desired-state=running --format '{{.Node}}' s_db)"
               Under `services.db.deploy.placement.constraints` (s.yml:10), between the brackets, add:
                   "node.labels.s_db_data==true"
-              Cost: a task of s_db does not run while its node (the test has labelled worker1) is drained.
+              Cost: a task of s_db does not run while its node (the test has labelled worker1) is drained or
+                down, however long that takes.
           ! s.yml:14: s_other has no volume at /data/db, so it loses its data whenever its task is replaced.
               → Not tested: dump the data, mount a named volume there, and restore the data into it.
           ! s.yml:2: `max_attempts` of s_web has no `window`, so a task gets 1 restart in all and then stays

@@ -233,7 +233,7 @@ fn endless_rejection_is_told() {
                 1m45s  until 22 attempts to start two.manager1 had failed
                    1s  so far, and the new container of two.manager1 has not started
             ? race: at 9.000s, two.manager1 waits for room on its node (50 % of the time)
-                → or it counts against its node before it has room, so a task there is rejected: `choices: [{choice: new-task, of: two, is: seen}]`
+                → or it counts against its node before it has room, so a task there is rejected; to play that, add `choices: [{choice: new-task, of: two, is: seen}]` to the scenario
             ended at 120.000s: as asked
             fingerprint f87c1feb2177e0a7  → swarmlab run - --seed 1
         "#]],

@@ -155,7 +155,7 @@ steps:
 
             Suitable nodes, best first (tasks of the service, all tasks):
               → b1  1, 1
-              Other suitable nodes, which this batch of tasks did not need or its spread preference passed over:
+              Also suitable, but ranked too low to be considered:
                 a1  1, 1
                 a2  1, 1  (tie)
         "#]],
@@ -183,7 +183,7 @@ steps:
 
             Suitable nodes, best first (tasks of the service, all tasks):
               → worker2   0, 0
-              Other suitable nodes, which this batch of tasks did not need or its spread preference passed over:
+              Also suitable, but ranked too low to be considered:
                 manager1  0, 1
                 worker1   0, 1  (tie)
         "#]],

@@ -332,9 +332,9 @@ steps: [{{at: 1s, run: 'docker service create -d --name db --mount src=rows,dst=
               In a stack file, that is `deploy: {placement: {constraints: ["node.labels.rows==true"]}}`.
               To try it in the simulator, add:
                   --set node-label=worker1:rows=true --set db.constraint-add=node.labels.rows==true
-              Cost: a task of db does not run while its node (the test has labelled worker1) is drained.
-              Cost: after maintain worker1, db is down for 59.6s. It waits for that node, however long that
-                takes.
+              Cost: a task of db does not run while its node (the test has labelled worker1) is drained or
+                down, however long that takes.
+              Cost: after maintain worker1, db is down for 59.6s.
 
         In 3 runs, the search covers all 2 sequences of up to 1 operation. Its operations: maintain worker1,
         worker2. A node is drained or down for 1m0s.

@@ -43,7 +43,7 @@ fn a_health_check_that_stops_a_slow_starter_for_ever() {
         120,
         &web.replace("IMAGE", "starts-slowly"),
         &expect![[r#"
-            ! web: web.1 is stopped by the health check 15s after the start and replaced, again and again, because the process needs 50s until it is ready
+            ! web: web.1 is stopped by the health check 15s after each start, because the process needs 50s until it is ready
               → `docker service update --health-start-period 50s web` gives the process time to start
         "#]],
     );
@@ -51,7 +51,7 @@ fn a_health_check_that_stops_a_slow_starter_for_ever() {
         120,
         &web.replace("IMAGE", "never-well"),
         &expect![[r#"
-            ! web: web.1 is stopped by the health check 15s after the start and replaced, again and again, because the check never passes
+            ! web: web.1 is stopped by the health check 15s after each start, because the check never passes
               → check the command of the health check, and that the image contains it
         "#]],
     );

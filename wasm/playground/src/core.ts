@@ -420,7 +420,7 @@ export interface ExperimentResult {
   verdict: Verdict;
 }
 
-/** The columns of an experiment. */
+/** An experiment as the playground shows it: its title, and its variants side by side. */
 export interface ExperimentView {
   /** Whether the outcomes are hidden at first, so that students can guess them. */
   hides_outcomes: boolean;
@@ -439,7 +439,7 @@ export type Fate = "ok" | "refused" | "reset" | "open";
 /** A kind of thing that is wrong with a swarm. */
 export type FindingKind = "data-left-behind" | "short" | "restarts-used-up" | "loop" | "outage" | "quorum" | "two-writers" | "runs-twice" | "update-stuck" | "update-paused" | "rolled-back" | "requests" | "locked" | "pitfall" | "expected" | "not-back" | "route" | "too-small" | "loss" | "data-pruned" | "name-taken" | "port-change" | "network-kept" | "volume-kept" | "node-loss" | "never-restarts" | "same-node" | "local-volume" | "update" | "two-in-slot" | "host-port" | "quorum-at-risk" | "restart-window" | "bind-mount" | "depends-on" | "single-manager" | "one-task" | "no-health-check" | "busy-managers" | "exits" | "shared-data" | "late-health-check" | "no-restart-window" | "overcommitted" | "nothing-reserved" | "host-data" | "no-volume" | "ends-if-unhealthy" | "update-gap" | "no-node" | "large-machine";
 
-/** What a finding means to the owner of the stack files. */
+/** Details that help to act on a finding: its place in the stack files, whether it is obvious, intended or old, how often it occurs, and the fixes that were tested. */
 export interface FindingReview {
   /** A change that was tested and removes the finding. Only the three worst findings get one. */
   change: Advice | null;
@@ -482,7 +482,7 @@ export interface FindingSubject {
 
 /** One finding of a [`ReportView`]. */
 export interface FindingView {
-  /** The chain of causes in one message. */
+  /** A summary of the events that led to the finding. */
   cause: Message | null;
   /** The finding, with its line and its tested fix. */
   finding: RatedFinding;
@@ -492,14 +492,14 @@ export interface FindingView {
   is_minor: boolean;
   /** The run that shows the finding. Absent if the specs alone show it. */
   run: FindingRun | null;
-  /** Advice that no run has tested. Absent once changes were tested. */
+  /** Advice that no run has tested. Absent if a fix was found. */
   untested: Message | null;
 }
 
 /** Identifies everything that happened in a run. */
 export type Fingerprint = string;
 
-/** A goal of a lesson. */
+/** A condition that a learner has to meet in a lesson, with whether it is met and the feedback if not. */
 export interface Goal {
   /** How the learner's swarm differs from the goal, in the learner's language. Empty if the goal is reached. */
   differences: string[] | null;
@@ -548,7 +548,7 @@ export interface ItemView {
   details: string[];
   /** `✓`, `!`, `✗` or nothing. */
   mark: string;
-  /** The item. */
+  /** The item's text. */
   text: string;
 }
 
@@ -569,7 +569,7 @@ export interface Latency {
 
 /** A lesson in one language. */
 export interface LessonView {
-  /** The possible answers. */
+  /** The answers to `question` from which the learner chooses. */
   answers: string[];
   /** Why the right answer to the question is right. */
   because: string;
@@ -603,7 +603,7 @@ export interface LessonView {
   idea: string;
   /** How many minutes a newcomer needs. */
   minutes: number | null;
-  /** For teachers: why learners make this mistake. */
+  /** For teachers: why learners give the typical wrong answer in `wrong`. */
   mistake: string;
   /** What is asked before the learner begins; often empty. */
   question: string;
@@ -611,13 +611,13 @@ export interface LessonView {
   revision: number;
   /** The commands that solve the lesson. */
   solution: string[];
-  /** What has to be achieved. */
+  /** The text that tells the learner what to achieve. */
   task: string;
   /** The title of the lesson. */
   title: string;
   /** The numbers of tasks that the goals require at the end. */
   wanted: WantedTasks[];
-  /** Lines with a typical mistake. */
+  /** The commands of a typical wrong answer. */
   wrong: string[];
 }
 
@@ -653,7 +653,7 @@ export interface MarkdownPage {
   scenario: string;
   /** The lines that look like commands, but are not run. */
   shown: ShownLine[];
-  /** The number of other blocks of code, such as output. */
+  /** The number of code blocks that are only displayed, such as output, and are therefore not in `blocks`. */
   text_block_count: number;
   /** The `title` in the page's front matter, or else its first heading; empty if it has neither. */
   title: string;
@@ -661,13 +661,13 @@ export interface MarkdownPage {
 
 /** What goes on in a swarm at a moment. */
 export interface Mechanism {
-  /** The next time at which a task starts or stops listening, in nanoseconds. This view then changes without an event. */
+  /** The next time at which a task starts or stops listening, in nanoseconds. This view then changes without an event. Absent if there is no such time, or if `lacks_details`. */
   changes_at_ns: number | null;
   /** Whether `refusing`, `networks`, `volumes` and `standalones` are left empty because the swarm is too large. */
   lacks_details: boolean;
   /** Whether `updates` is left empty because the swarm is too large. */
   lacks_updates: boolean;
-  /** The networks of the swarm, without the ingress network. */
+  /** The overlay networks of the swarm, without the ingress network. */
   networks: NetworkSight[];
   /** The managers. Absent without a swarm. */
   quorum: QuorumSight | null;
@@ -2083,13 +2083,13 @@ export interface MessageArgs {
    * @example {tasks} failed: {error} */
   "service.tasks_fail": { tasks: string[]; error: string };
   /** A health check that gives up before the process is ready, every time.
-   * @example {tasks} {tasks?is|are} stopped by the health check {stopped_ns} after the start and replaced, again and again, because the process needs {ready_ns} until it is ready */
+   * @example {tasks} {tasks?is|are} stopped by the health check {stopped_ns} after each start, because the process needs {ready_ns} until it is ready */
   "service.stopped_before_ready": { tasks: string[]; stopped_ns: number; ready_ns: number };
   /** A health check that passed at first.
    * @example {tasks} {tasks?was|were} stopped because the health check began to fail */
   "service.turned_unhealthy": { tasks: string[] };
   /** A health check that no container passes.
-   * @example {tasks} {tasks?is|are} stopped by the health check {stopped_ns} after the start and replaced, again and again, because the check never passes */
+   * @example {tasks} {tasks?is|are} stopped by the health check {stopped_ns} after each start, because the check never passes */
   "service.never_healthy": { tasks: string[]; stopped_ns: number };
   /** An old task that stops for longer than SwarmKit waits.
    * @example {task} ran twice at once. Its old process had {grace_ns} to stop, but SwarmKit starts the new task after a minute at the latest */
@@ -2994,7 +2994,7 @@ export interface News {
   view: View;
 }
 
-/** A node. */
+/** A node as the playground shows it: what the managers know of it, and the real state of its machine. */
 export interface NodeView {
   /** The node's address. */
   address: string;
@@ -3042,7 +3042,7 @@ export interface NodeView {
   state: string;
 }
 
-/** A notice about the state of the swarm. */
+/** Something that is wrong with the swarm right now, such as a node that is down, with its remedy. */
 export interface Notice {
   /** Whether an operator asked for this state, for example by draining a node. */
   is_wanted: boolean;
@@ -3302,7 +3302,7 @@ export interface Placement {
   task: string;
 }
 
-/** A difference that a session has made, as a possible goal. */
+/** A change that the teacher's commands have made to the swarm, offered as a goal for the new lesson. */
 export interface PossibleGoal {
   /** The goal as a message that can be translated. */
   message: Message;
@@ -3328,7 +3328,7 @@ export interface Prediction {
   ends_ns: number;
   /** The indices of the correct answers. */
   right: number[];
-  /** The run, as a scenario. */
+  /** The YAML of the scenario whose run shows the answer to the lesson's question. */
   yaml: string;
 }
 
@@ -3592,7 +3592,7 @@ export interface ServiceUptime {
   startup_ns: number | null;
 }
 
-/** A service. */
+/** A service as the playground shows it: its main settings, its task counts and its last update. */
 export interface ServiceView {
   /** How many of the `running` tasks really run. The managers learn of the end of a container with a delay. */
   alive: number;
@@ -3803,7 +3803,7 @@ export interface TestedRemedy {
 
 /** A moment at which the course of a run changes. */
 export interface TurningPoint {
-  /** The time at which all of its events have happened. */
+  /** The time of the last event that this turning point covers. */
   at_ns: SimTime;
   /** The numbers of the nodes that the sentences are about. */
   nodes: number[];
@@ -3870,9 +3870,9 @@ export interface VariantOutcome {
   cut_short: string[];
   /** The results of the run that can be compared between variants, the most important first. */
   facts: OutcomeFact[];
-  /** Why the variant fails: mistakes in commands, and expectations that have to hold. */
+  /** Why the variant fails, such as mistakes in commands, or unmet expectations that are required to hold. */
   failed: string[];
-  /** A hash of everything that happened in the run. */
+  /** A hash of the events that the run has recorded. */
   fingerprint: Fingerprint;
   /** Whether `answer` describes a bad outcome. */
   is_bad: boolean;
@@ -3938,7 +3938,7 @@ export interface View {
   machines: string[];
   /** The nodes, in order of joining. */
   nodes: NodeView[];
-  /** Notices about the state of the swarm. */
+  /** What is wrong with the swarm right now, such as nodes that are down, with the remedies. */
   notices: Notice[];
   /** The services, in order of creation. */
   services: ServiceView[];
@@ -4031,7 +4031,7 @@ export interface WhyBranch {
   asked: number;
   /** Whether the branch took the task that is being explained. */
   has_task: boolean;
-  /** 0 for the first spread preference. */
+  /** The branch's depth in the tree, which is 0 for the first spread preference. */
   level: number;
   /** The number of tasks that the scheduler aims to have in this branch and in each of its siblings. */
   target: number;
