@@ -12,13 +12,13 @@ use super::run_in;
 
 /// A stack file, and what its owner has exported.
 #[derive(Clone, Debug)]
-struct Owner {
+pub(super) struct Owner {
     stack: Value,
     has_password: bool,
 }
 
 impl Owner {
-    fn of(services: &str) -> Self {
+    pub(super) fn of(services: &str) -> Self {
         // The oldest version that has the keys, so that a fix may need a newer one.
         let version = if services.contains("max_replicas") {
             "3.8"
@@ -34,7 +34,7 @@ impl Owner {
     }
 
     /// Returns the printed report of a command, and its findings by ID.
-    fn ask(&self, command: &str) -> (String, FindingsById) {
+    pub(super) fn ask(&self, command: &str) -> (String, FindingsById) {
         let project = Project::of(&[("s.yml", &serde_yaml::to_string(&self.stack).expect("YAML"))]);
         let line = format!("{command} s.yml --report out.json");
         let password = self
@@ -135,7 +135,7 @@ impl Owner {
     }
 }
 
-type FindingsById = BTreeMap<String, Value>;
+pub(super) type FindingsById = BTreeMap<String, Value>;
 
 /// Reads the findings that a command has written to `out.json`.
 fn findings_in(project: &Project, printed: &str) -> FindingsById {
@@ -186,7 +186,7 @@ fn assert_cured<'f>(
     cured[0]
 }
 
-fn one_line(text: &str) -> String {
+pub(super) fn one_line(text: &str) -> String {
     text.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
@@ -314,7 +314,7 @@ fn imported(service: &str) -> Project {
 }
 
 /// Checks `c.yaml`, and checks it again with the settings of each fix. Returns these settings.
-fn follow_settings(project: &Project, command: &str) -> Vec<String> {
+pub(super) fn follow_settings(project: &Project, command: &str) -> Vec<String> {
     let ask = |flags: &str| {
         let line = format!("{command} c.yaml --report out.json {flags}");
         let (out, err, _) = run_in(project.0.path(), &super::what_if::words(&line), &[]);
@@ -471,82 +471,6 @@ fn a_pin_labels_the_node_of_the_user_that_has_the_data() {
 }
 
 #[test]
-fn no_advice_is_harmful() {
-    for (services, said, unsaid) in [
-        (
-            "a: {image: app, command: reset, deploy: {restart_policy: {condition: none}}}",
-            "The check passes",
-            "Fix",
-        ),
-        (
-            "migrate: {image: app, deploy: {restart_policy: {condition: on-failure, max_attempts: 1}}}",
-            "meant to end",
-            "Fix",
-        ),
-        (
-            "a: {image: app, ports: ['80:81'], deploy: {replicas: 3}}",
-            "Not tested: write a health check",
-            "healthcheck:",
-        ),
-        (
-            "a: {image: 'httpd:2.4', healthcheck: {test: curl -f localhost}}",
-            "Not tested: write a health check",
-            "disable",
-        ),
-        (
-            "a: {image: 'postgres:16', environment: {POSTGRES_PASSWORD: $DB_KEY}}",
-            "DB_KEY",
-            "Fix",
-        ),
-        (
-            "a: {image: app, volumes: ['data:/data'], deploy: {replicas: 2}}",
-            "storage that all replicas reach",
-            "label the node",
-        ),
-        (
-            "a: {image: redis, ports: ['1:1']}",
-            "Each update of s_a drops requests",
-            "start-first",
-        ),
-        (
-            "a: {image: redis, volumes: ['data:/data']}",
-            "Cost: a task of s_a does not run",
-            "node.hostname",
-        ),
-        (
-            "scheduler: {image: app}, a: {image: crazymax/swarm-cronjob}",
-            "single points of failure",
-            "replicas: 2",
-        ),
-        (
-            "a: {image: traefik, command: [--docker, --docker.swarmMode], ports: ['80:80'], deploy: {replicas: 2}}",
-            "Not tested: write a health check",
-            "healthcheck:",
-        ),
-        (
-            "a: {image: redis, volumes: ['data:/data']}, b: {image: app, volumes: ['data:/data'], deploy: {replicas: 0}}",
-            "the other users of its volume (s_b) run on that node too",
-            "node.hostname",
-        ),
-        (
-            "a: {image: app, deploy: {resources: {reservations: {memory: 900G}}}}",
-            "unusually large machine",
-            "Fix",
-        ),
-    ] {
-        let report = one_line(
-            &Owner::of(services)
-                .ask("check --kind power --ties by-name")
-                .0,
-        );
-        assert!(
-            report.contains(said) && !report.contains(unsaid),
-            "{report}"
-        );
-    }
-}
-
-#[test]
 fn the_printed_command_accepts_trade_offs_and_an_outage_covers_its_requests() {
     let stack = "services: {a: {image: nginx, ports: [{mode: host, published: 80, target: 80}]}}";
     let project = Project::of(&[
@@ -638,83 +562,4 @@ services:
 
         ! The check passes with 3 warnings, in a sample of 1 seed.
     "#]].assert_eq(&out);
-}
-
-#[test]
-fn a_broken_requirement_does_not_reject_the_fix_of_another_finding() {
-    let owner = Owner::of(
-        "a: {image: app, volumes: ['data:/data'], deploy: {update_config: {order: start-first}}}",
-    );
-    let report = one_line(&owner.ask("check --kind network --runs 60").0);
-    assert!(
-        report.contains("runs: update s_a in the order stop-first."),
-        "{report}"
-    );
-}
-
-#[test]
-fn a_cost_is_named_if_it_takes_the_id_of_a_known_finding() {
-    let scenario = include_str!("../../../docs/sample/outage.yaml");
-    let followed = follow_settings(&Project::of(&[("c.yaml", scenario)]), "check --kind power");
-    assert!(followed.concat().contains("managers=+2"), "{followed:?}");
-}
-
-#[test]
-fn a_route_that_always_fails_is_not_blamed_on_a_failure() {
-    let stack = "services:
-  proxy: {image: 'nginx:1.27', ports: ['80:80'], configs: [{source: site, target: /etc/nginx/conf.d/default.conf}], deploy: {replicas: 2}}
-  agent: {image: agent, deploy: {mode: global}}
-configs: {site: {file: site.conf}}";
-    let site = "server { listen 80; location /api { proxy_pass http://gone:8080; } }";
-    let project = Project::of(&[("s.yml", stack), ("site.conf", site)]);
-    let report = one_line(&project.run("check s.yml --kind process").0);
-    assert!(
-        report
-            .contains("s.yml:2: 359 of 359 requests fail for s_proxy:80/api. s_proxy:80/api: 502"),
-        "{report}"
-    );
-    assert!(
-        !report.contains("s_agent") && !report.contains("per node"),
-        "{report}"
-    );
-}
-
-#[test]
-fn a_limit_per_node_is_no_fix_for_replicas_that_are_apart() {
-    // The failure strikes before the tasks are healthy, so the outage is a warning without a requirement.
-    let owner = Owner::of(
-        "a: {image: app, healthcheck: {test: 'true', interval: 5s}, deploy: {replicas: 2}}",
-    );
-    let (report, findings) = owner.ask("check --kind network");
-    assert!(
-        findings.values().any(|it| it["kind"] == "outage"),
-        "{report}"
-    );
-    assert!(!one_line(&report).contains("runs: limit s_a"), "{report}");
-}
-
-#[test]
-fn an_outage_that_no_random_run_has_is_a_trade_off() {
-    let report = one_line(
-        &Owner::of("a: {image: app, deploy: {replicas: 2}}")
-            .ask("check")
-            .0,
-    );
-    for said in [
-        "That is rare",
-        "reached no manager in time",
-        "Only trade-offs fail",
-    ] {
-        assert!(report.contains(said), "{report}");
-    }
-}
-
-#[test]
-fn a_refusal_has_the_reason_below_its_heading() {
-    let project = Project::of(&[(
-        "s.yml",
-        "services: {a: {image: app, volumes: [':/certs:ro']}}",
-    )]);
-    let (out, err, _) = run_in(project.0.path(), &["check", "s.yml"], &[]);
-    assert!(err.contains("invalid spec"), "{out}{err}");
 }

@@ -2,6 +2,7 @@
 
 mod accepted;
 mod advice;
+mod advice_traps;
 mod certificates;
 mod check;
 mod compare;

@@ -1,0 +1,160 @@
+//! Stacks for which the obvious advice is wrong, or the obvious cause is not the real one.
+
+use super::advice::{Owner, follow_settings, one_line};
+use super::projects::Project;
+use super::run_in;
+
+#[test]
+fn no_advice_is_harmful() {
+    for (services, said, unsaid) in [
+        (
+            "a: {image: app, command: reset, deploy: {restart_policy: {condition: none}}}",
+            "The check passes",
+            "Fix",
+        ),
+        (
+            "migrate: {image: app, deploy: {restart_policy: {condition: on-failure, max_attempts: 1}}}",
+            "meant to end",
+            "Fix",
+        ),
+        (
+            "a: {image: app, ports: ['80:81'], deploy: {replicas: 3}}",
+            "Not tested: write a health check",
+            "healthcheck:",
+        ),
+        (
+            "a: {image: 'httpd:2.4', healthcheck: {test: curl -f localhost}}",
+            "Not tested: write a health check",
+            "disable",
+        ),
+        (
+            "a: {image: 'postgres:16', environment: {POSTGRES_PASSWORD: $DB_KEY}}",
+            "DB_KEY",
+            "Fix",
+        ),
+        (
+            "a: {image: app, volumes: ['data:/data'], deploy: {replicas: 2}}",
+            "storage that all replicas reach",
+            "label the node",
+        ),
+        (
+            "a: {image: redis, ports: ['1:1']}",
+            "Each update of s_a drops requests",
+            "start-first",
+        ),
+        (
+            "a: {image: redis, volumes: ['data:/data']}",
+            "Cost: a task of s_a does not run",
+            "node.hostname",
+        ),
+        (
+            "scheduler: {image: app}, a: {image: crazymax/swarm-cronjob}",
+            "single points of failure",
+            "replicas: 2",
+        ),
+        (
+            "a: {image: traefik, command: [--docker, --docker.swarmMode], ports: ['80:80'], deploy: {replicas: 2}}",
+            "Not tested: write a health check",
+            "healthcheck:",
+        ),
+        (
+            "a: {image: redis, volumes: ['data:/data']}, b: {image: app, volumes: ['data:/data'], deploy: {replicas: 0}}",
+            "the other users of its volume (s_b) run on that node too",
+            "node.hostname",
+        ),
+        (
+            "a: {image: app, deploy: {resources: {reservations: {memory: 900G}}}}",
+            "unusually large machine",
+            "Fix",
+        ),
+    ] {
+        let report = one_line(
+            &Owner::of(services)
+                .ask("check --kind power --ties by-name")
+                .0,
+        );
+        assert!(
+            report.contains(said) && !report.contains(unsaid),
+            "{report}"
+        );
+    }
+}
+
+#[test]
+fn a_broken_requirement_does_not_reject_the_fix_of_another_finding() {
+    let owner = Owner::of(
+        "a: {image: app, volumes: ['data:/data'], deploy: {update_config: {order: start-first}}}",
+    );
+    let report = one_line(&owner.ask("check --kind network --runs 60").0);
+    assert!(
+        report.contains("runs: update s_a in the order stop-first."),
+        "{report}"
+    );
+}
+
+#[test]
+fn a_cost_is_named_if_it_takes_the_id_of_a_known_finding() {
+    let scenario = include_str!("../../../docs/sample/outage.yaml");
+    let followed = follow_settings(&Project::of(&[("c.yaml", scenario)]), "check --kind power");
+    assert!(followed.concat().contains("managers=+2"), "{followed:?}");
+}
+
+#[test]
+fn a_route_that_always_fails_is_not_blamed_on_a_failure() {
+    let stack = "services:
+  proxy: {image: 'nginx:1.27', ports: ['80:80'], configs: [{source: site, target: /etc/nginx/conf.d/default.conf}], deploy: {replicas: 2}}
+  agent: {image: agent, deploy: {mode: global}}
+configs: {site: {file: site.conf}}";
+    let site = "server { listen 80; location /api { proxy_pass http://gone:8080; } }";
+    let project = Project::of(&[("s.yml", stack), ("site.conf", site)]);
+    let report = one_line(&project.run("check s.yml --kind process").0);
+    assert!(
+        report
+            .contains("s.yml:2: 359 of 359 requests fail for s_proxy:80/api. s_proxy:80/api: 502"),
+        "{report}"
+    );
+    assert!(
+        !report.contains("s_agent") && !report.contains("per node"),
+        "{report}"
+    );
+}
+
+#[test]
+fn a_limit_per_node_is_no_fix_for_replicas_that_are_apart() {
+    // The failure strikes before the tasks are healthy, so the outage is a warning without a requirement.
+    let owner = Owner::of(
+        "a: {image: app, healthcheck: {test: 'true', interval: 5s}, deploy: {replicas: 2}}",
+    );
+    let (report, findings) = owner.ask("check --kind network");
+    assert!(
+        findings.values().any(|it| it["kind"] == "outage"),
+        "{report}"
+    );
+    assert!(!one_line(&report).contains("runs: limit s_a"), "{report}");
+}
+
+#[test]
+fn an_outage_that_no_random_run_has_is_a_trade_off() {
+    let report = one_line(
+        &Owner::of("a: {image: app, deploy: {replicas: 2}}")
+            .ask("check")
+            .0,
+    );
+    for said in [
+        "That is rare",
+        "reached no manager in time",
+        "Only trade-offs fail",
+    ] {
+        assert!(report.contains(said), "{report}");
+    }
+}
+
+#[test]
+fn a_refusal_has_the_reason_below_its_heading() {
+    let project = Project::of(&[(
+        "s.yml",
+        "services: {a: {image: app, volumes: [':/certs:ro']}}",
+    )]);
+    let (out, err, _) = run_in(project.0.path(), &["check", "s.yml"], &[]);
+    assert!(err.contains("invalid spec"), "{out}{err}");
+}
