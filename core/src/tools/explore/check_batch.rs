@@ -123,7 +123,8 @@ impl CaseBatch {
         })
     }
 
-    /// Returns the findings for the results of the first runs. The check cannot pass while results are missing.
+    /// Returns the findings so far. `verdicts` holds the results in the order of the batch's runs, and may stop early.
+    /// The check cannot pass while results are missing.
     pub fn findings(&self, verdicts: Vec<CaseResult>) -> Findings {
         self.check.clone().conclude(self.by_case(verdicts))
     }

@@ -99,7 +99,8 @@ pub struct EffectView {
 }
 
 impl CauseView {
-    /// Returns the failing nodes, zones and processes in the order of `swarmlab check`, the worst first.
+    /// Returns the nodes, zones and processes whose failure breaks a requirement, worst first, as `swarmlab check`
+    /// lists them.
     pub fn ranked(findings: &Findings) -> Vec<Self> {
         let fault = |(requirement, way): (usize, usize)| {
             let failures = findings.promises[requirement].ways[way].mishaps.iter();

@@ -13,7 +13,7 @@ pub(super) struct DraftBlock {
     pub(super) marks: BlockMarks,
     /// The language after the opening fence, in lower case.
     pub(super) language: String,
-    /// The paragraph before the block.
+    /// The text of the last paragraph, list item or heading since the previous code block. Empty if there is none.
     pub(super) prose: String,
     pub(super) entries: Vec<TranscriptEntry>,
 }

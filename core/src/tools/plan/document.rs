@@ -352,8 +352,8 @@ fn risks(risks: &[&Risk]) -> Vec<ListItem> {
     risks.chunk_by(|a, b| a.kind == b.kind).map(item).collect()
 }
 
-/// Returns a sentence about the node whose failure leaves the least memory and CPU free, or `None` if no service
-/// reserves any.
+/// Returns a sentence about the node whose failure leaves the least memory free, and on a tie the least CPU. None if no
+/// service reserves either.
 fn worst_loss(plan: &DeploymentPlan) -> Option<String> {
     let losses = plan.losses.iter().filter(|_| plan.reserves);
     let loss = losses.min_by_key(|loss| (loss.memory_left_bytes, loss.cpu_left_nano))?;

@@ -159,8 +159,8 @@ impl SequenceBatch {
         self.findings_for(results, Extent::FULL)
     }
 
-    /// Returns the results to report on, including those of the shorter sequences that ran while the runs were listed.
-    /// Cuts them off where the search can end early because every requirement is broken.
+    /// Returns `results`, or the search tree's own results if it has more, since it runs short sequences to list the
+    /// longer ones. Drops the results after the point at which every requirement is broken.
     fn counted<'r>(&'r self, results: &'r [SequenceResult]) -> &'r [SequenceResult] {
         let results = if results.len() < self.tree.results.len() {
             &self.tree.results
