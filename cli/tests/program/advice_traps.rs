@@ -158,3 +158,25 @@ fn a_refusal_has_the_reason_below_its_heading() {
     let (out, err, _) = run_in(project.0.path(), &["check", "s.yml"], &[]);
     assert!(err.contains("invalid spec"), "{out}{err}");
 }
+
+#[test]
+fn the_kept_run_moves_the_task_to_the_node_that_the_finding_names() {
+    let stack = "services:
+  web: {image: nginx, deploy: {replicas: 2}}
+  db: {image: redis, volumes: ['data:/data']}
+volumes: {data: {}}";
+    let project = Project::of(&[("app.yml", stack)]);
+    let move_in = |report: String| {
+        let report = one_line(&report);
+        let (_, rest) = report.split_once("finds an empty volume").expect(&report);
+        rest.split_once(',').expect(&report).0.to_owned()
+    };
+    let (report, _) = project.run("check app.yml --runs 400 --no-remedies --keep kept");
+    let mut files = std::fs::read_dir(project.0.path().join("kept")).expect("a folder");
+    let file = files.find_map(|it| {
+        let name = it.expect("an entry").file_name().into_string().ok();
+        name.filter(|it| it.contains("data"))
+    });
+    let (replay, _) = project.run(&format!("run -q kept/{}", file.expect("a kept file")));
+    assert_eq!(move_in(replay), move_in(report));
+}

@@ -219,3 +219,28 @@ test.each([
   swarm.standAtNs(BigInt(100e9));
   expect(noteAt(JSON.parse(swarm.lines()) as Line[], pointsOf(swarm), seconds * 1e9)?.text ?? "").toMatch(text);
 });
+
+test("tasks and their nodes are listed in the same order", () => {
+  const swarm = open("bad-image");
+  swarm.standAtNs(BigInt(60e9));
+  const point = pointsOf(swarm).find((one) => /going-back\.1, going-on\.1 started/.test(sentences(one.sentences)));
+  const { tasks } = cardsAt(swarm, point?.at_ns ?? 0);
+  const hosts = ["going-back.1", "going-on.1"].map((name) => tasks.find((one) => one.name === name && one.runs)?.host);
+  expect(hosts).not.toEqual(hosts.toSorted());
+  expect(sentences(point?.sentences ?? [])).toContain(`started on ${hosts.join(", ")}`);
+});
+
+test("a node is marked as down before its tasks find no other", () => {
+  const swarm = open("node-lost");
+  swarm.standAtNs(BigInt(22e9));
+  swarm.typeLine("docker node update --availability drain worker2");
+  swarm.standAtNs(BigInt(40e9));
+  const said = pointsOf(swarm).map((one) => sentences(one.sentences));
+  expect(said.find((one) => one.includes("as down"))).toMatch(/^The managers marked worker1 as down.*no suitable node/);
+});
+
+test("the later outages of a restart loop are no turning points", () => {
+  const swarm = open("bad-image");
+  swarm.standAtNs(BigInt(400e9));
+  expect(pointsOf(swarm).filter(({ at_ns }) => at_ns > 200e9)).toEqual([]);
+});
