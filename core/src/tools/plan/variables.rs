@@ -40,7 +40,7 @@ pub(crate) fn export_line(
 }
 
 /// Gives the variables that the stack files use the values of `caller`, where the simulated shell has different ones.
-/// It appends an `export` step, so the scenario's earlier steps keep their values.
+/// The new values come from an added `export` step, so the scenario's earlier steps keep theirs.
 pub fn override_variables(
     simulation: &mut Simulation,
     cluster: &mut Scenario,
