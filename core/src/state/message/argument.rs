@@ -12,7 +12,7 @@ use crate::shell::quoted;
 use crate::state::model::{RestartCondition, TaskState};
 
 /// An argument of a message.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, Eq)]
 pub enum Argument {
     /// A name, or a text of docker. It is not translated.
     Text(String),
@@ -32,6 +32,22 @@ pub enum Argument {
     Message(Box<Message>),
     /// Several messages, separated by commas.
     Messages(Vec<Message>),
+}
+
+impl PartialEq for Argument {
+    fn eq(&self, other: &Self) -> bool {
+        match (self, other) {
+            // A word is read back from JSON as a text, and a stored message has to equal the original.
+            (Self::Word(a), Self::Text(b)) | (Self::Text(b), Self::Word(a)) => a == b,
+            (Self::Word(a), Self::Word(b)) => a == b,
+            (Self::Text(a), Self::Text(b)) | (Self::CommandLine(a), Self::CommandLine(b)) => a == b,
+            (Self::Names(a), Self::Names(b)) | (Self::AnyOf(a), Self::AnyOf(b)) => a == b,
+            (Self::Count(a), Self::Count(b)) | (Self::Duration(a), Self::Duration(b)) => a == b,
+            (Self::Message(a), Self::Message(b)) => a == b,
+            (Self::Messages(a), Self::Messages(b)) => a == b,
+            _ => false,
+        }
+    }
 }
 
 impl Argument {

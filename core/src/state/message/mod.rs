@@ -228,6 +228,13 @@ mod tests {
     use super::*;
 
     #[test]
+    fn a_message_with_a_word_equals_itself_after_it_was_stored() {
+        let message = service::update_paused_at_end(UpdateKind::Update);
+        let stored = serde_json::to_string(&message).expect("plain data");
+        assert_eq!(serde_json::from_str::<Message>(&stored).ok(), Some(message));
+    }
+
+    #[test]
     fn codes_are_unique() {
         let mut codes: Vec<&str> = catalog().map(|entry| entry.code).collect();
         let count = codes.len();
