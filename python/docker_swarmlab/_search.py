@@ -24,7 +24,8 @@ class SequenceSearch:
     """How long a node is away."""
     seeds: int = field(default=1, kw_only=True)
     runs: int = field(default=100_000, kw_only=True)
-    """Beyond this many runs, choices and then sequences are sampled."""
+    """Beyond this many runs, choices and then sequences are sampled. With the default, a search
+    that cannot become a proof ends after about 5,000 runs."""
     only_expected: bool = field(default=False, kw_only=True)
     """Check only the lab's own expectations and properties."""
     remedies: bool = field(default=True, kw_only=True)

@@ -194,6 +194,8 @@ impl Batch {
             .map(|name| kind(name))
             .collect::<PyResult<_>>()?;
         search.lasting_ns = error::duration_ns(&lasting)?;
+        // The default stands for no `--runs`, with which a sample ends sooner than a proof.
+        search.sample_count_max = (runs != search.run_count_max).then_some(runs);
         (search.seed_count, search.run_count_max) = (seeds, runs);
         (search.only_expected, search.tries_remedies) = (only_expected, remedies);
         let batch = prepare_sequences(py, lab.get(), &lab.get().scenario, &search)?;

@@ -80,7 +80,7 @@ pub(crate) struct Check {
     /// Repeat everything with N random seeds, instead of searching the choices
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u32).range(1..=100_000_000), help_heading = SEARCH)]
     pub(crate) seeds: u32,
-    /// Maximum number of runs; beyond it, choices and then cases are sampled. Default: 1000, or what a proof takes on a small cluster; with --depth 100000, or 10000 on a generated cluster
+    /// Number of runs to spend; beyond it, choices and then cases are sampled. Default: 1000, or what a proof takes on a small cluster; with --depth, up to 100000 for a proof and about 5000 for a sample, or 10000 and 1000 on a generated cluster
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..), help_heading = SEARCH)]
     pub(crate) runs: Option<u32>,
     /// Check only the scenario's own expectations

@@ -15,6 +15,7 @@ mod history;
 mod hostile;
 mod load;
 mod managers;
+mod more_runs;
 mod operations;
 mod oracle;
 mod pages;

@@ -49,6 +49,8 @@ struct Cluster {
 enum Bounds {
     /// `check --kind KIND`, perhaps with an update among the steps.
     Failure(Kind, bool),
+    /// `check --kind power`, with steps that pause a node at this second, and perhaps activate it eight seconds later.
+    FailureAndPause(usize, bool),
     /// `check --depth 2`
     TwoOperations,
     /// `check --depth 1 --faults 1 --kind KIND`, for an update.
@@ -89,6 +91,12 @@ fn update(at_s: usize) -> String {
     docker(at_s, "service update -d --force web")
 }
 
+fn pause(at_s: usize, is_brief: bool) -> String {
+    let set = |at_s, to: &str| docker(at_s, &format!("node update --availability {to} w2"));
+    let end = is_brief.then(|| set(at_s + 8, "active"));
+    set(at_s, "pause") + &end.unwrap_or_default()
+}
+
 /// Returns expectations from strict to lax, so that some of them are close to the worst case.
 fn expectations() -> Vec<String> {
     let always = format!("always: {{from: {}s}}, service: web", BEGIN_S - 1);
@@ -121,22 +129,20 @@ impl Cluster {
                 .expect("a search");
             found.requirements.iter().map(|it| it.certainty).collect()
         };
+        let check = |kind, steps: &str| {
+            let search = Search {
+                kinds: vec![kind],
+                only_expected: true,
+                moment_count_max: 100,
+                run_count_max: 5_000,
+                ..Search::default()
+            };
+            lab(steps).check(&search).expect("a check").certainties
+        };
         let certainties = match bounds {
-            Bounds::Failure(kind, has_update) => {
-                let search = Search {
-                    kinds: vec![kind],
-                    only_expected: true,
-                    moment_count_max: 100,
-                    run_count_max: 5_000,
-                    ..Search::default()
-                };
-                let step = if has_update {
-                    update(BEGIN_S)
-                } else {
-                    String::new()
-                };
-                lab(&step).check(&search).expect("a check").certainties
-            }
+            Bounds::Failure(kind, false) => check(kind, ""),
+            Bounds::Failure(kind, true) => check(kind, &update(BEGIN_S)),
+            Bounds::FailureAndPause(at_s, is_brief) => check(Kind::Power, &pause(at_s, is_brief)),
             Bounds::TwoOperations => sequences(2, Vec::new(), "maintain, outage, update web"),
             Bounds::FailureInUpdate(kind) => sequences(1, vec![kind], "update web"),
         };
@@ -148,24 +154,22 @@ impl Cluster {
 
     /// Returns the steps of a history within some bounds.
     fn history(&self, bounds: Bounds, run: &PlainRun) -> String {
-        let (kind, has_update) = match bounds {
-            Bounds::Failure(kind, has_update) => (kind, has_update),
-            Bounds::FailureInUpdate(kind) => (kind, true),
+        let (kind, steps) = match bounds {
+            Bounds::Failure(kind, false) => (kind, String::new()),
+            Bounds::Failure(kind, true) | Bounds::FailureInUpdate(kind) => (kind, update(BEGIN_S)),
+            Bounds::FailureAndPause(at_s, is_brief) => (Kind::Power, pause(at_s, is_brief)),
             Bounds::TwoOperations => {
                 return self.operation(BEGIN_S, run.picks[0])
                     + &self.operation(BEGIN_S + OPERATION_S, run.picks[1]);
             }
         };
-        let node = match run.picks[0].index(self.worker_count + 1) {
+        // The search spares a node while a command runs on it.
+        let first = usize::from(matches!(bounds, Bounds::FailureAndPause(..)));
+        let node = match first + run.picks[0].index(self.worker_count + 1 - first) {
             0 => "m".to_owned(),
             number => format!("w{number}"),
         };
-        let step = if has_update {
-            update(BEGIN_S)
-        } else {
-            String::new()
-        };
-        step + &failure(kind, &node, 1000 * BEGIN_S + run.after_ms)
+        steps + &failure(kind, &node, 1000 * BEGIN_S + run.after_ms)
     }
 
     fn operation(&self, at_s: usize, pick: Index) -> String {
@@ -194,6 +198,8 @@ fn failure(kind: Kind, node: &str, at_ms: usize) -> String {
 fn bounds() -> impl Strategy<Value = Bounds> {
     prop_oneof![
         2 => (select(&KINDS[..]), any::<bool>()).prop_map(|(kind, has_update)| Bounds::Failure(kind, has_update)),
+        1 => (select(&[100, BEGIN_S + 20, BEGIN_S + 35][..]), any::<bool>())
+            .prop_map(|(at_s, is_brief)| Bounds::FailureAndPause(at_s, is_brief)),
         1 => Just(Bounds::TwoOperations),
         1 => select(&KINDS[..]).prop_map(Bounds::FailureInUpdate),
     ]

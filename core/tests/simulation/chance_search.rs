@@ -160,7 +160,7 @@ fn the_last_line_says_for_which_choices_it_holds() {
         .replace("tolerate: 25s", "");
     let all = [
         last(&safe, 1_000),
-        last(&safe, 12),
+        last(&safe, 8),
         last(&lucky, 1_000),
         last(&format!("ties: by-name\n{lucky}"), 1_000),
         last(&untested, 1_000),
@@ -168,8 +168,8 @@ fn the_last_line_says_for_which_choices_it_holds() {
     expect![[r#"
         ✓ Every requirement holds for every choice of ties and timing
         ✓ Every requirement holds for every choice of ties and timing
-        ! Every requirement holds in a sample of 11 runs
-        ! Every requirement holds in a sample of 9 runs
+        ! Every requirement holds in a sample of 8 runs
+        ! Every requirement holds in a sample of 8 runs
         ✗ 1 of 1 requirements break
         ✗ 1 of 1 requirements break
         ! Every requirement holds in a sample of 1 seed

@@ -4,6 +4,7 @@ use expect_test::{Expect, expect};
 use swarmlab_core::explore::check::{Check, Search};
 use swarmlab_core::explore::fault::{Kind, TimedFault};
 use swarmlab_core::report::outcome::Outcome;
+use swarmlab_core::report::verdict::CertaintyKind;
 use swarmlab_core::scenario::{Action, ParsedScenario};
 use swarmlab_core::simulation::RunOptions;
 use swarmlab_core::time::SECOND;
@@ -175,7 +176,7 @@ fn what_needs_two_faults_is_told_only_once() {
               Not tested, against failed requests: let clients retry, or use a load balancer that checks the
                 health of the nodes
 
-            26 runs, 6 of them with one failure that lasts 1m0s, 19 with several
+            28 runs, 6 of them with one failure that lasts 1m0s, 21 with several
 
             Not known:
               ! other placements and timings were not tested, because `ties` or `--seeds` fixes them
@@ -352,6 +353,78 @@ expect: [{always: {from: 30s}, service: web, serving: {at_least: 3}}]
 
             ✗ No requirement was tested: not decided
         "#]],
+    );
+}
+
+#[test]
+fn three_faults_count_if_the_two_that_are_enough_were_not_tried_alone() {
+    let text = "\
+ties: by-name
+cluster: {managers: 1, workers: [{name: a, count: 2, labels: {db: here}}, {name: b, count: 3}]}
+steps: [{at: 1s, run: docker service create -d --name db --mode global --constraint node.labels.db==here nginx}]
+expect: [{always: {from: 10s}, service: db, serving: {at_least: 1}}]
+";
+    let (scenario, _) = ParsedScenario::parse(text).expect("a scenario");
+    let mut by_three_count = 0;
+    for seed in 1..=12 {
+        let wanted = Search {
+            kinds: vec![Kind::Power],
+            fault_count_max: 3,
+            moment_count_max: 1,
+            run_count_max: 16,
+            only_expected: true,
+            ..Search::default()
+        };
+        let mut options = RunOptions::default();
+        options.seed = Some(seed);
+        let check = Check::prepare(&scenario, &options, &wanted).expect("a check");
+        let fatal = check.cases().iter().map(|it| &it.faults).filter(|faults| {
+            let own = faults
+                .iter()
+                .filter(|it| it.mishap.subject.starts_with('a'));
+            own.filter(|it| it.at_ns == faults[0].at_ns).count() == 2
+        });
+        let least = fatal.map(Vec::len).min();
+        by_three_count += usize::from(least == Some(3));
+        assert_eq!(check.run().hold(), least.is_none(), "seed {seed}");
+    }
+    assert!(by_three_count > 0);
+}
+
+#[test]
+fn failures_strike_around_a_step_that_moves_no_task() {
+    let run = |steps: &str, moment_count_max| {
+        let text = format!(
+            "\
+cluster: {{managers: [{{availability: drain}}], workers: 3}}
+expect: [{{always: {{from: 20s}}, service: web, per: node, serving: {{at_most: 1}}}}]
+steps:
+- {{at: 1s, run: docker service create -d --name web --replicas 2 nginx}}
+{steps}"
+        );
+        let (scenario, _) = ParsedScenario::parse(text.as_str()).expect("a scenario");
+        let wanted = Search {
+            kinds: vec![Kind::Power],
+            moment_count_max,
+            run_count_max: 10_000,
+            only_expected: true,
+            ..Search::default()
+        };
+        let check = Check::prepare(&scenario, &RunOptions::default(), &wanted);
+        check.expect("a check").run().certainties
+    };
+    let set = |at: u32, to: &str| {
+        format!("- {{at: {at}s, run: docker node update --availability {to} worker3}}\n")
+    };
+    assert_eq!(run("", 16), [Some(CertaintyKind::EveryChoice)]);
+    assert_eq!(run(&set(100, "pause"), 16), [None]);
+    // Only a failure that is noticed within these two seconds does harm.
+    let briefly = set(50, "pause") + &set(52, "active");
+    assert_eq!(run(&briefly, 16), [Some(CertaintyKind::Sample)]);
+    assert_eq!(run(&briefly, 100), [None]);
+    assert_eq!(
+        run(&set(25, "active"), 16),
+        [Some(CertaintyKind::EveryChoice)]
     );
 }
 

@@ -366,7 +366,7 @@ expect:
     };
     expect![[r#"
         [
-            "a failure of m, zone=a was not tested at 1 of 1 moments, because a command runs on that node before it would be back",
+            "a failure of m, zone=a was not tested at 1 of 2 moments, because a command runs on that node before it would be back",
             "failures were not tested against the expectation in line 7. Only `always` and `at: end` are checked under failures",
             "failures were tested only at some moments. Raise `--moments` to test more",
         ]

@@ -77,7 +77,7 @@ fn a_search_says_what_it_has_covered() {
 
         Search for sequences of operations
 
-        In 40 runs, the search covers 279 of 847 sequences (32.9 %) of up to 3 operations, but not every
+        In 40 runs, the search covers 269 of 847 sequences (31.7 %) of up to 3 operations, but not every
         placement and timing. Its operations: maintain w1, w2, new-node; outage m, w1, w2, new-node; update
         web; rollback web; scale web; join new-node. A node is drained or down for 1m0s.
 
@@ -201,9 +201,9 @@ fn it_says_so_if_no_remedy_helps() {
               → No fix was found. Tried: update web after each maintenance and outage (`maintain w1` still
                 breaks it).
 
-        The search has ended after 2 runs, because every requirement was broken. Its operations: maintain
-        w1, w2, new-node; outage m, w1, w2, new-node; update web; rollback web; join new-node. A node is
-        drained or down for 1m0s.
+        In 9 runs, the search covers all 8 sequences of up to 1 operation, but not every placement and
+        timing. Its operations: maintain w1, w2, new-node; outage m, w1, w2, new-node; update web; rollback
+        web; join new-node. A node is drained or down for 1m0s.
 
         ✗ 1 of 1 requirements break
     "#]].assert_eq(&findings.to_string());

@@ -78,7 +78,7 @@ impl Batch for Level<'_> {
     }
 }
 
-/// Plays all levels but the last.
+/// Plays the runs that the search needs to list the others.
 pub(super) fn list(
     search: &mut SequenceBatch,
     arguments: &args::Check,
@@ -87,7 +87,7 @@ pub(super) fn list(
     batch::catch_ctrl_c()?;
     while let Some(level) = search.level() {
         let (mut played, depth) = (Vec::new(), search.depth());
-        let unit = format!("runs of level {depth} of {}", arguments.depth.unwrap_or(0));
+        let unit = format!("runs, after {} earlier ones", level.start);
         batch::run_plain(
             &Level(search, level.clone()),
             &arguments.parts,
@@ -97,7 +97,7 @@ pub(super) fn list(
                 played.push(run);
                 Reaction {
                     lines,
-                    is_enough: search.is_level_decided(&played),
+                    is_enough: false,
                 }
             },
         )?;

@@ -124,6 +124,7 @@ fn sequence_search(arguments: &args::Check, depth: u8, is_made_up: bool) -> Sequ
     search.run_count_max = arguments
         .runs
         .unwrap_or(if is_made_up { 10_000 } else { 100_000 }) as usize;
+    search.sample_count_max = arguments.runs.map(|it| it as usize);
     search.seed_count = arguments.seeds.into();
     search.only_expected = arguments.only_expected;
     search.fault_count_max = arguments.faults.into();

@@ -14,8 +14,6 @@ pub(crate) type DrawScript = Arc<[u32]>;
 /// How soon a search tries the other options of a decision.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum DrawPriority {
-    /// It chooses the placement that a failure meets.
-    First,
     #[default]
     Usual,
     /// It is about the timing of managers, or about a service that concerns no requirement.
@@ -37,7 +35,7 @@ pub(crate) struct Tape {
     /// Stands for all that the decisions have changed.
     effect: u64,
     is_pending: bool,
-    /// The runs that are left for this draw and for those that depart from it; 0 in a sample.
+    /// The draw notes its rests only while fewer than this many other draws depart from it.
     pub(crate) spare_count: usize,
 }
 

@@ -3,7 +3,7 @@
 
 use super::moments::{GRID_NS, MomentLimits, just_after};
 use super::restart_loops::RestartLoops;
-use crate::base::collections::FlatMap;
+use crate::base::collections::{FlatMap, StableSort as _};
 use crate::base::diagnostic::Diagnostics;
 use crate::base::ids::ServiceId;
 use crate::base::time::{SECOND, SimTime};
@@ -39,7 +39,7 @@ pub(super) struct BaselineRun {
     /// The moments at which no failure is tried, because there are more than `--moments` allows.
     pub(super) dropped_moments: Vec<SimTime>,
     pub(super) ended: Simulation,
-    /// The time at which the swarm counts as settled, a while after the last change of a task.
+    /// The time at which the swarm counts as settled, a while after the last step or change of a task.
     pub(super) settled_at: Option<SimTime>,
     pub(super) restart_loops: Option<RestartLoops>,
     /// The findings of the run without failures.
@@ -51,7 +51,7 @@ pub(super) struct BaselineRun {
 }
 
 impl BaselineRun {
-    /// Runs a scenario and chooses the moments for failures: around the changes of tasks, and when the swarm has
+    /// Runs a scenario and chooses the moments for failures: around the steps and the changes of tasks, and when the swarm has
     /// settled. With `limits.is_current`, the initial tasks of an import and the restarts of a restart loop do not
     /// count as changes.
     pub(super) fn play(
@@ -92,6 +92,15 @@ impl BaselineRun {
         let mut ended = simulation.fork();
         let end = ended.run_to_end();
         let restart_loops = RestartLoops::of(scenario, &ended, end).filter(|_| limits.is_current);
+        if limits.is_current && !changes.is_empty() {
+            // A step that changes no task, such as the pause of a node, can still change the effect of a failure.
+            let steps = scenario.steps.iter().map(|it| just_after(it.at));
+            changes.extend(
+                steps.filter(|at| (served_at..=just_after(outcome.ended_at_ns)).contains(at)),
+            );
+            changes.order();
+            changes.dedup();
+        }
         if let Some(restart_loops) = &restart_loops {
             changes.retain(|&at| at <= restart_loops.rests_at.max(served_at) + GRID_NS);
             outcome.verdict.cut_short.push(restart_loops.gap());
@@ -110,7 +119,8 @@ impl BaselineRun {
         }
         let mut between = limits.between(scenario, &warm, expectations);
         between.retain(|&at| restart_loops.as_ref().is_none_or(|it| at <= it.rests_at));
-        let (chosen, dropped_moments) = limits.choose(&changes, between, expectations);
+        let (mut chosen, dropped_moments) = limits.choose(&changes, between, expectations);
+        limits.fill(&mut chosen, scenario);
         outcome
             .verdict
             .cut_short

@@ -3,6 +3,7 @@
 use super::baseline;
 use super::batch::from_line;
 use super::check::{Case, Search};
+use super::draws::scattered;
 use super::fault::{Mishap, Target, TimedFault};
 use super::unrelated::Unrelated;
 use crate::base::collections::{BTreeSet, FlatMap, FlatSet, StableSort as _};
@@ -14,6 +15,9 @@ use crate::tools::rehearse::{FailureDomain, without_reads};
 
 /// After this many random attempts in a row yield no new combination of faults, all combinations count as found.
 const MISS_COUNT_MAX: usize = 200_000;
+
+/// The same limit, for each combination that was found so far.
+const MISS_COUNT_PER_CASE: usize = 20;
 
 /// The time from the repair of a fault to the next one.
 const PAUSE_NS: u64 = MINUTE;
@@ -183,23 +187,81 @@ pub(super) fn cases(
         cases.order();
         return cases;
     }
-    if search.fault_count_max > 1 && list > CaseList::FirstVersion {
-        cases.extend(in_a_row(
-            singles,
-            seeds,
-            (search.run_count_max - cases.len()) / search.fault_count_max,
-            &mut lots,
-        ));
+    let left = search.run_count_max - cases.len();
+    cases.extend(match list {
+        _ if search.fault_count_max == 1 => Vec::new(),
+        CaseList::Current => combinations(singles, seeds, search.fault_count_max, left),
+        _ => stored_combinations(singles, seeds, search, (list, left), &mut lots),
+    });
+    cases
+}
+
+/// Returns up to `most` cases with several faults. Each number of faults at once and pairs in a row take turns, so that a
+/// longer list contains a shorter one.
+fn combinations(
+    singles: &[TimedFault],
+    seeds: &[u64],
+    fault_count_max: usize,
+    most: usize,
+) -> Vec<Case> {
+    let (by_subject, last) = (&by_subject(singles), latest(singles));
+    let lots = |count: usize| Stream::new(seeds[0], &format!("{count} faults"));
+    let pair_count = pair_count(last, seeds);
+    let offset = lots(1).below(pair_count);
+    let pairs = (0..pair_count).map(|it| in_a_row(last, seeds, scattered(pair_count, offset, it)));
+    let mut sources: Vec<Box<dyn Iterator<Item = Case>>> = Vec::new();
+    for count in 2..=fault_count_max.min(by_subject.len()) {
+        let (mut lots, mut known) = (lots(count), BTreeSet::new());
+        let next = move || {
+            let miss_count =
+                MISS_COUNT_MAX.min((known.len() + singles.len()) * MISS_COUNT_PER_CASE);
+            (0..miss_count).find_map(|_| {
+                let seed = seeds[pick(&mut lots, seeds.len())];
+                let faults = together(singles, by_subject, count, &mut lots)?;
+                Some(Case { seed, faults }).filter(|it| known.insert(it.clone()))
+            })
+        };
+        sources.push(Box::new(std::iter::from_fn(next)));
     }
-    let mut by_subject: FlatMap<&str, Vec<usize>> = FlatMap::new();
-    for (index, fault) in singles.iter().enumerate() {
-        by_subject
-            .entry(&fault.mishap.subject)
-            .or_default()
-            .push(index);
+    sources.push(Box::new(pairs));
+    let mut cases = Vec::new();
+    while cases.len() < most && !sources.is_empty() {
+        sources.retain_mut(|it| it.next().map(|case| cases.push(case)).is_some());
     }
+    cases.truncate(most);
+    // Of two cases with equal effects, the report shows the first. That should be the one whose faults do not overlap.
+    let kind = |it: &Case| (it.faults.len(), it.faults[1].at_ns <= it.faults[0].until_ns);
+    cases.order_by(|a, b| (kind(a), a).cmp(&(kind(b), b)));
+    cases
+}
+
+/// Returns the up to `most` cases with several faults that an earlier version has listed.
+fn stored_combinations(
+    singles: &[TimedFault],
+    seeds: &[u64],
+    search: &Search,
+    (list, most): (CaseList, usize),
+    lots: &mut Stream,
+) -> Vec<Case> {
+    let (by_subject, last) = (by_subject(singles), latest(singles));
+    // Pick distinct pairs in a row at random, with Floyd's algorithm.
+    let (pair_count, mut numbers) = (pair_count(last, seeds), BTreeSet::new());
+    let wanted = if list == CaseList::FirstVersion {
+        0
+    } else {
+        most / search.fault_count_max
+    };
+    for bound in pair_count.saturating_sub(wanted as u64)..pair_count {
+        if !numbers.insert(lots.below(bound + 1)) {
+            numbers.insert(bound);
+        }
+    }
+    let mut cases: Vec<Case> = numbers
+        .into_iter()
+        .map(|it| in_a_row(last, seeds, it))
+        .collect();
     for count in 2..=search.fault_count_max {
-        let left = (search.run_count_max - cases.len()) / (search.fault_count_max + 1 - count);
+        let left = (most - cases.len()) / (search.fault_count_max + 1 - count);
         let mut known: BTreeSet<Case> = BTreeSet::new();
         let mut miss_count = 0;
         // Allow twice as many attempts as needed, because some combinations come up more than once.
@@ -207,9 +269,9 @@ pub(super) fn cases(
             if known.len() >= left || miss_count >= MISS_COUNT_MAX {
                 break;
             }
-            let seed = seeds[pick(&mut lots, seeds.len())];
-            let faults = together(singles, &by_subject, count, &mut lots);
-            let is_new = faults.is_some_and(|faults| known.insert(case(seed, faults)));
+            let seed = seeds[pick(lots, seeds.len())];
+            let faults = together(singles, &by_subject, count, lots);
+            let is_new = faults.is_some_and(|faults| known.insert(Case { seed, faults }));
             miss_count = if is_new { 0 } else { miss_count + 1 };
         }
         cases.extend(known);
@@ -217,44 +279,51 @@ pub(super) fn cases(
     cases
 }
 
-/// Returns cases with two faults, the second after the repair of the first. Both come from the latest moment in
-/// `singles`. If there are more than `most` such cases, returns a random sample.
-fn in_a_row(singles: &[TimedFault], seeds: &[u64], most: usize, lots: &mut Stream) -> Vec<Case> {
-    let last = &singles
-        [singles.partition_point(|it| singles.last().is_some_and(|last| it.at_ns < last.at_ns))..];
-    let count = (last.len() as u64)
-        .saturating_pow(2)
-        .saturating_mul(seeds.len() as u64);
-    // Pick the numbers of up to `most` distinct cases at random, with Floyd's algorithm.
-    let mut numbers = BTreeSet::new();
-    for bound in count.saturating_sub(most as u64)..count {
-        if !numbers.insert(lots.below(bound + 1)) {
-            numbers.insert(bound);
-        }
+/// Maps each target to the indexes of its faults in `singles`.
+fn by_subject(singles: &[TimedFault]) -> FlatMap<&str, Vec<usize>> {
+    let mut all: FlatMap<&str, Vec<usize>> = FlatMap::new();
+    for (index, fault) in singles.iter().enumerate() {
+        all.entry(&fault.mishap.subject).or_default().push(index);
     }
-    let pairs = numbers.into_iter().map(|mut number| {
-        let mut digit = |base: usize| {
-            let digit = number % base as u64;
-            number /= base as u64;
-            usize::try_from(digit).unwrap_or(0)
-        };
-        let (second, first, seed) = (
-            &last[digit(last.len())],
-            &last[digit(last.len())],
-            seeds[digit(seeds.len())],
-        );
-        let at_ns = first.until_ns + PAUSE_NS;
-        let second = TimedFault {
-            at_ns,
-            until_ns: at_ns + second.until_ns.since(second.at_ns),
-            mishap: second.mishap.clone(),
-        };
-        Case {
-            seed,
-            faults: vec![first.clone(), second],
-        }
-    });
-    pairs.collect()
+    all
+}
+
+/// Returns the faults of the latest moment.
+fn latest(singles: &[TimedFault]) -> &[TimedFault] {
+    let last_at = singles.last().map(|it| it.at_ns);
+    &singles[singles.partition_point(|it| Some(it.at_ns) < last_at)..]
+}
+
+/// Returns the number of cases that [`in_a_row`] has.
+fn pair_count(last: &[TimedFault], seeds: &[u64]) -> u64 {
+    (last.len() as u64)
+        .saturating_pow(2)
+        .saturating_mul(seeds.len() as u64)
+}
+
+/// Returns the case with this number among those with two of the faults in `last`, the second after the repair of the
+/// first.
+fn in_a_row(last: &[TimedFault], seeds: &[u64], mut number: u64) -> Case {
+    let mut digit = |base: usize| {
+        let digit = number % base as u64;
+        number /= base as u64;
+        usize::try_from(digit).unwrap_or(0)
+    };
+    let (second, first, seed) = (
+        &last[digit(last.len())],
+        &last[digit(last.len())],
+        seeds[digit(seeds.len())],
+    );
+    let at_ns = first.until_ns + PAUSE_NS;
+    let second = TimedFault {
+        at_ns,
+        until_ns: at_ns + second.until_ns.since(second.at_ns),
+        mishap: second.mishap.clone(),
+    };
+    Case {
+        seed,
+        faults: vec![first.clone(), second],
+    }
 }
 
 /// Orders pairs of a seed and a fault so that each kind and target comes once before any comes again. Within each
@@ -273,7 +342,7 @@ fn different_first(cases: Vec<(u64, &TimedFault)>) -> Vec<(u64, &TimedFault)> {
 }
 
 /// Picks `count` random faults that overlap in time and have different targets. None if too few overlap with the first
-/// pick. `by_subject` maps each target to the indexes of its faults in `singles`.
+/// pick.
 fn together(
     singles: &[TimedFault],
     by_subject: &FlatMap<&str, Vec<usize>>,

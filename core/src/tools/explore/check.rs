@@ -22,7 +22,7 @@ use super::requirement::{
 use super::restart_loops::RestartLoops;
 use super::unrelated::Unrelated;
 use super::{as_written, baseline, listing, rating};
-use crate::base::collections::StableSort as _;
+use crate::base::collections::{FlatSet, StableSort as _};
 use crate::base::diagnostic::Diagnostics;
 use crate::base::time::{MINUTE, SimTime};
 use crate::run::report::finding::{RatedFinding, SwarmFinding};
@@ -35,7 +35,7 @@ use crate::state::chance::TieRule;
 use crate::state::context::Ties;
 
 /// The time allowed for recovery after the last fault is reverted. A fixed end is postponed if it comes sooner.
-const RECOVERY_NS: u64 = 3 * MINUTE;
+pub(super) const RECOVERY_NS: u64 = 3 * MINUTE;
 
 /// The faults to try, and the limits of the search.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -100,6 +100,8 @@ pub struct Check {
     pub(super) cases: Vec<Case>,
     /// The number of possible runs with one fault; the cases may be a sample of them.
     pub(super) single_count: usize,
+    /// The moments at which failures are tried, in ascending order.
+    pub(super) moments: Vec<SimTime>,
     /// The moments at which no failure is tried, because there are too many.
     pub(super) dropped_moments: Vec<SimTime>,
     pub(super) unrelated: Unrelated,
@@ -129,6 +131,9 @@ pub type Violations = Vec<(usize, Cost)>;
 pub struct CaseResult {
     /// The requirements that the faults violate.
     pub broken: Violations,
+    /// The violations that some of the faults cause too, without being a case of their own. They count only for a
+    /// requirement that no case violates otherwise.
+    pub(super) broken_by_fewer: Violations,
     /// The findings that are new or worse compared with the run without faults. None if the run was not observed.
     pub findings: Option<Vec<SwarmFinding>>,
     /// Which choices of ties and timing were tried. None if the seed decided them.
@@ -273,6 +278,7 @@ impl Check {
             list,
             shares: CaseShares::default(),
             is_small: is_small(run.ended.swarm()),
+            moments: run.moments.iter().map(|it| it.at).collect(),
             dropped_moments: run.dropped_moments,
             has_faults: search.fault_count_max > 0,
             scenario,
@@ -425,7 +431,15 @@ impl Check {
         let total = self.cases.len();
         let cases = std::mem::take(&mut self.cases).into_iter().zip(verdicts);
         let played = cases.filter_map(|(case, verdict)| Some((case, verdict?)));
-        let (cases, verdicts): (_, Vec<_>) = played.unzip();
+        let (cases, mut verdicts): (_, Vec<CaseResult>) = played.unzip();
+        let broken = verdicts.iter().flat_map(|it| &it.broken);
+        let broken: FlatSet<usize> = broken.map(|it| it.0).collect();
+        for verdict in &mut verdicts {
+            let others = std::mem::take(&mut verdict.broken_by_fewer).into_iter();
+            verdict
+                .broken
+                .extend(others.filter(|it| !broken.contains(&it.0)));
+        }
         self.cases = cases;
         let missing = total - self.cases.len();
         Findings::new(self, &verdicts, missing)

@@ -7,7 +7,7 @@ use super::batch::{
     Batch, BatchIds, BatchInput, Header, Invalid, from_line, is_of_other_list, to_line,
 };
 use super::cases::CaseList;
-use super::check::{Case, CaseDraws, CaseResult, Check, CheckPlayer, Search};
+use super::check::{Case, CaseDraws, CaseResult, Check, CheckPlayer, Search, Violations};
 use super::findings::Findings;
 use super::requirement::{Cost, Requirement};
 use crate::base::diagnostic::Diagnostics;
@@ -37,6 +37,8 @@ struct CheckRecord<'c> {
     #[serde(flatten)]
     case: &'c Case,
     broken: Vec<StoredViolation<&'c Requirement, &'c Message>>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    broken_by_fewer: Vec<StoredViolation<&'c Requirement, &'c Message>>,
     findings: &'c Option<Vec<SwarmFinding>>,
     #[serde(skip_serializing_if = "Option::is_none")]
     draws: &'c Option<CaseDraws>,
@@ -50,6 +52,8 @@ struct StoredCheckRun {
     run: usize,
     faults: Value,
     broken: Vec<StoredViolation<Value, Message>>,
+    #[serde(default)]
+    broken_by_fewer: Vec<StoredViolation<Value, Message>>,
     /// The findings of the run. Records from versions before 0.3 have none.
     findings: Option<Vec<SwarmFinding>>,
     draws: Option<CaseDraws>,
@@ -137,6 +141,37 @@ impl CaseBatch {
         }
         by_case
     }
+
+    fn stored<'c>(
+        &'c self,
+        broken: &'c Violations,
+    ) -> Vec<StoredViolation<&'c Requirement, &'c Message>> {
+        let all = broken.iter().map(|(index, cost)| StoredViolation {
+            index: *index,
+            requirement: &self.check.requirements[*index].requirement,
+            size: cost.size,
+            message: &cost.message,
+            remedy: cost.remedy.as_ref(),
+        });
+        all.collect()
+    }
+
+    fn restored(&self, broken: Vec<StoredViolation<Value, Message>>) -> Result<Violations, String> {
+        let broken = broken.into_iter().map(|one| {
+            // Search upwards from the stored index. Earlier versions had fewer requirements, so it may be too low.
+            let index = (one.index..self.check.requirements.len()).find(|&index| {
+                self.mask.matches(
+                    &json!(self.check.requirements[index].requirement),
+                    &one.requirement,
+                )
+            });
+            Ok((
+                index.ok_or_else(|| format!("there is no requirement {}", one.index))?,
+                Cost::new(one.size, one.message, one.remedy),
+            ))
+        });
+        broken.collect()
+    }
 }
 
 impl Batch for CaseBatch {
@@ -168,18 +203,12 @@ impl Batch for CaseBatch {
         let case = &self.check.cases[self.order[number]];
         let verdict = player.observe(&self.check, case);
         if let Some(records) = records {
-            let broken = verdict.broken.iter().map(|(index, cost)| StoredViolation {
-                index: *index,
-                requirement: &self.check.requirements[*index].requirement,
-                size: cost.size,
-                message: &cost.message,
-                remedy: cost.remedy.as_ref(),
-            });
             records.push_str(&to_line(&CheckRecord {
                 header: Header::of(self, number),
                 job: self.job_id(),
                 case,
-                broken: broken.collect(),
+                broken: self.stored(&verdict.broken),
+                broken_by_fewer: self.stored(&verdict.broken_by_fewer),
                 findings: &verdict.findings,
                 draws: &verdict.draws,
             }));
@@ -192,6 +221,7 @@ impl Batch for CaseBatch {
             run,
             faults,
             broken,
+            broken_by_fewer,
             findings,
             mut draws,
             batch,
@@ -207,22 +237,9 @@ impl Batch for CaseBatch {
                 "run {run} has other faults in this check: start a new file"
             ));
         }
-        let broken = broken.into_iter().map(|one| {
-            // Search upwards from the stored index. Earlier versions had fewer requirements, so it may be too low.
-            let index = (one.index..self.check.requirements.len()).find(|&index| {
-                self.mask.matches(
-                    &json!(self.check.requirements[index].requirement),
-                    &one.requirement,
-                )
-            });
-            Ok((
-                index.ok_or_else(|| format!("there is no requirement {}", one.index))?,
-                Cost::new(one.size, one.message, one.remedy),
-            ))
-        });
-        let broken = broken.collect::<Result<_, String>>()?;
         Ok(CaseResult {
-            broken,
+            broken: self.restored(broken)?,
+            broken_by_fewer: self.restored(broken_by_fewer)?,
             findings,
             draws,
         })

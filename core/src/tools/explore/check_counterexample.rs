@@ -149,9 +149,7 @@ impl Check {
             self.start_baseline(case.seed, Some(explorer), |_, it| it.notes_choices = true);
         if let Some(first) = case.faults.first() {
             run.run_up_to(first.at_ns);
-            let mut tape = Tape::new(script, None);
-            tape.decide(draws.initial_states.len());
-            run.explorer()?.begin(tape);
+            run.explorer()?.begin(Tape::new(script, None));
         }
         self.finish(&mut run, case);
         Some(choices_of(&run))

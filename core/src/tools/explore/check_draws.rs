@@ -6,8 +6,9 @@
 use std::sync::Arc;
 
 use super::check::{Case, CaseResult, Check};
-use super::draws::{DrawLimits, is_large};
+use super::draws::{DrawLimits, DrawQueue, DrawStarts, is_large};
 use super::likeness;
+use super::moments::seconds_before;
 use super::proof::{ProofGap, SearchEvidence};
 
 use crate::base::collections::{BTreeSet, FlatSet};
@@ -18,11 +19,17 @@ use crate::run::scenario::{Claim, When};
 use crate::run::simulation::ToleranceDoubt;
 use crate::state::chance::{DrawScript, Explorer, Likeness, Tape};
 
-/// In a check with faults, finding the initial states takes at most one in this many runs.
-const INITIAL_STATE_SHARE: usize = 10;
-/// The number of initial states to sample if not all can be tried. A high `--runs` raises it.
-const INITIAL_STATE_SAMPLE_COUNT: usize = 32;
-/// The limits on initial states for a small and for a large cluster. Each thread keeps a simulation of every state.
+/// The number of runs without faults that look for initial states before any [`Case`] runs a second time. The states
+/// that they find are the *early* ones.
+const EARLY_RUN_COUNT: usize = 100;
+/// With a high `--runs`, one in this many runs looks for further initial states.
+const LATE_RUN_SHARE: usize = 10;
+/// A state that run `n` found, and that is not an early one, is due after `n / LATE_STATE_PACE` runs of a [`Case`].
+const LATE_STATE_PACE: usize = 4;
+/// How many of the early states a case meets before other cases get their turn, if they are only a sample.
+const TURN_STATE_COUNT: usize = 32;
+/// The search for initial states stops when it has more than this many, for a small and for a large cluster. Each thread
+/// keeps a simulation of every state.
 const INITIAL_STATE_COUNTS_MAX: [usize; 2] = [256, 4];
 
 /// The initial states and the interchangeable nodes with which a check enumerates ties and timings.
@@ -30,6 +37,11 @@ const INITIAL_STATE_COUNTS_MAX: [usize; 2] = [256, 4];
 pub(super) struct CheckDraws {
     pub(super) likeness: Arc<Likeness>,
     pub(super) initial_states: Vec<InitialState>,
+    /// When each [`Case`] runs from each of these states.
+    pub(super) starts: DrawStarts,
+    /// How many runs a [`Case`] needs to meet the placements. It does not depend on `--runs`, and is None if that option
+    /// ended the search for the early states.
+    pub(super) turn_count: Option<usize>,
     /// Whether every possible initial state was found, and none of them is excused from a requirement.
     is_whole: bool,
     pub(super) is_large: bool,
@@ -77,13 +89,7 @@ impl InitialState {
 impl CheckDraws {
     /// Finds the initial states by running the scenario without faults under different ties and timings.
     pub(super) fn of(check: &Check, seed: u64) -> Self {
-        let (run_count, baseline) = (
-            check.search.run_count_max,
-            Case {
-                seed,
-                faults: Vec::new(),
-            },
-        );
+        let run_count = check.search.run_count_max;
         let mut likeness = likeness::of(
             &check.scenario,
             FlatSet::new(),
@@ -102,29 +108,35 @@ impl CheckDraws {
         let mut draws = Self {
             likeness,
             initial_states: Vec::new(),
+            starts: DrawStarts::default(),
+            turn_count: None,
             is_whole: true,
             is_large: false,
             awaits_fault: check.cases.len() > 1,
         };
-        let most = run_count
-            .saturating_sub(check.cases.len())
-            .max(run_count / INITIAL_STATE_SHARE);
-        let most = if check.cases.len() > 1 {
-            most.min(run_count / INITIAL_STATE_SHARE)
+        let left = run_count.saturating_sub(check.cases.len());
+        let most = if draws.awaits_fault {
+            left.min(EARLY_RUN_COUNT).max(run_count / LATE_RUN_SHARE)
         } else {
-            most
-        }
-        .max(1);
-        let (mut seen, mut count) = (BTreeSet::new(), 0);
-        let limits = DrawLimits {
-            most,
-            sample: most.min(INITIAL_STATE_SAMPLE_COUNT.max(most / INITIAL_STATE_SHARE)),
+            left
         };
-        let played = limits.each((seed, "worlds"), false, &mut |tape| {
-            let explorer = draws.explorer(tape);
+        draws.find_states(check, seed, most.max(1));
+        draws
+    }
+
+    /// Runs the scenario without faults up to `most` times, and keeps its distinct outcomes.
+    fn find_states(&mut self, check: &Check, seed: u64, most: usize) {
+        let baseline = Case {
+            seed,
+            faults: Vec::new(),
+        };
+        let (mut queue, mut seen) = (DrawQueue::new(seed, "worlds"), BTreeSet::new());
+        let (mut due_counts, mut count) = (Vec::new(), 0);
+        let played = queue.each(DrawLimits::sample(most), &mut |_, tape| {
+            let explorer = self.explorer(tape);
             let mut run = check.start_baseline(seed, Some(explorer), |_, _| {});
             check.finish(&mut run, &baseline);
-            (count, draws.is_large) = (count + 1, is_large(&run));
+            self.is_large = is_large(&run);
             let tape = std::mem::take(&mut run.explorer()?.tape);
             if seen.insert(tape.effect()) {
                 let excused = check
@@ -132,21 +144,33 @@ impl CheckDraws {
                     .iter()
                     .enumerate()
                     .filter(|(index, it)| it.is_of_other_draw(*index, &run));
-                draws.initial_states.push(InitialState {
+                self.initial_states.push(InitialState {
                     script: tape.script(),
                     excused: excused.map(|it| it.0).collect(),
                 });
+                let is_early = count < EARLY_RUN_COUNT;
+                due_counts.push(if is_early { 0 } else { count / LATE_STATE_PACE });
             }
-            let kept_count = if draws.is_large {
+            count += 1;
+            let kept_count = if self.is_large {
                 count
             } else {
-                draws.initial_states.len()
+                self.initial_states.len()
             };
-            (kept_count <= INITIAL_STATE_COUNTS_MAX[usize::from(draws.is_large)]).then_some(tape)
+            (kept_count <= INITIAL_STATE_COUNTS_MAX[usize::from(self.is_large)]).then_some(tape)
         });
-        draws.is_whole =
-            played.is_whole && draws.initial_states.iter().all(|it| it.excused.is_empty());
-        draws
+        let early_count = due_counts.partition_point(|&it| it == 0);
+        self.turn_count = if queue.is_empty() && count <= EARLY_RUN_COUNT {
+            Some(early_count)
+        } else {
+            (count >= EARLY_RUN_COUNT).then_some(early_count.min(TURN_STATE_COUNT))
+        };
+        self.starts.due_counts = due_counts.into();
+        if !queue.is_empty() {
+            self.starts.horizon = count / LATE_STATE_PACE;
+        }
+        self.is_whole =
+            played.is_whole && self.initial_states.iter().all(|it| it.excused.is_empty());
     }
 
     pub(super) fn explorer(&self, tape: Tape) -> Explorer {
@@ -204,23 +228,42 @@ impl Check {
         Certainty::new(
             self.may_be_whole()
                 && !tally.is_sample
-                && !(0..self.requirements.len()).any(|it| self.has_later_step(it)),
+                && !(0..self.requirements.len())
+                    .any(|it| self.has_later_step(it) || self.lacks_moments(it)),
             tally.count,
             self.draws.is_none().then_some(seeds),
         )
     }
 
-    /// Whether failures are injected, the requirement tolerates violations up to a time limit, and the scenario has a
-    /// step while the requirement applies. An earlier failure could then last into that step.
+    /// Returns the times of the steps while a requirement applies, if failures are injected. An earlier failure can last
+    /// into such a step.
+    fn later_steps(&self, requirement: usize) -> impl Iterator<Item = SimTime> {
+        let from = self.requirements[requirement].from;
+        let times = self.scenario.steps.iter().map(|it| it.at);
+        times.filter(move |&at| {
+            self.search.fault_count_max > 0 && at > from && self.applies_at(requirement, at)
+        })
+    }
+
+    /// Whether the requirement has a time limit, which the effects of a failure and of a later step can use up together.
     fn has_later_step(&self, requirement: usize) -> bool {
-        let monitored = &self.requirements[requirement];
-        self.search.fault_count_max > 0
-            && matches!(monitored.claim(), Some(Claim::Tolerant(_)))
-            && self
-                .scenario
-                .steps
-                .iter()
-                .any(|it| it.at > monitored.from && self.applies_at(requirement, it.at))
+        matches!(
+            self.requirements[requirement].claim(),
+            Some(Claim::Tolerant(_))
+        ) && self.later_steps(requirement).next().is_some()
+    }
+
+    /// Whether a moment was left out at which a failure could break the requirement.
+    fn lacks_moments(&self, requirement: usize) -> bool {
+        let from = self.requirements[requirement].from;
+        let lacks_second = |step_at| {
+            let mut seconds = seconds_before(&self.moments, step_at, self.lasting_ns);
+            seconds.any(|it| it >= from)
+        };
+        self.dropped_moments
+            .iter()
+            .any(|&at| self.applies_at(requirement, at))
+            || self.later_steps(requirement).any(lacks_second)
     }
 
     fn applies_at(&self, requirement: usize, at: SimTime) -> bool {
@@ -251,12 +294,7 @@ impl Check {
         };
         SearchEvidence::holds(&[
             (ProofGap::Choices, !is_whole),
-            (
-                ProofGap::Moments,
-                self.dropped_moments
-                    .iter()
-                    .any(|&at| self.applies_at(requirement, at)),
-            ),
+            (ProofGap::Moments, self.lacks_moments(requirement)),
             (ProofGap::SplitVotes, has(ToleranceDoubt::Election)),
             (ProofGap::Margin, has(ToleranceDoubt::Margin)),
             (ProofGap::LaterStep, self.has_later_step(requirement)),

@@ -1,14 +1,14 @@
 //! Plays the cases of a check, each from a copy of the run without failures.
 
 use super::check::{Case, CaseDraws, CaseResult, Check, Violations, violations};
-use super::draws::DrawCount;
+use super::draws::{DrawCount, DrawQueue};
 use super::requirement::Cost;
 use super::{proof, rating};
 use crate::base::collections::FlatMap;
 use crate::base::time::SimTime;
 use crate::run::report::finding::SwarmObserver;
 use crate::run::simulation::{End, Simulation};
-use crate::state::chance::{DrawPriority, Tape};
+use crate::state::chance::Tape;
 
 /// Runs cases one after the other.
 ///
@@ -48,7 +48,7 @@ impl CheckPlayer {
 
     /// Runs a case like [`Self::play`], and also returns the findings of the run.
     pub fn observe(&mut self, check: &Check, case: &Case) -> CaseResult {
-        if let Some(known) = check.shares.results.get(case) {
+        if let Some((_, known)) = check.shares.pooled.get(case) {
             return known.clone();
         }
         let mut result = self.draw(check, case, true);
@@ -71,9 +71,12 @@ impl CheckPlayer {
                     .map(|it| it.0)
                     .collect()
             });
-            result
-                .broken
-                .retain(|(requirement, _)| !known.contains(requirement));
+            let explained = result.broken.extract_if(.., |it| known.contains(&it.0));
+            let explained: Violations = explained.collect();
+            // Each single fault is a case of its own, except for the later one of two in a row.
+            if !matches!(&fewer.faults[..], [one] if one.at_ns <= case.faults[0].until_ns) {
+                result.broken_by_fewer.extend(explained);
+            }
             self.parts.insert(fewer, known);
         }
         result
@@ -128,6 +131,7 @@ impl CheckPlayer {
                 .into_iter()
                 .map(|(requirement, it)| (requirement, it.0))
                 .collect(),
+            broken_by_fewer: Vec::new(),
             findings: Some(findings),
             draws: check.draws.as_ref().map(|_| draws),
         }
@@ -141,11 +145,6 @@ impl CheckPlayer {
         case: &Case,
         see: &mut dyn FnMut(&mut Simulation, End, usize) -> bool,
     ) -> DrawCount {
-        let initial_states = check
-            .draws
-            .as_ref()
-            .map_or(&[][..], |it| &it.initial_states);
-        let limits = check.limits(case);
         let faults = case.faults.iter().map(|it| {
             format!(
                 "{} {} {}",
@@ -154,35 +153,33 @@ impl CheckPlayer {
                 it.mishap.subject
             )
         });
-        limits.each(
-            (case.seed, &faults.collect::<String>()),
-            false,
-            &mut |mut tape| {
-                let index =
-                    tape.with_priority(DrawPriority::First, |it| it.decide(initial_states.len()));
-                let before = self.before(check, case, index);
-                // Only vary ties and timing after a fault. A run without faults keeps those of its initial state to the
-                // end.
-                let is_drawn = !case.faults.is_empty();
-                let (mut run, end) = check.finish_fork(case, &|| {
-                    let mut run = before.fork();
-                    if let Some(explorer) = run.explorer().filter(|_| is_drawn) {
-                        let mut own = tape.clone();
-                        // Record the state before the failure, so that initial states that agree up to here are
-                        // searched only once.
-                        own.note_rest(explorer.tape.effect());
-                        explorer.begin(own);
-                    }
-                    run
-                });
-                let goes_on = see(&mut run, end, index);
-                let own = run
-                    .explorer()
-                    .filter(|_| is_drawn)
-                    .map(|it| std::mem::take(&mut it.tape));
-                goes_on.then(|| own.unwrap_or(tape))
-            },
-        )
+        let mut queue = DrawQueue::new(case.seed, &faults.collect::<String>());
+        if let Some(draws) = &check.draws {
+            queue.starts = draws.starts.clone();
+        }
+        queue.each(check.limits(case), &mut |index, tape| {
+            let before = self.before(check, case, index);
+            // Only vary ties and timing after a fault. A run without faults keeps those of its initial state to the
+            // end.
+            let is_drawn = !case.faults.is_empty();
+            let (mut run, end) = check.finish_fork(case, &|| {
+                let mut run = before.fork();
+                if let Some(explorer) = run.explorer().filter(|_| is_drawn) {
+                    let mut own = tape.clone();
+                    // Record the state before the failure, so that initial states that agree up to here are
+                    // searched only once.
+                    own.note_rest(explorer.tape.effect());
+                    explorer.begin(own);
+                }
+                run
+            });
+            let goes_on = see(&mut run, end, index);
+            let own = run
+                .explorer()
+                .filter(|_| is_drawn)
+                .map(|it| std::mem::take(&mut it.tape));
+            goes_on.then(|| own.unwrap_or(tape))
+        })
     }
 
     /// Returns the run without faults for an initial state, paused just before the first fault of a case.

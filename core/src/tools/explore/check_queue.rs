@@ -5,16 +5,15 @@
 use std::sync::Arc;
 
 use super::check::{Case, CaseResult, Check, CheckPlayer};
-use super::draws::DrawLimits;
+use super::draws::{DrawLimits, scattered};
 use super::fault::{Kind, Target};
-use crate::base::collections::BTreeMap;
+use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _};
 use crate::base::time::SimTime;
 use crate::state::model::NodeRole;
 use crate::swarm::Swarm;
 
-/// How many runs a [`Case`] gets if its ties and timings are only sampled. It gets more if there are more initial
-/// states, or if a high `--runs` allows it.
-const SAMPLE_COUNT: usize = 8;
+/// How many runs per initial state a related [`Case`] gets before the unrelated ones get a second run.
+const RELATED_RUN_COUNT: usize = 8;
 /// [`Check::pool_runs`] gives up its exhaustive search after this many runs, because it uses one thread and each
 /// shard repeats it.
 const POOLED_RUN_COUNT_MAX: usize = 20_000;
@@ -56,7 +55,7 @@ enum CaseRank {
 const QUEUE: [(CaseRank, usize); 4] = [
     (CaseRank::Loss, 1),
     (CaseRank::Related, 1),
-    (CaseRank::Related, SAMPLE_COUNT),
+    (CaseRank::Related, RELATED_RUN_COUNT),
     (CaseRank::Unrelated, usize::MAX),
 ];
 
@@ -65,6 +64,8 @@ const QUEUE: [(CaseRank, usize); 4] = [
 pub(super) struct CaseShares {
     /// The number of runs that a case gets beyond its first, indexed by [`CaseRank`].
     further: [usize; 3],
+    /// The cases that get one more, because the last runs did not reach for all of their rank.
+    lucky: Arc<BTreeSet<Case>>,
     /// The time of the latest single failure, at which the cluster is taken to be idle.
     pub(super) idle_at: Option<SimTime>,
     /// The most runs that a [`Case`] may take to try every tie and timing. If set, it replaces the limit from
@@ -73,8 +74,8 @@ pub(super) struct CaseShares {
     /// Whether [`Check::allow_proof`] was called. The check that tests a remedy then raises its run limits the same
     /// way.
     pub(super) allows_proof: bool,
-    /// The results of all cases, if [`Check::pool_runs`] managed to try every tie and timing. Otherwise empty.
-    pub(super) results: Arc<BTreeMap<Case, CaseResult>>,
+    /// The results that [`Check::pool_runs`] has kept, each with the most runs that its case was allowed.
+    pub(super) pooled: Arc<BTreeMap<Case, (usize, CaseResult)>>,
 }
 
 impl Check {
@@ -99,24 +100,25 @@ impl Check {
         if case.faults.is_empty() {
             return DrawLimits::sample(draws.initial_states.len());
         }
-        let most = 1 + self.shares.further[self.rank(case) as usize];
+        let further = self.shares.further[self.rank(case) as usize];
+        let most = 1 + further + usize::from(self.shares.lucky.contains(case));
+        let pooled = self.shares.pooled.get(case).map(|it| it.0);
         DrawLimits {
-            most: self.shares.for_proof.unwrap_or(most),
-            sample: most.min(
-                SAMPLE_COUNT
-                    .max(most / SAMPLE_COUNT)
-                    .max(draws.initial_states.len()),
-            ),
+            most: most.max(pooled.or(self.shares.for_proof).unwrap_or(0)),
+            sample: most,
         }
     }
 
     /// Grants runs to the cases in the order of [`QUEUE`], until none are left.
     pub(super) fn share_runs(&mut self) {
-        let Some(state_count) = self.draws.as_ref().map(|it| it.initial_states.len()) else {
+        let Some(draws) = &self.draws else {
             return;
         };
         let singles = self.cases.iter().filter(|it| it.faults.len() == 1);
         self.shares.idle_at = singles.map(|it| it.faults[0].at_ns).max();
+        let Some(turn_count) = draws.turn_count else {
+            return;
+        };
         let mut counts = [0; 3];
         for case in self.cases.iter().filter(|it| !it.faults.is_empty()) {
             counts[self.rank(case) as usize] += 1;
@@ -124,10 +126,10 @@ impl Check {
         let mut left = self
             .search
             .run_count_max
-            .saturating_sub(state_count + counts.iter().sum::<usize>());
-        let further = &mut self.shares.further;
+            .saturating_sub(draws.initial_states.len() + counts.iter().sum::<usize>());
         for (rank, factor) in QUEUE {
-            let wanted = state_count.saturating_mul(factor).saturating_sub(1);
+            let wanted = turn_count.saturating_mul(factor).saturating_sub(1);
+            let further = &mut self.shares.further;
             let waiting: Vec<usize> = (0..=rank as usize)
                 .filter(|&it| further[it] < wanted)
                 .collect();
@@ -135,11 +137,20 @@ impl Check {
             let missing = wanted - further[rank as usize];
             // The runs that are left are split evenly among the waiting cases, of which there may be none.
             let granted = missing.min(left / case_count.max(1));
-            for index in waiting {
+            for &index in &waiting {
                 further[index] += granted;
             }
             left -= granted * case_count;
             if granted < missing {
+                let count = self.cases.len() as u64;
+                let all = (0..count).filter_map(|it| {
+                    self.cases
+                        .get(usize::try_from(scattered(count, 0, it)).ok()?)
+                });
+                let all = all.filter(|it| {
+                    !it.faults.is_empty() && waiting.contains(&(self.rank(it) as usize))
+                });
+                self.shares.lucky = Arc::new(all.take(left).cloned().collect_tree());
                 break;
             }
         }
@@ -150,14 +161,14 @@ impl Check {
     pub(super) fn allow_proof(&mut self) {
         self.shares.allows_proof = true;
         if self.is_small && self.may_be_whole() {
-            self.shares.for_proof.get_or_insert(
-                SMALL_CASE_RUN_COUNT.max(self.search.run_count_max / POOLED_SHARE_MIN),
-            );
+            self.shares.for_proof =
+                Some(SMALL_CASE_RUN_COUNT.max(self.search.run_count_max / POOLED_SHARE_MIN));
+            Arc::make_mut(&mut self.shares.pooled).retain(|_, it| is_whole(&it.1));
         }
     }
 
-    /// Tries to run every [`Case`] with every tie and timing from one shared pool of runs. Keeps the results only if
-    /// the pool was enough for all of them.
+    /// Tries to run every [`Case`] with every tie and timing from one shared pool of runs. If the pool is not enough, it
+    /// keeps only the results that show something wrong, since a smaller sample of those cases could miss it.
     pub(super) fn pool_runs(&mut self) {
         let allowed = self.search.run_count_max.min(POOLED_RUN_COUNT_MAX);
         let Some(state_count) = self
@@ -175,19 +186,27 @@ impl Check {
         {
             return;
         }
-        let (mut player, mut results) = (CheckPlayer::default(), BTreeMap::new());
+        let (mut player, mut pooled) = (CheckPlayer::default(), BTreeMap::new());
         let mut spare = allowed - least;
         for number in self.play_order() {
             let (case, most) = (&self.cases[number], state_count + spare);
             self.shares.for_proof = Some(most);
             let result = player.observe(self, case);
-            let Some(draws) = result.draws.as_ref().filter(|it| it.is_whole) else {
-                self.shares.for_proof = None;
-                return;
+            let count = result.draws.as_ref().map_or(0, |it| it.count);
+            let left = most.checked_sub(count).filter(|_| is_whole(&result));
+            pooled.insert(case.clone(), (most, result));
+            let Some(left) = left else {
+                pooled.retain(|_, (_, it)| {
+                    !it.broken.is_empty() || it.findings.iter().any(|it| !it.is_empty())
+                });
+                break;
             };
-            spare = most.saturating_sub(draws.count);
-            results.insert(case.clone(), result);
+            spare = left;
         }
-        (self.shares.for_proof, self.shares.results) = (Some(allowed), Arc::new(results));
+        (self.shares.for_proof, self.shares.pooled) = (None, Arc::new(pooled));
     }
+}
+
+fn is_whole(result: &CaseResult) -> bool {
+    result.draws.as_ref().is_some_and(|it| it.is_whole)
 }

@@ -1,11 +1,16 @@
 //! Repeats a run for every combination of random choices, or for a sample of the combinations.
 //!
 //! A *draw* is one such repetition. Its [`Tape`] dictates the first decisions from a *script*, and records every
-//! decision that the run meets. The options that were not taken become the scripts of further draws, ordered by
-//! priority and then by the fewest departures from the first draw. When no script is left, every combination has run
-//! exactly once, or has reached the same state as one that has.
+//! decision that the run meets. The options that were not taken become the scripts of further draws. When no script is
+//! left, every combination has run exactly once, or has reached the same state as one that has.
+//!
+//! The order of the draws does not depend on any limit. A sample is the beginning of the exhaustive search, so a larger
+//! sample contains a smaller one.
 
-use crate::base::collections::{BTreeSet, FlatMap};
+use std::cmp::Reverse;
+use std::sync::Arc;
+
+use crate::base::collections::{BTreeSet, BinaryHeap};
 use crate::base::rng::Stream;
 use crate::run::simulation::Simulation;
 use crate::state::chance::{Choice, ChoiceOptions, ChoiceValue, DrawPriority, DrawScript, Tape};
@@ -14,9 +19,12 @@ use crate::state::chance::{Choice, ChoiceOptions, ChoiceValue, DrawPriority, Dra
 const LARGE_TASK_COUNT: usize = 200;
 /// An exhaustive search is still attempted if its estimated number of runs exceeds the limit by up to this factor. The
 /// estimate is too high because many ties and timings have equal effects.
-pub(super) const GUESS_SLACK: u64 = 8;
+const GUESS_SLACK: usize = 8;
+/// A queue with this many pending draws takes no more, to bound its memory. It can then only give a sample.
+const OPEN_COUNT_MAX: usize = 1 << 20;
+
 /// Limits on how many times a run is repeated with different choices.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct DrawLimits {
     /// Every combination of choices is tried if that takes at most this many runs.
     pub(super) most: usize,
@@ -31,73 +39,73 @@ pub(super) struct DrawCount {
     pub(super) is_whole: bool,
 }
 
-/// A pending run that repeats the decisions in `from` up to `position`, and takes `option` there.
-struct Departure {
+/// Two estimates of how many draws cover every combination of choices.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct DrawNeed {
+    pub(super) low: usize,
+    pub(super) high: usize,
+}
+
+/// The states from which the draws of a [`DrawQueue`] can start.
+#[derive(Clone, Debug)]
+pub(super) struct DrawStarts {
+    /// For each state, the number of draws after which it goes before other ties and timings. The list is ascending.
+    pub(super) due_counts: Arc<[usize]>,
+    /// From this many draws on, a state that is not in the list may be due. The queue stops there, because a search
+    /// with more runs would know that state and go on differently.
+    pub(super) horizon: usize,
+}
+
+/// The sort key of a pending draw: the lowest priority among the decisions that it changes, and their number.
+type DrawRank = (DrawPriority, u32);
+
+/// A decision of a finished draw, whose other options are pending draws.
+#[derive(Clone, Debug)]
+struct Fork {
+    start: usize,
     from: DrawScript,
     position: usize,
-    option: u32,
+    rank: DrawRank,
+    /// The number of other options, the one to begin with, and how many of them were tried.
+    other_count: u32,
+    offset: u32,
+    tried_count: u32,
 }
 
-/// The sort key of a pending run: the lowest priority among the decisions that it changes, and their number.
-type DrawRank = (DrawPriority, usize);
+/// Forks in the order of a class and then of a random lot. The third number is the index of the fork.
+type ForkHeap = BinaryHeap<Reverse<(u64, u64, usize)>>;
 
-/// The combinations of choices that have yet to run.
-#[derive(Default)]
-struct DrawQueue {
-    open: FlatMap<DrawRank, Vec<Departure>>,
+/// The combinations of choices that have yet to run. A queue that has stopped at a limit can go on with a higher one.
+#[derive(Clone, Debug)]
+pub(super) struct DrawQueue {
+    lots: Stream,
+    /// Whether some options are never taken at random, so that all draws have to go by their rank.
+    pub(super) is_scripted: bool,
+    /// The value for [`Tape::spare_count`].
+    pub(super) spare_count: usize,
+    pub(super) starts: DrawStarts,
+    started_count: usize,
+    forks: Vec<Fork>,
+    /// The forks by rank, and by how likely a random run is to reach them. The draws take turns between the two. By rank
+    /// alone, all early draws would begin like the first one.
+    heaps: [ForkHeap; 2],
     /// Hashes of the effects that the choices of earlier runs have had.
     seen: BTreeSet<u64>,
+    count: usize,
+    open_count: usize,
+    /// The least [`guess`] of the draws so far, and the sum of the binary logarithms of all guesses.
+    least_guess: u64,
+    log_sum: usize,
+    /// Whether some pending draws were dropped.
+    has_gaps: bool,
 }
 
-impl DrawQueue {
-    /// Returns the number of pending runs with this priority or a higher one.
-    fn count(&self, lowest: DrawPriority) -> usize {
-        self.open
-            .iter()
-            .filter(|it| it.0.0 <= lowest)
-            .map(|it| it.1.len())
-            .sum()
-    }
-
-    /// Queues the options that a finished run did not take, from decision `first_new` on and down to priority `lowest`.
-    fn add(&mut self, played: &Tape, (rank, first_new): (DrawRank, usize), lowest: DrawPriority) {
-        // Queue no alternatives beyond the first state that an earlier run also reached. That run covers the later
-        // decisions.
-        let mut marks = played.marks.iter().filter(|it| it.position >= first_new);
-        let known = marks.find(|it| !self.seen.insert(it.effect));
-        let from = played.script();
-        for position in first_new..known.map_or(played.taken.len(), |it| it.position) {
-            let (taken, options) = played.taken[position];
-            let priority = played.priorities[position].max(rank.0);
-            if priority <= lowest {
-                let others = (0..options)
-                    .filter(|&it| it != taken)
-                    .map(|option| Departure {
-                        from: from.clone(),
-                        position,
-                        option,
-                    });
-                self.open
-                    .entry((priority, rank.1 + 1))
-                    .or_default()
-                    .extend(others);
-            }
+impl Default for DrawStarts {
+    fn default() -> Self {
+        Self {
+            due_counts: Arc::new([0]),
+            horizon: usize::MAX,
         }
-    }
-
-    /// Removes a random pending run among those with the best rank, and returns its rank and its decisions.
-    fn take(&mut self, lots: &mut Stream) -> Option<(DrawRank, DrawScript)> {
-        let (&rank, all) = self.open.iter_mut().find(|it| !it.1.is_empty())?;
-        let index = usize::try_from(lots.below(all.len() as u64)).unwrap_or(0);
-        let Departure {
-            from,
-            position,
-            option,
-        } = all.swap_remove(index);
-        Some((
-            rank,
-            from[..position].iter().copied().chain([option]).collect(),
-        ))
     }
 }
 
@@ -111,76 +119,186 @@ impl DrawLimits {
             sample: count,
         }
     }
+}
+
+impl DrawQueue {
+    /// Returns a queue with one state to start from. `seed` and `purpose` determine the order of its draws.
+    pub(super) fn new(seed: u64, purpose: &str) -> Self {
+        Self {
+            lots: Stream::new(seed, purpose),
+            is_scripted: false,
+            spare_count: usize::MAX,
+            starts: DrawStarts::default(),
+            started_count: 0,
+            forks: Vec::new(),
+            heaps: Default::default(),
+            seen: BTreeSet::new(),
+            count: 0,
+            open_count: 0,
+            least_guess: u64::MAX,
+            log_sum: 0,
+            has_gaps: false,
+        }
+    }
 
     /// Calls `play` once for each combination of choices, within the limits. The first call takes the first option of
-    /// every decision. `play` returns the tape with the decisions that it met, or `None` to stop.
-    ///
-    /// `seed` and `purpose` determine the sample. `is_scripted` says that some options are never taken at random, so
-    /// the sample has to come from the queue.
+    /// every decision. `play` gets the index of the state to start from. It returns the tape with the decisions that it
+    /// met, or `None` to end the queue.
     pub(super) fn each(
-        self,
-        (seed, purpose): (u64, &str),
-        is_scripted: bool,
-        play: &mut dyn FnMut(Tape) -> Option<Tape>,
+        &mut self,
+        limits: DrawLimits,
+        play: &mut dyn FnMut(usize, Tape) -> Option<Tape>,
     ) -> DrawCount {
-        let mut lots: Option<Stream> = None;
-        let (mut tape, mut queue) = (Tape::default(), DrawQueue::default());
-        // The sort key of the current run and the number of its prescribed decisions. None for a fully random run.
-        let mut origin = Some(((DrawPriority::First, 0), 0));
-        let (mut count, mut least_guess, mut is_hopeless) = (0, u64::MAX, false);
-        loop {
-            if !is_hopeless {
-                let open_count = queue.count(DrawPriority::Last);
-                tape.spare_count = self.most.saturating_sub(count + open_count);
-            }
-            count += 1;
-            let Some(played) = play(tape) else {
-                return DrawCount {
-                    count,
-                    is_whole: false,
-                };
+        while let Some((start, rank, script)) = self.next(limits) {
+            let first_new = script.len();
+            let lots = (self.count > 0).then(|| Stream::new(self.lots.next_u64(), "draw"));
+            let mut tape = Tape::new(script, lots);
+            tape.spare_count = self.spare_count;
+            self.count += 1;
+            let Some(played) = play(start, tape) else {
+                (self.open_count, self.has_gaps) = (0, true);
+                self.started_count = self.starts.due_counts.len();
+                break;
             };
-            if let Some(origin) = origin {
-                if !is_hopeless {
-                    queue.add(&played, origin, DrawPriority::Last);
-                    least_guess = least_guess.min(guess(&played));
-                } else if count + queue.count(DrawPriority::Usual) < self.sample {
-                    queue.add(&played, origin, DrawPriority::Usual);
-                }
+            let guess = guess(&played).max(1);
+            self.least_guess = self.least_guess.min(guess);
+            self.log_sum += guess.ilog2() as usize;
+            self.add(&played, start, rank, first_new);
+        }
+        DrawCount {
+            count: self.count,
+            is_whole: self.is_empty() && !self.has_gaps,
+        }
+    }
+
+    /// Whether no draw is left, however high the limits are.
+    pub(super) fn is_empty(&self) -> bool {
+        self.open_count == 0 && self.started_count == self.starts.due_counts.len()
+    }
+
+    /// Estimates how many draws a queue that is not empty has in all, from those that have run.
+    pub(super) fn need(&self) -> DrawNeed {
+        // Use the geometric mean, because a few draws guess far too much.
+        let guess = 1_usize << (self.log_sum / self.count.max(1)).min(30);
+        let known = self.count + self.open_count;
+        let [low, high] = [GUESS_SLACK, 1].map(|slack| known.max(guess / slack));
+        DrawNeed { low, high }
+    }
+
+    /// Whether the queue has more than `most` draws, even by its most hopeful guess.
+    const fn exceeds(&self, most: usize) -> bool {
+        self.count + self.open_count > most || self.least_guess / GUESS_SLACK as u64 > most as u64
+    }
+
+    /// Removes the next pending draw, unless the limits end the search. Returns its start, its rank and its script.
+    fn next(&mut self, limits: DrawLimits) -> Option<(usize, DrawRank, DrawScript)> {
+        if self.count >= limits.most {
+            return None;
+        }
+        match self.starts.due_counts.get(self.started_count) {
+            Some(&due_count) if due_count <= self.count || self.open_count == 0 => {
+                let start = self.started_count;
+                self.started_count += 1;
+                let rank = (DrawPriority::Usual, u32::from(start > 0));
+                Some((start, rank, DrawScript::default()))
             }
-            let open_count = queue.count(DrawPriority::Last);
-            if open_count == 0 && !is_hopeless {
-                return DrawCount {
-                    count,
-                    is_whole: true,
-                };
+            None if self.open_count == 0
+                || self.count >= self.starts.horizon
+                || self.count >= limits.sample && self.exceeds(limits.most) =>
+            {
+                None
             }
-            is_hopeless |= count + open_count > self.most
-                || count >= self.sample && least_guess / GUESS_SLACK > self.most as u64;
-            if is_hopeless && count >= self.sample.min(self.most) {
-                return DrawCount {
-                    count,
-                    is_whole: false,
-                };
+            _ => self.take(),
+        }
+    }
+
+    fn take(&mut self) -> Option<(usize, DrawRank, DrawScript)> {
+        let heap = &mut self.heaps[usize::from(!self.is_scripted && self.count.is_multiple_of(2))];
+        loop {
+            let Reverse((class, lot, index)) = heap.pop()?;
+            let fork = &mut self.forks[index];
+            if fork.tried_count == fork.other_count {
+                continue;
             }
-            let lots = lots.get_or_insert_with(|| Stream::new(seed, purpose));
-            // Queued runs all begin like the first run. So a sample alternates them with fully random runs, unless it
-            // has room for all queued runs that matter.
-            let is_urgent = queue.count(DrawPriority::First) > 0
-                || (1..=self.sample.saturating_sub(count))
-                    .contains(&queue.count(DrawPriority::Usual));
-            let is_free = is_hopeless && !is_scripted && !is_urgent && count % 2 == 0;
-            let next = if is_free { None } else { queue.take(lots) };
-            origin = next.as_ref().map(|it| (it.0, it.1.len()));
-            let script = next.map(|it| it.1).unwrap_or_default();
-            tape = Tape::new(script, Some(Stream::new(lots.next_u64(), "draw")));
+            let other = scattered(
+                fork.other_count.into(),
+                fork.offset.into(),
+                fork.tried_count.into(),
+            );
+            let other = u32::try_from(other).unwrap_or(0);
+            let option = other + u32::from(other >= fork.from[fork.position]);
+            fork.tried_count += 1;
+            self.open_count -= 1;
+            heap.push(Reverse((class, lot + lot_step(fork.other_count), index)));
+            let script = fork.from[..fork.position].iter().copied().chain([option]);
+            return Some((fork.start, fork.rank, script.collect()));
+        }
+    }
+
+    /// Queues the options that a finished draw did not take, from decision `first_new` on.
+    fn add(&mut self, played: &Tape, start: usize, rank: DrawRank, first_new: usize) {
+        if self.open_count >= OPEN_COUNT_MAX {
+            self.has_gaps = true;
+            return;
+        }
+        // Queue no alternatives beyond the first state that an earlier run also reached. That run covers the later
+        // decisions.
+        let mut marks = played.marks.iter().filter(|it| it.position >= first_new);
+        let known = marks.find(|it| !self.seen.insert(it.effect));
+        let end = known.map_or(played.taken.len(), |it| it.position);
+        let (from, mut rarity) = (played.script(), 1_u64);
+        for (position, &(_, option_count)) in played.taken[..end].iter().enumerate() {
+            rarity = rarity.saturating_mul(option_count.into());
+            if position < first_new {
+                continue;
+            }
+            let rank = (played.priorities[position].max(rank.0), rank.1 + 1);
+            let other_count = option_count - 1;
+            let classes = [(rank.0 as u64) << 32 | u64::from(rank.1), rarity];
+            for (heap, class) in self.heaps.iter_mut().zip(classes) {
+                let lot = self.lots.below(lot_step(other_count));
+                heap.push(Reverse((class, lot, self.forks.len())));
+            }
+            self.open_count += other_count as usize;
+            self.forks.push(Fork {
+                start,
+                from: from.clone(),
+                position,
+                rank,
+                other_count,
+                offset: u32::try_from(self.lots.below(other_count.into())).unwrap_or(0),
+                tried_count: 0,
+            });
         }
     }
 }
 
+/// Returns the distance between the lots of the options of a fork. They are spread evenly over one range, so that each
+/// pending draw of a class has the same chance to come next, however many options its decision has.
+fn lot_step(other_count: u32) -> u64 {
+    (1 << 32) / u64::from(other_count)
+}
+
+/// Returns number `index` of a sequence that begins at `offset` and has each number below `count` once. Numbers that
+/// follow each other are far apart, so that any beginning of the sequence is an even sample.
+pub(super) fn scattered(count: u64, offset: u64, index: u64) -> u64 {
+    let is_coprime = |&stride: &u64| {
+        let (mut a, mut b) = (count, stride);
+        while b > 0 {
+            (a, b) = (b, a % b);
+        }
+        a == 1
+    };
+    // The golden ratio leaves the most even gaps.
+    let golden = u64::try_from(u128::from(count) * 618_034 / 1_000_000).unwrap_or(1);
+    let stride = (golden..count).find(is_coprime).unwrap_or(1);
+    let number = u128::from(offset) + u128::from(index) * u128::from(stride);
+    u64::try_from(number % u128::from(count)).unwrap_or(0)
+}
+
 /// Estimates how many runs cover every tie and timing, assuming that each run meets as many options as the one that
 /// `tape` recorded (Knuth's estimate).
-pub(super) fn guess(tape: &Tape) -> u64 {
+fn guess(tape: &Tape) -> u64 {
     let rests = tape
         .marks
         .iter()
@@ -224,37 +342,59 @@ mod tests {
     use super::*;
     use crate::base::collections::FlatSet;
 
-    /// Throws two dice, of which only the sum has an effect, and then a coin.
-    fn throws(limits: DrawLimits) -> (FlatSet<(usize, usize)>, DrawCount) {
-        let mut seen = FlatSet::new();
-        let count = limits.each((1, "test"), false, &mut |mut tape| {
-            let sum = tape.decide_in_part(6) + tape.decide_in_part(6);
-            tape.note_effect(|| sum as u64);
-            seen.insert((sum, tape.decide(2)));
-            Some(tape)
+    /// Throws two dice, of which only the sum has an effect, and then a coin. Goes on with each of the limits.
+    fn throws(all: &[DrawLimits]) -> (Vec<(usize, usize)>, DrawCount) {
+        let (mut queue, mut seen) = (DrawQueue::new(1, "test"), Vec::new());
+        let counts = all.iter().map(|&limits| {
+            queue.each(limits, &mut |_, mut tape| {
+                let sum = tape.decide_in_part(6) + tape.decide_in_part(6);
+                tape.note_effect(|| sum as u64);
+                seen.push((sum, tape.decide(2)));
+                Some(tape)
+            })
         });
+        let count = counts.fold(None, |_, it| Some(it)).expect("a limit");
         (seen, count)
     }
 
     #[test]
     fn what_follows_an_effect_is_played_once() {
-        let (seen, draws) = throws(DrawLimits {
+        let (seen, draws) = throws(&[DrawLimits {
             most: 100,
             sample: 5,
-        });
+        }]);
         assert_eq!(
-            (seen.len(), draws.count, draws.is_whole),
+            (FlatSet::from_iter(seen).len(), draws.count, draws.is_whole),
             (22, 36 + 11, true)
         );
     }
 
     #[test]
     fn too_many_draws_are_a_sample() {
-        let (seen, draws) = throws(DrawLimits {
+        let (seen, draws) = throws(&[DrawLimits {
             most: 10,
             sample: 5,
-        });
+        }]);
         assert_eq!((draws.count, draws.is_whole), (5, false));
-        assert!(seen.contains(&(0, 0)) && seen.len() > 1, "{seen:?}");
+        assert!(seen[0] == (0, 0) && seen[1] != seen[0], "{seen:?}");
+    }
+
+    #[test]
+    fn a_sample_is_the_beginning_of_the_whole_search_and_can_go_on() {
+        let whole = DrawLimits::sample(100);
+        let (all, _) = throws(&[whole]);
+        for count in 1..all.len() {
+            let limits = DrawLimits::sample(count);
+            assert_eq!(throws(&[limits]).0, all[..count]);
+            assert_eq!(throws(&[limits, whole]).0, all);
+        }
+    }
+
+    #[test]
+    fn scattered_numbers_are_all_different() {
+        for count in 1..200 {
+            let all = (0..count).map(|index| scattered(count, count / 3, index));
+            assert!(all.collect::<FlatSet<_>>().into_iter().eq(0..count));
+        }
     }
 }

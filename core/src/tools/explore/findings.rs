@@ -275,7 +275,10 @@ impl Findings {
             verdict.cut_short.push("there is no requirement to check. A check needs a running service or an expectation with `always` or `at: end`".to_owned());
         }
         let runs = runs_by_fault_count(&check);
-        if let Some(tried) = runs.get(1).filter(|&&tried| tried < check.single_count) {
+        if let Some(tried) = runs
+            .get(1)
+            .filter(|&&tried| tried < check.single_count && missing == 0)
+        {
             verdict.cut_short.push(format!(
                 "only {tried} of {} single failures were tried, so raise `--runs` to try more",
                 check.single_count

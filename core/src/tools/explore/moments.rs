@@ -1,7 +1,8 @@
 //! Chooses the moments at which a check injects failures.
 
+use super::check::RECOVERY_NS;
 use crate::base::collections::FlatSet;
-use crate::base::time::{MILLISECOND, SimTime};
+use crate::base::time::{MILLISECOND, SECOND, SimTime};
 use crate::run::scenario::{Expectation, Scenario, When};
 use crate::run::simulation::Simulation;
 
@@ -29,6 +30,24 @@ pub(super) const fn just_after(change: SimTime) -> SimTime {
 /// Returns the last whole millisecond before a change.
 pub(super) const fn just_before(change: SimTime) -> SimTime {
     SimTime(change.0.saturating_sub(1) / MILLISECOND * MILLISECOND)
+}
+
+/// Returns the whole seconds before a step that lie between two of the ascending `moments` that are more than a second
+/// apart. A failure is noticed and repaired later, and the step can fall between any two of these effects.
+pub(super) fn seconds_before(
+    moments: &[SimTime],
+    step_at: SimTime,
+    lasting_ns: u64,
+) -> impl Iterator<Item = SimTime> {
+    let earliest_ns = step_at
+        .0
+        .saturating_sub(lasting_ns.saturating_add(RECOVERY_NS));
+    let gaps = moments.windows(2).filter(|it| it[1].since(it[0]) > SECOND);
+    gaps.flat_map(move |gap| {
+        let seconds =
+            gap[0].0.max(earliest_ns) / SECOND + 1..gap[1].min(step_at).0.div_ceil(SECOND);
+        seconds.map(SimTime::from_secs)
+    })
 }
 
 impl MomentLimits {
@@ -105,6 +124,22 @@ impl MomentLimits {
         chosen.extend(added.collect::<Vec<_>>());
         let dropped = all.into_iter().filter(|at| !chosen.contains(at)).collect();
         (chosen, dropped)
+    }
+
+    /// Adds [each second before the steps](seconds_before) to the chosen moments, if all of them fit. Only some would
+    /// cost runs without giving a proof.
+    pub(super) fn fill(self, chosen: &mut FlatSet<SimTime>, scenario: &Scenario) {
+        let moments: Vec<SimTime> = chosen.iter().copied().collect();
+        let mut all = chosen.clone();
+        for step in scenario.steps.iter().filter(|_| self.is_current) {
+            for at in seconds_before(&moments, step.at, self.lasting_ns) {
+                all.insert(at);
+                if all.len() > self.count_max {
+                    return;
+                }
+            }
+        }
+        *chosen = all;
     }
 }
 

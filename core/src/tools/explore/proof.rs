@@ -22,7 +22,7 @@ pub(super) enum SearchEvidence {
 pub(super) enum ProofGap {
     /// Some ties, timings, failures or sequences of operations were not tried.
     Choices,
-    /// `--moments` has dropped some moments.
+    /// `--moments` has dropped some moments, or has no room for each second before a step.
     Moments,
     /// The requirement's time limit was running during a leader election, which any number of split votes can prolong.
     SplitVotes,

@@ -8,8 +8,9 @@ use serde_json::json;
 use super::findings::SequenceFindings;
 use super::operations::sequence_count;
 use super::play::{LevelRun, SequencePlayer, SequenceResult};
+use super::queue::SequenceQueue;
 use super::space::SearchSpace;
-use super::tree::SequenceTree;
+use super::tree::{SequenceTree, TreeRun};
 use super::{GoOn, SequenceSearch};
 use crate::base::diagnostic::Diagnostics;
 use crate::run::report::certainty::grouped;
@@ -29,6 +30,7 @@ pub struct SequenceBatch {
     ids: BatchIds,
     pub(super) space: SearchSpace,
     pub(super) tree: SequenceTree,
+    queue: SequenceQueue,
     /// The mask that hides sensitive values. Stored records may be masked, so comparisons have to allow for it.
     mask: ValueMask,
 }
@@ -69,32 +71,33 @@ impl SequenceBatch {
         Ok(Self::of(input, ValueMask::of_records(scenario), space))
     }
 
-    /// Returns the numbers of the runs that must finish before longer sequences can be listed. None once all are
-    /// listed.
+    /// Returns the numbers of the turns that must be played before the search can list more runs. In a turn, one run tries
+    /// further choices. All turns of a call are sequences of one length. None once all runs are listed.
     pub fn level(&self) -> Option<Range<usize>> {
-        self.tree.level()
+        self.queue.turns()
     }
 
-    /// Simulates one run of the current [`level`](Self::level).
+    /// Simulates one turn of the current [`level`](Self::level).
     pub fn play_level(&self, player: &mut SequencePlayer, number: usize) -> LevelRun {
-        self.tree.play(&self.space, player, number)
+        self.space.play(player, self.run(number))
     }
 
-    /// Takes the results of the current level in order, and lists the next level. Missing results interrupt the search.
+    /// Takes the results of the current level in order, and lists the next one. Missing results interrupt the search.
     pub fn add_level(&mut self, played: Vec<LevelRun>) {
-        self.tree.add_level(&self.space, played);
+        if self.level().is_some() {
+            self.queue.add(&self.space, &mut self.tree, played);
+        }
     }
 
-    /// Whether the remaining runs can be skipped, because every requirement is broken after these first runs of the
-    /// current [`level`](Self::level) and only the scenario's expectations count.
-    pub fn is_level_decided(&self, played: &[LevelRun]) -> bool {
-        let results = self
-            .tree
-            .results
-            .iter()
-            .chain(played.iter().map(LevelRun::result));
-        played.last().is_some_and(|it| !it.result.broken.is_empty())
-            && self.space.deciding_count(results).is_some()
+    /// Returns the run with this number, or the run that has this turn while the search lists its runs.
+    pub(super) fn run(&self, number: usize) -> &TreeRun {
+        &self.tree.runs[self.queue.run_of(number)]
+    }
+
+    /// Whether the remaining turns of a [`level`](Self::level) can be skipped. They never can: the search ends by itself
+    /// after the level in which the last requirement breaks.
+    pub const fn is_level_decided(&self, _played: &[LevelRun]) -> bool {
+        false
     }
 
     /// Whether the remaining runs can be skipped, because these first runs of the batch have broken every requirement
@@ -117,8 +120,8 @@ impl SequenceBatch {
             .min(self.space.search.run_count_max)
     }
 
-    /// Returns a line for the user that says how many sequences will be searched, and whether every tie and timing will
-    /// be tried. That is known once the set-up has run.
+    /// Returns a line for the user that says how many sequences will be searched, and whether every tie and timing may
+    /// be tried.
     pub fn outlook(&self) -> String {
         let search = &self.space.search;
         let sequences = sequence_count(&self.space.operations, search.depth);
@@ -145,7 +148,7 @@ impl SequenceBatch {
         result: &SequenceResult,
     ) -> impl Iterator<Item = (usize, String)> {
         result.broken.iter().map(move |&index| {
-            let operations = self.space.name(&self.tree.runs[number].operations());
+            let operations = self.space.name(&self.run(number).operations());
             let operations = if operations.is_empty() {
                 "without any operation"
             } else {
@@ -192,9 +195,11 @@ impl SequenceBatch {
     }
 
     pub(super) fn of(input: &BatchInput, mask: ValueMask, space: SearchSpace) -> Self {
+        let mut tree = SequenceTree::new(&space);
         Self {
             ids: input.ids(&json!({ "sequences": space.search })),
-            tree: SequenceTree::new(&space),
+            queue: SequenceQueue::new(&space, &mut tree),
+            tree,
             mask,
             space,
         }
@@ -206,7 +211,7 @@ impl SequenceBatch {
         while let Some(level) = self.level() {
             let mut played = Vec::new();
             for number in level.clone() {
-                if self.is_level_decided(&played) || !go_on(number, level.end) {
+                if !go_on(number, level.end) {
                     break;
                 }
                 played.push(self.play_level(&mut player, number));
@@ -227,8 +232,7 @@ impl SequenceBatch {
     }
 
     pub(super) fn result(&self, player: &mut SequencePlayer, number: usize) -> SequenceResult {
-        let known = self.tree.results.get(number).cloned();
-        known.unwrap_or_else(|| self.play_level(player, number).result)
+        self.play_level(player, number).progress.result
     }
 
     fn operations(&self, number: usize) -> Option<Vec<String>> {

@@ -6,12 +6,18 @@
 use super::branch::SequenceBranch;
 use super::operations::replicas;
 use super::space::SearchSpace;
-use super::tree::start_limits;
 use crate::base::collections::FlatMap;
 use crate::run::scenario::{Claim, Count};
 use crate::state::model::Service;
 use crate::swarm::{ServiceStatus, Swarm};
+use crate::tools::explore::draws::{DrawLimits, DrawQueue};
 use crate::tools::explore::requirement::{Requirement, of_serving};
+
+/// The most runs of the set-up that look for a better start. This does not depend on `--runs`, which must not change the
+/// requirements.
+const RUN_COUNT_MAX: usize = 2_500;
+/// The number of these runs if that is too few to try every choice, for a small and for a large cluster.
+const SAMPLE_COUNTS: [usize; 2] = [100, 8];
 
 /// How well a service is running after one run of the set-up. Greater is better.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -51,7 +57,11 @@ impl SearchSpace {
             return;
         }
         let (seed, mut best) = (self.scenario.seed, FlatMap::new());
-        let draws = start_limits(self, 1).each((seed, "best start"), false, &mut |tape| {
+        let limits = DrawLimits {
+            most: RUN_COUNT_MAX,
+            sample: SAMPLE_COUNTS[usize::from(self.is_large)],
+        };
+        let draws = DrawQueue::new(seed, "best start").each(limits, &mut |_, tape| {
             let mut branch = self.start_drawn(seed, tape, false);
             let drawn = branch.run.swarm();
             for (index, (service, own)) in short.iter().enumerate().filter(|_| branch.has_settled) {

@@ -132,6 +132,9 @@ impl SequenceFindings {
 
 impl fmt::Display for Coverage {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if self.depth == 0 {
+            return f.write_str("the set-up");
+        }
         let (all, plural) = (
             grouped(self.sequences),
             if self.depth == 1 { "" } else { "s" },
@@ -160,21 +163,15 @@ impl SequenceBatch {
     }
 
     /// Returns `results`, or the search tree's own results if it has more, since it runs short sequences to list the
-    /// longer ones. Drops the results after the point at which every requirement is broken.
+    /// longer ones. Drops the further results after the point at which every requirement is broken.
     fn counted<'r>(&'r self, results: &'r [SequenceResult]) -> &'r [SequenceResult] {
         let results = if results.len() < self.tree.results.len() {
             &self.tree.results
         } else {
             results
         };
-        &results[..self
-            .space
-            .deciding_count(results.iter())
-            .unwrap_or(results.len())]
-    }
-
-    fn has_every_choice(&self, results: &[SequenceResult]) -> bool {
-        !self.tree.is_sample && results.iter().all(|it| it.is_whole)
+        let count = self.space.deciding_count(results.iter());
+        &results[..count.map_or(results.len(), |it| it.max(self.tree.results.len()))]
     }
 
     /// Returns the first run that breaks a requirement, and the equally long ones that break it too or were not played.
@@ -213,7 +210,8 @@ impl SequenceBatch {
         extent: Extent,
     ) {
         let results = self.counted(results);
-        let mut finder = CounterexampleFinder::new(&self.space, self.has_every_choice(results));
+        let mut finder =
+            CounterexampleFinder::new(&self.space, self.tree.has_every_choice(results));
         loop {
             findings.note_odds();
             let (all, worst) = (&findings.requirements, leading_findings(&findings.verdict));
@@ -250,7 +248,8 @@ impl SequenceBatch {
                 .is_none()
                 .then_some(findings.seeds.len()),
         );
-        let is_whole = self.has_every_choice(results) && coverage.covered == coverage.sequences;
+        let is_whole =
+            self.tree.has_every_choice(results) && coverage.covered == coverage.sequences;
         let mut all = Vec::new();
         for (index, finding) in findings.requirements.iter_mut().enumerate() {
             let has = |doubt| {
@@ -285,7 +284,7 @@ impl SequenceBatch {
         let (space, tree, results) = (&self.space, &self.tree, self.counted(results));
         let deciding_count = space.deciding_count(results.iter());
         let (coverage, origins) = (tree.coverage(space, results), self.worst_findings(results));
-        let mut finder = CounterexampleFinder::new(space, self.has_every_choice(results));
+        let mut finder = CounterexampleFinder::new(space, self.tree.has_every_choice(results));
         let mut requirements = Vec::new();
         for (index, monitored) in space.requirements.iter().chain(&space.untested).enumerate() {
             let runs = self.shortest_runs(results, index);

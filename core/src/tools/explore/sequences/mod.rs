@@ -4,9 +4,9 @@
 
 // `operations` and `lasting` derive the possible operations, and `perform` applies one to a `branch`, which is a copy
 // of the cluster. `space` holds the initial cluster and the requirements, which `best_start` tightens. `tree` lists the
-// runs, shortest first, and uses `state` to skip known states. `play` simulates one run under each choice, and `batch`
-// drives all runs. `findings` collects the violations, `likeliest` chooses a recipe for each, `counterexample` writes
-// the recipe as a scenario, and `remedy` tests fixes.
+// runs, and uses `state` to skip known states. `queue` grants them their draws, by the estimates of `needs`. `play`
+// simulates one run under each choice, and `batch` drives all runs. `findings` collects the violations, `likeliest`
+// chooses a recipe for each, `counterexample` writes the recipe as a scenario, and `remedy` tests fixes.
 mod batch;
 mod best_start;
 mod branch;
@@ -16,9 +16,11 @@ mod counterexample;
 mod findings;
 mod lasting;
 mod likeliest;
+mod needs;
 pub(crate) mod operations;
 pub(crate) mod perform;
 mod play;
+mod queue;
 mod remedy;
 mod space;
 mod state;
@@ -50,6 +52,12 @@ pub struct SequenceSearch {
     /// The maximum number of operations to simulate. If that is too few, ties and timing are sampled, and then
     /// sequences.
     pub run_count_max: usize,
+    /// The number of runs with other choices than the default ones after which a search stops, if it cannot become a
+    /// proof within `run_count_max`. None means a twentieth of that limit but at least 1,000, and four times as many with
+    /// failures.
+    // It is not serialized, so that stored batches keep their IDs.
+    #[serde(skip)]
+    pub sample_count_max: Option<usize>,
     /// The number of seeds. With more than one, the seeds decide ties and timing, and the search does not enumerate
     /// them.
     pub seed_count: u64,
@@ -82,6 +90,7 @@ impl SequenceSearch {
             depth,
             lasting_ns: MINUTE,
             run_count_max: 100_000,
+            sample_count_max: None,
             seed_count: 1,
             only_expected: false,
             prunes: true,

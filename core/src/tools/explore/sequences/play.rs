@@ -5,15 +5,18 @@ use serde::{Deserialize, Serialize};
 use super::branch::{FaultSource, SequenceBranch};
 use super::space::SearchSpace;
 use super::tree::{TreeRun, short};
-use crate::base::collections::{BTreeSet, StableSort as _};
+use crate::base::collections::{FlatSet, StableSort as _};
 use crate::run::report::finding::{SwarmFinding, SwarmObserver};
 use crate::run::simulation::ToleranceDoubt;
 use crate::state::chance::{DrawScript, Tape};
 use crate::state::facts::StateDigest;
 use crate::state::message::{check, finding, joined};
 
-use crate::tools::explore::draws::DrawCount;
+use crate::tools::explore::draws::{DrawCount, DrawNeed, DrawQueue};
 use crate::tools::explore::{proof, rating};
+
+/// On a large cluster, a draw hashes the idle cluster only while fewer than this many other draws depart from it.
+const LARGE_SPARE_COUNT: usize = 64;
 
 /// The index of an operation, or `None` for the set-up, with the decisions that were made during it.
 pub(super) type SequenceMove = (Option<usize>, DrawScript);
@@ -50,12 +53,46 @@ const fn one() -> usize {
     1
 }
 
-/// The result of a run, with the end states from which longer sequences continue.
+/// The result of a run so far, with the end states from which longer sequences continue.
 #[derive(Clone, Debug)]
 pub struct LevelRun {
-    pub(super) result: SequenceResult,
-    /// The distinct states of the cluster after the run. The first is the one under the default ties and timing.
+    pub(super) progress: RunProgress,
+    /// The new states of the cluster after the run. The first that a run has is the one under the default ties and
+    /// timing.
     pub(super) ends: Vec<RunEnd>,
+}
+
+/// What the draws of a run have shown, and what it takes to go on with them.
+#[derive(Clone, Debug, Default)]
+pub(super) struct RunProgress {
+    pub(super) result: SequenceResult,
+    /// Whether the run has no draw left that could add anything.
+    pub(super) is_done: bool,
+    /// The pending draws. A run with only one draw keeps none: most such runs get no more, and that draw has not hashed
+    /// its states.
+    queue: Option<Box<DrawQueue>>,
+    /// The hashes of the states in which its draws have ended.
+    end_keys: FlatSet<u64>,
+    /// Whether any draw was excused from a requirement.
+    is_excused: bool,
+}
+
+impl RunProgress {
+    /// Estimates how many draws the run has in all. None if too few have been played to tell.
+    pub(super) fn need(&self) -> Option<DrawNeed> {
+        let count = self.result.draws;
+        let exact = DrawNeed {
+            low: count,
+            high: count,
+        };
+        let open = self.queue.as_ref().map(|it| it.need());
+        open.or(self.is_done.then_some(exact))
+    }
+
+    /// Frees what only further draws would need.
+    pub(super) fn close(&mut self) {
+        (self.is_done, self.queue, self.end_keys) = (true, None, FlatSet::new());
+    }
 }
 
 /// One state in which an operation can leave the cluster, with the decisions that lead to it.
@@ -67,6 +104,8 @@ pub(super) struct RunEnd {
     pub(super) key: Option<u64>,
     /// A hash of where the tasks are that can concern a requirement.
     pub(super) placement: u64,
+    /// The number of failures that have struck so far.
+    pub(super) fault_count: usize,
     /// For each operation, the index of the first one that has the same effect in this state.
     pub(super) operations: Vec<u32>,
 }
@@ -74,7 +113,7 @@ pub(super) struct RunEnd {
 impl LevelRun {
     /// Returns the result of the run.
     pub const fn result(&self) -> &SequenceResult {
-        &self.result
+        &self.progress.result
     }
 }
 
@@ -144,28 +183,51 @@ impl SearchSpace {
         run: &TreeRun,
         see: &mut dyn FnMut(&mut SequenceBranch) -> bool,
     ) -> DrawCount {
-        let from = (run.seed, player.reach(self, run.seed, &run.path));
-        let is_scripted = from.1.map_or(0, |it| it.faults.len()) < self.search.fault_count_max;
-        let has_marks = run.limits.most > 1;
-        let purpose = format!("operation {:?} after {:?}", run.operation, run.path);
-        run.limits
-            .each((run.seed, &purpose), is_scripted, &mut |tape| {
-                let mut branch = self.step(from, run.operation, tape, has_marks);
-                see(&mut branch).then(|| std::mem::take(branch.tape()))
-            })
+        self.go_on(player, run, &mut None, see)
     }
 
-    /// Simulates a run under different ties and timings. Returns the combined result, with up to `end_count_max` of the
-    /// distinct states in which the cluster ends.
-    pub(super) fn play(
+    /// Like [`Self::each_draw`], but skips the draws that `queue` has had. Without a queue, it makes a new one.
+    fn go_on(
         &self,
         player: &mut SequencePlayer,
         run: &TreeRun,
-        end_count_max: usize,
-    ) -> LevelRun {
-        let (mut result, mut findings) = (SequenceResult::default(), Vec::new());
-        let (mut ends, mut keys, mut is_whole) = (Vec::new(), BTreeSet::new(), true);
-        let draws = self.each_draw(player, run, &mut |branch| {
+        queue: &mut Option<Box<DrawQueue>>,
+        see: &mut dyn FnMut(&mut SequenceBranch) -> bool,
+    ) -> DrawCount {
+        let from = (run.seed, player.reach(self, run.seed, &run.path));
+        let queue = queue.get_or_insert_with(|| {
+            let purpose = format!("operation {:?} after {:?}", run.operation, run.path);
+            let mut queue = DrawQueue::new(run.seed, &purpose);
+            queue.is_scripted =
+                from.1.map_or(0, |it| it.faults.len()) < self.search.fault_count_max;
+            if self.is_large {
+                queue.spare_count = LARGE_SPARE_COUNT;
+            }
+            Box::new(queue)
+        });
+        queue.each(run.limits, &mut |_, tape| {
+            let mut branch = self.step(from, run.operation, tape, run.limits.most > 1);
+            see(&mut branch).then(|| std::mem::take(branch.tape()))
+        })
+    }
+
+    /// Simulates the draws that a run has been granted and has not played yet. Returns the combined result of all its
+    /// draws, with the new states in which they leave the cluster if an operation can follow.
+    pub(super) fn play(&self, player: &mut SequencePlayer, run: &TreeRun) -> LevelRun {
+        let (mut progress, mut ends) = (run.progress.clone(), Vec::new());
+        if run.is_played() {
+            return LevelRun { progress, ends };
+        }
+        let RunProgress {
+            result,
+            queue,
+            end_keys,
+            is_excused,
+            ..
+        } = &mut progress;
+        let mut findings = result.findings.take().unwrap_or_default();
+        let mut is_again = queue.is_none() && result.draws > 0;
+        let draws = self.go_on(player, run, queue, &mut |branch| {
             result.broken.extend(self.broken(branch));
             result.broken.order();
             result.broken.dedup();
@@ -176,29 +238,29 @@ impl SearchSpace {
                 .explorer()
                 .is_some_and(|it| it.pace.has_bystander);
             proof::note_doubts(&mut result.doubts, &branch.run);
-            is_whole &= branch.excused.is_empty();
+            *is_excused |= !branch.excused.is_empty();
             if let Some(seen) = self.findings(branch).filter(|it| !it.is_empty()) {
                 findings = rating::worst_of(findings.iter().chain(&seen));
             }
-            if end_count_max > 0 {
+            if run.level() < self.search.depth {
                 let digest = self.digest(branch);
-                if keys.insert(
-                    digest
-                        .as_ref()
-                        .map_or(branch.tape().effect(), |it| it.whole),
-                ) {
-                    is_whole &= ends.len() < end_count_max;
-                    ends.extend(
-                        (ends.len() < end_count_max).then(|| self.end(branch, digest.as_ref())),
-                    );
+                let key = digest.as_ref().map(|it| it.whole);
+                let is_new = end_keys.insert(key.unwrap_or_else(|| branch.tape().effect()));
+                if !std::mem::take(&mut is_again) && is_new {
+                    ends.push(self.end(branch, digest.as_ref()));
                 }
             }
             // Stop once every requirement is broken, because further ties and timings would add nothing.
             self.requirements.is_empty() || result.broken.len() < self.requirements.len()
         });
-        (result.draws, result.is_whole) = (draws.count, draws.is_whole && is_whole);
+        (result.draws, result.is_whole) = (draws.count, draws.is_whole && !*is_excused);
         result.findings = Some(findings);
-        LevelRun { result, ends }
+        if queue.as_ref().is_some_and(|it| it.is_empty()) {
+            progress.close();
+        } else if run.limits.most == 1 {
+            progress.queue = None;
+        }
+        LevelRun { progress, ends }
     }
 
     fn end(&self, branch: &mut SequenceBranch, digest: Option<&StateDigest>) -> RunEnd {
@@ -208,6 +270,7 @@ impl SearchSpace {
             script,
             key: digest.filter(|_| self.search.prunes).map(|it| it.whole),
             placement: self.unrelated.related_placement(branch.run.swarm()),
+            fault_count: branch.faults.len(),
             operations: same.map(short).collect(),
         }
     }

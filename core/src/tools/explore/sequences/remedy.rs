@@ -252,7 +252,7 @@ impl SequenceBatch {
         });
         let judge = |batch: &Self, result: &SequenceResult, number: usize| match index {
             Some(index) if result.broken.contains(&index) => {
-                Err(match &batch.tree.runs[number].operations()[..] {
+                Err(match &batch.run(number).operations()[..] {
                     [] => TrialFailure::Rejected,
                     path => TrialFailure::RejectedFor(format!(
                         "`{}` still breaks it",
@@ -260,9 +260,12 @@ impl SequenceBatch {
                     )),
                 })
             }
-            _ => go_on(number, batch.tree.runs.len())
-                .then_some(())
-                .ok_or(TrialFailure::Untried),
+            _ => go_on(
+                number,
+                batch.level().map_or(batch.tree.runs.len(), |it| it.end),
+            )
+            .then_some(())
+            .ok_or(TrialFailure::Untried),
         };
         let (mut batch, mut player) = (
             Self::of(&BatchInput::default(), ValueMask::default(), space),
@@ -271,7 +274,7 @@ impl SequenceBatch {
         while let Some(level) = batch.level() {
             let runs = level.map(|number| {
                 let run = batch.play_level(&mut player, number);
-                judge(&batch, &run.result, number).map(|()| run)
+                judge(&batch, run.result(), number).map(|()| run)
             });
             let played = runs.collect::<Result<_, _>>()?;
             batch.add_level(played);

@@ -300,19 +300,22 @@ impl SearchSpace {
         }
     }
 
-    /// Returns after how many results every requirement is broken, so that the search can end early. None if that never
-    /// happens, if `only_expected` is off, or if each operation has only one outcome.
+    /// Whether the other sequences of the same length are skipped once every requirement is broken. They are not if they
+    /// can have further findings, or if each operation has only one outcome.
+    pub(super) const fn ends_early(&self) -> bool {
+        self.search.only_expected && self.has_draws()
+    }
+
+    /// Returns after how many results every requirement is broken, if the search [ends there](Self::ends_early).
     pub(super) fn deciding_count<'r>(
         &self,
         results: impl Iterator<Item = &'r SequenceResult>,
     ) -> Option<usize> {
         let mut broken = FlatSet::new();
-        let mut counts = results
-            .take_while(|_| self.search.only_expected && self.has_draws())
-            .map(|it| {
-                broken.extend(it.broken.iter().copied());
-                broken.len()
-            });
+        let mut counts = results.take_while(|_| self.ends_early()).map(|it| {
+            broken.extend(it.broken.iter().copied());
+            broken.len()
+        });
         counts
             .position(|it| it > 0 && it == self.requirements.len())
             .map(|at| at + 1)
