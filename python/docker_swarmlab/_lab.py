@@ -120,7 +120,8 @@ class Lab:
         """A cluster that deploys a stack file, by default under the name of the file."""
         path = Path(path)
         options.setdefault("directory", path.parent)
-        options["files"] = {path.name: read(path), **(options.get("files") or {})}
+        files = options.get("files") or {}
+        options["files"] = files if path.name in files else {path.name: read(path), **files}
         line = "docker stack deploy --detach -c " + shlex.join([path.name, stack or path.stem])
         step = json.dumps(line, ensure_ascii=False)
         return cls(f"{cluster_text(managers, workers)}steps:\n- run: {step}\n", **options)

@@ -134,7 +134,10 @@ class Property:
     def max_reserved(
         cls, nodes: Selector, *, cpu_percent: int = 100, memory_percent: int = 100
     ) -> Self:
-        """On each of the nodes, tasks reserve at most these shares of the CPUs and the memory."""
+        """On each of the nodes, tasks reserve at most these shares of the CPUs and the memory.
+
+        At least one of the two has to be below 100.
+        """
         if cpu_percent == memory_percent == 100:
             raise ValueError("expected cpu_percent, memory_percent or both to be below 100")
         return cls(

@@ -225,3 +225,10 @@ def test_an_outage_has_its_cause_and_lasts_until_the_task_listens() -> None:
     (chain,) = verdict.causes
     assert chain.message.text == "web was down for 9.6s because web.1 was killed at 10s"
     assert sum(part.lasting_ns for part in chain.parts) == verdict.uptime[0].down_ns
+
+
+def test_a_stack_can_come_from_the_given_files() -> None:
+    lab = Lab.stack("given.yml", files={"given.yml": "services: {web: {image: nginx}}"})
+    swarm = lab.start()
+    swarm.converge()
+    assert swarm.running("given_web") == 1

@@ -202,3 +202,40 @@ fn a_lab_says_how_full_its_active_nodes_are() -> Result<(), Error> {
     }
     Ok(())
 }
+
+fn violation(stack: &str, cluster: ClusterBuilder, property: Property) -> String {
+    let lab = shop(cluster).file("shop.yml", stack).always(property);
+    lab.play(&[])
+        .map(drop)
+        .expect_err("a violation")
+        .to_string()
+}
+
+#[test]
+fn a_time_limit_runs_out_even_if_no_operation_follows() {
+    let stack = "services:
+  web: {image: nginx, deploy: {replicas: 3, resources: {reservations: {memory: 3G}}}}
+  log: {image: nginx}";
+    let property = Property::pending("shop_web", ..=0).tolerate(Duration::from_secs(60));
+    expect![[r#"
+        a property is broken:
+          at first shop_web on w1 w2, 1 pending
+          at 62.000s: expected shop_web: pending at most 0, except for 1m0s at a time; seen pending 1
+          shop_web.3 was pending with "no suitable node (insufficient resources on 2 nodes; 1 node not available for new tasks)".
+          Not shown: shop_log. Any task can affect which node the next one gets."#]].assert_eq(&violation(stack, two_workers(), property));
+}
+
+#[test]
+fn an_uneven_start_names_the_nodes_without_the_label() {
+    let stack = "services: {web: {image: nginx, deploy: {replicas: 6, placement: {preferences: [{spread: node.labels.zone}]}}}}";
+    let manager = ClusterBuilder::new().manager(node("m").drained());
+    let cluster = ["a", "b", "c"]
+        .into_iter()
+        .fold(manager, |all, it| all.worker(node(it).label("zone", it)));
+    let property = Property::max_skew("shop_web", "zone", 1);
+    expect![[r#"
+        a property is broken:
+          at first shop_web on a×3 b×2 c
+          at 2.000s: expected shop_web per zone: task counts differ by at most 1; seen shop_web a×3 b×2 c×1
+          shop_web starts unevenly spread over `node.labels.zone`. The scheduler also gives a share to the nodes without that label (m), even if they cannot take a task."#]].assert_eq(&violation(stack, cluster, property));
+}

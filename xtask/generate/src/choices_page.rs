@@ -33,7 +33,8 @@ swarm never does: `node` only breaks a tie. The report names each entry that was
 
 const RACES: &str = "
 The seed alone draws IDs, the delays of gossip, and when clients send their requests. A task of a global service is
-`web.worker1`. Where a name occurs twice in an order, the second is `web.1~2`.
+`web.worker1`. An order may name only its first entries; the others follow as they would without it.
+Where a name occurs twice in an order, the second is `web.1~2`.
 
 ## Races
 

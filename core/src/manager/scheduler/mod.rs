@@ -30,7 +30,7 @@ mod decisions;
 mod one_off;
 mod queue;
 mod realistic;
-mod tree;
+pub(crate) mod tree;
 mod wishes;
 
 use std::sync::Arc;

@@ -11,7 +11,7 @@ use crate::state::model::Node;
 
 /// A supported spread preference. Upstream ignores all others.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) enum SpreadPreference {
+pub(crate) enum SpreadPreference {
     /// By the value of a node label.
     NodeLabel(String),
     /// By the value of an engine label.
@@ -20,7 +20,7 @@ pub(super) enum SpreadPreference {
 
 impl SpreadPreference {
     /// Parses a descriptor such as `node.labels.zone`.
-    pub(super) fn parse(descriptor: &str) -> Option<Self> {
+    pub(crate) fn parse(descriptor: &str) -> Option<Self> {
         let label = |prefix| strip_prefix_fold(descriptor, prefix).map(str::to_owned);
         label(NODE_LABEL_PREFIX)
             .map(Self::NodeLabel)
@@ -28,7 +28,7 @@ impl SpreadPreference {
     }
 
     /// The label value of a node; empty if it has no such label.
-    pub(super) fn value<'n>(&self, node: &'n Node) -> &'n str {
+    pub(crate) fn value<'n>(&self, node: &'n Node) -> &'n str {
         let labels = match self {
             Self::NodeLabel(label) => node.spec.annotations.labels.get(label),
             Self::EngineLabel(label) => node

@@ -5,6 +5,7 @@ use std::fmt;
 use serde::Serialize;
 
 use super::fault::Mishap;
+use super::remarks;
 use super::requirement::{MonitoredRequirement, Requirement};
 use crate::base::collections::{BTreeMap, CollectTree as _, StableSort as _};
 use crate::base::time::{SimTime, briefly, format_duration};
@@ -13,12 +14,14 @@ use crate::run::report::verdict::{Odds, Verdict};
 use crate::run::scenario::{Operation, ParsedScenario, Scenario, When};
 use crate::run::simulation::{Budget, RunLimit, RunOptions, Simulation};
 use crate::state::chance::Choice;
-use crate::state::message::Message;
+use crate::state::message::{Message, listed};
 use crate::state::model::TaskName;
 use crate::swarm::Swarm;
 
 /// A counterexample shows at most this many services besides those that the requirement names.
 const OTHERS_SHOWN: usize = 3;
+/// The same limit if the requirement names no service. It is then about nodes, and the tasks of all services count.
+const ALL_SHOWN: usize = 10;
 
 /// A run that breaks a requirement: its operations and failures, their effect, and a scenario that repeats it.
 #[derive(Clone, Debug, Serialize)]
@@ -59,6 +62,9 @@ pub struct Counterexample {
     /// A sentence with the scheduler's reason, if a task of a service that the requirement names found no node.
     #[serde(skip)]
     pub(super) pending: Option<String>,
+    /// Further sentences that help to read the placements.
+    #[serde(skip)]
+    pub(super) remarks: Vec<String>,
 }
 
 /// An operation, and where the tasks are after it.
@@ -162,7 +168,11 @@ impl Counterexample {
             .cloned()
             .collect();
         others.order_by_key(|it| !has_moved(it));
-        others.truncate(OTHERS_SHOWN);
+        others.truncate(if named.is_empty() {
+            ALL_SHOWN
+        } else {
+            OTHERS_SHOWN
+        });
         for step in &mut steps {
             step.placement
                 .retain(|name, _| named.contains(&name.as_str()) || others.contains(name));
@@ -180,7 +190,36 @@ impl Counterexample {
             begins: Vec::new(),
             cost: None,
             pending: None,
+            remarks: Vec::new(),
         }
+    }
+
+    /// Creates the counterexample of a test's session, which has ended in `run`. It shows the `named` services and their
+    /// `rivals`. Nothing has measured whether the other services take part, so it names them too.
+    pub(crate) fn of_session(
+        steps: Vec<StoryStep>,
+        (named, rivals): (&[&str], &[&str]),
+        effect: String,
+        (run, scenario): (&Simulation, ParsedScenario),
+    ) -> Self {
+        let mut own = Self::new(steps, &[named, rivals].concat(), effect, scenario);
+        own.pending = remarks::pending(run, named);
+        let (Some(first), Some(last)) = (own.steps.first(), own.steps.last()) else {
+            return own;
+        };
+        let uneven = remarks::unlabelled_nodes(run.swarm(), first, named);
+        let services = run.swarm().kernel.store.services().map(|it| it.name());
+        let hidden: Vec<&str> = services
+            .filter(|it| !last.placement.contains_key(*it))
+            .collect();
+        let hidden = (!hidden.is_empty()).then(|| {
+            format!(
+                "Not shown: {}. Any task can affect which node the next one gets.",
+                listed(&hidden)
+            )
+        });
+        own.remarks = uneven.into_iter().chain(hidden).collect();
+        own
     }
 
     /// Creates a counterexample by running `scenario` and reading the effect and its causes from that run. The report
@@ -230,6 +269,9 @@ impl Counterexample {
             choices: choices.iter().map(ToString::to_string).collect(),
             cost: cost.map(|it| it.message),
             pending,
+            remarks: remarks::unlabelled_nodes(run.swarm(), &steps[0], &named)
+                .into_iter()
+                .collect(),
             ..Self::new(steps, &named, effect, scenario)
         }
     }
@@ -247,7 +289,7 @@ impl Counterexample {
                 .map(|(name, nodes)| placement(name, nodes));
             let what = match number {
                 0 if step.faults.is_empty() => "at first".to_owned(),
-                0 => format!("at first {}, then", step.what()),
+                0 => format!("before any operation {}, then", step.what()),
                 _ => format!("{number}. {}, then", step.what()),
             };
             format!("{what} {}", services.collect::<Vec<_>>().join("; "))
@@ -269,6 +311,7 @@ impl Counterexample {
             .chain([self.effect.clone()])
             .chain(cause)
             .chain(self.pending.clone().filter(|_| self.cause.is_none()))
+            .chain(self.remarks.iter().cloned())
             .chain(odds)
             .collect()
     }
@@ -352,18 +395,7 @@ fn replay(
     let last_at = scenario.steps.last().map(|it| it.at).unwrap_or_default();
     let mut pending = None;
     run.run_while(RunLimit::until(scenario.until.unwrap_or(last_at)), |run| {
-        let store = &run.swarm().kernel.store;
-        let named = monitored.main_services(run.swarm());
-        let services = named.iter().filter_map(|name| store.service_by_name(name));
-        let mut tasks = services.flat_map(|service| store.tasks_of_service(service.id));
-        let task = tasks.find(|task| task.node_id.is_none() && !task.status.err.is_empty());
-        pending = task.map(|it| {
-            format!(
-                "{} was pending with \"{}\".",
-                store.task_name(it),
-                it.shown_error(run.mask())
-            )
-        });
+        pending = remarks::pending(run, &monitored.main_services(run.swarm()));
         pending.is_none()
     });
     run.run_to_end();

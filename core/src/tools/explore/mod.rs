@@ -42,6 +42,7 @@ mod odds;
 mod proof;
 mod rating;
 mod reduction;
+pub(crate) mod remarks;
 mod remedies;
 mod report;
 pub mod requirement;

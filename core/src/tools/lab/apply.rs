@@ -157,6 +157,11 @@ impl Session {
     pub(super) fn begin_story(&mut self) -> Result<(), Error> {
         if self.story.is_empty() {
             self.finish_setup()?;
+            // A property that is false now has not held just because its time limit has yet to run out.
+            let limit = self.simulation().moment().time + PATIENCE_NS;
+            if self.simulation().has_lapse() {
+                self.wait(limit, &|run| !run.has_lapse());
+            }
             self.story
                 .push(StoryStep::of(self.simulation().swarm(), None));
             self.judge()?;
@@ -190,21 +195,21 @@ impl Session {
             return Ok(());
         }
         let store = &end.swarm().kernel.store;
-        let mut named: Vec<&str> = failed()
+        let named: Vec<&str> = failed()
             .flat_map(|(it, _)| it.claim.main_services(store))
             .collect();
-        named.extend(rivals::of(end.swarm(), &named));
         Err(self.violation(&lines, &named))
     }
 
     fn violation(&self, lines: &[String], services: &[&str]) -> Error {
         let mut scenario = self.saved();
         scenario.description = Some(lines.join("\n"));
-        Error::Violated(Box::new(Counterexample::new(
+        let rivals = rivals::of(self.simulation().swarm(), services);
+        Error::Violated(Box::new(Counterexample::of_session(
             self.story.clone(),
-            services,
+            (services, &rivals),
             lines.join("\n"),
-            scenario,
+            (self.simulation(), scenario),
         )))
     }
 }

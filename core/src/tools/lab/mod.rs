@@ -248,7 +248,8 @@ impl Lab {
         self.edited(|it| it.expectations.push(property.into().expectation(When::End)))
     }
 
-    /// Restricts [`search`](Self::search) and the proptest strategies to these operations.
+    /// Restricts [`search`](Self::search) and the proptest strategies to these operations, as in
+    /// `lab.only([Operation::update("web"), "maintain".parse()?])`. A kind without a subject stands for all of its kind.
     #[must_use]
     pub fn only(self, operations: impl IntoIterator<Item = Operation>) -> Self {
         self.edited(|it| it.operations = OperationFilter::only(operations))
