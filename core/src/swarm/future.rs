@@ -38,11 +38,18 @@ impl Swarm {
             task.status.state <= TaskState::Running && (is_lost || !self.is_healthy(task))
         });
         drop(wanted);
+        let has_restart_limit = lost.len() > 1 && {
+            let services = self.kernel.store.services();
+            let mut policies = services.filter_map(|it| it.spec.task.restart.as_ref());
+            policies.any(|it| it.max_attempts > 0)
+        };
         if let Some(explorer) = self.kernel.chance.explorer() {
             explorer
                 .pace
                 .set_lost(lost, self.kernel.now, explorer.likeness.lasting_ns);
             explorer.pace.has_waiting_task = has_waiting_task;
+            explorer.pace.counts_replacements =
+                has_restart_limit || explorer.likeness.has_time_limit;
         }
     }
 }

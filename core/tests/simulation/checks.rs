@@ -429,6 +429,35 @@ steps:
 }
 
 #[test]
+fn lost_nodes_are_marked_down_one_after_another() {
+    let is_broken = |text: &str, kind, lasting_s: u64| {
+        let (scenario, _) = ParsedScenario::parse(text).expect("a scenario");
+        let wanted = Search {
+            kinds: vec![kind],
+            lasting_ns: lasting_s * SECOND,
+            only_expected: true,
+            ..Search::default()
+        };
+        let check = Check::prepare(&scenario, &RunOptions::default(), &wanted);
+        check.expect("a check").run().certainties == [None]
+    };
+    // Plain runs have outages of up to 16.8s, if the task moves late to a worker that is marked down even later.
+    let twice = "\
+cluster: {managers: [{availability: drain}], workers: 2}
+images: {app: {warm_up: 8s}}
+steps: [{run: docker service create -d --name web app}]
+expect: [{always: {from: 20s}, service: web, serving: {at_least: 1}, tolerate: 16.8s}]
+";
+    assert!(is_broken(twice, Kind::Network, 12));
+    let three_times = "\
+cluster: {managers: [{availability: drain}], workers: [{name: a, count: 3, labels: {zone: a}}, {name: b}]}
+steps: [{run: docker service create -d --name web --restart-max-attempts 2 app}]
+expect: [{at: end, service: web, serving: 1}]
+";
+    assert!(is_broken(three_times, Kind::Zone, 60));
+}
+
+#[test]
 fn the_second_fault_may_follow_the_repair_of_the_first() {
     let text = "\
 cluster: {managers: [{name: m, availability: drain}], workers: 2}
@@ -453,7 +482,7 @@ expect: [{at: end, service: app, serving: 1}]
               ✗ If worker2 loses power, and after its repair worker1 loses power
                   `app: serving 1` does not hold (observed: serving 0) (in 13 of 100 random runs)
 
-            16 runs, 3 of them with one failure that lasts 1m0s, 12 with several; 418 runs in all, counting
+            16 runs, 3 of them with one failure that lasts 1m0s, 12 with several; 429 runs in all, counting
             other ties and timings
 
             ✗ 1 of 1 requirements break

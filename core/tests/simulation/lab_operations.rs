@@ -237,5 +237,5 @@ fn an_uneven_start_names_the_nodes_without_the_label() {
         a property is broken:
           at first shop_web on a×3 b×2 c
           at 2.000s: expected shop_web per zone: task counts differ by at most 1; seen shop_web a×3 b×2 c×1
-          shop_web starts unevenly spread over `node.labels.zone`. The scheduler also gives a share to the nodes without that label (m), even if they cannot take a task."#]].assert_eq(&violation(stack, cluster, property));
+          shop_web is unevenly spread over `node.labels.zone`. The scheduler also gives a share to the nodes without that label (m), even if they cannot take a task."#]].assert_eq(&violation(stack, cluster, property));
 }

@@ -77,7 +77,7 @@ fn a_search_says_what_it_has_covered() {
 
         Search for sequences of operations
 
-        In 40 runs, the search covers 269 of 847 sequences (31.7 %) of up to 3 operations, but not every
+        In 40 runs, the search covers 372 of 847 sequences (43.9 %) of up to 3 operations, but not every
         placement and timing. Its operations: maintain w1, w2, new-node; outage m, w1, w2, new-node; update
         web; rollback web; scale web; join new-node. A node is drained or down for 1m0s.
 

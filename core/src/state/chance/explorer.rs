@@ -35,6 +35,8 @@ pub(crate) struct Likeness {
     pub(crate) has_slow_images: bool,
     /// Whether a claim distinguishes a node with a task that is stopping from a node without one.
     pub(crate) counts_stopping_tasks: bool,
+    /// Whether a claim may be false for a limited time.
+    pub(crate) has_time_limit: bool,
     /// How long a failure lasts. All times after that are alike for noticing it: it is not noticed.
     pub(crate) lasting_ns: u64,
 }

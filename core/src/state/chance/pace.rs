@@ -2,6 +2,7 @@
 //!
 //! The loss of each node is noticed as early and as late as it can be, and so each node comes back if a task waits.
 //! A node that is repaired before the latest time may not be missed at all, so it is also missed just before its repair.
+//! If time or restarts are limited, one of several lost nodes is also missed just before the others.
 //! The delays of Raft and of the other sessions are all long or all short. Workers use one manager, which does not
 //! lead. If that one fails, one worker at a time is slow enough to be marked down.
 
@@ -14,6 +15,8 @@ use crate::base::time::{MILLISECOND, SimTime};
 const PHASE_GAP_NS: u64 = 3 * MILLISECOND;
 /// Long enough for the replacement of a task to be created and placed.
 const MOMENT_NS: u64 = 300 * MILLISECOND;
+/// Long enough for the scheduler to place a replacement on a node that is marked down next.
+const LEAD_NS: u64 = 100 * MILLISECOND;
 /// A worker that has tried so often without a pause waits a moment, or the clock would never reach the next leader.
 const PROMPT_ATTEMPT_COUNT_MAX: u32 = 3;
 
@@ -26,6 +29,8 @@ pub(crate) struct Pace {
     now: SimTime,
     /// Whether a task that is to run does not. The swarm keeps it up to date.
     pub(crate) has_waiting_task: bool,
+    /// Whether it matters how late or how often a task is replaced. The swarm keeps it up to date.
+    pub(crate) counts_replacements: bool,
     /// The manager that workers use.
     pub(crate) route: Option<NodeId>,
     /// The nodes whose loss was to be noticed during this operation.
@@ -77,8 +82,23 @@ impl Pace {
         let soon_ns = least_ns.saturating_add(MOMENT_NS);
         let between_ns = left_ns.saturating_sub(MILLISECOND).max(soon_ns);
         let is_distinct = between_ns > soon_ns || left_ns > 0 && self.lost.len() > 1;
-        let count = 2 + usize::from(is_distinct && between_ns < most_ns);
-        [most_ns, least_ns, between_ns][tape.decide(count)]
+        let has_between = is_distinct && between_ns < most_ns;
+        // The longest chain of replacements needs a node that is missed late, and yet before the node that gets its tasks.
+        let leads = self.counts_replacements && self.lost.len() > 1;
+        let lead = |late_ns: u64| {
+            Some(late_ns.saturating_sub(LEAD_NS)).filter(|&it| leads && it > least_ns)
+        };
+        let between_ns = has_between.then_some(between_ns);
+        let all = [
+            Some(most_ns),
+            Some(least_ns),
+            between_ns,
+            lead(most_ns),
+            between_ns.and_then(lead),
+        ];
+        let mut all = all.into_iter().flatten();
+        let index = tape.decide(all.clone().count());
+        all.nth(index).unwrap_or(most_ns)
     }
 
     /// A duration within a range.

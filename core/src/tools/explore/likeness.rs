@@ -171,6 +171,8 @@ pub(super) fn of(
         names_slots: sees_all || names_slots,
         scalable: scaled,
         unrelated: unrelated.services.clone(),
+        has_time_limit: (scenario.expectations.iter())
+            .any(|it| matches!(it.claim, Claim::Tolerant(_))),
         lasting_ns,
         counts_stopping_tasks: placements(scenario).any(PlacementClaim::counts_stopping_tasks),
         has_slow_images: scenario.images.values().any(|it| it.size.is_some()),

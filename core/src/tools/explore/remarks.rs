@@ -50,7 +50,7 @@ fn uneven_spread(swarm: &Swarm, start: &StoryStep, service: &Service) -> Option<
     let skew = counts.values().max()? - counts.values().min()?;
     (skew > 1 && !unlabelled.is_empty()).then(|| {
         format!(
-            "{} starts unevenly spread over `{descriptor}`. The scheduler also gives a share to the nodes without that label ({}), even if they cannot take a task.",
+            "{} is unevenly spread over `{descriptor}`. The scheduler also gives a share to the nodes without that label ({}), even if they cannot take a task.",
             service.name(),
             listed(&unlabelled)
         )

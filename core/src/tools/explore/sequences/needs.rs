@@ -93,9 +93,8 @@ impl RunNeeds {
             .map(|&it| &tree.states[it])
             .filter(|it| !it.is_repeat);
         let unlisted = states.flat_map(|state| {
-            let all = state.operations.iter().enumerate();
-            let distinct = all.filter(|&(index, &same)| index == same as usize);
-            distinct.map(|(operation, _)| mean(state.fault_count, Some(operation)))
+            let operations = state.distinct_operations();
+            operations.map(|it| mean(state.fault_count, Some(it)))
         });
         let mut needs = runs.chain(unlisted);
         needs

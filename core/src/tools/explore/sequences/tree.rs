@@ -76,10 +76,17 @@ pub(super) struct TreeState {
     /// the level have the same placement of the tasks that can concern a requirement, and a random lot.
     pub(super) turn: (bool, usize, u64),
     /// For each operation, the index of the first one that has the same effect in this state.
-    pub(super) operations: Vec<u32>,
+    operations: Vec<u32>,
     /// For each operation, the index of the run that simulates it, or an equivalent one, from this state. Empty if the
     /// search does not continue from here.
     runs: Vec<Option<u32>>,
+}
+
+impl TreeState {
+    /// Returns the indexes of the operations that have different effects in this state.
+    pub(super) fn distinct_operations(&self) -> impl Iterator<Item = usize> {
+        (0..self.operations.len()).filter(|&it| self.operations[it] as usize == it)
+    }
 }
 
 impl TreeRun {

@@ -31,6 +31,9 @@ const SETUP_PACES: [usize; 2] = [8, 128];
 const FAULT_FACTOR: usize = 4;
 /// With failures, a run gets draws in portions of this size. Its first draw has no failure.
 const FAULT_DRAW_COUNT: usize = 16;
+/// A state whose placement the level has had before waits this many times as long. It differs only in its timing, or in
+/// services that no requirement is about.
+const REPEAT_FACTOR: usize = 4;
 /// The queue plays the last level itself up to this many draws in all, to learn what its runs need.
 const EARLY_DRAW_COUNT: usize = 1_000;
 /// Unless the caller sets its size, a sample takes one in this many of the draws that a proof may take.
@@ -84,7 +87,10 @@ pub(super) struct SequenceQueue {
     /// The draws that were played or granted, and how many of them [covered](StepKind::Cover) sequences.
     spent_count: usize,
     cover_count: usize,
-    /// Whether the current round has granted anything, and whether any of that can concern a requirement.
+    /// For each level, the draws that it has put aside for its next state. On a large cluster, the runs from one state
+    /// take the draws of many rounds.
+    saved_counts: Vec<usize>,
+    /// Whether the current round has granted or saved anything, and whether any of that can concern a requirement.
     has_granted: bool,
     has_related: bool,
     /// Whether the draws of the last level are left to the batch.
@@ -106,6 +112,7 @@ impl SequenceQueue {
             turn_count: 0,
             spent_count: 0,
             cover_count: 0,
+            saved_counts: vec![0; space.search.depth + 1],
             has_granted: true,
             has_related: false,
             is_deferring: false,
@@ -359,33 +366,50 @@ impl SequenceQueue {
         Vec::new()
     }
 
-    /// Continues from further states of the level, until their runs have about `count` draws.
+    /// Adds `count` to the saved draws of the level, and continues from as many further states as they pay for.
     fn widen(
-        &self,
+        &mut self,
         space: &SearchSpace,
         tree: &mut SequenceTree,
         is_unrelated: bool,
         count: usize,
     ) -> Vec<Grant> {
-        let mut waiting = std::mem::take(&mut tree.waiting[self.step.level]);
+        let level = self.step.level;
+        let mut waiting = std::mem::take(&mut tree.waiting[level]);
         waiting.order_by_key(|&it| tree.states[it].turn);
-        let (needs, mut grants, mut left) = (RunNeeds::of(tree), Vec::new(), count);
+        let (needs, mut grants, each) = (RunNeeds::of(tree), Vec::new(), 2 * portion(space));
+        let (mut saved, mut is_saving) = (self.saved_counts[level].saturating_add(count), false);
         waiting.retain(|&index| {
             let state = &tree.states[index];
-            if left == 0 || state.is_first || state.is_repeat || state.turn.0 != is_unrelated {
+            if is_saving || state.is_first || state.is_repeat || state.turn.0 != is_unrelated {
                 return true;
             }
+            let operations = state.distinct_operations();
+            let operations = operations.filter(|&it| {
+                is_unrelated || !space.unrelated.has_operation(&space.operations[it])
+            });
+            let price =
+                operations.count() * each * if state.turn.1 > 0 { REPEAT_FACTOR } else { 1 };
+            is_saving = saved < price;
+            if is_saving {
+                return true;
+            }
+            saved -= price;
             for index in tree.expand(space, index) {
                 let run = &tree.runs[index];
                 if run.is_unrelated == is_unrelated {
-                    let count = (2 * portion(space)).min(self.room(space, tree, &needs, run));
+                    let count = each.min(self.room(space, tree, &needs, run));
                     grants.push(Grant { run: index, count });
-                    left = left.saturating_sub(count);
                 }
             }
             false
         });
-        tree.waiting[self.step.level] = waiting;
+        tree.waiting[level] = waiting;
+        if is_saving || !grants.is_empty() {
+            self.saved_counts[level] = if is_saving { saved } else { 0 };
+        }
+        self.has_granted |= is_saving;
+        self.has_related |= is_saving && !is_unrelated;
         grants
     }
 
