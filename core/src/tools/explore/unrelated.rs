@@ -19,6 +19,8 @@ use crate::tools::rehearse::live_nodes;
 pub(super) struct Unrelated {
     pub(super) services: FlatSet<String>,
     workers: FlatSet<String>,
+    /// The services that are related, but that no requirement names.
+    neighbours: FlatSet<String>,
 }
 
 /// Returns the active nodes that meet the constraints of a service.
@@ -51,11 +53,14 @@ impl Unrelated {
             .services()
             .map(|it| (it, eligible_nodes(swarm, it)))
             .collect();
-        let mut used = FlatSet::<NodeId>::new();
+        let (mut used, mut neighbours) = (FlatSet::<NodeId>::new(), FlatSet::new());
         while let Some(index) = others.iter().position(|(service, nodes)| {
             named.contains(&service.name()) || nodes.iter().any(|it| used.contains(&it.id))
         }) {
             let (service, nodes) = others.swap_remove(index);
+            if !named.contains(&service.name()) {
+                neighbours.insert(service.name().to_owned());
+            }
             // Related services make their nodes related. A global service that no requirement names does not, because
             // its tasks never move between nodes.
             if named.contains(&service.name()) || !service.spec.mode.is_of_nodes() {
@@ -70,16 +75,26 @@ impl Unrelated {
         Self {
             services: others.iter().map(|it| it.0.name().to_owned()).collect(),
             workers: workers.map(|it| it.hostname().to_owned()).collect(),
+            neighbours,
         }
     }
 
-    /// Hashes where the tasks of the related services are. Nodes that differ only in their names are interchangeable.
-    pub(super) fn related_placement(&self, swarm: &Swarm) -> u64 {
+    /// Hashes where the tasks of the related services are, and where those of the services that a requirement names are.
+    /// Nodes that differ only in their names are interchangeable.
+    pub(super) fn placements(&self, swarm: &Swarm) -> [u64; 2] {
+        let related = self.placement(swarm, &FlatSet::new());
+        if self.neighbours.is_empty() {
+            return [related; 2];
+        }
+        [related, self.placement(swarm, &self.neighbours)]
+    }
+
+    fn placement(&self, swarm: &Swarm, ignored: &FlatSet<String>) -> u64 {
         let store = &swarm.kernel.store;
         let mut on_node = FlatMap::<NodeId, Vec<&str>>::new();
         for service in store
             .services()
-            .filter(|it| !self.services.contains(it.name()))
+            .filter(|it| !self.services.contains(it.name()) && !ignored.contains(it.name()))
         {
             let tasks = store
                 .tasks_of_service(service.id)

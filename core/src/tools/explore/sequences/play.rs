@@ -102,8 +102,8 @@ pub(super) struct RunEnd {
     /// A hash that is equal for states which behave alike from here on. None if the state must not be merged with
     /// another.
     pub(super) key: Option<u64>,
-    /// A hash of where the tasks are that can concern a requirement.
-    pub(super) placement: u64,
+    /// Hashes of where the tasks are that can concern a requirement, and of where those are that one names.
+    pub(super) placements: [u64; 2],
     /// The number of failures that have struck so far.
     pub(super) fault_count: usize,
     /// For each operation, the index of the first one that has the same effect in this state.
@@ -269,7 +269,7 @@ impl SearchSpace {
         RunEnd {
             script,
             key: digest.filter(|_| self.search.prunes).map(|it| it.whole),
-            placement: self.unrelated.related_placement(branch.run.swarm()),
+            placements: self.unrelated.placements(branch.run.swarm()),
             fault_count: branch.faults.len(),
             operations: same.map(short).collect(),
         }

@@ -34,8 +34,8 @@ pub(super) struct SequenceTree {
     pub(super) waiting: Vec<Vec<usize>>,
     /// Maps the hash of a state, and whether it [is first](TreeState::is_first), to its index in `states`.
     seen: BTreeMap<(u64, bool), usize>,
-    /// How many states of each level have each placement.
-    placements: BTreeMap<(usize, u64), usize>,
+    /// How many states of each level have each of the two [placements](RunEnd::placements).
+    placements: [BTreeMap<(usize, u64), usize>; 2],
     /// For each broken requirement, the length of the shortest sequence that breaks it.
     broken: FlatMap<usize, usize>,
     lots: Stream,
@@ -72,14 +72,25 @@ pub(super) struct TreeState {
     pub(super) is_repeat: bool,
     /// The number of failures that have struck before this state.
     pub(super) fault_count: usize,
-    /// The sort key among the waiting states: whether an unrelated operation has led here, how many earlier states of
-    /// the level have the same placement of the tasks that can concern a requirement, and a random lot.
-    pub(super) turn: (bool, usize, u64),
+    pub(super) turn: StateTurn,
     /// For each operation, the index of the first one that has the same effect in this state.
     operations: Vec<u32>,
     /// For each operation, the index of the run that simulates it, or an equivalent one, from this state. Empty if the
     /// search does not continue from here.
     runs: Vec<Option<u32>>,
+}
+
+/// The sort key of a state among those that wait.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct StateTurn {
+    /// Whether an operation with no visible bearing on a requirement has led to the state.
+    pub(super) is_unrelated: bool,
+    /// Whether an earlier state of the level has the same placement of the tasks that can concern a requirement.
+    pub(super) has_known_placement: bool,
+    /// How many earlier states of the level have the same placement of the services that a requirement names. So a rare
+    /// one does not wait behind the many ways to place their neighbours.
+    same_count: usize,
+    lot: u64,
 }
 
 impl TreeState {
@@ -135,7 +146,7 @@ impl SequenceTree {
             states: Vec::new(),
             waiting: vec![Vec::new(); search.depth + 1],
             seen: BTreeMap::new(),
-            placements: BTreeMap::new(),
+            placements: Default::default(),
             broken: FlatMap::new(),
             lots: Stream::new(space.scenario.seed, "sequences"),
         }
@@ -195,7 +206,12 @@ impl SequenceTree {
             self.states[index].is_repeat |= self.states[index].level > level;
         }
         self.seen.extend(end.key.map(|key| ((key, is_first), new)));
-        let same_count = self.placements.entry((level, end.placement)).or_default();
+        let [related_count, same_count] = [0, 1].map(|kind| {
+            let count = self.placements[kind]
+                .entry((level, end.placements[kind]))
+                .or_default();
+            std::mem::replace(count, *count + 1)
+        });
         self.states.push(TreeState {
             run,
             script: end.script,
@@ -203,15 +219,15 @@ impl SequenceTree {
             is_first,
             is_repeat: other.is_some(),
             fault_count: end.fault_count,
-            turn: (
-                self.runs[run].is_unrelated,
-                *same_count,
-                self.lots.next_u64(),
-            ),
+            turn: StateTurn {
+                is_unrelated: self.runs[run].is_unrelated,
+                has_known_placement: related_count > 0,
+                same_count,
+                lot: self.lots.next_u64(),
+            },
             operations: end.operations,
             runs: Vec::new(),
         });
-        *same_count += 1;
         self.waiting[level].push(new);
         new
     }

@@ -381,15 +381,24 @@ impl SequenceQueue {
         let (mut saved, mut is_saving) = (self.saved_counts[level].saturating_add(count), false);
         waiting.retain(|&index| {
             let state = &tree.states[index];
-            if is_saving || state.is_first || state.is_repeat || state.turn.0 != is_unrelated {
+            if is_saving
+                || state.is_first
+                || state.is_repeat
+                || state.turn.is_unrelated != is_unrelated
+            {
                 return true;
             }
             let operations = state.distinct_operations();
             let operations = operations.filter(|&it| {
                 is_unrelated || !space.unrelated.has_operation(&space.operations[it])
             });
-            let price =
-                operations.count() * each * if state.turn.1 > 0 { REPEAT_FACTOR } else { 1 };
+            let price = operations.count()
+                * each
+                * if state.turn.has_known_placement {
+                    REPEAT_FACTOR
+                } else {
+                    1
+                };
             is_saving = saved < price;
             if is_saving {
                 return true;
