@@ -1,3 +1,5 @@
+//! The law that the queue of a search with more runs begins with that of a search with fewer.
+
 use proptest::prelude::*;
 use proptest::sample::select;
 
