@@ -216,7 +216,7 @@ fn a_time_limit_runs_out_even_if_no_operation_follows() {
     let stack = "services:
   web: {image: nginx, deploy: {replicas: 3, resources: {reservations: {memory: 3G}}}}
   log: {image: nginx}";
-    let property = Property::pending("shop_web", ..=0).tolerate(Duration::from_secs(60));
+    let property = Property::pending("shop_web", ..=0).tolerate(Duration::from_mins(1));
     expect![[r#"
         a property is broken:
           at first shop_web on w1 w2, 1 pending

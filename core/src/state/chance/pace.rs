@@ -22,6 +22,7 @@ const PROMPT_ATTEMPT_COUNT_MAX: u32 = 3;
 
 /// What a search has decided about time.
 #[derive(Clone, Debug, Default)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub(crate) struct Pace {
     /// The nodes that cannot reach a manager, and when each is to be repaired.
     lost: FlatMap<NodeId, SimTime>,
