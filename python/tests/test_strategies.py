@@ -116,7 +116,8 @@ def test_a_failure_shows_its_cluster_and_the_services_that_took_the_room() -> No
 
     with pytest.raises(ViolationError, match="shop_cache on w") as error:
         holds()
-    assert "bystander" not in str(error.value)
+    assert "shop_bystander on" not in str(error.value)
+    assert "Not shown: shop_bystander." in str(error.value)
     assert [line.strip() for line in error.value.__notes__[0].splitlines()[1:7]] == [
         "story=Story(",
         "manager manager1: drained",
