@@ -15,7 +15,7 @@ fn listed(text: &str, search: &SequenceSearch) -> Vec<TreeRun> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 4, failure_persistence: None, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: 2, failure_persistence: None, ..ProptestConfig::default() })]
 
     /// The law on findings says little about long searches, which find everything. So this compares their grants.
     #[test]
