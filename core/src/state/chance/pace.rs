@@ -30,7 +30,7 @@ pub(crate) struct Pace {
     now: SimTime,
     /// Whether a task that is to run does not. The swarm keeps it up to date.
     pub(crate) has_waiting_task: bool,
-    /// Whether it matters how late or how often a task is replaced. The swarm keeps it up to date.
+    /// Whether a time limit or a restart limit depends on how late or how often a task is replaced. The swarm sets this.
     pub(crate) counts_replacements: bool,
     /// The manager that workers use.
     pub(crate) route: Option<NodeId>,

@@ -16,7 +16,8 @@ use crate::tools::rehearse::{FailureDomain, without_reads};
 /// After this many random attempts in a row yield no new combination of faults, all combinations count as found.
 const MISS_COUNT_MAX: usize = 200_000;
 
-/// The same limit, for each combination that was found so far.
+/// The search for a new combination gives up sooner on a small cluster: after this many attempts for each single fault
+/// and each known combination.
 const MISS_COUNT_PER_CASE: usize = 20;
 
 /// The time from the repair of a fault to the next one.

@@ -20,7 +20,7 @@ use crate::swarm::Swarm;
 
 /// A counterexample shows at most this many services besides those that the requirement names.
 const OTHERS_SHOWN: usize = 3;
-/// The same limit if the requirement names no service. It is then about nodes, and the tasks of all services count.
+/// A counterexample shows at most this many services if the requirement names none, since all their tasks then count.
 const ALL_SHOWN: usize = 10;
 
 /// A run that breaks a requirement: its operations and failures, their effect, and a scenario that repeats it.

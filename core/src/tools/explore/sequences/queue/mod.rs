@@ -56,11 +56,11 @@ struct Grant {
 /// What a step of the queue is for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum StepKind {
-    /// It gives their first draws to the runs from states that the default choices reach.
+    /// The step gives their first draws to the runs from states that the default choices reach.
     Cover,
-    /// It plays further draws of the single operations from the very first state, to learn early how many a proof needs.
+    /// The step plays further draws of the operations from the very first state, to learn how many a proof needs.
     Probe,
-    /// It tries other ties, timings and failures.
+    /// The step tries other ties, timings and failures.
     Choices,
 }
 
