@@ -102,7 +102,7 @@ impl Swarm {
         }
         raft.take_news();
         for node in store.nodes() {
-            self.await_session(node.id);
+            self.await_session(node.id, self.kernel.now);
         }
     }
 }

@@ -1,9 +1,10 @@
 //! The components of the leading manager (`manager/manager.go` becomeLeader).
 
 use crate::base::ids::NodeId;
+use crate::base::time::SimTime;
 use crate::manager::allocator::Allocator;
 use crate::manager::csi::VolumeManager;
-use crate::manager::dispatcher::Dispatcher;
+use crate::manager::dispatcher::{Dispatcher, NextHeartbeat};
 use crate::manager::orchestrator::global::GlobalOrchestrator;
 use crate::manager::orchestrator::jobs::JobsOrchestrator;
 use crate::manager::orchestrator::replicated::ReplicatedOrchestrator;
@@ -285,9 +286,22 @@ impl Leader {
     /// Starts the heartbeat timeout of a node that lost contact. `round_trip_ns` is the extra
     /// latency of its link.
     pub fn lose(&mut self, context: &mut Context, node: NodeId, round_trip_ns: u64) {
-        if let Some(dispatcher) = &mut self.dispatcher {
-            dispatcher.lose(context, node, round_trip_ns);
-        }
+        self.miss(context, node, round_trip_ns);
+    }
+
+    /// Like [`Self::lose`], and returns when the node sends the heartbeat that fails.
+    pub(super) fn miss(
+        &mut self,
+        context: &mut Context,
+        node: NodeId,
+        round_trip_ns: u64,
+    ) -> Option<NextHeartbeat> {
+        Some(self.dispatcher.as_mut()?.miss(context, node, round_trip_ns))
+    }
+
+    /// When a node is marked DOWN unless it starts a session.
+    pub(super) fn deadline_of(&self, context: &Context, node: NodeId) -> Option<SimTime> {
+        self.dispatcher.as_ref()?.deadline_of(context, node)
     }
 
     /// Cancels the timeout of a node that is back. False if it was already marked DOWN.

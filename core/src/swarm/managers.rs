@@ -108,6 +108,7 @@ impl Swarm {
         }
         self.note_repair(node, NodeRepair::Thawed);
         self.kernel.absences.thaw(node, self.kernel.now);
+        self.sessions.thaw(node, self.kernel.now);
         let (raft, mut around) = self.kernel.raft_mut();
         raft.thaw(node, &mut around);
         self.race_own_timeout(node);
@@ -141,7 +142,7 @@ impl Swarm {
         if is_down {
             dispatcher::mark_down(&mut self.kernel, node);
             self.sessions.forget(node);
-            self.await_session(node);
+            self.await_session(node, self.kernel.now);
         }
     }
 
@@ -178,12 +179,10 @@ impl Swarm {
                 RaftNews::LeadsNoLonger(member) => {
                     self.note_raft(member, RaftStep::StepsDown);
                     if self.acting == Some(member) {
-                        let is_gone = self
-                            .kernel
-                            .raft
-                            .seat_of(member)
-                            .is_none_or(|seat| seat.process == ProcessState::Gone);
-                        self.lose_leader(if is_gone { Break::Silent } else { Break::Clean });
+                        // A leader that steps down, or whose engine ends, closes its connections.
+                        let seat = self.kernel.raft.seat_of(member);
+                        let is_off = seat.is_none_or(|seat| !self.has_power(seat.host));
+                        self.lose_leader(if is_off { Break::Silent } else { Break::Clean });
                     }
                 }
                 RaftNews::Written(number) => self.on_written(number),

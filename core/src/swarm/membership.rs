@@ -90,6 +90,7 @@ impl Swarm {
                 Ok::<_, Infallible>(())
             });
         }
+        self.restart_agent(node);
         let (raft, mut around) = self.kernel.raft_mut();
         raft.force_new_cluster(node, &mut around);
         self.handle_raft_news();

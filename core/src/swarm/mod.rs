@@ -7,7 +7,8 @@
 //!
 //! The leader's components are one value built from the store; a leader election replaces it
 //! (`managers`). `write_lock` decides when they may write, `sessions` through which manager agents
-//! reach them. `adoption` lets a swarm start with tasks that run already, `backup` with an earlier disk.
+//! reach them, and `reconnect` how an agent finds another, with its `remotes` and `retries`.
+//! `adoption` lets a swarm start with tasks that run already, `backup` with an earlier disk.
 //! `planes` holds the control
 //! planes of further swarms, of which one is entered at a time, and `split` moves nodes between the halves
 //! of a split swarm. `availability` says whether a task can answer, and `availability_history` how many could.
@@ -34,7 +35,9 @@ mod managers;
 mod membership;
 mod planes;
 mod quorum;
+mod reconnect;
 mod remotes;
+mod retries;
 mod roles;
 mod service_status;
 mod sessions;
@@ -424,15 +427,13 @@ impl Swarm {
         agent.on_booted(&mut self.kernel);
         self.note_repair(node, NodeRepair::EngineStarted);
         self.kernel.absences.boot(node, self.kernel.now);
+        self.restart_agent(node);
         if !self.kernel.raft.is_empty() {
             let (raft, mut around) = self.kernel.raft_mut();
             raft.restart(node, &mut around);
             self.handle_raft_news();
         }
-        if self.kernel.recorded_session(node).is_some() {
-            return self.await_session(node);
-        }
-        if self.can_act() && self.begin_session(node) {
+        if self.begin_session(node) {
             self.report_news(node);
         }
     }
@@ -515,6 +516,10 @@ impl Swarm {
             }
             Event::NodeBooted { node } => self.boot(node),
             Event::AgentRegisters { node } => self.on_registers(node),
+            Event::NodeSilent { node } => {
+                self.note_slow_node(node);
+                self.leader.on_timer(&mut self.kernel, &event);
+            }
             Event::ManagerStarts { node } => self.start_manager(node),
             Event::CheckRole { node } => self.check_role(node),
             Event::CheckCertificates => self.check_certificates(),

@@ -2,8 +2,11 @@
 //!
 //! Upstream: `remotes/remotes.go`. A worker picks a manager at random, in proportion to its weight.
 //! Every session message raises the weight of the managers that it lists; a broken session lowers
-//! the weight of the manager that held it. So after a failure a worker usually tries another
-//! manager.
+//! the weight of the manager that held it, and so does each failed attempt. So after a failure a worker tries another
+//! manager, until it has tried all and picks each equally often.
+//!
+//! A node that has just joined knows its manager only by the address. The first session message replaces that entry, so
+//! the end of that session lowers no weight, and the node may pick the same manager again.
 //!
 //! Not modelled: a worker that was away while all managers it knew were replaced never finds the
 //! new ones.
@@ -21,9 +24,41 @@ const PARTS: u64 = 1_000;
 #[derive(Clone, Debug, Default)]
 pub(super) struct Remotes {
     weights: CopyOnWrite<FlatMap<NodeId, i64>>,
+    /// The manager by whose address the node has joined, for as long as it has its first session.
+    join_address: Option<NodeId>,
 }
 
 impl Remotes {
+    /// What a node knows that joins by the address of a manager.
+    pub(super) fn joining(manager: NodeId) -> Self {
+        Self {
+            join_address: Some(manager),
+            ..Self::default()
+        }
+    }
+
+    pub(super) const fn join_address(&self) -> Option<NodeId> {
+        self.join_address
+    }
+
+    pub(super) fn knows_any(&self, managers: &[NodeId]) -> bool {
+        managers.iter().any(|it| self.weights.contains_key(it))
+    }
+
+    /// The managers whose odds are not negligible: those with a positive weight, or all if none has one.
+    pub(super) fn likely(&self) -> impl Iterator<Item = NodeId> {
+        let trusts_any = self.weights.values().any(|&it| it > 0);
+        let likely = (self.weights.iter()).filter(move |(_, weight)| **weight > 0 || !trusts_any);
+        likely.map(|(&manager, _)| manager)
+    }
+
+    /// Notes that the session through a manager has broken.
+    pub(super) fn note_lost_session(&mut self, manager: NodeId) {
+        if self.join_address.take().is_none() {
+            self.note_failure(manager);
+        }
+    }
+
     /// Updates the list from a session message.
     pub(super) fn update(&mut self, managers: &BTreeSet<NodeId>) {
         self.weights.retain(|manager, _| managers.contains(manager));
@@ -33,7 +68,7 @@ impl Remotes {
         }
     }
 
-    /// Lowers the weight of a manager whose session broke or could not be started.
+    /// Lowers the weight of a manager that has failed the node.
     pub(super) fn note_failure(&mut self, manager: NodeId) {
         if let Some(weight) = self.weights.get_mut(&manager) {
             *weight = smoothed(*weight, -EXPERIENCE);

@@ -124,7 +124,7 @@ impl Swarm {
         self.set_home(node);
         let hostname = self.kernel.store.node(node).map_or("", |it| it.hostname());
         self.announce(event::swarm_changed(hostname, to.number().into()));
-        self.seek(node, since);
+        self.await_session(node, since);
         self.restart_manager(node);
         self.enter(from);
     }

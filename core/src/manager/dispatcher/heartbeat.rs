@@ -16,6 +16,26 @@ const GRACE_PERIODS: u64 = 3;
 /// The same for nodes that a new leader has not heard from yet.
 const GRACE_PERIODS_UNKNOWN: u64 = 6;
 
+/// The time until a node that has gone silent sends its next heartbeat.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct NextHeartbeat {
+    pub(crate) drawn_ns: u64,
+    /// The shortest and the longest time that is possible.
+    pub(crate) range_ns: [u64; 2],
+}
+
+impl NextHeartbeat {
+    /// Draws it for a node whose last heartbeat nothing else depends on, because its dispatcher is gone.
+    pub(crate) fn draw(config: &DispatcherConfig, stream: &mut Stream) -> Self {
+        let mean_ns = Heartbeat::of(config).period_ns;
+        let (period_ns, elapsed_ns) = draw(stream, mean_ns, 0);
+        Self {
+            drawn_ns: period_ns - elapsed_ns,
+            range_ns: [0, periods_ns(mean_ns)[1]],
+        }
+    }
+}
+
 /// The heartbeat settings.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Heartbeat {
@@ -42,22 +62,47 @@ impl Heartbeat {
         }
     }
 
-    /// The time until a node that goes silent now is marked DOWN. Heartbeats are sent one period
-    /// after the previous answer, which takes a round trip.
-    pub(super) fn grace_ns(self, stream: &mut Stream, now: SimTime, round_trip_ns: u64) -> u64 {
+    /// The last period of a node that goes silent now, and the time until it is marked DOWN. Heartbeats are sent one
+    /// period after the previous answer, which takes a round trip.
+    pub(super) fn grace_ns(
+        self,
+        stream: &mut Stream,
+        now: SimTime,
+        round_trip_ns: u64,
+    ) -> (u64, u64) {
         if let Some((old_ns, changed_at)) = self.before {
             let since_ns = now.since(changed_at);
             if since_ns < old_ns.saturating_add(JITTER_NS) {
                 let (period_ns, elapsed_ns) = draw(stream, old_ns, round_trip_ns);
                 // The node has not been told the new period yet.
                 if elapsed_ns.saturating_add(since_ns) < period_ns {
-                    return period_ns.saturating_mul(GRACE_PERIODS) - elapsed_ns - since_ns;
+                    let grace_ns = period_ns.saturating_mul(GRACE_PERIODS);
+                    return (period_ns, grace_ns - elapsed_ns - since_ns);
                 }
             }
         }
         let (period_ns, elapsed_ns) = draw(stream, self.period_ns, round_trip_ns);
         let grace_ns = period_ns.saturating_mul(GRACE_PERIODS);
-        grace_ns.saturating_sub(elapsed_ns)
+        (period_ns, grace_ns.saturating_sub(elapsed_ns))
+    }
+
+    /// The next heartbeat of a node that is marked DOWN after `grace_ns`. Both count from its last heartbeat, so they are
+    /// two periods apart. `period_ns` is the period that was drawn, which a chosen `grace_ns` may rule out.
+    pub(super) fn next(
+        self,
+        now: SimTime,
+        (period_ns, grace_ns): (u64, u64),
+        round_trip_ns: u64,
+    ) -> NextHeartbeat {
+        let [shortest_ns, longest_ns] = self.period_range_ns(now);
+        let shortest_ns = shortest_ns.max(grace_ns / GRACE_PERIODS);
+        let fitting_ns = grace_ns.saturating_add(round_trip_ns) / (GRACE_PERIODS - 1);
+        let longest_ns = longest_ns.min(fitting_ns).max(shortest_ns);
+        let next_ns = |it: u64| grace_ns.saturating_sub(it.saturating_mul(GRACE_PERIODS - 1));
+        NextHeartbeat {
+            drawn_ns: next_ns(period_ns.clamp(shortest_ns, longest_ns)),
+            range_ns: [longest_ns, shortest_ns].map(next_ns),
+        }
     }
 
     /// How long a new leader waits for a node to start a session.
@@ -71,14 +116,20 @@ impl Heartbeat {
         periods_ns(self.period_ns).map(|it| it.saturating_mul(GRACE_PERIODS_UNKNOWN))
     }
 
-    /// The same for [`Self::grace_ns`].
-    pub(super) fn grace_range_ns(self, now: SimTime, round_trip_ns: u64) -> [u64; 2] {
+    /// The shortest and the longest period that a node can be using.
+    fn period_range_ns(self, now: SimTime) -> [u64; 2] {
         let before = self.before.filter(|&(old_ns, changed_at)| {
             now.since(changed_at) < old_ns.saturating_add(JITTER_NS)
         });
         let old_ns = before.map_or(self.period_ns, |(old_ns, _)| old_ns);
         let [shortest_ns, _] = periods_ns(self.period_ns.min(old_ns));
         let [_, longest_ns] = periods_ns(self.period_ns.max(old_ns));
+        [shortest_ns, longest_ns]
+    }
+
+    /// The shortest and the longest time that [`Self::grace_ns`] returns.
+    pub(super) fn grace_range_ns(self, now: SimTime, round_trip_ns: u64) -> [u64; 2] {
+        let [shortest_ns, longest_ns] = self.period_range_ns(now);
         [
             (shortest_ns.saturating_mul(GRACE_PERIODS - 1)).saturating_sub(round_trip_ns),
             longest_ns.saturating_mul(GRACE_PERIODS),
@@ -130,7 +181,7 @@ mod tests {
         let heartbeat = Heartbeat::of(&config(5 * SECOND));
         let mut stream = Stream::new(1, "test");
         let all: Vec<u64> = (0..1000)
-            .map(|_| heartbeat.grace_ns(&mut stream, SimTime::from_secs(60), 0))
+            .map(|_| heartbeat.grace_ns(&mut stream, SimTime::from_secs(60), 0).1)
             .collect();
         let (least, most) = (all.iter().min().copied(), all.iter().max().copied());
         assert!(least.is_some_and(|ns| (9 * SECOND..10 * SECOND).contains(&ns)));
@@ -143,7 +194,7 @@ mod tests {
         heartbeat.set(&config(0), SimTime::from_secs(50));
         heartbeat.set(&config(SECOND), SimTime::from_secs(100));
         let mut stream = Stream::new(1, "test");
-        let mut lost = |at: u64| heartbeat.grace_ns(&mut stream, SimTime::from_secs(at), 0);
+        let mut lost = |at: u64| heartbeat.grace_ns(&mut stream, SimTime::from_secs(at), 0).1;
         // Right after the change, most nodes still use the old period.
         let early: Vec<u64> = (0..100).map(|_| lost(101)).collect();
         assert!(early.iter().filter(|&&ns| ns > 100 * SECOND).count() > 90);

@@ -5,7 +5,7 @@
 //! reports are collected, keeping the latest per task, and written at fixed intervals.
 //!
 //! Heartbeats are not events. When a node goes silent, the time of its last heartbeat is drawn at
-//! random, which determines when it is marked DOWN.
+//! random, which determines when it is marked DOWN, and when its agent gives the session up.
 //!
 //! A new leader does not know the state of the nodes (`markNodesUnknown`): they are UNKNOWN until
 //! they start a session with it, and DOWN if that takes too long.
@@ -13,6 +13,7 @@
 mod heartbeat;
 
 use heartbeat::Heartbeat;
+pub(crate) use heartbeat::NextHeartbeat;
 
 use crate::base::collections::{BTreeMap, DenseMap, FlatMap, SortedList};
 use crate::base::ids::{NodeId, TaskId};
@@ -151,8 +152,18 @@ impl Dispatcher {
     /// Starts the timeout of a node that went silent. The managers only notice missing heartbeats.
     /// `round_trip_ns` is the extra latency of its link.
     pub fn lose(&mut self, context: &mut Context, node: NodeId, round_trip_ns: u64) {
+        self.miss(context, node, round_trip_ns);
+    }
+
+    /// Like [`Self::lose`], and returns when the node sends the heartbeat that fails.
+    pub(crate) fn miss(
+        &mut self,
+        context: &mut Context,
+        node: NodeId,
+        round_trip_ns: u64,
+    ) -> NextHeartbeat {
         let stream = &mut context.streams.heartbeats;
-        let grace_ns = self.heartbeat.grace_ns(stream, context.now, round_trip_ns);
+        let (period_ns, grace_ns) = self.heartbeat.grace_ns(stream, context.now, round_trip_ns);
         // Its last message is still in transit.
         let grace_ns = grace_ns + round_trip_ns / 2;
         let recorded_ns = Self::recorded_grace_ns(context, node);
@@ -170,6 +181,14 @@ impl Dispatcher {
         self.stop_waiting(context, node);
         let timer = context.after(grace_ns, Event::NodeSilent { node });
         self.silent.insert(node, timer);
+        let grace_ns = grace_ns.saturating_sub(round_trip_ns / 2);
+        (self.heartbeat).next(context.now, (period_ns, grace_ns), round_trip_ns)
+    }
+
+    /// When a node is marked DOWN unless it starts a session. None if it has one, or is DOWN already.
+    pub(crate) fn deadline_of(&self, context: &Context, node: NodeId) -> Option<SimTime> {
+        let is_down = context.store.node(node)?.status.state == NodeState::Down;
+        Some(self.silent.get(&node).filter(|_| !is_down)?.at())
     }
 
     /// Marks a node DOWN when its heartbeat timeout is over.

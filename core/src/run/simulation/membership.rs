@@ -370,7 +370,8 @@ impl Stage {
             Some(role) => {
                 let joined = format!("This node joined a swarm as a {role}.\n");
                 let execution = ended(call, Ok(&joined));
-                let then = JoinEnd::Joins(machine, role, command.availability, port, call.clone());
+                let settings = (role, command.availability, port);
+                let then = JoinEnd::Joins(machine, remote, settings, call.clone());
                 let way_ns = self.swarm.join_ns(self.machines.host(machine), remote);
                 match way_ns + pause_ns {
                     0 => Launch::Runs(self.end_join(then).unwrap_or(execution)),
@@ -412,7 +413,8 @@ impl Stage {
             JoinEnd::Joins(.., call) if !self.swarm.can_act() => {
                 Some(ended(&call, Err(ControlError::no_leader().into())))
             }
-            JoinEnd::Joins(_, role, availability, port, _) => {
+            JoinEnd::Joins(_, manager, (role, availability, port), _) => {
+                self.swarm.note_join_address(manager);
                 self.become_node(machine, role, availability, port);
                 None
             }

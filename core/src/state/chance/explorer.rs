@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use super::ChoiceKind;
-use super::pace::Pace;
+use super::pace::{Pace, SilentManager};
 use super::tape::{DrawPriority, Tape};
 use crate::base::collections::{FlatMap, FlatSet};
 use crate::base::ids::NodeId;
@@ -185,12 +185,12 @@ impl Explorer {
         })
     }
 
-    /// The manager that a worker tries next, of those that would answer, the leader last, and those that would not.
+    /// The manager that a worker tries next, of those that would answer, the leader last, and one that would not.
     pub(crate) fn manager(
         &mut self,
         node: NodeId,
         answering: &[NodeId],
-        silent: &[NodeId],
+        silent: Option<SilentManager>,
     ) -> Option<NodeId> {
         let differ = self.likeness.managers_differ;
         self.tape.with_priority(DrawPriority::Last, |tape| {

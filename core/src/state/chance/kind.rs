@@ -56,8 +56,8 @@ choices! {
     EnforcerOrder "enforcer-order", Node, Order, "which tasks keep their room when a node has too little";
     LossNoticed "loss-noticed", Node, Delay, "how long after it falls silent a node is marked down";
     UnknownDown "unknown-down", Node, Delay, "how long a new leader waits for a node";
-    LeaderMissed "leader-missed", Node, Delay, "how long a node takes to notice that its session is dead";
-    Reconnect "reconnect", Node, Delay, "how long a node waits before it starts a new session";
+    LeaderMissed "leader-missed", Node, Delay, "how long a node takes to notice that its session is dead, within what `loss-noticed` leaves open";
+    Reconnect "reconnect", Node, Delay, "how long a node waits before it tries a manager, once any can reach the leader";
     Manager "manager", Node, Node, "which manager a node tries for a session";
     ElectionTimeout "election-timeout", Node, Delay, "how long a manager without a leader waits to campaign, in whole seconds";
     TickPhase "tick-phase", Node, Delay, "when in each second the Raft clock of a manager ticks";

@@ -28,6 +28,7 @@ pub(crate) use kind::{ChoiceForm, ChoiceScope};
 pub(crate) use ledger::ChoiceFate;
 pub use ledger::{ChoiceMade, ChoiceOptions};
 pub use list::{Choice, ChoiceList, ChoiceValue};
+pub(crate) use pace::SilentManager;
 pub use race::{Race, RaceOutcome};
 pub(crate) use rule::JoinOrder;
 pub use rule::TieRule;

@@ -4,7 +4,7 @@
 //! A node that is repaired before the latest time may not be missed at all, so it is also missed just before its repair.
 //! If time or restarts are limited, one of several lost nodes is also missed just before the others.
 //! The delays of Raft and of the other sessions are all long or all short. Workers use one manager, which does not
-//! lead. If that one fails, one worker at a time is slow enough to be marked down.
+//! lead. Where an agent's own weights make a lost manager a likely pick, one worker at a time keeps picking it.
 
 use super::{ChoiceKind, Tape};
 use crate::base::collections::{FlatMap, FlatSet};
@@ -17,8 +17,6 @@ const PHASE_GAP_NS: u64 = 3 * MILLISECOND;
 const MOMENT_NS: u64 = 300 * MILLISECOND;
 /// Long enough for the scheduler to place a replacement on a node that is marked down next.
 const LEAD_NS: u64 = 100 * MILLISECOND;
-/// A worker that has tried so often without a pause waits a moment, or the clock would never reach the next leader.
-const PROMPT_ATTEMPT_COUNT_MAX: u32 = 3;
 
 /// What a search has decided about time.
 #[derive(Clone, Debug, Default)]
@@ -37,22 +35,24 @@ pub(crate) struct Pace {
     /// The nodes whose loss was to be noticed during this operation.
     missed: FlatSet<NodeId>,
     is_slow: Option<bool>,
-    /// The worker that is marked down although it has only lost its manager.
-    straggler: Option<Straggler>,
+    /// The worker that picks a lost manager whenever it can.
+    unlucky: Option<NodeId>,
+    /// The pause before the attempt that this worker has just picked a lost manager for.
+    unlucky_pause_ns: Option<u64>,
     /// Whether any worker has only lost its manager during this operation.
     pub(crate) has_bystander: bool,
     /// Whether a manager has been given the shortest election timeout.
     has_favourite: bool,
 }
 
+/// A manager that does not answer, and that a worker is nevertheless likely to pick.
 #[derive(Clone, Copy, Debug)]
-struct Straggler {
-    node: NodeId,
-    down_after_ns: u64,
-    /// If not, it is back just after it was marked down.
-    is_late: bool,
-    has_tried_lost_manager: bool,
-    attempt_count: u32,
+pub(crate) struct SilentManager {
+    pub(crate) host: NodeId,
+    /// How long an attempt with it takes.
+    pub(crate) timeout_ns: u64,
+    /// How much longer the leader waits for the worker.
+    pub(crate) grace_ns: u64,
 }
 
 impl Pace {
@@ -110,49 +110,31 @@ impl Pace {
         [least_ns, most_ns]: [u64; 2],
         managers_differ: bool,
     ) -> u64 {
-        let straggler = self.straggler.filter(|it| it.node == node);
-        let is_late = match (kind, straggler) {
-            (ChoiceKind::TickPhase, _) => {
+        let is_late = match kind {
+            ChoiceKind::TickPhase => {
                 return most_ns.saturating_sub(u64::from(node.0 % 256) * PHASE_GAP_NS);
             }
-            (ChoiceKind::LossNoticed | ChoiceKind::UnknownDown, _) if self.is_lost(node) => {
+            ChoiceKind::LossNoticed | ChoiceKind::UnknownDown if self.is_lost(node) => {
                 self.missed.insert(node);
                 return self.missed_after_ns(tape, node, [least_ns, most_ns]);
             }
-            (ChoiceKind::LossNoticed, None) if self.straggler.is_none() => {
-                let way = tape.decide(3);
-                self.has_bystander = true;
-                self.straggler = (way > 0).then_some(Straggler {
-                    node,
-                    down_after_ns: least_ns,
-                    is_late: way == 2,
-                    has_tried_lost_manager: false,
-                    attempt_count: 0,
-                });
-                way == 0
+            ChoiceKind::Reconnect if let Some(pause_ns) = self.unlucky_pause_ns.take() => {
+                return pause_ns.clamp(least_ns, most_ns);
             }
-            (ChoiceKind::LeaderMissed, Some(it)) if !it.is_late => {
-                return (it.down_after_ns + MOMENT_NS).clamp(least_ns, most_ns);
-            }
-            (ChoiceKind::Reconnect, Some(mut it)) => {
-                it.attempt_count = it.attempt_count.saturating_add(1);
-                self.straggler = Some(it);
-                if !it.is_late && it.attempt_count > PROMPT_ATTEMPT_COUNT_MAX {
-                    return MOMENT_NS.clamp(least_ns, most_ns);
-                }
-                it.is_late
-            }
-            (ChoiceKind::Reconnect, None)
-                if self.has_waiting_task || self.missed.contains(&node) =>
+            ChoiceKind::Reconnect
+                if self.has_waiting_task
+                    || self.missed.contains(&node)
+                    || self.unlucky == Some(node) =>
             {
                 tape.decide(2) == 0
             }
-            (ChoiceKind::ElectionTimeout, _) if managers_differ && !self.has_favourite => {
+            ChoiceKind::ElectionTimeout if managers_differ && !self.has_favourite => {
                 self.has_favourite = tape.decide(2) == 1;
                 !self.has_favourite
             }
-            (ChoiceKind::LeaderMissed, None) if !self.has_waiting_task => true,
-            (ChoiceKind::LeaderMissed, None) | (ChoiceKind::Redial, _) => {
+            ChoiceKind::LeaderMissed if !self.has_waiting_task || least_ns == most_ns => true,
+            ChoiceKind::LossNoticed | ChoiceKind::LeaderMissed | ChoiceKind::Redial => {
+                self.has_bystander |= kind == ChoiceKind::LossNoticed;
                 *self.is_slow.get_or_insert_with(|| tape.decide(2) == 0)
             }
             _ => true,
@@ -164,17 +146,20 @@ impl Pace {
         &mut self,
         tape: &mut Tape,
         node: NodeId,
-        (answering, silent): (&[NodeId], &[NodeId]),
+        (answering, silent): (&[NodeId], Option<SilentManager>),
         managers_differ: bool,
     ) -> Option<NodeId> {
-        if let Some(it) = self
-            .straggler
-            .as_mut()
-            .filter(|it| it.node == node && it.is_late)
-            && !std::mem::replace(&mut it.has_tried_lost_manager, true)
-            && let Some(&lost) = silent.first()
-        {
-            return Some(lost);
+        if let Some(silent) = silent {
+            self.has_bystander = true;
+            // Random draws would take half of the workers for unlucky, so only a script does.
+            if self.unlucky.is_none() && tape.decide_by_script(2) == 1 {
+                self.unlucky = Some(node);
+            }
+            if self.unlucky == Some(node) {
+                // A worker that is back just after it was marked down stops its tasks before their replacements run.
+                self.unlucky_pause_ns = Some((silent.grace_ns + MOMENT_NS) % silent.timeout_ns);
+                return Some(silent.host);
+            }
         }
         if self.route.is_none_or(|it| !answering.contains(&it)) {
             let followers = if managers_differ {
@@ -185,22 +170,5 @@ impl Pace {
             self.route = answering.get(tape.decide(followers)).copied();
         }
         self.route
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_worker_that_finds_no_leader_lets_time_pass() {
-        let (mut pace, mut tape) = (Pace::default(), Tape::new([1].into(), None));
-        let mut delay_ns =
-            |kind| pace.delay_ns(&mut tape, (kind, NodeId(4)), [0, 2 * MOMENT_NS], false);
-        assert_eq!(delay_ns(ChoiceKind::LossNoticed), 0);
-        assert_eq!(
-            [ChoiceKind::Reconnect; 5].map(delay_ns),
-            [0, 0, 0, MOMENT_NS, MOMENT_NS]
-        );
     }
 }

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::base::collections::FlatMap;
+use crate::base::collections::{FlatMap, FlatSet};
 use crate::base::ids::{ObjectId, ServiceId};
 use crate::base::time::SimTime;
 use crate::state::engine::bugs::EngineBug;
@@ -54,6 +54,8 @@ pub(crate) struct Incidents {
     rollbacks: Arc<FlatMap<ServiceId, SimTime>>,
     /// The services that have met the conditions of a bug, with their names.
     triggers: Arc<FlatMap<(EngineBug, ObjectId), String>>,
+    /// The services that had a task on a working node which a new leader marked down, by name.
+    on_slow_nodes: Arc<FlatSet<String>>,
 }
 
 impl Incidents {
@@ -77,6 +79,16 @@ impl Incidents {
         if !self.triggers.contains_key(&key) {
             Arc::make_mut(&mut self.triggers).insert(key, name.to_owned());
         }
+    }
+
+    /// Notes that a service loses a task because its node has not reached a new leader in time, although it could have.
+    pub(crate) fn note_slow_node(&mut self, service: &str) {
+        Arc::make_mut(&mut self.on_slow_nodes).insert(service.to_owned());
+    }
+
+    /// Whether a service has lost a task in that way.
+    pub(crate) fn has_slow_node(&self, service: &str) -> bool {
+        self.on_slow_nodes.iter().any(|it| it == service)
     }
 
     /// The bugs whose conditions were met, each with the name of its subject.

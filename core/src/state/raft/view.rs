@@ -110,11 +110,13 @@ impl Group {
 
     /// Whether a member has been without a leader for so long that it refuses requests at once.
     pub fn has_lost_quorum(&self, id: MemberId, now: SimTime) -> bool {
-        let Some(seat) = self.seat_of(id) else {
-            return true;
-        };
-        let since = seat.leaderless_since;
-        since.is_some_and(|since| seat.ticks.count(since, now) > LOST_QUORUM_TICKS)
+        self.seat_of(id).is_none() || self.quorum_lost_at(id).is_some_and(|at| at <= now)
+    }
+
+    /// From when on a member without a leader refuses requests at once.
+    pub(crate) fn quorum_lost_at(&self, id: MemberId) -> Option<SimTime> {
+        let seat = self.seat_of(id)?;
+        Some((seat.ticks).nth_after(seat.leaderless_since?, LOST_QUORUM_TICKS + 1))
     }
 
     /// Whether a member can be removed without losing the quorum (`CanRemoveMember`).

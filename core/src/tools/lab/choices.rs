@@ -5,7 +5,7 @@ use crate::base::collections::StableSort as _;
 use crate::base::yaml::YamlDocument;
 use crate::state::chance::{ChoiceForm, Race};
 use crate::state::context::Ties;
-use crate::state::model::{Availability, NodeRole, Service, ServiceMode};
+use crate::state::model::{Availability, Service, ServiceMode};
 use crate::state::store::Store;
 
 /// The maximum number of slots of a service whose order can be chosen.
@@ -111,11 +111,6 @@ pub(super) fn names_chance_key(text: &str) -> bool {
 
 fn open_in(store: &Store, scenario: &ParsedScenario) -> Vec<OpenChoice> {
     const ENDS: [&str; 2] = ["latest", "earliest"];
-    // In a real swarm, a node notices the loss of its manager early exactly if the leader's timeout for the node ends
-    // early, because both follow its last heartbeat. The model chooses the two times independently, so with several
-    // managers `earliest` would lose workers that a real swarm keeps.
-    let managers = store.nodes().filter(|it| it.role == NodeRole::Manager);
-    let notices = &ENDS[..if managers.count() > 1 { 1 } else { 2 }];
     let is_drained = |name: &str| {
         let mut nodes = store.nodes();
         nodes.any(|it| it.hostname() == name && it.spec.availability == Availability::Drain)
@@ -134,7 +129,7 @@ fn open_in(store: &Store, scenario: &ParsedScenario) -> Vec<OpenChoice> {
             store.services().map(|it| it.name()),
         ),
         OpenChoice::new(ChoiceKind::UnknownDown, None, ENDS),
-        OpenChoice::new(ChoiceKind::LossNoticed, None, notices),
+        OpenChoice::new(ChoiceKind::LossNoticed, None, ENDS),
     ];
     for &kind in ChoiceKind::ALL {
         // Offer only the second outcome of each race, because the first is the default.
@@ -163,7 +158,7 @@ fn open_in(store: &Store, scenario: &ParsedScenario) -> Vec<OpenChoice> {
         ]);
     }
     let nodes = scenario.nodes.iter();
-    all.extend(nodes.map(|it| OpenChoice::new(ChoiceKind::LossNoticed, Some(&it.name), notices)));
+    all.extend(nodes.map(|it| OpenChoice::new(ChoiceKind::LossNoticed, Some(&it.name), ENDS)));
     all
 }
 

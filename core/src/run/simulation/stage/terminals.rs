@@ -55,12 +55,12 @@ pub(in crate::run::simulation) struct DeferredResult {
 pub(in crate::run::simulation) enum JoinEnd {
     /// It gives up.
     GivesUp(Machine),
-    /// It becomes a node. If that fails, the call returns the error instead.
+    /// It becomes a node through a manager, with a role, an availability and a port. If that fails, the call returns the
+    /// error instead.
     Joins(
         Machine,
-        NodeRole,
-        Option<Availability>,
-        Option<u16>,
+        NodeId,
+        (NodeRole, Option<Availability>, Option<u16>),
         ParsedCall,
     ),
     /// Its manager has stopped, and starts a new cluster as the call asks.

@@ -1,0 +1,195 @@
+//! The pauses between an agent's attempts to start a session, and how long a failed attempt takes.
+//!
+//! Upstream: `agent/agent.go` (back-off), `agent/session.go` (timeout), `manager/state/raft/raft.go` LeaderConn. The agent
+//! picks a manager, pauses for a random part of its back-off, and calls. Each failure doubles the back-off. What becomes
+//! of a call depends on the [`Reception`] that its manager gave it when it began.
+
+use crate::base::ids::NodeId;
+use crate::base::time::{MILLISECOND, MINUTE, SECOND, SimTime};
+
+/// The initial back-off, and the base of each increase (`initialSessionFailureBackoff`).
+const BACKOFF_MIN_NS: u64 = 100 * MILLISECOND;
+/// The maximum back-off (`maxSessionFailureBackoff`).
+const BACKOFF_MAX_NS: u64 = 8 * SECOND;
+/// The timeout of a heartbeat, and of the call that starts a session (`dispatcherRPCTimeout`).
+pub(super) const CALL_TIMEOUT_NS: u64 = 5 * SECOND;
+/// A call that waits goes on within this time: a manager looks for a leader once a second, and TCP repeats a SYN as often.
+pub(super) const POLL_NS: u64 = SECOND;
+/// After failing for this long, an agent has the longest back-off and trusts no manager, so older attempts do not matter.
+const HISTORY_NS: u64 = 2 * MINUTE;
+
+/// An attempt to start a session.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct SessionCall {
+    pub(super) manager: NodeId,
+    /// The end of the pause.
+    pub(super) at: SimTime,
+}
+
+/// The progress of an agent that has no session.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Retries {
+    /// When the agent picks its next manager, unless it has picked one.
+    pub(super) at: SimTime,
+    pub(super) call: Option<SessionCall>,
+    pub(super) backoff_ns: u64,
+    /// The longest back-off that any outcome of the replayed attempts gives. The range of a choice depends only on this,
+    /// so that a list of choices fits every seed.
+    pub(super) backoff_max_ns: u64,
+}
+
+impl Retries {
+    /// An agent that starts. It calls without a pause.
+    pub(super) const fn at_start(at: SimTime) -> Self {
+        Self {
+            at,
+            call: None,
+            backoff_ns: 0,
+            backoff_max_ns: 0,
+        }
+    }
+
+    /// An agent that gives its session up.
+    pub(super) fn after_session(at: SimTime) -> Self {
+        let mut retries = Self::at_start(at);
+        retries.fail(at);
+        retries
+    }
+
+    /// Whether the agent on a node has just started, and its first call may go to another node.
+    pub(super) fn is_starting(&self, node: NodeId, now: SimTime) -> bool {
+        self.backoff_ns == 0 && self.call.map_or(self.at == now, |it| it.manager != node)
+    }
+
+    /// Notes that an attempt fails at a moment.
+    pub(super) fn fail(&mut self, at: SimTime) {
+        *self = Self {
+            at,
+            call: None,
+            backoff_ns: doubled(self.backoff_ns),
+            backoff_max_ns: doubled(self.backoff_max_ns),
+        };
+    }
+
+    /// Since when the attempts have to be replayed.
+    pub(super) fn open_since(&self) -> SimTime {
+        self.call.map_or(self.at, |it| it.at)
+    }
+
+    /// Skips the attempts that are too old to matter.
+    pub(super) fn skip_old(&mut self, now: SimTime) {
+        if now.since(self.open_since()) > HISTORY_NS {
+            self.fail(SimTime(now.0 - HISTORY_NS));
+        }
+    }
+
+    /// The longest back-off that the agent can have now, if it has reached no manager since [`Self::open_since`].
+    pub(super) fn backoff_bound_ns(&self, now: SimTime, receptions: &Receptions) -> u64 {
+        let since = self.open_since();
+        if receptions.any(since, |it| it.refuses_at(now)) {
+            return BACKOFF_MAX_NS;
+        }
+        let timeouts = now.since(since).min(HISTORY_NS).div_ceil(CALL_TIMEOUT_NS);
+        (0..timeouts).fold(self.backoff_max_ns, |it, _| doubled(it))
+    }
+}
+
+fn doubled(backoff_ns: u64) -> u64 {
+    (BACKOFF_MIN_NS + 2 * backoff_ns).min(BACKOFF_MAX_NS)
+}
+
+/// What a manager does with a call for a session that does not succeed at once.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) enum Reception {
+    /// The call succeeds if a way to the leader opens before its timeout.
+    #[default]
+    Waits,
+    /// The manager forwards the call to a leader that is silent. It times out, even if another is elected meanwhile.
+    Loses,
+    /// From this moment on the call fails at once, because an engine does not run or the quorum is lost. Until then it waits.
+    Refuses(SimTime),
+}
+
+impl Reception {
+    pub(super) fn refuses_at(self, at: SimTime) -> bool {
+        matches!(self, Self::Refuses(from) if from <= at)
+    }
+
+    /// When a call that began at a moment fails.
+    pub(super) fn failure_of(self, at: SimTime) -> SimTime {
+        at + if self.refuses_at(at) {
+            0
+        } else {
+            CALL_TIMEOUT_NS
+        }
+    }
+}
+
+/// How the managers have received calls lately.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Receptions {
+    /// Each manager's periods with another [`Reception`] than the default. The present one ends at [`SimTime::MAX`].
+    periods: Vec<(NodeId, std::ops::Range<SimTime>, Reception)>,
+}
+
+impl Receptions {
+    /// Takes how a manager receives calls from now on.
+    pub(super) fn note(&mut self, manager: NodeId, now: SimTime, reception: Reception) {
+        if self.at(manager, now) == reception {
+            return;
+        }
+        self.periods.retain_mut(|(own, time, _)| {
+            if *own == manager {
+                time.end = time.end.min(now);
+            }
+            !time.is_empty() && now.since(time.end) <= HISTORY_NS
+        });
+        if reception != Reception::default() {
+            self.periods.push((manager, now..SimTime::MAX, reception));
+        }
+    }
+
+    pub(super) fn at(&self, manager: NodeId, at: SimTime) -> Reception {
+        let mut periods = self.periods.iter();
+        let own = periods.find(|(own, time, _)| *own == manager && time.contains(&at));
+        own.map_or_else(Reception::default, |it| it.2)
+    }
+
+    /// Whether any manager has had such a reception since a moment.
+    pub(super) fn any(&self, since: SimTime, is_meant: impl Fn(Reception) -> bool) -> bool {
+        let mut periods = self.periods.iter();
+        periods.any(|(_, time, reception)| {
+            // A manager that found a leader in time has never refused.
+            let is_void = matches!(reception, Reception::Refuses(from) if *from >= time.end);
+            time.end > since && !is_void && is_meant(*reception)
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_back_off_doubles_up_to_eight_seconds() {
+        let mut retries = Retries::at_start(SimTime::ZERO);
+        let all = [(); 8].map(|()| {
+            retries.fail(SimTime::ZERO);
+            retries.backoff_ns / MILLISECOND
+        });
+        assert_eq!(all, [100, 300, 700, 1_500, 3_100, 6_300, 8_000, 8_000]);
+    }
+
+    #[test]
+    fn a_call_gets_the_reception_of_its_own_moment() {
+        let (manager, at) = (NodeId(1), SimTime::from_secs);
+        let mut receptions = Receptions::default();
+        receptions.note(manager, at(10), Reception::Loses);
+        receptions.note(manager, at(20), Reception::Refuses(at(30)));
+        receptions.note(manager, at(40), Reception::Waits);
+        let failures =
+            [5, 12, 22, 32, 42].map(|it| receptions.at(manager, at(it)).failure_of(at(it)));
+        assert_eq!(failures, [10, 17, 27, 32, 47].map(at));
+        assert_eq!(receptions.at(NodeId(2), at(12)), Reception::Waits);
+    }
+}
