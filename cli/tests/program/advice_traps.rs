@@ -134,16 +134,28 @@ fn a_limit_per_node_is_no_fix_for_replicas_that_are_apart() {
 }
 
 #[test]
-fn an_outage_that_no_random_run_has_is_a_trade_off() {
+fn two_replicas_survive_the_loss_of_any_node() {
     let report = one_line(
         &Owner::of("a: {image: app, deploy: {replicas: 2}}")
             .ask("check")
             .0,
     );
+    assert!(report.contains("The check passes"), "{report}");
+}
+
+#[test]
+fn an_outage_that_needs_a_slow_worker_is_one_warning_with_its_odds() {
+    let scenario = "cluster:
+  managers: [{name: m1}, {name: m2, availability: drain}, {name: m3, availability: drain}]
+  workers: [{name: w1}]
+steps: [{at: 1s, run: docker service create -d --name web --replicas 2 nginx}]";
+    let project = Project::of(&[("s.yaml", scenario)]);
+    let report = one_line(&project.run("check s.yaml --kind power").0);
     for said in [
-        "That is rare",
-        "reached no manager in time",
-        "Only trade-offs fail",
+        "! if m1 loses power, web is down for",
+        "only when a healthy worker reaches the new leader too late",
+        "of 100 random runs",
+        "The check passes with 1 warning",
     ] {
         assert!(report.contains(said), "{report}");
     }

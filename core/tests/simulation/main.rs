@@ -22,6 +22,7 @@ mod engines;
 mod expectations;
 mod experiments;
 mod explain;
+mod failover;
 mod false_properties;
 mod findings;
 mod first_release;

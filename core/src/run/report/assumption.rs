@@ -101,7 +101,7 @@ assumptions! {
         "requests to these routes and host ports succeed while their services serve",
         "clients under `traffic`, or `swarmlab check` without `--depth`";
     Straggler "straggler",
-        "when a manager fails, at most one worker that used it is slow enough to be marked down",
+        "when managers fail, at most one worker keeps picking a lost one, and none picks one against odds of 1,000 to 1",
         "`--seeds` draws all delays at random";
     Cluster "cluster", "the cluster is like this generated one", "`--against` or `--from-docker` with your cluster";
     Variable "variable", "these variables are not set, so they are empty", "export them";

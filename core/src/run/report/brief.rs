@@ -177,6 +177,7 @@ impl Verdict {
             };
             if is_explained
                 || first.fails
+                || first.needs_slow_node
                 || first.is_notable() && first.severity > FindingSeverity::Low
             {
                 let fix = first
@@ -331,7 +332,7 @@ impl Verdict {
             .assumed
             .iter()
             .filter(|it| !it.is(AssumptionKind::Cluster));
-        // An exhaustive search still assumes that at most one worker is marked down when its manager fails. That limits
+        // An exhaustive search still assumes that at most one worker keeps picking a lost manager. That limits
         // what the result covers, so the assumption is spelled out.
         let is_proof = self
             .certainty
@@ -434,7 +435,7 @@ fn item_of(group: &[&RatedFinding], is_explained: bool, is_fix_shown: bool) -> L
     let note = match review.odds {
         Some(_) if is_explained && !review.steps.is_empty() => String::new(),
         Some(odds) if odds.broken == 0 => {
-            format!(" That is rare: none of {} random runs had it.", odds.runs)
+            format!(" None of {} random runs had it.", odds.runs)
         }
         Some(odds) => format!(" That happened {odds}."),
         None if review.is_old => " The cluster has this already.".to_owned(),

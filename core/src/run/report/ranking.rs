@@ -79,6 +79,7 @@ impl Verdict {
                 |it: &RatedFinding| it.remedy.as_ref().map(Message::code).map(str::to_owned);
             let is_alike = |it: &RatedFinding| {
                 (it.kind, it.fails, it.is_notable()) == (one.kind, one.fails, one.is_notable())
+                    && it.needs_slow_node == one.needs_slow_node
                     && !matches!(one.kind, FindingKind::Expected | FindingKind::Exits)
                     && (!one.kind.is_shortage() || remedy(it) == remedy(one))
             };

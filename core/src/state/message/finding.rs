@@ -22,6 +22,8 @@ messages! {
     after(what: Message, failure: Message) = "if {failure}, {what}";
     /// A finding of a search for sequences, with the operations of its worst run.
     after_operations(what: Message, operations: &str) = "after {operations}, {what}";
+    /// A finding that a search has had only after a healthy node was marked down by a new leader.
+    with_slow_node(what: Message) = "{what}, but only when a healthy worker reaches the new leader too late and is marked down";
     /// A service had no task that serves.
     outage(service: &str, lasting_ns: Duration) = "{service} is down for {lasting_ns}";
     /// It still has none.

@@ -11,7 +11,7 @@ use crate::run::report::traffic;
 use crate::run::report::verdict::Verdict;
 use crate::run::scenario::Claim;
 use crate::run::simulation::Simulation;
-use crate::state::message::Message;
+use crate::state::message::{Message, finding};
 
 /// At most this many runs are repeated to find causes, so that the time does not grow with the number of findings.
 const REPLAY_COUNT_MAX: usize = 8;
@@ -30,7 +30,7 @@ pub(super) struct FindingOrigin {
 impl FindingOrigin {
     /// Whether this finding is the reason why the requirement is violated.
     pub(super) fn explains(&self, requirement: &Requirement) -> bool {
-        requirement.is_about(&self.reported)
+        requirement.is_about(&self.reported) && !self.reported.needs_slow_node
     }
 
     /// Whether a run has this finding, with the same message.
@@ -52,11 +52,15 @@ impl FindingOrigin {
             let all = runs.iter().enumerate();
             let all = all.filter_map(|(run, seen)| Some((run, seen.iter().find(is_as_bad)?)));
             let (run, observed) = all.min_by_key(|&(run, it)| rank(run, it))?;
+            let mut message = observed.message.clone();
+            if observed.needs_slow_node {
+                message = finding::with_slow_node(message);
+            }
             Some(Self {
                 run,
                 observed: observed.message.clone(),
                 reported: SwarmFinding {
-                    message: describe(run, observed.message.clone()),
+                    message: describe(run, message),
                     ..observed.clone()
                 },
             })
@@ -127,14 +131,17 @@ pub(super) fn note_failed_requests(finding: &mut RatedFinding, run: &Simulation)
 }
 
 impl MonitoredRequirement {
+    /// Whether this is an expectation about the number of available tasks.
+    pub(super) fn counts_tasks(&self) -> bool {
+        matches!((&self.requirement, self.claim()),
+            (Requirement::Expected { .. }, Some(Claim::Service(it))) if it.serving.is_some())
+    }
+
     /// Returns the chain of causes that led `run` to violate this requirement. `run` must be traced, and have this
     /// requirement as its only expectation.
     pub(super) fn chain_in(&self, run: &Simulation) -> Option<CauseChain> {
-        let counts_tasks = |it: &Claim| matches!(it, Claim::Service(it) if it.serving.is_some());
         let effects = match &self.requirement {
-            Requirement::Expected { .. } if self.claim().is_some_and(counts_tasks) => {
-                EffectKind::of(FindingKind::Short)
-            }
+            _ if self.counts_tasks() => EffectKind::of(FindingKind::Short),
             other => EffectKind::of(other.kinds().1[0]),
         };
         let broken_at = run.judgements().first().and_then(|it| it.at);

@@ -540,7 +540,9 @@ impl Check {
 /// The requirements that the run of a case violates.
 pub(super) fn violations(check: &Check, case: &Case, run: &Simulation) -> Violations {
     let requirements = check.requirements.iter().enumerate();
-    let requirements = requirements.filter(|(_, monitored)| monitored.is_about(case));
+    let requirements = requirements.filter(|(_, monitored)| {
+        monitored.is_about(case) && !super::slow_nodes::waives(&monitored.requirement, run)
+    });
     // A run that was stopped at its budget has shown nothing, so it counts as violating every requirement that applies.
     let stopped = || run.excess().map(|limit| Cost::new(0, limit, None));
     requirements

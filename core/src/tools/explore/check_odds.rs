@@ -7,11 +7,12 @@ use super::check::{Case, CaseResult, Check, CheckPlayer, violations};
 use super::counterexample::FindingDetails;
 use super::document::{Extent, named_effects};
 use super::findings::{Finding, Findings};
-use super::likeness;
 use super::odds::OddsQuestion;
 use super::requirement::Requirement;
+use super::{likeness, slow_nodes};
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::base::time::SimTime;
+use crate::run::report::finding::SwarmObserver;
 use crate::run::report::verdict::Odds;
 use crate::run::simulation::Simulation;
 
@@ -175,6 +176,29 @@ impl Findings {
         }
     }
 
+    /// Measures the odds of the findings that need a healthy node to be marked down.
+    pub(super) fn measure_slow_nodes(&mut self) {
+        let Some(draws) = &self.check.draws else {
+            return;
+        };
+        let check = &self.check;
+        slow_nodes::note_odds(
+            &mut self.verdict,
+            &self.origins,
+            draws.is_large,
+            &mut |origin, count| {
+                let case = &check.cases[origin.run];
+                let repeat = |number| {
+                    let mut baseline = check.start_at_random(case.seed.wrapping_add(number));
+                    baseline.run_up_to(first_at(case));
+                    let (run, _) = check.finish_fork(case, &|| baseline.fork());
+                    SwarmObserver::of(&run).findings()
+                };
+                (0..).take(count).map(repeat).collect()
+            },
+        );
+    }
+
     /// Returns the worst case of a violation, and the index of the initial state in which it was worst.
     fn start_of(&self, way: WayIndex) -> (&Case, usize) {
         (
@@ -204,8 +228,7 @@ impl Findings {
         };
         let odds = question.count(&is_by_chance, &mut |number, open| {
             let seed = self.start_of(ways[0]).0.seed.wrapping_add(number as u64);
-            let mut baseline =
-                check.start_baseline(seed, None, |it, _| it.set_tie_rule(it.tie_rule_for_odds()));
+            let mut baseline = check.start_at_random(seed);
             // Cases from different initial states often map to the same node of this run, so cache their results.
             let (mut counterparts, mut played) = (FlatMap::new(), FlatMap::new());
             let all = open.iter().map(|&index| {
@@ -246,6 +269,13 @@ impl Findings {
                 })
             });
         all.collect()
+    }
+}
+
+impl Check {
+    /// Starts the run without faults, with the odds of a real swarm.
+    fn start_at_random(&self, seed: u64) -> Simulation {
+        self.start_baseline(seed, None, |it, _| it.set_tie_rule(it.tie_rule_for_odds()))
     }
 }
 

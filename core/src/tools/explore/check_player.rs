@@ -3,7 +3,7 @@
 use super::check::{Case, CaseDraws, CaseResult, Check, Violations, violations};
 use super::draws::{DrawCount, DrawQueue};
 use super::requirement::Cost;
-use super::{proof, rating};
+use super::{proof, rating, slow_nodes};
 use crate::base::collections::FlatMap;
 use crate::base::time::SimTime;
 use crate::run::report::finding::SwarmObserver;
@@ -103,7 +103,8 @@ impl CheckPlayer {
             }
             if let Some(baseline) = check.baseline_findings.as_ref().filter(|_| observes) {
                 let observer = SwarmObserver::of(run).after_waiting(end == End::Overtime);
-                let mut seen = rating::beyond(baseline, observer.findings());
+                let mut seen =
+                    slow_nodes::marked(rating::beyond(baseline, observer.findings()), run);
                 seen.retain(|it| {
                     initial_state.is_none_or(|initial_state| !initial_state.excuses(check, it))
                 });

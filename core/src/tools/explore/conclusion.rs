@@ -175,6 +175,7 @@ impl PlayedSearch for Check {
 
     fn add_details(&self, findings: &mut Findings, _: &[Self::Run], request: &impl ReportRequest) {
         findings.measure_odds(request.extent());
+        findings.measure_slow_nodes();
         findings.note_counterexamples();
         if shows_causes(&findings.verdict, request.extent()) {
             findings.explain();
@@ -240,6 +241,7 @@ impl PlayedSearch for SequenceBatch {
         request: &impl ReportRequest,
     ) {
         self.complete_shown(findings, results, request.extent());
+        self.measure_slow_nodes(findings);
         if shows_causes(&findings.verdict, request.extent()) {
             self.explain(findings);
         }

@@ -134,7 +134,7 @@ fn worst_findings(check: &Check, verdicts: &[CaseResult]) -> Vec<FindingOrigin> 
 struct CaseRarity {
     /// Whether the case may break the requirement only under some ties and timings.
     is_by_chance: bool,
-    /// Whether a manager fails. That often does its harm only through a worker which is slow to reconnect.
+    /// Whether a manager fails. Its harm often depends on the election, or on a worker that is slow to reconnect.
     is_of_manager: bool,
     /// Whether the failure strikes before the swarm has settled.
     is_early: bool,

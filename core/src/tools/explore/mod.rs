@@ -8,7 +8,8 @@
 //! and merges shards.
 //!
 //! Both searches start from the run without failures in `baseline`. `draws` repeats a run with each choice of ties and
-//! timing, `likeness` finds interchangeable nodes to save runs, and `proof` decides what was proved. For a violated
+//! timing, `likeness` finds interchangeable nodes to save runs, and `proof` decides what was proved. `slow_nodes`
+//! turns the harm of a healthy node that is marked down into a warning. For a violated
 //! requirement, `reduction` shrinks the `RunRecipe`, `odds` answers an `OddsQuestion`, and `counterexample` presents
 //! the run. `conclusion` drives these steps, and `report` turns a `SearchSummary` into a document.
 
@@ -48,6 +49,7 @@ mod report;
 pub mod requirement;
 mod restart_loops;
 pub mod sequences;
+mod slow_nodes;
 pub mod summary;
 pub mod sweep;
 mod unrelated;

@@ -2,6 +2,7 @@
 
 use super::chains::FindingOrigin;
 use super::requirement::{Cost, MonitoredRequirement, Requirement};
+use super::slow_nodes;
 use crate::base::collections::FlatMap;
 use crate::run::report::finding::{
     FindingKind, FindingSeverity, RatedFinding, SwarmFinding, worst_first,
@@ -41,7 +42,7 @@ pub(super) fn rated(
     let all = worst_of(worst.iter().map(|it| &it.reported).chain(baseline));
     let of_requirement = |monitored: &MonitoredRequirement, cost: &Cost| {
         let (requirement, (word, kinds)) = (&monitored.requirement, monitored.requirement.kinds());
-        let is_own = |it: &&SwarmFinding| requirement.is_about(it);
+        let is_own = |it: &&SwarmFinding| requirement.is_about(it) && !it.needs_slow_node;
         let former = former_severity(requirement, cost);
         let mut own: Vec<SwarmFinding> = all.iter().filter(is_own).cloned().collect();
         if own.is_empty() {
@@ -78,9 +79,16 @@ pub(super) fn rated(
         let is_reported = |it: &RatedFinding| {
             (it.kind, &it.subject) == (one.kind, &one.subject) && it.severity >= one.severity
         };
-        if !found.iter().any(is_reported) {
+        // An expectation of the user's own counts in every run, so it may have reported a marked outage already.
+        let is_expected = |(it, _): &(&MonitoredRequirement, Cost)| {
+            one.needs_slow_node && it.counts_tasks() && it.services().contains(&&*one.subject.name)
+        };
+        if !found.iter().any(is_reported) && !violated.iter().any(is_expected) {
             let fails = one.kind == FindingKind::DataLeftBehind;
-            found.push(RatedFinding::from(one).failing(fails));
+            // A marked finding has the ID of its requirement, under which files of version 0.4 accept it.
+            let word = slow_nodes::requirement_word(one.kind).filter(|_| one.needs_slow_node);
+            let word = word.unwrap_or(one.kind.as_str());
+            found.push(RatedFinding::from(one).called(word).failing(fails));
         }
     }
     found

@@ -62,6 +62,9 @@ pub struct SwarmFinding {
     pub remedy: Option<Message>,
     /// The uninterrupted duration, if the finding is a period such as an outage. Otherwise 0.
     pub lasting_ns: u64,
+    /// Whether a search has found this only after a healthy node had reached a new leader too late, and was marked down.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(crate) needs_slow_node: bool,
     /// When the outage or other event began.
     #[serde(skip)]
     pub(crate) from: SimTime,
@@ -93,6 +96,7 @@ impl SwarmFinding {
             message,
             remedy: kind.remedy(),
             lasting_ns: 0,
+            needs_slow_node: false,
             from: SimTime::ZERO,
             is_over: false,
             cause: None,
@@ -111,8 +115,8 @@ impl SwarmFinding {
     }
 
     /// Returns a key for comparing findings of the same kind and subject. A greater key is worse.
-    pub(crate) const fn harm(&self) -> (FindingSeverity, u64) {
-        (self.severity, self.lasting_ns)
+    pub(crate) const fn harm(&self) -> (bool, FindingSeverity, u64) {
+        (!self.needs_slow_node, self.severity, self.lasting_ns)
     }
 }
 
@@ -176,6 +180,9 @@ pub struct RatedFinding {
     /// See [`SwarmFinding::lasting_ns`].
     #[serde(skip)]
     pub(crate) lasting_ns: u64,
+    /// See [`SwarmFinding::needs_slow_node`].
+    #[serde(skip)]
+    pub(crate) needs_slow_node: bool,
     /// When the outage or other event began.
     #[serde(skip)]
     pub(crate) from: SimTime,
@@ -215,6 +222,7 @@ impl From<SwarmFinding> for RatedFinding {
             acceptance: None,
             is_over: finding.is_over,
             lasting_ns: finding.lasting_ns,
+            needs_slow_node: finding.needs_slow_node,
             cause: finding.cause,
             from: finding.from,
             review: None,
@@ -308,11 +316,13 @@ impl RatedFinding {
         self.review.as_ref().is_some_and(|it| it.is_obvious)
     }
 
-    /// Whether the finding is probably intended, or so rare that it occurred in none of the random runs.
+    /// Whether the finding is probably intended, needs a slow node, or occurred in none of the random runs.
     pub(crate) fn is_minor(&self) -> bool {
-        self.review
-            .as_ref()
-            .is_some_and(|it| it.is_intended || it.odds.is_some_and(|it| it.broken == 0))
+        self.needs_slow_node
+            || self
+                .review
+                .as_ref()
+                .is_some_and(|it| it.is_intended || it.odds.is_some_and(|it| it.broken == 0))
     }
 
     /// See [`FindingReview::is_old`].

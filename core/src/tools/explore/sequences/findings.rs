@@ -6,6 +6,7 @@ use serde::Serialize;
 
 use super::Counterexample;
 use super::batch::SequenceBatch;
+use super::branch::FaultSource;
 use super::likeliest::CounterexampleFinder;
 use super::play::{SequencePlayer, SequenceResult};
 use super::remedy::RemedyTrial;
@@ -23,8 +24,8 @@ use crate::tools::explore::chains::{self, FindingOrigin};
 use crate::tools::explore::conclusion::leading_findings;
 use crate::tools::explore::document::Extent;
 use crate::tools::explore::proof::{self, ProofGap, SearchEvidence};
-use crate::tools::explore::rating;
 use crate::tools::explore::requirement::{Cost, Requirement};
+use crate::tools::explore::{rating, slow_nodes};
 
 const NOTHING_TESTED: &str = "nothing was tested, because a search needs an operation, and an expectation with `always` or `at: end`";
 
@@ -382,6 +383,39 @@ impl SequenceBatch {
                 });
             }
         });
+    }
+
+    /// Measures the odds of the findings that need a healthy node to be marked down.
+    pub(in crate::tools::explore) fn measure_slow_nodes(&self, findings: &mut SequenceFindings) {
+        let (space, origins) = (&self.space, &findings.origins);
+        if space.likeness.is_none() {
+            return;
+        }
+        slow_nodes::note_odds(
+            &mut findings.verdict,
+            origins,
+            space.is_large,
+            &mut |origin, count| {
+                let (run, mut faults) = (&self.tree.runs[origin.run], Vec::new());
+                space.each_draw(&mut SequencePlayer::default(), run, &mut |branch| {
+                    faults.clone_from(&branch.faults);
+                    !origin.is_among(&space.findings(branch).unwrap_or_default())
+                });
+                let repeat = |number| {
+                    let seed = run.seed.wrapping_add(number);
+                    let mut branch =
+                        space.start_edited(seed, |it| it.set_tie_rule(it.tie_rule_for_odds()));
+                    for operation in [None]
+                        .into_iter()
+                        .chain(run.operations().into_iter().map(Some))
+                    {
+                        space.advance(&mut branch, operation, FaultSource::Replayed(&faults));
+                    }
+                    space.findings(&branch).unwrap_or_default()
+                };
+                (0..).take(count).map(repeat).collect()
+            },
+        );
     }
 
     /// Returns the worst finding of each kind and subject over all runs, with the operations that led to it.

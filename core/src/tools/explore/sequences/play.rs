@@ -13,7 +13,7 @@ use crate::state::facts::StateDigest;
 use crate::state::message::{check, finding, joined};
 
 use crate::tools::explore::draws::{DrawCount, DrawNeed, DrawQueue};
-use crate::tools::explore::{proof, rating};
+use crate::tools::explore::{proof, rating, slow_nodes};
 
 /// On a large cluster, a draw hashes the idle cluster only while fewer than this many other draws depart from it.
 const LARGE_SPARE_COUNT: usize = 64;
@@ -291,6 +291,6 @@ impl SearchSpace {
                 one.message = finding::after(one.message.clone(), cause.clone());
             }
         }
-        Some(all)
+        Some(slow_nodes::marked(all, &branch.run))
     }
 }

@@ -24,7 +24,7 @@ use crate::tools::explore::requirement::{
     MonitoredRequirement, Requirement, expectations, requirements, updates_finish,
 };
 use crate::tools::explore::unrelated::Unrelated;
-use crate::tools::explore::{as_written, check, draws, likeness, listing, rating};
+use crate::tools::explore::{as_written, check, draws, likeness, listing, rating, slow_nodes};
 use crate::tools::rehearse::{
     FailureDomain, PATIENCE_NS, Patience, is_zone_key, open_entrances, without_reads,
 };
@@ -438,13 +438,16 @@ impl SearchSpace {
         broken.map(|(index, _)| index).collect()
     }
 
-    /// Whether the requirement that a service never runs twice is lifted, because the branch has scaled that service
-    /// up.
+    /// Whether a built-in requirement is lifted: its service has lost a task on a healthy node, or it must not run twice
+    /// and the branch has scaled it up.
     pub(super) fn is_waived(
         &self,
         monitored: &MonitoredRequirement,
         branch: &SequenceBranch,
     ) -> bool {
+        if slow_nodes::waives(&monitored.requirement, &branch.run) {
+            return true;
+        }
         let Requirement::Alone { service } = &monitored.requirement else {
             return false;
         };
