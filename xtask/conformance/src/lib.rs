@@ -9,6 +9,7 @@ pub mod constraints;
 pub mod deployments;
 pub mod downtime;
 pub mod exact;
+pub mod failover;
 pub mod known;
 pub mod mesh;
 pub mod native;
@@ -41,5 +42,6 @@ pub fn run(source: &Source, only: Option<&str>) -> anyhow::Result<Report> {
     downtime::run(source, &mut report)?;
     odds::run(source, &mut report)?;
     recovery::run(source, &mut report)?;
+    failover::run(source, &mut report)?;
     Ok(report)
 }

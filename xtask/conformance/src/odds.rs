@@ -22,7 +22,7 @@ const SWARM_COUNT: usize = 4;
 const SEED_MAX: u64 = 10_000;
 
 /// The number of draws by outcome.
-type OutcomeCounts = BTreeMap<String, u32>;
+pub(crate) type OutcomeCounts = BTreeMap<String, u32>;
 
 /// A command that was repeated on a real swarm.
 #[derive(Clone, Debug, Deserialize)]
@@ -169,7 +169,7 @@ fn by_rank(counts: &OutcomeCounts) -> OutcomeCounts {
     clippy::float_arithmetic,
     reason = "a statistic is no state of the simulation"
 )]
-fn fits(real: &OutcomeCounts, model: &OutcomeCounts) -> bool {
+pub(crate) fn fits(real: &OutcomeCounts, model: &OutcomeCounts) -> bool {
     /// The 99.9th percentile of the standard normal distribution.
     const Z: f64 = 3.09;
     let [real_sum, model_sum] = [real, model].map(|it| f64::from(it.values().sum::<u32>()));

@@ -55,6 +55,7 @@ pub fn summary(report: &Report) -> String {
         ("reported downtimes, within 2 s", &["downtime"]),
         ("distributions of ties and orders", &["odds"]),
         ("times until a quorum is back", &["recovery"]),
+        ("distributions of the workers' fail-over", &["failover"]),
     ] {
         let engines = figures.engines.get(kinds[0]);
         let engines = engines.map(|all| all.iter().cloned().collect::<Vec<_>>().join(", "));

@@ -1,0 +1,203 @@
+//! Fail-over: how soon real workers had a new session after managers lost power, and how many were marked down.
+
+use std::collections::BTreeMap;
+
+use anyhow::Context as _;
+use serde::Deserialize;
+use swarmlab_core::chance::{ChoiceKind, ChoiceValue};
+use swarmlab_core::model::{NodeRole, NodeState};
+use swarmlab_core::scenario::ParsedScenario;
+use swarmlab_core::simulation::{RunOptions, Simulation};
+use swarmlab_core::time::{MILLISECOND, SimTime};
+
+use super::odds::{OutcomeCounts, fits};
+use super::{Difference, Report, Source, Verdict};
+
+/// The model plays each kind of trial with this many seeds.
+const SEED_COUNT: u64 = 300;
+/// The limits between the outcomes of a worker that was not marked down.
+const SESSION_LIMITS_MS: [u64; 4] = [3_000, 7_000, 10_600, 14_000];
+/// The limits between the times from a worker's giving up until it was marked down.
+const MARGIN_LIMITS_MS: [u64; 3] = [3_900, 5_000, 6_100];
+const FAULT_AT: SimTime = SimTime::from_secs(10);
+
+/// What has failed in a trial.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+enum TrialFault {
+    Leader,
+    Follower,
+    /// Two followers.
+    Followers,
+    /// The cable of each worker was pulled.
+    Workers,
+}
+
+/// One failure on a real swarm. The data has more keys, such as each attempt. Times are seconds after the failure.
+#[derive(Clone, Debug, Deserialize)]
+struct RecordedTrial {
+    engine: String,
+    managers: usize,
+    fault: TrialFault,
+    elected: Vec<(f64, String)>,
+    workers: BTreeMap<String, RecordedWorker>,
+}
+
+#[derive(Clone, Debug, Deserialize)]
+struct RecordedWorker {
+    /// When it gave its session up.
+    #[serde(default)]
+    noticed: Option<f64>,
+    /// When it had a new one.
+    session: Option<f64>,
+    states: Vec<(f64, String)>,
+}
+
+/// All trials with the same failure and the same number of managers.
+struct TrialGroup {
+    name: String,
+    fault: TrialFault,
+    managers: usize,
+    counts: OutcomeCounts,
+}
+
+/// Judges the recorded trials, each kind as one distribution.
+pub fn run(source: &Source, report: &mut Report) -> anyhow::Result<()> {
+    let all: Vec<RecordedTrial> = source.lines("failover")?;
+    report.note_engines("failover", all.iter().map(|it| it.engine.as_str()));
+    let mut counts: BTreeMap<_, OutcomeCounts> = BTreeMap::new();
+    for trial in &all {
+        let own = counts.entry((trial.fault, trial.managers)).or_default();
+        for outcome in trial.workers.values().filter_map(|it| it.outcome(trial)) {
+            *own.entry(outcome).or_default() += 1;
+        }
+    }
+    let groups = counts
+        .into_iter()
+        .map(|((fault, managers), counts)| TrialGroup {
+            name: format!("{fault:?} of {managers} managers"),
+            fault,
+            managers,
+            counts,
+        });
+    let groups: Vec<TrialGroup> = groups.collect();
+    report.judge_all(&groups, |it| ("failover".to_owned(), &it.name), judge);
+    Ok(())
+}
+
+impl RecordedWorker {
+    /// None if the worker has kept its session.
+    fn outcome(&self, trial: &RecordedTrial) -> Option<String> {
+        let down = self.states.iter().find(|it| it.1 == "down");
+        if trial.fault == TrialFault::Workers {
+            let margin_ms = to_ms(down?.0).saturating_sub(to_ms(self.noticed?));
+            return Some(outcome(margin_ms, &MARGIN_LIMITS_MS));
+        }
+        let from_ms = trial.elected.last().map_or(0, |it| to_ms(it.0));
+        let session_ms = to_ms(self.session?).saturating_sub(from_ms);
+        Some(session_outcome(session_ms, down.is_some()))
+    }
+}
+
+fn to_ms(seconds: f64) -> u64 {
+    let duration = std::time::Duration::try_from_secs_f64(seconds).unwrap_or_default();
+    u64::try_from(duration.as_millis()).unwrap_or(u64::MAX)
+}
+
+fn session_outcome(session_ms: u64, was_down: bool) -> String {
+    if was_down {
+        "marked down".to_owned()
+    } else {
+        outcome(session_ms, &SESSION_LIMITS_MS)
+    }
+}
+
+fn outcome(time_ms: u64, limits_ms: &[u64]) -> String {
+    let limit_ms = limits_ms.iter().find(|&&it| time_ms <= it);
+    limit_ms.map_or("later".to_owned(), |it| format!("within {it:5} ms"))
+}
+
+fn judge(recorded: &TrialGroup) -> Verdict {
+    let actual = match draw(recorded) {
+        Ok(counts) if fits(&recorded.counts, &counts) => return Verdict::Agree,
+        Ok(counts) => format!("{counts:?}"),
+        Err(why) => why.to_string(),
+    };
+    Verdict::Disagree(vec![Difference {
+        what: "the workers by outcome".to_owned(),
+        expected: format!("{:?}", recorded.counts),
+        actual,
+    }])
+}
+
+/// Plays the failure with each seed, and counts the outcomes of the workers that lost their session.
+fn draw(recorded: &TrialGroup) -> anyhow::Result<OutcomeCounts> {
+    let faults: &[&str] = match recorded.fault {
+        TrialFault::Leader => &["crash: manager1"],
+        TrialFault::Follower => &["crash: manager2"],
+        TrialFault::Followers => &["crash: manager2", "crash: manager3"],
+        TrialFault::Workers => &["partition: worker1"],
+    };
+    let steps = faults.iter().map(|it| format!("{{at: {FAULT_AT}, {it}}}"));
+    let text = format!(
+        "cluster: {{managers: {}, workers: 8}}\nsteps: [{}]\nuntil: 5m",
+        recorded.managers,
+        steps.collect::<Vec<_>>().join(", ")
+    );
+    let (scenario, _) = (ParsedScenario::parse(&text).ok()).context("the scenario is not valid")?;
+    let mut counts = OutcomeCounts::new();
+    for seed in 1..=SEED_COUNT {
+        let mut options = RunOptions::default();
+        (options.seed, options.forget_past, options.untraced) = (Some(seed), true, true);
+        options.notes_choices = true;
+        let run = Simulation::start(&scenario, &options).ok();
+        let mut run = run.context("the scenario is not simulated")?;
+        let outcomes = match recorded.fault {
+            TrialFault::Workers => Vec::from_iter(margin(&mut run)),
+            _ => sessions(&mut run),
+        };
+        for outcome in outcomes {
+            *counts.entry(outcome).or_default() += 1;
+        }
+    }
+    Ok(counts)
+}
+
+/// The time from the cut-off worker's giving up until it is marked down.
+fn margin(run: &mut Simulation) -> Option<String> {
+    run.run_to_end();
+    let delay_ns = |kind| {
+        let made = run.choices_made().iter().find(|it| it.choice.kind == kind);
+        match made?.choice.is {
+            ChoiceValue::Delay(delay_ns) => Some(delay_ns),
+            _ => None,
+        }
+    };
+    let margin_ns =
+        delay_ns(ChoiceKind::LossNoticed)?.saturating_sub(delay_ns(ChoiceKind::LeaderMissed)?);
+    Some(outcome(margin_ns / MILLISECOND, &MARGIN_LIMITS_MS))
+}
+
+/// The outcome of each worker that starts a new session, which the leader writes into its node.
+fn sessions(run: &mut Simulation) -> Vec<String> {
+    let (mut from, mut outcomes) = (FAULT_AT, BTreeMap::new());
+    while run.step() {
+        let (store, now) = (&run.swarm().kernel.store, run.moment().time);
+        for node in store.nodes().filter(|it| it.role == NodeRole::Worker) {
+            if now <= FAULT_AT || node.meta.updated_at != now {
+                continue;
+            }
+            let is_down = match node.status.state {
+                NodeState::Ready => false,
+                NodeState::Down => true,
+                _ => {
+                    from = now;
+                    continue;
+                }
+            };
+            let outcome = session_outcome(now.since(from) / MILLISECOND, is_down);
+            outcomes.entry(node.id).or_insert(outcome);
+        }
+    }
+    outcomes.into_values().collect()
+}
