@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use expect_test::{expect, expect_file};
 use swarmlab_core::plan::{self, Deployment, PlanOptions};
 use swarmlab_core::scenario::ParsedScenario;
-use swarmlab_core::simulation::{RunOptions, Simulation};
+use swarmlab_core::simulation::{Options, RunOptions, Simulation};
 use swarmlab_core::time::SimTime;
 
 use crate::stack_files::STACK_FILES;
@@ -285,4 +285,49 @@ steps:
         ✓ Everything would run, after 7.2s.
     "#]]
     .assert_eq(&planned(&run, "web.yml", "shop"));
+}
+
+#[test]
+fn the_version_of_the_client_is_an_assumption_where_it_decides_the_order_of_ports() {
+    let planned = |version: &str, running: [&str; 2], written: [&str; 2]| {
+        let running =
+            running.map(|it| format!("{{TargetPort: 53, PublishedPort: 53, Protocol: {it}}}"));
+        let written = written.map(|it| format!("53:53/{it}"));
+        let (scenario, mut run) = crate::simulation(
+            &format!(
+                "cluster:
+  managers: [{{name: manager1, engine_version: {version}}}]
+  services:
+  - Name: s_dns
+    Labels: {{com.docker.stack.namespace: s}}
+    TaskTemplate: {{ContainerSpec: {{Image: dns}}}}
+    EndpointSpec: {{Ports: [{}]}}
+files:
+  s.yml: 'services: {{dns: {{image: dns, ports: {written:?}}}}}'",
+                running.join(", ")
+            ),
+            Options::default(),
+        );
+        run.run_until(SimTime::from_secs(30));
+        let question = Deployment {
+            stack: "s".to_owned(),
+            files: vec!["s.yml".to_owned()],
+            prune: false,
+            assumed: Vec::new(),
+        };
+        let plan = question.plan(&run, &scenario, &PlanOptions::default());
+        let mut fields = plan.changes.iter().flat_map(|it| &it.fields);
+        let mut assumed = plan.verdict.assumed.iter();
+        (
+            fields.any(|it| it.path.contains("Ports")),
+            assumed.any(|it| it.kind == "client-version" && it.subjects == ["s_dns"]),
+        )
+    };
+    let (sorted, unsorted) = (["tcp", "udp"], ["udp", "tcp"]);
+    assert_eq!(planned("29.2.1", unsorted, unsorted), (false, true));
+    assert_eq!(planned("29.3.0", unsorted, unsorted), (true, true));
+    assert_eq!(planned("29.2.1", sorted, unsorted), (true, true));
+    assert_eq!(planned("29.3.0", sorted, unsorted), (false, true));
+    assert_eq!(planned("29.3.0", sorted, sorted), (false, false));
+    assert_eq!(planned("29.3.0", unsorted, sorted), (true, false));
 }

@@ -633,6 +633,18 @@ fn update_config(
     })
 }
 
+/// Sorts ports as clients from 29.3 do. Older ones sort only by the published port, as [`convert_service`] does.
+pub(crate) fn sort_ports_fully(ports: &mut [PortConfig]) {
+    ports.order_by_key(|it| {
+        (
+            it.published_port,
+            it.target_port,
+            it.protocol.as_str(),
+            it.publish_mode.as_str(),
+        )
+    });
+}
+
 fn endpoint(body: &ComposeNode, refusal: &mut Option<String>) -> EndpointSpec {
     let word = body.at("deploy").text_of("endpoint_mode").to_lowercase();
     let mode = match word.as_str() {

@@ -37,7 +37,7 @@ mod value;
 mod volume;
 mod yaml;
 
-pub(crate) use convert::{ConvertedService, convert_service};
+pub(crate) use convert::{ConvertedService, convert_service, sort_ports_fully};
 pub use convert::{
     LABEL_IMAGE, StackFile, StackNetwork, StackNetworks, configs, networks, scoped, secrets,
 };

@@ -142,6 +142,9 @@ assumptions! {
     OneOff "one-off",
         "the tasks of these services are meant to end, so it is no outage if they are not running",
         "the restart condition `any` for a server, `mode: replicated-job` for a task that has to complete";
+    ClientVersion "client-version",
+        "the docker client has the engine's version, which decides whether it reorders the ports of these services",
+        "list them as clients from 29.3 sort them: by published port, target port, protocol and mode";
 }
 
 impl AssumptionKind {

@@ -11,20 +11,24 @@ use crate::run::scenario::Scenario;
 use crate::run::simulation::Simulation;
 use crate::state::context::Context;
 use crate::state::message::finding;
-use crate::state::model::{SpecPart, TaskName};
+use crate::state::model::{ServiceSpec, SpecPart, TaskName};
 use crate::swarm::local_data::is_local_volume;
 use crate::tools::rehearse::spec_findings;
 
 /// The changes that a snapshot of a real cluster cannot reveal, and that may update a service which looks unchanged.
 /// Each entry has the kind of assumption and its wording in the headline.
-pub(super) const UNSEEN: [(AssumptionKind, &str); 3] = [
+pub(super) const UNSEEN: [(AssumptionKind, &str); 4] = [
     (AssumptionKind::Tag, "a tag has moved"),
     (AssumptionKind::Content, "a secret or config has changed"),
     (AssumptionKind::Defaults, "a default was written out"),
+    (
+        AssumptionKind::ClientVersion,
+        "the docker client has another version",
+    ),
 ];
 
 /// Adds assumptions about what a snapshot does not show: unused volumes, the current digests of tags, the content of
-/// secrets and configs, and whether defaults were written out.
+/// secrets and configs, whether defaults were written out, and the version of the docker client.
 pub(super) fn assume_unseen(
     plan: &mut DeploymentPlan,
     before: &Context,
@@ -38,6 +42,7 @@ pub(super) fn assume_unseen(
         .as_deref()
         .is_none_or(|it| it == "always");
     let (mut tags, mut unsure, mut volumes) = (Vec::new(), Vec::new(), Vec::new());
+    let mut reordered = Vec::new();
     for new in config
         .services
         .iter()
@@ -71,6 +76,7 @@ pub(super) fn assume_unseen(
         let is_delay_unsure = old.form.has(SpecPart::RestartDelay).is_none()
             && old.spec.task.restart == new.spec.task.restart;
         unsure.extend(is_delay_unsure.then(|| name.clone()));
+        reordered.extend(depends_on_client(&old.spec, &new.spec).then(|| name.clone()));
     }
     let secrets = compose::secrets(stack, config)
         .into_iter()
@@ -88,6 +94,18 @@ pub(super) fn assume_unseen(
     verdict.assume(AssumptionKind::Tag, tags);
     verdict.assume(AssumptionKind::Content, unseen.map(|(name, _)| name));
     verdict.assume(AssumptionKind::Defaults, unsure);
+    verdict.assume(AssumptionKind::ClientVersion, reordered);
+}
+
+/// Whether the ports of a service stay as they are with some versions of the docker client, and change with others.
+/// `new` has them in the order of the older clients.
+fn depends_on_client(old: &ServiceSpec, new: &ServiceSpec) -> bool {
+    let (Some(old), Some(new)) = (&old.endpoint, &new.endpoint) else {
+        return false;
+    };
+    let mut sorted = new.ports.clone();
+    compose::sort_ports_fully(&mut sorted);
+    (old.ports == new.ports) != (old.ports == sorted)
 }
 
 /// Adds the findings to the verdict, and the assumptions about images, existing objects and placement
