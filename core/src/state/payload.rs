@@ -1,12 +1,16 @@
 //! The files that a task gets for its secrets and configs.
 //!
-//! Upstream: `template/getter.go`, `template/context.go`; moby `daemon/container_operations_unix.go`.
+//! Upstream: `template/getter.go`, `template/context.go`, `manager/dispatcher/assignments.go`; moby
+//! `daemon/container_operations_unix.go`.
+//!
+//! Not modelled: the content of a removed secret or config that a node still holds, and that a node forgets such an
+//! object when its session ends.
 
 use super::context::Context;
-use super::model::{Task, TaskSpec};
+use super::model::{Task, TaskSpec, TaskState};
 use super::template::{names, spec_on_node};
 use crate::base::go_template::{PayloadSources, Template, is_unsupported};
-use crate::base::ids::ObjectId;
+use crate::base::ids::{NodeId, ObjectId};
 use crate::shell::{absolute, file_text};
 
 /// A secret or config as a container sees it.
@@ -27,6 +31,35 @@ pub(crate) enum PayloadError {
 pub(crate) fn has_files(spec: &TaskSpec) -> bool {
     let runtime = &spec.container.runtime;
     !runtime.secrets.is_empty() || !runtime.configs.is_empty()
+}
+
+fn references(spec: &TaskSpec) -> impl Iterator<Item = ObjectId> {
+    let runtime = &spec.container.runtime;
+    let files = runtime.secrets.iter().chain(&runtime.configs);
+    files.filter_map(|it| it.id)
+}
+
+/// Returns the error with which a task will fail if its node does not get one of its secrets or configs along with it.
+/// The dispatcher skips an object that has been removed, but a node keeps its copy while another task uses it.
+pub(crate) fn undelivered(context: &Context, node: NodeId, task: &Task) -> Option<String> {
+    let store = &context.store;
+    references(&task.spec).find_map(|id| {
+        let kind = match id {
+            ObjectId::Secret(id) if store.secret(id).is_none() => "secret",
+            ObjectId::Config(id) if store.config(id).is_none() => "config",
+            _ => return None,
+        };
+        let is_held = store.tasks_of_node(node).any(|other| {
+            other.status.state == TaskState::Running && references(&other.spec).any(|it| it == id)
+        });
+        let why = format!("{kind} {} not found", context.ids.text(id));
+        (!is_held).then(|| store_error(kind, &why))
+    })
+}
+
+/// Returns the engine's error for a secret or config that the agent does not hand over.
+fn store_error(kind: &str, why: &str) -> String {
+    format!("unable to get {kind} from {kind} store: {why}")
 }
 
 /// The secrets and configs of a task, with their templates expanded.
@@ -71,7 +104,13 @@ pub(crate) fn files_of(context: &Context, task: &Task) -> Vec<PayloadFile> {
     };
     let files = given.clone().map(|(kind, file, path, text, driver)| {
         let expanded = match driver.as_str() {
-            "" => return PayloadFile { path, text, error: None },
+            "" => {
+                return PayloadFile {
+                    path,
+                    text,
+                    error: None,
+                };
+            }
             "golang" => expand(&text),
             _ => Err("unrecognized template type".to_owned()),
         };
@@ -79,10 +118,9 @@ pub(crate) fn files_of(context: &Context, task: &Task) -> Vec<PayloadFile> {
             Ok(text) => (text, None),
             Err(why) if is_unsupported(&why) => (text, Some(PayloadError::Unsupported)),
             Err(why) => {
-                let source = if kind == "secret" { "store" } else { "provider" };
                 let id = file.id.map(|id| context.ids.text(id)).unwrap_or_default();
-                let why = format!("unable to get {kind} from {kind} {source}: failed to expand templated {kind} {id}: {why}");
-                (text, Some(PayloadError::Invalid(why)))
+                let why = format!("failed to expand templated {kind} {id}: {why}");
+                (text, Some(PayloadError::Invalid(store_error(kind, &why))))
             }
         };
         PayloadFile { path, text, error }

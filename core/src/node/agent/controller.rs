@@ -45,6 +45,8 @@ pub(super) struct Controller {
     pub(super) spec: Arc<TaskSpec>,
     /// Why the agent does not accept the task.
     pub(super) refusal: Option<String>,
+    /// Why the container cannot start, if the node has not received one of the task's secrets or configs.
+    undelivered: Option<String>,
     /// How tasks like it end in the real cluster.
     failure: Option<Arc<ObservedFailure>>,
     pub(super) owner: TaskOwner,
@@ -114,6 +116,7 @@ impl Controller {
             task: task.id,
             spec,
             refusal,
+            undelivered: payload::undelivered(context, node, task),
             failure: (context.observed.failure(task.service_id, &task.spec, node)).cloned(),
             owner: TaskOwner::of(context, task),
             is_on_network: is_published || is_attached,
@@ -356,10 +359,9 @@ impl Controller {
         } else {
             Ok(())
         };
-        let checked =
-            bound.and_then(|()| engine::check_start(&self.spec, self.is_host_network == Ok(true)));
-        let checked = checked
-            .and_then(|()| self.check_templates(context))
+        let checked = bound
+            .and_then(|()| self.check_files(context))
+            .and_then(|()| engine::check_start(&self.spec, self.is_host_network == Ok(true)))
             .map_err(|why| (why, NOT_STARTED));
         let is_script = self
             .container
@@ -392,8 +394,11 @@ impl Controller {
         Ok(())
     }
 
-    /// Expands the templated secrets and configs, as the engine does when it writes their files.
-    fn check_templates(&self, context: &mut Context) -> Result<(), String> {
+    /// Reads the secrets and configs and expands their templates, as the engine does when it writes their files.
+    fn check_files(&self, context: &mut Context) -> Result<(), String> {
+        if let Some(why) = &self.undelivered {
+            return Err(why.clone());
+        }
         let Some(task) = payload::has_files(&self.spec)
             .then(|| context.store.task(self.task))
             .flatten()
