@@ -739,3 +739,26 @@ fn a_node_keeps_a_removed_secret_while_a_task_uses_it() {
     let replicas = played.prints("docker service ls --format '{{.Replicas}}'");
     assert_eq!(replicas, "2/2");
 }
+
+#[test]
+fn a_port_moves_to_a_service_that_is_deployed_after_its_owner() {
+    let deployed = |old: &str, new: &str, order: &str| {
+        let played = Played::of(&format!(
+            "cluster: {{managers: 1}}
+files:
+  old.yml: 'services: {{app: {{image: nginx, ports: [\"80:80\"]}}, {old}}}'
+  new.yml: 'services: {{proxy: {{image: nginx, ports: [\"80:80\"]}}, {new}}}'
+choices: [{{choice: stack-order, order: [{order}]}}]
+steps:
+- {{at: 1s, run: docker stack deploy -c old.yml s}}
+- {{at: 30s, run: docker stack deploy --prune -c new.yml s}}"
+        ));
+        played.prints("docker service ls --format '{{.Name}} {{.Replicas}} {{.Ports}}'")
+    };
+    let (app, proxy) = ("app: {image: nginx}", "proxy: {image: nginx}");
+    let moved = "s_app 1/1\ns_proxy 1/1 *:80->80/tcp";
+    assert_eq!(deployed("", app, "s_app"), moved);
+    assert_eq!(deployed(proxy, app, "s_app"), moved);
+    assert_eq!(deployed("", "", "s_app"), "s_proxy 1/1 *:80->80/tcp");
+    assert_eq!(deployed("", app, "s_proxy"), "s_app 1/1 *:80->80/tcp");
+}

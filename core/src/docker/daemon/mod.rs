@@ -183,7 +183,7 @@ pub fn run(swarm: &mut Swarm, at: NodeId, command: &DockerCommand) -> Execution 
         DockerCommand::Image(command) => {
             image::run(swarm, at, command).unwrap_or_else(Execution::from)
         }
-        DockerCommand::Stack(command) => stack::run(context, at, command),
+        DockerCommand::Stack(command) => stack::run(swarm, at, command),
         DockerCommand::Volume(command) => volume::run(swarm, at, command).into(),
         DockerCommand::Disk(command) => disk::run(swarm, at, command).into(),
         DockerCommand::Events(command) => events::events(swarm, at, command),

@@ -12,7 +12,7 @@ use super::super::wait::Wait;
 use super::super::{Execution, find, join, network, refuse_without_manager};
 use super::{order, refused, services_of};
 use crate::base::classified::Classified;
-use crate::base::collections::{BTreeSet, CollectTree as _, StableSort as _};
+use crate::base::collections::{BTreeSet, CollectTree as _};
 use crate::base::ids::{NodeId, ServiceId};
 use crate::docker::cli::CommandOutput;
 use crate::docker::cli::FROM_DAEMON;
@@ -27,6 +27,7 @@ use crate::state::context::Context;
 use crate::state::engine::bugs::EngineVersion;
 use crate::state::message::service as message;
 use crate::state::model::{Config, IpamConfig, NetworkSpec, Secret};
+use crate::swarm::Swarm;
 
 const NO_MANAGER: &str = "this node is not a swarm manager. Use \"docker swarm init\" or \"docker \
                           swarm join\" to connect this node to swarm and try again";
@@ -34,7 +35,8 @@ const DETACHED: &str = "Since --detach=false was not specified, tasks will be cr
                         background.\nIn a future release, --detach=false will become the default.";
 
 /// `docker stack deploy`
-pub(super) fn deploy(context: &mut Context, at: NodeId, command: &StackDeploy) -> Execution {
+pub(super) fn deploy(swarm: &mut Swarm, at: NodeId, command: &StackDeploy) -> Execution {
+    let context = &swarm.kernel;
     let config = match compose::load_files(&context.client, &command.files, Purpose::Deploy) {
         Ok(config) => config,
         Err(error) => return refused(&error).into(),
@@ -59,7 +61,7 @@ pub(super) fn deploy(context: &mut Context, at: NodeId, command: &StackDeploy) -
         return join([printed, CommandOutput::refused(NO_MANAGER)]).into();
     }
     let mut deployment = StackDeployer {
-        context,
+        swarm,
         at,
         stack: &command.stack,
         resolve,
@@ -68,7 +70,7 @@ pub(super) fn deploy(context: &mut Context, at: NodeId, command: &StackDeploy) -
     };
     match deployment.all(&config, command) {
         Ok(services) if command.detach == Some(false) => {
-            let ids = &deployment.context.ids;
+            let ids = &deployment.swarm.kernel.ids;
             let waits = services
                 .into_iter()
                 .map(|id| Wait::new(id, ids.text(id), command.quiet).naming_its_service())
@@ -82,7 +84,7 @@ pub(super) fn deploy(context: &mut Context, at: NodeId, command: &StackDeploy) -
 
 /// A running deployment.
 struct StackDeployer<'k> {
-    context: &'k mut Context,
+    swarm: &'k mut Swarm,
     at: NodeId,
     stack: &'k str,
     /// `--resolve-image`: when to query the registry for image digests.
@@ -95,6 +97,16 @@ impl StackDeployer<'_> {
     fn say(&mut self, line: &str) {
         self.printed.stdout += line;
         self.printed.stdout.push('\n');
+    }
+
+    /// Sends a request to the manager. A real manager has handled the earlier requests by then, so its allocator has
+    /// freed the ports that they gave up. Only a refusal can depend on that, so the manager catches up only then, and
+    /// other deployments keep their IDs and addresses.
+    fn request<T, E>(&mut self, send: impl Fn(&mut Context) -> Result<T, E>) -> Result<T, E> {
+        send(&mut self.swarm.kernel).or_else(|_| {
+            self.swarm.settle();
+            send(&mut self.swarm.kernel)
+        })
     }
 
     /// Deploys everything in docker's order. Returns the services that were created or updated.
@@ -121,25 +133,22 @@ impl StackDeployer<'_> {
         for service in &config.services {
             let mut converted = compose::convert_service(self.stack, service, config)
                 .map_err(|error| refused(&error))?;
-            look_up_references(self.context, &mut converted.spec).map_err(|refusal| {
+            look_up_references(&self.swarm.kernel, &mut converted.spec).map_err(|refusal| {
                 let message = format!("service {}: {}", service.name, refusal.message);
                 refused(&ComposeError::at(service.span, message).in_file(&service.file))
             })?;
-            if sorts_ports_fully(self.context)
+            if sorts_ports_fully(&self.swarm.kernel)
                 && let Some(endpoint) = &mut converted.spec.endpoint
             {
-                Arc::make_mut(endpoint).ports.order_by_key(|it| {
-                    (
-                        it.published_port,
-                        it.target_port,
-                        it.protocol.as_str(),
-                        it.publish_mode.as_str(),
-                    )
-                });
+                compose::sort_ports_fully(&mut Arc::make_mut(endpoint).ports);
             }
             services.push(converted);
         }
-        order::arrange(self.context, (config, command.files.len()), &mut services);
+        order::arrange(
+            &mut self.swarm.kernel,
+            (config, command.files.len()),
+            &mut services,
+        );
         services
             .into_iter()
             .map(|service| self.service(service))
@@ -151,13 +160,13 @@ impl StackDeployer<'_> {
         let names: BTreeSet<String> = names
             .map(|service| scoped(self.stack, &service.name))
             .collect_tree();
-        let gone: Vec<_> = services_of(self.context, self.stack)
+        let gone: Vec<_> = services_of(&self.swarm.kernel, self.stack)
             .into_iter()
             .filter(|service| !names.contains(service.name()))
             .collect();
         for service in gone {
             self.say(&format!("Removing service {}", service.name()));
-            control::remove_service(self.context, service.id)?;
+            control::remove_service(&mut self.swarm.kernel, service.id)?;
         }
         Ok(())
     }
@@ -167,11 +176,11 @@ impl StackDeployer<'_> {
         if ["bridge", "default", "host", "nat", "none"].contains(&name) {
             return Ok(());
         }
-        if find::network(self.context, name).is_ok() {
+        if find::network(&self.swarm.kernel, name).is_ok() {
             return Ok(());
         }
         Err(CommandOutput::refused(
-            if network::local::name_of(self.context, name).is_some() {
+            if network::local::name_of(&self.swarm.kernel, name).is_some() {
                 format!(
                     "network {name:?} is declared as external, but it is not in the right scope: \
                  \"local\" instead of \"swarm\""
@@ -188,7 +197,7 @@ impl StackDeployer<'_> {
     /// Creates a network, unless the stack already has it.
     fn network(&mut self, network: &StackNetwork) -> Result<(), CommandOutput> {
         let name = &network.annotations.name;
-        let mut all = network::of_swarm(self.context, self.at).into_iter();
+        let mut all = network::of_swarm(&self.swarm.kernel, self.at).into_iter();
         if all.any(|other| {
             other.name() == name && super::belongs(&other.spec.annotations.labels, self.stack)
         }) {
@@ -214,7 +223,7 @@ impl StackDeployer<'_> {
             attachable: network.attachable,
             ingress: false,
         };
-        let created = network::create_one(self.context, self.at, &spec, "");
+        let created = network::create_one(&mut self.swarm.kernel, self.at, &spec, "");
         created.map(|_| ()).map_err(|refusal| {
             CommandOutput::from(refusal).after(&format!("failed to create network {name}: "))
         })
@@ -232,7 +241,8 @@ impl StackDeployer<'_> {
                 )));
             }
             let content = self
-                .context
+                .swarm
+                .kernel
                 .client
                 .read(&file.file)
                 .map_err(CommandOutput::refused)?;
@@ -245,7 +255,7 @@ impl StackDeployer<'_> {
         }
         for object in objects {
             let name = object.annotations().name.clone();
-            let present = T::all(&self.context.store);
+            let present = T::all(&self.swarm.kernel.store);
             let present = present
                 .filter(|other| other.annotations().name == name)
                 .map(|other| (other.id(), other.meta().version))
@@ -253,12 +263,18 @@ impl StackDeployer<'_> {
             let (what, done) = match present {
                 Some((id, seen)) => {
                     let (annotations, data) = (object.annotations(), object.data());
-                    let done = control::update_data::<T>(self.context, id, seen, annotations, data);
+                    let done = control::update_data::<T>(
+                        &mut self.swarm.kernel,
+                        id,
+                        seen,
+                        annotations,
+                        data,
+                    );
                     ("update", done)
                 }
                 None => {
                     self.say(&format!("Creating {word} {name}"));
-                    let done = control::create_data(self.context, object).map(|_| ());
+                    let done = control::create_data(&mut self.swarm.kernel, object).map(|_| ());
                     ("create", done)
                 }
             };
@@ -282,13 +298,13 @@ impl StackDeployer<'_> {
             ..
         } = service;
         let name = spec.annotations.name.clone();
-        let known = self.context.store.service_by_name(&name);
+        let known = self.swarm.kernel.store.service_by_name(&name);
         let known = known
             .filter(|other| super::belongs(&other.spec.annotations.labels, self.stack))
             .cloned();
         let what = match &known {
             Some(service) => {
-                let id = self.context.ids.text(service.id);
+                let id = self.swarm.kernel.ids.text(service.id);
                 self.say(&format!("Updating service {name} (id: {id})"));
                 "update"
             }
@@ -306,7 +322,7 @@ impl StackDeployer<'_> {
             return Err(failed(why));
         }
         let task = Arc::make_mut(&mut spec.task);
-        network::resolve(self.context, &mut task.networks)
+        network::resolve(&self.swarm.kernel, &mut task.networks)
             .map_err(|refusal| failed(refusal.classified()))?;
         let mut resolves = self.resolve != "never";
         if let Some(service) = &known {
@@ -321,7 +337,8 @@ impl StackDeployer<'_> {
             task.force_update = service.spec.task.force_update;
             // Most likely the file is as it was, so a default that it spells out is no change.
             for field in self
-                .context
+                .swarm
+                .kernel
                 .observed
                 .unsure
                 .get(&service.id)
@@ -331,16 +348,18 @@ impl StackDeployer<'_> {
                 field.unset(&mut spec);
             }
         }
-        let lookup = Lookup::of_client(self.context, &spec, resolves, self.with_registry_auth);
-        let notice = pin(self.context, &mut spec, lookup);
-        let done = match &known {
-            Some(service) => {
-                let (id, seen) = (service.id, service.meta.version);
-                self.context.override_spec(&mut spec);
-                control::update_service_as(self.context, id, seen, spec, form).map(|()| id)
-            }
-            None => control::create_service_as(self.context, spec, form),
-        };
+        let lookup =
+            Lookup::of_client(&self.swarm.kernel, &spec, resolves, self.with_registry_auth);
+        let notice = pin(&self.swarm.kernel, &mut spec, lookup);
+        let done = self.request(|context| {
+            let mut spec = spec.clone();
+            let Some(service) = &known else {
+                return control::create_service_as(context, spec, form);
+            };
+            let (id, seen) = (service.id, service.meta.version);
+            context.override_spec(&mut spec);
+            control::update_service_as(context, id, seen, spec, form).map(|()| id)
+        });
         let done = done.map_err(|error| failed(Refusal::from(error).classified()))?;
         // The client drops the warnings about new services.
         if known.is_some() {
@@ -350,7 +369,7 @@ impl StackDeployer<'_> {
     }
 }
 
-/// Clients before 29.3 sort ports only by the published one. A client is taken to have its engine's version.
+/// Whether the client is 29.3 or newer. A client is taken to have its engine's version.
 fn sorts_ports_fully(context: &Context) -> bool {
     EngineVersion::of(&context.hosts.current) >= Some(EngineVersion([29, 3, 0]))
 }

@@ -22,9 +22,11 @@ use crate::docker::compose::{self, ComposeError, Purpose};
 use crate::manager::control::{self, DataObject};
 use crate::state::context::Context;
 use crate::state::model::{Config, Labels, Secret, Service};
+use crate::swarm::Swarm;
 
 /// Runs a command of `docker stack`.
-pub(super) fn run(context: &mut Context, at: NodeId, command: &StackCommand) -> Execution {
+pub(super) fn run(swarm: &mut Swarm, at: NodeId, command: &StackCommand) -> Execution {
+    let context = &mut swarm.kernel;
     // Only `docker stack config` works without a swarm.
     if let StackCommand::Config(config) = command {
         let purpose = Purpose::Print {
@@ -42,7 +44,7 @@ pub(super) fn run(context: &mut Context, at: NodeId, command: &StackCommand) -> 
         };
     }
     if let StackCommand::Deploy(command) = command {
-        return deploy::deploy(context, at, command);
+        return deploy::deploy(swarm, at, command);
     }
     if let Some(refusal) = refuse_without_manager(context, at) {
         return refusal.into();
