@@ -7,8 +7,8 @@ use expect_test::expect_file;
 use swarmlab_core::docker::http::Request;
 use swarmlab_core::simulation::{ExpectationOutcome, Options};
 
-use crate::simulation;
 use crate::stacks::play;
+use crate::{Played, simulation};
 
 #[test]
 fn the_scenarios_about_engines_meet_their_expectations() {
@@ -227,4 +227,40 @@ fn saved_requests_have_no_credentials() {
     assert_eq!(request.login, Some(true));
     let line = request.to_line();
     assert!(!line.contains("secret") && !line.contains(header), "{line}");
+}
+
+const REGISTRY: &str = "curl -s --unix-socket /var/run/docker.sock http://localhost/distribution";
+
+#[test]
+fn an_image_is_for_the_platform_of_every_node() {
+    let played = Played::of(
+        "cluster: {managers: [{name: pi, platform: linux/aarch64}]}
+steps: [{run: docker pull nginx}]",
+    );
+    let manifest = played.prints(&format!("{REGISTRY}/nginx:latest/json"));
+    assert!(manifest.ends_with(r#""Platforms":[]}"#), "{manifest}");
+    for line in [
+        "docker image inspect -f '{{.Os}}/{{.Architecture}}' nginx",
+        "docker version -f '{{.Server.Os}}/{{.Server.Arch}}'",
+    ] {
+        assert_eq!(played.prints(line), "linux/arm64", "{line}");
+    }
+}
+
+#[test]
+fn a_registry_lists_the_platforms_that_an_import_has_shown() {
+    let digest = "0".repeat(64);
+    let played = Played::of(&format!(
+        "cluster:
+  managers: 1
+  services:
+  - Name: app
+    TaskTemplate:
+      ContainerSpec: {{Image: 'app:1@sha256:{digest}'}}
+      Placement: {{Platforms: [{{Architecture: s390x, OS: linux}}]}}
+  snapshot: {{}}"
+    ));
+    let manifest = played.prints(&format!("{REGISTRY}/app:2/json"));
+    let platforms = r#""Platforms":[{"architecture":"s390x","os":"linux"}]}"#;
+    assert!(manifest.ends_with(platforms), "{manifest}");
 }

@@ -177,6 +177,9 @@ pub(in crate::docker) fn api_notice(engine: Option<EngineVersion>) -> Option<Str
 
 fn server_of(description: Option<&NodeDescription>) -> ServerVersion {
     let mut server = ServerVersion::default();
+    if let Some((os, architecture)) = description.map(NodeDescription::go_platform) {
+        (server.os, server.arch) = (os.to_owned(), architecture.to_owned());
+    }
     if let Some(engine) = description.and_then(|description| description.engine.clone())
         && !engine.engine_version.is_empty()
     {

@@ -1,5 +1,7 @@
 //! The routes for images and registries (moby `api/server/router/{image,distribution}`).
 
+use serde::Serialize;
+
 use super::{ParsedRequest, Refusal, found, list, routes};
 use crate::docker::cli::print;
 use crate::docker::daemon::image;
@@ -15,9 +17,11 @@ pub(super) fn read(context: &Context, asked: &ParsedRequest<'_>) -> Result<Respo
     let host = &image::host(context, asked.at);
     match asked.target.path().as_slice() {
         ["images", "json"] => Ok(list(image::listed(context, host, &asked.filters()?)?)),
-        ["images", name @ .., "json"] => {
-            Ok(found(&image::inspected(context, host, &name.join("/"))?))
-        }
+        ["images", name @ .., "json"] => Ok(found(&image::inspected(
+            context,
+            asked.at,
+            &name.join("/"),
+        )?)),
         ["distribution", name @ .., "json"] => distribution(context, asked, &name.join("/")),
         path => Err(routes::refuse("GET", path)),
     }
@@ -110,7 +114,22 @@ fn stream(progress: &[api::Progress]) -> Response {
     }
 }
 
-/// The response of a registry about an image. All images are for linux/amd64.
+/// [`api::Distribution`] with platforms that are only known at run time.
+#[derive(Serialize)]
+#[serde(rename_all = "PascalCase")]
+struct Manifest<'p> {
+    descriptor: api::Descriptor,
+    platforms: Vec<ManifestPlatform<'p>>,
+}
+
+#[derive(Serialize)]
+struct ManifestPlatform<'p> {
+    architecture: &'p str,
+    os: &'p str,
+}
+
+/// The response of a registry about an image. Clients copy its platforms into the placement of a service, so it lists
+/// none unless they are known, and the image runs on every node.
 fn distribution(
     context: &Context,
     asked: &ParsedRequest<'_>,
@@ -130,15 +149,22 @@ fn distribution(
             }
             _ => Refusal::not_found(format!("manifest unknown: {name}")),
         })?;
-    Ok(found(&api::Distribution {
+    let pinned = if name.contains('@') {
+        name.to_owned()
+    } else {
+        format!("{name}@{}", content.digest)
+    };
+    let known = image::pin::known_platforms(context, &pinned).unwrap_or_default();
+    let platforms = known.iter().map(|it| ManifestPlatform {
+        architecture: &it.architecture,
+        os: &it.os,
+    });
+    Ok(found(&Manifest {
         descriptor: api::Descriptor {
             media_type: "application/vnd.oci.image.index.v1+json",
             digest: content.digest.to_string(),
             size: 1_000,
         },
-        platforms: vec![api::ImagePlatform {
-            architecture: "amd64",
-            os: "linux",
-        }],
+        platforms: platforms.collect(),
     }))
 }

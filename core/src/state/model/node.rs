@@ -110,6 +110,25 @@ pub struct NodeDescription {
     pub csi_info: BTreeMap<String, NodeCsiInfo>,
 }
 
+impl NodeDescription {
+    /// Returns the operating system and the architecture by the names that Go and images use. A node reports those of
+    /// its kernel. Anything unknown counts as `linux` and `amd64`.
+    pub(crate) fn go_platform(&self) -> (&'static str, &'static str) {
+        let platform = self.platform.as_ref();
+        let is_windows = platform.is_some_and(|it| it.os == "windows");
+        let architecture = match platform.map_or("", |it| it.architecture.as_str()) {
+            "aarch64" | "arm64" => "arm64",
+            "arm" | "armv6l" | "armv7l" => "arm",
+            "386" | "i386" | "i686" => "386",
+            "ppc64le" => "ppc64le",
+            "riscv64" => "riscv64",
+            "s390x" => "s390x",
+            _ => "amd64",
+        };
+        (if is_windows { "windows" } else { "linux" }, architecture)
+    }
+}
+
 /// Operating system and architecture, as reported by a node or an image.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "PascalCase", default)]

@@ -49,7 +49,7 @@ pub(super) fn inspect(swarm: &Swarm, at: NodeId, command: &Inspect) -> CommandOu
                     let found = find(swarm, at, name).ok();
                     found.map(|of| AnyObject::Container(Box::new(api_container(swarm, at, &of))))
                 }
-                ObjectType::Image => image::inspected(context, &context.machine(at).hostname, name)
+                ObjectType::Image => image::inspected(context, at, name)
                     .ok()
                     .map(|it| AnyObject::Image(Box::new(it))),
                 ObjectType::Network => network::shown(context, at, name)

@@ -56,7 +56,7 @@ pub(super) fn run(
         ImageCommand::Inspect { images, format } => {
             let (mut found, mut errors) = (Vec::new(), CommandOutput::default());
             for name in images {
-                match inspected(context, host, name) {
+                match inspected(context, at, name) {
                     Ok(image) => found.push(image),
                     Err(refusal) => errors.append(&refusal.into()),
                 }
@@ -268,10 +268,13 @@ fn dangling(filters: &[ListFilter]) -> Result<Option<bool>, Refusal> {
 /// An image as `inspect` shows it.
 pub(in crate::docker) fn inspected(
     context: &Context,
-    host: &str,
+    at: NodeId,
     name: &str,
 ) -> Result<api::ImageInspect, Refusal> {
-    let image = find(context, host, name)?;
+    let machine = context.machine(at);
+    let image = find(context, &machine.hostname, name)?;
+    // An engine pulls the variant of an image that fits its machine.
+    let (os, architecture) = machine.go_platform();
     let line = ContainerArgv::of_image(&context.settings, &image.content.origin);
     let or_null = |words: Vec<String>| (!words.is_empty()).then_some(words);
     Ok(api::ImageInspect {
@@ -279,8 +282,8 @@ pub(in crate::docker) fn inspected(
         repo_tags: image.tags().cloned().collect(),
         repo_digests: image.digests().cloned().collect(),
         created: image.content.created_at.to_rfc3339(),
-        architecture: "amd64",
-        os: "linux",
+        architecture,
+        os,
         size: image.size_bytes,
         root_fs: api::RootFs {
             kind: "layers",

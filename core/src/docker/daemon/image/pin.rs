@@ -10,7 +10,7 @@ use crate::docker::cli::print;
 use crate::node::agent::{origin_of, resolve};
 use crate::state::context::Context;
 use crate::state::engine::split_name;
-use crate::state::model::ServiceSpec;
+use crate::state::model::{Platform, ServiceSpec};
 use crate::state::registry::local_name;
 
 /// What a client does about the image of a service.
@@ -39,6 +39,16 @@ impl Lookup {
     }
 }
 
+/// Returns the platforms of an image, if an import has shown them. Another tag is taken to be built for the same ones.
+pub(in crate::docker) fn known_platforms<'c>(
+    context: &'c Context,
+    reference: &str,
+) -> Option<&'c [Platform]> {
+    let (known, name) = (&context.observed.platforms, local_name(reference));
+    let platforms = known.get(&name).or_else(|| known.get(split_name(&name).0));
+    platforms.map(Vec::as_slice)
+}
+
 /// Completes the image of a spec. Returns the client's warning, which is empty if all is well.
 pub(crate) fn pin(context: &Context, spec: &mut ServiceSpec, lookup: Lookup) -> String {
     let task = Arc::make_mut(&mut spec.task);
@@ -56,11 +66,8 @@ pub(crate) fn pin(context: &Context, spec: &mut ServiceSpec, lookup: Lookup) -> 
                 if !reference.contains('@') {
                     container.pull.digest = Some(content.digest);
                 }
-                // Another tag is taken to be built for the same platforms.
-                let name = local_name(&container.reference());
-                let known = observed.platforms.get(&name);
-                if let Some(known) = known.or_else(|| observed.platforms.get(split_name(&name).0)) {
-                    task.placement.platforms.clone_from(known);
+                if let Some(known) = known_platforms(context, &container.reference()) {
+                    task.placement.platforms = known.to_vec();
                 }
             }
             _ => warning = print::unresolved_image(&reference),
