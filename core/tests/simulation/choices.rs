@@ -80,6 +80,25 @@ choices: [{choices}]"
 }
 
 #[test]
+fn a_tolerated_failure_races_with_one_that_stops_the_update_at_the_same_moment() {
+    let new_tasks = |choices: &str| {
+        let played = Played::of(&format!(
+            "cluster: {{managers: 1, workers: 3}}
+images: {{'web:2': {{missing: true}}}}
+steps:
+- {{at: 1s, run: docker service create -d --name web --replicas 6 --update-parallelism 2
+    --update-max-failure-ratio 0.25 --update-order start-first --restart-condition none web:1}}
+- {{at: 20s, run: docker service update -d --no-resolve-image --image web:2 web}}
+choices: [{choices}]"
+        ));
+        let images = played.prints("docker service ps web --format '{{.Image}}'");
+        images.matches("web:2").count()
+    };
+    assert_eq!(new_tasks(""), 2);
+    assert_eq!(new_tasks("{choice: next-slot, is: goes-on}"), 4);
+}
+
+#[test]
 fn a_joining_node_rejects_its_first_global_task_with_a_reservation() {
     let on_new_node = |flags: &str, choices: &str| {
         let played = Played::of(&format!(

@@ -17,7 +17,7 @@ fn the_counts_and_the_page_are_current() {
     assert_eq!(report.total("placement-exact"), [4000, 0, 0, 0]);
     assert_eq!(report.total("placement"), [1846, 209, 0, 0]);
     assert_eq!(report.total("constraints"), [1000, 0, 0, 0]);
-    assert_eq!(report.total("orchestration"), [698, 2, 0, 0]);
+    assert_eq!(report.total("orchestration"), [699, 2, 0, 0]);
     assert_eq!(report.total("recordings"), [83, 37, 0, 0]);
     assert_eq!(report.total("deployments"), [70, 0, 0, 0]);
     assert_eq!(report.total("mesh"), [33, 0, 0, 0]);

@@ -46,6 +46,9 @@ pub(super) struct Updater {
     uncounted: Vec<TaskId>,
     /// Tasks whose failure stops the update, and their workers if these take a slot before it does.
     fatal: Vec<(TaskId, Option<usize>)>,
+    /// Tasks whose failure was tolerated at this moment, and their workers. These are not back for another slot before
+    /// the updater has read the other failures of the moment (the `select` of `slotsLoop`).
+    tolerated: Vec<(TaskId, usize)>,
     /// The end of the monitoring period, once all workers are done.
     monitor_timer: Option<Timer>,
     /// The update was paused or rolled back, so it must not be marked as completed.
@@ -149,6 +152,7 @@ impl Updater {
             failure_count: 0,
             uncounted: Vec::new(),
             fatal: Vec::new(),
+            tolerated: Vec::new(),
             monitor_timer: None,
             is_stopped: false,
         })
@@ -204,11 +208,15 @@ impl Updater {
 
     /// Resumes a worker after its delay.
     pub(super) fn wake(&mut self, worker: u32) {
-        let index = worker as usize;
+        self.end_rest(worker as usize);
+    }
+
+    fn end_rest(&mut self, index: usize) {
         if let Some(worker) = self.workers.get_mut(index)
             && matches!(worker, Worker::Resting { .. })
         {
             *worker = Worker::Idle;
+            self.tolerated.retain(|&(_, it)| it != index);
             self.busy_count -= 1;
             self.due.insert(index);
         }
@@ -248,38 +256,53 @@ impl Updater {
             }
             return UpdaterState::Done;
         }
-        let worker = self.racing_worker(restart, task);
-        if worker.is_none() && self.fatal.is_empty() {
+        let worker = self.freed_worker(restart, task);
+        let is_racing = worker.is_some() && self.is_ratio_exceeded(self.failure_count + 1);
+        if !is_racing && self.fatal.is_empty() {
             self.take_failure(context, task);
+            let worker = worker.filter(|_| self.others_can_stop());
+            self.tolerated.extend(worker.map(|index| (task, index)));
             return UpdaterState::Waiting;
         }
-        let worker = worker.filter(|_| self.wins_slot(context, failed));
+        let is_first = self.fatal.is_empty() && self.tolerated.is_empty();
+        for (earlier, index) in std::mem::take(&mut self.tolerated) {
+            let stored = context.store.task(earlier).cloned();
+            let wins = stored.is_some_and(|it| self.wins_slot(context, &it, false));
+            self.fatal.push((earlier, wins.then_some(index)));
+        }
+        let worker = worker.filter(|_| self.wins_slot(context, failed, is_first));
         self.fatal.push((task, worker));
         UpdaterState::Waiting
     }
 
-    /// The worker that asks for another slot because of the very failure that stops the update.
-    fn racing_worker(&self, restart: &RestartSupervisor, task: TaskId) -> Option<usize> {
-        let (index, created) = (*self.waiting.get(&task)?, self.created.get(&task)?);
-        let is_racing = !self.queue.is_empty()
-            && self.config.delay_ns == 0
-            && !created.is_counted
-            && self.is_ratio_exceeded(self.failure_count + 1)
-            && self.may_go_on(restart, &self.workers[index]);
-        is_racing.then_some(index)
+    /// Whether the update stops if the tasks of all other workers fail, too.
+    fn others_can_stop(&self) -> bool {
+        let others = u32::try_from(self.waiting.len().saturating_sub(1)).unwrap_or(u32::MAX);
+        self.is_ratio_exceeded(self.failure_count.saturating_add(others))
     }
 
-    /// Whether such a worker gets its slot.
-    fn wins_slot(&self, context: &mut Context, failed: &Task) -> bool {
+    /// Returns the worker that asks for another slot because its task has failed.
+    fn freed_worker(&self, restart: &RestartSupervisor, task: TaskId) -> Option<usize> {
+        let (index, created) = (*self.waiting.get(&task)?, self.created.get(&task)?);
+        let is_freed = !self.queue.is_empty()
+            && self.config.delay_ns == 0
+            && !created.is_counted
+            && self.may_go_on(restart, &self.workers[index]);
+        is_freed.then_some(index)
+    }
+
+    /// Whether such a worker gets its slot although the update is about to stop. `is_first` says that the first failure
+    /// of this moment both frees the worker and stops the update.
+    fn wins_slot(&self, context: &mut Context, failed: &Task, is_first: bool) -> bool {
         if let Some(followed) = &context.followed {
             let taken = self.fatal.iter().filter(|(_, it)| it.is_some()).count();
             let old = self.queue.get(taken).and_then(|slot| slot.tasks.first());
             let next_at = old.and_then(|old| followed.next_created_at(&context.store, old));
             return next_at.is_some_and(|at| at < context.now + SECOND);
         }
-        let (race, goes_on_mostly) = match (self.workers.len(), self.fatal.len()) {
+        let (race, goes_on_mostly) = match (self.workers.len(), is_first) {
             (1, _) => (&race::NEXT_SLOT_OF_ONE, false),
-            (_, 0) => (&race::NEXT_SLOT_OF_SEVERAL, true),
+            (_, true) => (&race::NEXT_SLOT_OF_SEVERAL, true),
             _ => (&race::FURTHER_SLOT, false),
         };
         let of = ChoiceSubject::Task(failed);
@@ -299,6 +322,10 @@ impl Updater {
     fn end_races(&mut self, context: &mut Context, restart: &mut RestartSupervisor) {
         let fatal = std::mem::take(&mut self.fatal);
         for index in fatal.iter().filter_map(|&(_, worker)| worker) {
+            if let Worker::Resting { timer } = self.workers[index] {
+                context.queue.cancel(timer);
+                self.end_rest(index);
+            }
             self.busy_count -= usize::from(self.is_busy(index));
             self.advance_worker(context, restart, index);
             self.busy_count += usize::from(self.is_busy(index));
@@ -489,9 +516,10 @@ impl Updater {
         }
     }
 
-    /// Starts the delay after a slot. It also applies after the last one.
+    /// Starts the delay after a slot. It also applies after the last one. Without a delay, the worker of a tolerated
+    /// failure still waits for the other events of this moment.
     fn rest(&self, context: &mut Context, index: usize) -> Worker {
-        if self.config.delay_ns == 0 {
+        if self.config.delay_ns == 0 && self.tolerated.iter().all(|&(_, it)| it != index) {
             return Worker::Idle;
         }
         let over = Event::UpdateDelayOver {
@@ -516,6 +544,7 @@ impl HasFuture for Updater {
             failure_count,
             uncounted,
             fatal,
+            tolerated,
             monitor_timer,
             is_stopped,
             // These follow from the service and from the workers.
@@ -523,9 +552,8 @@ impl HasFuture for Updater {
             busy_count: _,
             waiting: _,
         } = self;
-        facts.require(
-            due.is_empty() && uncounted.is_empty() && fatal.is_empty() && monitor_timer.is_none(),
-        );
+        facts.require(due.is_empty() && monitor_timer.is_none());
+        facts.require(uncounted.is_empty() && fatal.is_empty() && tolerated.is_empty());
         facts.of_swarm(
             "updater",
             (
