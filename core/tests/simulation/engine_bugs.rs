@@ -107,6 +107,32 @@ steps:
 }
 
 #[test]
+fn names_are_an_assumption_after_a_node_comes_back_to_gossip() {
+    let run = |flags: &str, fault: &str, end: &str| {
+        assumed(&Played::of(&format!(
+            "cluster: {{managers: 1, workers: 1}}
+steps:
+- {{at: 0s, run: docker network create -d overlay back}}
+- {{at: 1s, run: docker service create -d --name web --mode global {flags} nginx}}
+- {{at: 20s, {fault}: worker1}}
+- {{{end}}}
+until: 2m"
+        )))
+    };
+    let (joined, lost) = ("--network back", ["rejoin-loses-names"]);
+    assert_eq!(run(joined, "partition", "at: 30s, heal: network"), lost);
+    assert_eq!(run(joined, "freeze", "at: 30s, thaw: worker1"), lost);
+    for (flags, fault, end) in [
+        (joined, "partition", "at: 22s, heal: network"),
+        (joined, "partition", "at: 30s, partition: worker1"),
+        (joined, "crash", "at: 30s, recover: worker1"),
+        ("-p 80:80", "partition", "at: 30s, heal: network"),
+    ] {
+        assert_eq!(run(flags, fault, end), [""; 0], "{flags}, {fault}, {end}");
+    }
+}
+
+#[test]
 fn a_check_of_an_import_names_the_bugs_that_concern_it() {
     let concerns = |version: &str| {
         let text = format!(

@@ -10,14 +10,15 @@
 use std::sync::Arc;
 
 use super::MeshView;
-use crate::base::collections::{FlatMap, Outlined, StableSort as _};
+use crate::base::collections::{FlatMap, FlatSet, Outlined, StableSort as _};
 use crate::base::ids::{NetworkId, NodeId, ServiceId, TaskId};
 use crate::base::rng::Stream;
 use crate::base::time::{MILLISECOND, SECOND, SimTime};
 use crate::node::agent::Reception;
 use crate::state::context::Context;
 use crate::state::endpoints::{EndpointRow, RowPorts};
-use crate::state::model::Task;
+use crate::state::model::{Task, TaskState};
+use crate::state::network::Partition;
 use crate::state::registry::image_of;
 
 /// Interval at which nodes pass on gossip.
@@ -211,6 +212,41 @@ impl GossipSilence {
         let drops_at = from + silence_ns(context.store.node_count());
         Some(Self { from, drops_at })
     }
+}
+
+/// Returns the services with a task that other nodes of its overlay network have dropped, because gossip declared its
+/// node failed, and that is still running now that the node is back.
+pub(crate) fn rejoined_services(context: &Context) -> FlatSet<ServiceId> {
+    let silence_ns = silence_ns(context.store.node_count());
+    let freezes = context.absences.ended_freezes();
+    let freezes = freezes.map(|(node, from, until)| (Partition::of_node(node), from, until));
+    let cuts = context.network.ended_gossip_cuts();
+    let cuts = cuts.map(|(cut, from, until)| (cut.clone(), from, until));
+    let mut services = FlatSet::new();
+    for (cut, from, until) in cuts.chain(freezes) {
+        if until.since(from) <= silence_ns {
+            continue;
+        }
+        // Each member of a network comes with the side of the cut that it was on.
+        let members = || {
+            let tasks = context.store.tasks();
+            let running = tasks.filter(|it| it.status.state == TaskState::Running);
+            let sided = running.filter_map(|it| Some((it, cut.side_of(it.node_id?)?)));
+            sided.flat_map(|(task, side)| {
+                let networks = task.networks.iter();
+                let named = networks.filter(|it| it.address.is_some() && !it.network.spec.ingress);
+                named.map(move |it| (task, it.network.id, side))
+            })
+        };
+        let sides: FlatSet<(NetworkId, bool)> = members()
+            .map(|(_, network, side)| (network, side))
+            .collect();
+        let dropped = members().filter(|&(task, network, side)| {
+            task.status.timestamp <= until && sides.contains(&(network, !side))
+        });
+        services.extend(dropped.filter_map(|(task, ..)| task.service_id));
+    }
+    services
 }
 
 /// The time after which a silent engine is declared dead. The suspicion grows with log10 of the number of nodes.

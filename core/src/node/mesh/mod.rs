@@ -20,6 +20,7 @@ pub use connect::{Asker, ConnectResult, Owner};
 pub(crate) use contacts::Contacts;
 pub(crate) use gossip::{
     BackendCandidate, Delays, GossipSilence, GossipUpdate, facts_of, gossip_max_ns, news_of,
+    rejoined_services,
 };
 pub(crate) use names::{NamedService, find_service, networks_of};
 pub use table::BackendTable;

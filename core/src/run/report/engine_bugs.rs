@@ -5,6 +5,7 @@ use std::fmt;
 use serde::{Deserialize, Serialize};
 
 use crate::base::collections::FlatSet;
+use crate::node::mesh::rejoined_services;
 use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::ENGINE_VERSION;
 use crate::state::context::Context;
@@ -110,6 +111,9 @@ pub(super) fn assumed_absent(context: &Context) -> Vec<String> {
         ];
         met.extend(bugs.map(|bug| (bug, service.name())));
     }
+    let rejoined = rejoined_services(context);
+    let rejoined = rejoined.iter().filter_map(|id| store.service(*id));
+    met.extend(rejoined.map(|it| (EngineBug::RejoinLosesNames, it.name())));
     if met.is_empty() {
         return Vec::new();
     }
@@ -192,7 +196,8 @@ fn can_meet(spec: &ServiceSpec, bug: EngineBug, encrypted: &[String]) -> bool {
         // A spec does not show whether these bugs apply, so only a run that meets their conditions reports them.
         EngineBug::DeniedPullRejects
         | EngineBug::LocalNamesMissing
-        | EngineBug::GossipSyncWaits => false,
+        | EngineBug::GossipSyncWaits
+        | EngineBug::RejoinLosesNames => false,
         EngineBug::PortChangeLosesTasks => is_published,
         EngineBug::OldClientRefused => task
             .container

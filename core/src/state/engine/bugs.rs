@@ -154,6 +154,10 @@ bugs! {
         "a task can wait 30 s for its overlay network",
         "its engine has just started and loses the race `gossip-sync`",
         "fixed by moby 07c6062e1f";
+    RejoinLosesNames "rejoin-loses-names", Assumed, Node, [FIRST..UNFIXED],
+        "the name of a service can stay unknown on other nodes until its tasks are replaced",
+        "gossip declares a node failed, and it comes back with its engine and its tasks still running",
+        "fixed after 29.7.2 by moby 6cf8465115";
 }
 
 impl EngineBug {

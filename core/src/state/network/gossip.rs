@@ -63,6 +63,14 @@ impl Absences {
         nodes.map(|(&node, _)| node)
     }
 
+    /// Returns from when until when engines have hung and then gone on without a restart.
+    pub(crate) fn ended_freezes(&self) -> impl Iterator<Item = (NodeId, SimTime, SimTime)> {
+        self.by_node.iter().flat_map(|(&node, all)| {
+            let ended = all.iter().filter(|it| it.back_at < it.wiped_at);
+            ended.map(move |it| (node, it.from, it.back_at))
+        })
+    }
+
     /// Returns the start of an absence that has no end yet. For an engine that is stopping, that is in the future.
     pub(crate) fn absent_from(&self, node: NodeId) -> Option<SimTime> {
         let last = self.of(node).last();

@@ -51,6 +51,12 @@ impl Partition {
         }
     }
 
+    /// Returns whether a node is among `from` and not on the other side. Returns `None` if it is on neither.
+    pub(crate) fn side_of(&self, node: NodeId) -> Option<bool> {
+        let is_first = self.from.contains(&node);
+        (is_first || self.to.as_ref().is_none_or(|it| it.contains(&node))).then_some(is_first)
+    }
+
     fn stops(&self, from: NodeId, to: NodeId) -> bool {
         let one_way = |from, to| {
             self.from.contains(&from)
@@ -152,6 +158,17 @@ impl HostNetwork {
             let is_isolated = to.is_none() && from.len() == 1 && from.contains(&a);
             (cut.from, cut.until, is_isolated)
         })
+    }
+
+    /// Returns the cuts of gossip that have ended, each with its start and its end.
+    pub(crate) fn ended_gossip_cuts(&self) -> impl Iterator<Item = (&Partition, SimTime, SimTime)> {
+        let goes_on = |cut: &GossipCut| {
+            let mut open = self.open_cuts();
+            open.any(|it| it.from == cut.from && it.partition.from == cut.partition.from)
+        };
+        let cuts = self.gossip_cuts.iter();
+        let ended = cuts.filter(move |it| !goes_on(it));
+        ended.map(|it| (&it.partition, it.from, it.until))
     }
 
     /// Returns the hosts that are partitioned or have a closed port, perhaps repeated.
