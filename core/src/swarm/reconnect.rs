@@ -6,8 +6,6 @@
 //!
 //! While no manager can reach the leader, attempts are not events, because an idle swarm has none. They are replayed as
 //! soon as one can. From then on each attempt is an event, and its manager and its pause are choices.
-//!
-//! Not modelled: a call that waits at one manager does not succeed there if another manager was usable when it began.
 
 use super::Swarm;
 use super::remotes::{self, Remotes};
@@ -15,6 +13,7 @@ use super::retries::{CALL_TIMEOUT_NS, POLL_NS, Reception, Retries, SessionCall};
 use super::sessions::{AgentSession, LostSession};
 use crate::base::collections::CollectTree as _;
 use crate::base::ids::NodeId;
+use crate::base::rng::Stream;
 use crate::base::time::SimTime;
 use crate::state::chance::{ChoiceKind, SilentManager};
 use crate::state::context::Event;
@@ -36,6 +35,26 @@ struct Candidates {
 impl Candidates {
     fn odds(&self) -> Vec<(NodeId, u64)> {
         (self.remotes.as_ref()).map_or_else(|| vec![(self.node, 1)], Remotes::odds)
+    }
+
+    /// Draws the manager and the pause of an attempt. A search must not depend on the seed, so it passes no stream. Then
+    /// the agent takes the manager that it trusts most, and the longest pause.
+    fn draw_call(&self, retries: &Retries, stream: Option<&mut Stream>) -> SessionCall {
+        let odds = self.odds();
+        let (index, pause_ns) = match stream {
+            Some(stream) => (
+                remotes::draw(&odds, stream),
+                stream.below(retries.backoff_ns),
+            ),
+            None => (
+                (0..odds.len()).max_by_key(|&it| odds[it].1),
+                retries.backoff_ns,
+            ),
+        };
+        SessionCall {
+            manager: index.map_or(self.node, |it| odds[it].0),
+            at: retries.at + pause_ns,
+        }
     }
 }
 
@@ -100,26 +119,25 @@ impl Swarm {
         }
         let at = if let Some(at) = self.kernel.recorded_session(node) {
             (lost.hangs_at, lost.retries.call) = (None, None);
-            Some(at)
+            at
         } else if lost.retries.open_since() > now {
-            Some(lost.retries.open_since())
+            lost.retries.open_since()
         } else {
             lost.hangs_at = None;
             self.plan_call(node, &mut lost, &routes, is_remote)
         };
-        lost.timer = at.map(|at| self.kernel.queue.push(at, Event::AgentRegisters { node }));
+        lost.timer = Some(self.kernel.queue.push(at, Event::AgentRegisters { node }));
         self.sessions.of.insert(node, AgentSession::Lost(lost));
     }
 
-    /// Picks the manager and the pause of the next attempt. Returns when the call reaches the leader, or None if it has to
-    /// wait for the node's own manager.
+    /// Picks the manager and the pause of the next attempt. Returns when the call arrives.
     fn plan_call(
         &mut self,
         node: NodeId,
         lost: &mut LostSession,
         routes: &[MemberId],
         is_remote: bool,
-    ) -> Option<SimTime> {
+    ) -> SimTime {
         let now = self.kernel.now;
         let mut candidates = Candidates {
             node,
@@ -131,7 +149,13 @@ impl Swarm {
         {
             remotes.update(&candidates.routes.iter().copied().collect_tree());
         }
-        let (drawn, wait_max_ns) = self.replay_calls(&mut lost.retries, &mut candidates);
+        // The attempts have a stream of their own, so that their number does not shift the draws of elections. Stored seeds
+        // depend on one draw for the pauses, and one for the managers.
+        let (raft, has_choice) = (&mut self.kernel.streams.raft, candidates.odds().len() > 1);
+        let draw = || raft.next_u64() ^ if has_choice { raft.next_u64() } else { 0 };
+        let seed = *lost.seed.get_or_insert_with(draw);
+        let stream = &mut Stream::new(seed, &format!("attempt {} at {now}", lost.failure_count));
+        let (drawn, wait_max_ns) = self.replay_calls(&mut lost.retries, &mut candidates, stream);
         let manager = self.choose_manager(&candidates, drawn.manager);
         let (mut chooser, _) = self.kernel.chooser();
         let wait_ns = match wait_max_ns.checked_sub(1) {
@@ -147,22 +171,22 @@ impl Swarm {
         }
         let at = now + wait_ns;
         lost.retries.call = Some(SessionCall { manager, at });
-        match self.route_through(node, manager) {
-            Some(via) => Some(at + self.distance_ns(node, via)),
-            None => (manager != node).then_some(at),
-        }
+        let via = self.route_through(node, manager);
+        at + via.map_or(0, |it| self.distance_ns(node, it))
     }
 
     /// Plays the attempts that have failed so far. Returns the first call that can succeed, and a bound on how much later
     /// than now that comes with any seed.
     fn replay_calls(
-        &mut self,
+        &self,
         retries: &mut Retries,
         candidates: &mut Candidates,
+        stream: &mut Stream,
     ) -> (SessionCall, u64) {
-        let now = self.kernel.now;
+        let (now, is_explored) = (self.kernel.now, self.kernel.chance.is_explored());
         if retries.open_since() >= now {
-            return (self.draw_call(retries, candidates), retries.backoff_max_ns);
+            let call = candidates.draw_call(retries, (!is_explored).then_some(stream));
+            return (call, retries.backoff_max_ns);
         }
         let receptions = &self.sessions.receptions;
         let backoff_max_ns = retries.backoff_bound_ns(now, receptions);
@@ -172,7 +196,8 @@ impl Swarm {
         retries.skip_old(now);
         let call = loop {
             let known = retries.call.take();
-            let call = known.unwrap_or_else(|| self.draw_call(retries, candidates));
+            let call = known
+                .unwrap_or_else(|| candidates.draw_call(retries, (!is_explored).then_some(stream)));
             if call.at >= now {
                 break call;
             }
@@ -180,7 +205,7 @@ impl Swarm {
             let failed_at = reception.failure_of(call.at);
             let waits = failed_at > now && reception != Reception::Loses;
             if waits && candidates.routes.contains(&call.manager) {
-                let at = now + self.kernel.streams.raft.below(POLL_NS);
+                let at = now + stream.below(POLL_NS);
                 break SessionCall { at, ..call };
             }
             retries.fail(failed_at);
@@ -191,26 +216,6 @@ impl Swarm {
         retries.backoff_max_ns = backoff_max_ns;
         let timeout_ns = if may_time_out { CALL_TIMEOUT_NS } else { 0 };
         (call, backoff_max_ns.max(POLL_NS) + timeout_ns)
-    }
-
-    /// Draws the manager and the pause of an attempt. A search must not depend on the seed, so there the agent takes the
-    /// manager that it trusts most, and the longest pause.
-    fn draw_call(&mut self, retries: &Retries, candidates: &Candidates) -> SessionCall {
-        let odds = candidates.odds();
-        let (index, pause_ns) = if self.kernel.chance.is_explored() {
-            let heaviest = (0..odds.len()).max_by_key(|&it| odds[it].1);
-            (heaviest, retries.backoff_ns)
-        } else {
-            let stream = &mut self.kernel.streams.raft;
-            (
-                remotes::draw(&odds, stream),
-                stream.below(retries.backoff_ns),
-            )
-        };
-        SessionCall {
-            manager: index.map_or(candidates.node, |it| odds[it].0),
-            at: retries.at + pause_ns,
-        }
     }
 
     /// Picks the manager of a node's first session, among those that can reach the leader.
@@ -227,7 +232,9 @@ impl Swarm {
             remotes: Some(remotes),
         };
         // Stored seeds depend on this draw, even where the address is known.
-        let drawn = self.draw_call(&Retries::at_start(self.kernel.now), &candidates);
+        let context = &mut self.kernel;
+        let stream = (!context.chance.is_explored()).then_some(&mut context.streams.raft);
+        let drawn = candidates.draw_call(&Retries::at_start(context.now), stream);
         let address = self
             .sessions
             .remotes
@@ -300,7 +307,18 @@ impl Swarm {
         member.filter(|&it| self.has_route(node, it))
     }
 
-    /// An agent's pause or timeout is over.
+    /// What becomes of a call that a node has made at a moment, and that has not succeeded so far.
+    fn reception_of(&self, node: NodeId, manager: NodeId, at: SimTime) -> Reception {
+        if self.is_silent(node, manager) {
+            Reception::Waits
+        } else if self.runs_manager(manager) {
+            self.sessions.receptions.at(manager, at)
+        } else {
+            Reception::Refuses(SimTime::ZERO)
+        }
+    }
+
+    /// An agent's pause or timeout is over, or its waiting call goes on.
     pub(super) fn on_registers(&mut self, node: NodeId) {
         if self.kernel.store.node(node).is_none() || !self.is_home(node) {
             return self.sessions.forget(node);
@@ -319,13 +337,15 @@ impl Swarm {
             let reports = self.agents.get_mut(node).report_all(node);
             return self.report(node, reports);
         }
-        if let Some(SessionCall { manager, .. }) = lost.retries.call {
-            let reception = if self.is_silent(node, manager) {
-                Reception::Waits
-            } else {
-                self.sessions.receptions.at(manager, self.kernel.now)
-            };
-            lost.retries.fail(reception.failure_of(self.kernel.now));
+        if let Some(SessionCall { manager, at }) = lost.retries.call {
+            let (now, reception) = (self.kernel.now, self.reception_of(node, manager, at));
+            let failed_at = reception.failure_of(at).max(now);
+            if now < failed_at && reception != Reception::Loses {
+                let event = Event::AgentRegisters { node };
+                lost.timer = Some(self.kernel.queue.push(failed_at.min(now + POLL_NS), event));
+                return self.set_session(node, AgentSession::Lost(lost));
+            }
+            lost.retries.fail(failed_at);
             lost.failure_count += 1;
             let mut remotes = self.remotes(node);
             remotes.note_failure(manager);

@@ -42,6 +42,8 @@ pub(super) struct LostSession {
     pub(super) timer: Option<Timer>,
     /// How many attempts have failed although another manager could have helped.
     pub(super) failure_count: u32,
+    /// The seed of its attempts, once it has been drawn.
+    pub(super) seed: Option<u64>,
 }
 
 impl LostSession {
@@ -52,6 +54,7 @@ impl LostSession {
             retries,
             timer: None,
             failure_count: 0,
+            seed: None,
         }
     }
 
@@ -319,13 +322,12 @@ impl Swarm {
     pub(super) fn end_sessions(&mut self, how: Break) {
         self.note_lost_nodes();
         for (node, session) in self.sessions.of.clone() {
+            // Stored seeds depend on a draw for every node.
+            let next = (how == Break::Silent).then(|| self.draw_heartbeat());
             let lost = match session {
                 AgentSession::Held(via) => {
                     self.note_failure(node, via);
-                    LostSession::noticed_at(match how {
-                        Break::Clean => self.kernel.now,
-                        Break::Silent => self.noticed_at(node, None),
-                    })
+                    LostSession::noticed_at(self.noticed_at(node, next))
                 }
                 AgentSession::Lost(lost) => LostSession {
                     hangs_at: None,
@@ -337,12 +339,16 @@ impl Swarm {
         }
     }
 
-    /// When an agent notices that its heartbeats are no longer answered. `next` is what the dispatcher's timeout for the
-    /// node implies, if a dispatcher waits for it.
-    fn noticed_at(&mut self, node: NodeId, next: Option<NextHeartbeat>) -> SimTime {
+    fn draw_heartbeat(&mut self) -> NextHeartbeat {
         let config = &self.kernel.store.cluster().spec.dispatcher;
-        let next =
-            next.unwrap_or_else(|| NextHeartbeat::draw(config, &mut self.kernel.streams.raft));
+        NextHeartbeat::draw(config, &mut self.kernel.streams.raft)
+    }
+
+    /// When an agent notices the end of its session: when its `next` heartbeat times out, or at once without one.
+    fn noticed_at(&mut self, node: NodeId, next: Option<NextHeartbeat>) -> SimTime {
+        let Some(next) = next else {
+            return self.kernel.now;
+        };
         let range_ns = next.range_ns.map(|it| it.saturating_add(CALL_TIMEOUT_NS));
         let drawn_ns = next.drawn_ns.saturating_add(CALL_TIMEOUT_NS);
         let (mut chooser, _) = self.kernel.chooser();
@@ -395,11 +401,10 @@ impl Swarm {
         let is_closed = self.kernel.raft.seat_of(via).is_none_or(|seat| {
             seat.process == ProcessState::Gone && !self.is_silent(node, seat.host)
         });
-        let since = if is_closed || !self.is_up(node) {
-            self.kernel.now
-        } else {
-            self.noticed_at(node, next)
-        };
+        // Stored seeds depend on this draw, although the dispatcher's timeout usually decides.
+        let drawn = self.is_up(node).then(|| self.draw_heartbeat());
+        let next = drawn.filter(|_| !is_closed).map(|it| next.unwrap_or(it));
+        let since = self.noticed_at(node, next);
         let lost = LostSession {
             hangs_at: Some(via),
             ..LostSession::noticed_at(since)

@@ -25,12 +25,11 @@ pub(crate) struct NextHeartbeat {
 }
 
 impl NextHeartbeat {
-    /// Draws it for a node whose last heartbeat nothing else depends on, because its dispatcher is gone.
+    /// Draws it for a node whose last heartbeat nothing else depends on, as when its dispatcher is gone.
     pub(crate) fn draw(config: &DispatcherConfig, stream: &mut Stream) -> Self {
         let mean_ns = Heartbeat::of(config).period_ns;
-        let (period_ns, elapsed_ns) = draw(stream, mean_ns, 0);
         Self {
-            drawn_ns: period_ns - elapsed_ns,
+            drawn_ns: stream.below(mean_ns),
             range_ns: [0, periods_ns(mean_ns)[1]],
         }
     }
