@@ -121,11 +121,10 @@ configs: {site: {file: site.conf}}";
 
 #[test]
 fn a_limit_per_node_is_no_fix_for_replicas_that_are_apart() {
-    // The failure strikes before the tasks are healthy, so the outage is a warning without a requirement.
     let owner = Owner::of(
         "a: {image: app, healthcheck: {test: 'true', interval: 5s}, deploy: {replicas: 2}}",
     );
-    let (report, findings) = owner.ask("check --kind network");
+    let (report, findings) = owner.ask("check --kind network --faults 2 --runs 300");
     assert!(
         findings.values().any(|it| it["kind"] == "outage"),
         "{report}"

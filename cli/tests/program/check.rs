@@ -35,7 +35,7 @@ fn everything_goes_wrong_once() {
                 so nothing can be changed and no task is replaced.
                   because manager1 lost power at 12.1s
                   1m1.4s until manager1 was back
-                  → Fix, tested in a sample of 958 runs: run 3 managers.
+                  → Fix, tested in a sample of 918 runs: run 3 managers.
                   To try it in the simulator, add:
                       --set managers=+2
                   Cost: it takes 2 more machines.

@@ -42,9 +42,9 @@ fn a_maintenance_says_what_is_interrupted() {
               node      starts after  drained in  takes  tasks moved  failed requests
               worker1             0s          2s  1m35s            1                1
               worker2          1m35s          2s  1m34s            1                2
-              manager2          3m8s          5s  1m51s            1                0
-              manager3         4m59s          5s  1m50s            1                1
-              manager1         6m48s          5s  1m48s            1                2
+              manager2          3m8s          5s  1m45s            1                0
+              manager3         4m52s          5s  1m42s            1                2
+              manager1         6m34s          5s  1m42s            1                0
 
             Does not recover:
               ✗ once has 0 of 1 tasks running
@@ -61,20 +61,20 @@ fn a_maintenance_says_what_is_interrupted() {
               web drops to 2 of 3 tasks, and lacks tasks for 8s in total
 
             Requests that fail:
-              ! web:8080: 6 of 5157
-                  4 went to a node whose engine was down or had just started
-                  2 went to a node that was down or cut off
+              ! web:8080: 5 of 4951
+                  3 went to a node that was down or cut off
+                  2 went to a node whose engine was down or had just started
 
             Available tasks over time (█ all, · none):
-              web   ██████████████████████▅███████████▅▅███████████▅████████████
-              db    ···········█████████████████████████████████████████████████
+              web   ██████████████████████▅▅███████████▅███████████▅▅███████████
+              db    ············████████████████████████████████████████████████
               once  ███████████·················································
-                    0                                                      8m36s
+                    0                                                      8m16s
 
             Orders compared:
               order                                takes  tasks moved  failed requests  services interrupted
-              fewest tasks first, the leader last  8m36s            5                6                     2
-              as listed, the leader last           8m22s            6                4                     2
+              fewest tasks first, the leader last  8m16s            5                5                     2
+              as listed, the leader last           8m26s            6                5                     2
 
             Assumed:
               these images start within a second and keep running: app:latest
@@ -95,8 +95,8 @@ fn a_maintenance_says_what_is_interrupted() {
               say "All nodes are done."
               )
 
-            ✗ 1 service does not recover. db is down for 1m32.8s and 1 other service for a shorter time. 6 of
-              5157 requests fail. It takes 8m36s.
+            ✗ 1 service does not recover. db is down for 1m32.8s and 1 other service for a shorter time. 5 of
+              4951 requests fail. It takes 8m16s.
         "#]],
     );
 }
@@ -121,11 +121,11 @@ fn only_some_nodes_are_maintained() {
 
               node      starts after  drained in  takes  tasks moved
               manager3            0s          1s   5m7s            0
-              manager2          5m7s          1s  5m13s            0
+              manager2          5m7s          1s   5m6s            0
 
             `--script FILE` writes a script that does this maintenance.
 
-            ✓ It takes 10m20s. Every service keeps a running task.
+            ✓ It takes 10m13s. Every service keeps a running task.
         "#]],
     );
     let (_, error, code) = run(&["maintain", "--order", "worker9", "-"], text);

@@ -134,14 +134,22 @@ services:
           run: docker stack deploy --detach -c shop.yml shop
     "#]]
     .assert_eq(&rehearsal);
-    // The loss of a manager can cost both replicas: its own, and that of a worker whose session went through it.
+    // The saved file can be searched like any scenario. One replica on each of two nodes does not survive their loss.
     let (out, _, code) = run_in(
         &directory,
-        &["check", "rehearsal.yaml", "--no-remedies"],
+        &[
+            "check",
+            "rehearsal.yaml",
+            "--no-remedies",
+            "--kind",
+            "power",
+            "--faults",
+            "2",
+        ],
         &[],
     );
     assert_eq!(code, Some(1), "{out}");
-    assert!(out.contains("shop_web is down for 3.8s"), "{out}");
+    assert!(out.contains("shop_web is down for"), "{out}");
     std::fs::remove_dir_all(&directory).expect("it is there");
 }
 

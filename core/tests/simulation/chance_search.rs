@@ -169,7 +169,7 @@ fn the_last_line_says_for_which_choices_it_holds() {
         ✓ Every requirement holds for every choice of ties and timing
         ✓ Every requirement holds for every choice of ties and timing
         ! Every requirement holds in a sample of 8 runs
-        ! Every requirement holds in a sample of 8 runs
+        ✓ Every requirement holds for every choice of ties and timing
         ✗ 1 of 1 requirements break
         ✗ 1 of 1 requirements break
         ! Every requirement holds in a sample of 1 seed
@@ -213,7 +213,7 @@ expect: [{always: {from: 10s}, service: web, serving: {at_least: 1}}]",
                   --set web.placement-pref-add=spread=node.labels.zone
               Cost: it takes a forced update of web to move its tasks.
 
-        3 runs, 2 of them with one failure that lasts 1m0s; 639 runs in all, counting other ties and timings
+        3 runs, 2 of them with one failure that lasts 1m0s; 90 runs in all, counting other ties and timings
 
         Only single failures were tried. `--depth 2` also tries one operation after another.
 

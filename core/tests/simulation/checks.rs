@@ -331,7 +331,7 @@ expect: [{always: {from: 30s}, service: web, serving: {at_least: 3}}]
               ✗ If worker2 fails
                   `web: serving at least 3` does not hold (observed: serving 2 for 22s) [power]
 
-            4 runs, 3 of them with one failure that lasts 1m0s; 33 runs in all, counting other ties and timings
+            4 runs, 3 of them with one failure that lasts 1m0s; 17 runs in all, counting other ties and timings
 
             Only single failures were tried. `--depth 2` also tries one operation after another.
 
@@ -482,7 +482,7 @@ expect: [{at: end, service: app, serving: 1}]
               ✗ If worker2 loses power, and after its repair worker1 loses power
                   `app: serving 1` does not hold (observed: serving 0) (in 13 of 100 random runs)
 
-            16 runs, 3 of them with one failure that lasts 1m0s, 12 with several; 429 runs in all, counting
+            16 runs, 3 of them with one failure that lasts 1m0s, 12 with several; 150 runs in all, counting
             other ties and timings
 
             ✗ 1 of 1 requirements break

@@ -112,11 +112,11 @@ fn two_containers_of_one_replica_are_worse_with_one_volume() {
     "#]].assert_eq(&with(&format!("{pinned} --mount src=rows,dst=/rows,readonly"), update));
     expect![[r#"
         run/outage/db (medium): db is down for 15.4s (seen from outside worker1)
-        run/runs-twice/db (medium): db runs twice for 51s
+        run/runs-twice/db (medium): db runs twice for 46.6s
     "#]]
     .assert_eq(&with("", cut));
     expect![[r#"
-        run/two-writers/db (high): two tasks of db write to rows at once for 51s
+        run/two-writers/db (high): two tasks of db write to rows at once for 46.6s
         run/outage/db (medium): db is down for 15.4s (seen from outside worker1)
     "#]]
     .assert_eq(&with("--mount src=rows,dst=/rows,volume-opt=type=nfs", cut));

@@ -524,7 +524,7 @@ fn a_check_sends_clients_to_the_routes() {
         What helps:
           Not tested, against an outage: replicas on several nodes would keep serving
 
-        13 runs, 12 of them with one failure that lasts 1m0s; 195 runs in all, counting other ties and
+        13 runs, 12 of them with one failure that lasts 1m0s; 159 runs in all, counting other ties and
         timings
 
         Only single failures were tried. `--depth 2` also tries one operation after another.
@@ -538,7 +538,7 @@ fn a_check_sends_clients_to_the_routes() {
             POSTGRES_PASSWORD is set
               → correct them, or see their effect with `well_known_images: true`
 
-        ✗ 4 of 10 requirements break; the others hold in a sample of 195 runs
+        ✗ 4 of 10 requirements break; the others hold in a sample of 159 runs
     "#]]
     .assert_eq(&findings.to_string());
 }

@@ -69,7 +69,7 @@ fn a_search_says_what_it_has_covered() {
     expect![[r#"
         Search for sequences of operations
 
-        In 142 runs, the search covers all 91 sequences of up to 2 operations. Its operations: maintain w1,
+        In 128 runs, the search covers all 91 sequences of up to 2 operations. Its operations: maintain w1,
         w2, new-node; outage m, w1, w2, new-node; update web; rollback web; scale web; join new-node. A node
         is drained or down for 1m0s.
 

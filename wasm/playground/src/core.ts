@@ -1638,6 +1638,9 @@ export interface MessageArgs {
   /** A finding of a search for sequences, with the operations of its worst run.
    * @example after {operations}, {what} */
   "finding.after_operations": { what: Message; operations: string };
+  /** A finding that a search has had only after a healthy node was marked down by a new leader.
+   * @example {what}, but only when a healthy worker reaches the new leader too late and is marked down */
+  "finding.with_slow_node": { what: Message };
   /** A service had no task that serves.
    * @example {service} is down for {lasting_ns} */
   "finding.outage": { service: string; lasting_ns: number };

@@ -9,6 +9,5 @@ steps:
 - {at: 1s, run: docker service create -d --name api --replicas 2 --reserve-memory 3g --update-order start-first --update-parallelism 2 nginx}
 expect:
 - {always: {from: 10s}, service: api, serving: {at_least: 1}}
-operations: {only: [join, update, outage]}
-# With slow reconnects, outages of managers break the expectation first.
-choices: [{choice: redial, is: earliest}]
+# Outages of managers can break the expectation too, by chance.
+operations: {only: [join, update, outage w1, outage w2, outage big]}
