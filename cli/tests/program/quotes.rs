@@ -6,7 +6,7 @@ use std::path::Path;
 
 use proptest::prelude::*;
 use proptest::sample::Index;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use crate::run_in;
 
@@ -280,4 +280,126 @@ fn an_error_keeps_its_own_words_whatever_other_lines_set() {
     assert!(error("other").contains("`rate` is missing"));
     assert_eq!(error("missing"), error("other"));
     assert!(error("other").contains("zqmarker") && !error("zqmarker").contains("zqmarker"));
+}
+
+/// Commands with a credential, which `@@` stands for.
+const CREDENTIALS: [&str; 6] = [
+    "server --password @@ --verbose",
+    "server --api-key=@@",
+    "redis-server --requirepass @@",
+    "curl -u admin:@@ http://localhost/",
+    "mysqladmin ping -p@@",
+    "redis-cli -a @@ ping",
+];
+
+/// Returns a scenario for each way to give a command to a service, which then prints its spec in several layouts. The
+/// first `split` words are the entrypoint where a form has one.
+fn forms_of(command: &str, split: usize) -> Vec<Value> {
+    let words: Vec<&str> = command.split(' ').collect();
+    let (head, tail) = words.split_at(split);
+    let (head_line, tail_line) = (head.join(" "), tail.join(" "));
+    let [cmd, shell] = [[&["CMD"], &words[..]].concat(), vec!["CMD-SHELL", command]];
+    let scenario = |services: Value, files: Value, first: &str| {
+        let lines = [
+            first,
+            "docker service inspect s_a",
+            "docker service inspect --pretty s_a",
+            "docker service inspect --format '{{json .Spec}} {{.Spec.TaskTemplate.ContainerSpec.Args}}' s_a",
+        ];
+        let steps = lines.map(|it| json!({"after": "1s", "run": it}));
+        json!({"cluster": {"managers": 1, "services": services}, "files": files, "steps": steps, "until": "9s"})
+    };
+    let stacks = [
+        json!({"command": command}),
+        json!({"command": words}),
+        json!({"entrypoint": command}),
+        json!({"entrypoint": words}),
+        json!({"entrypoint": head, "command": tail}),
+        json!({"entrypoint": head_line, "command": tail}),
+        json!({"entrypoint": head, "command": tail_line}),
+        json!({"entrypoint": ["sh", "-c"], "command": [command]}),
+        json!({"healthcheck": {"test": command}}),
+        json!({"healthcheck": {"test": cmd}}),
+        json!({"healthcheck": {"test": shell}}),
+    ];
+    let stacks = stacks.into_iter().map(|mut service| {
+        service["image"] = json!("postgres");
+        let file = json!({"services": {"a": service}}).to_string();
+        let line = "docker stack config -c s.yml; docker stack deploy -d -c s.yml s";
+        scenario(json!([]), json!({"s.yml": file}), line)
+    });
+    let create = "docker service create -d --name s_a";
+    let lines = [
+        format!("{create} postgres {command}"),
+        format!("{create} --entrypoint '{command}' postgres"),
+        format!("{create} --entrypoint '{head_line}' postgres {tail_line}"),
+        format!("{create} --health-cmd '{command}' postgres"),
+        format!("{create} postgres; docker service update -d --args '{command}' s_a"),
+        format!(
+            "{create} postgres; docker service update -d --args '{tail_line}' --entrypoint '{head_line}' s_a"
+        ),
+    ];
+    let containers = [
+        json!({"Args": words}),
+        json!({"Command": head, "Args": tail}),
+        json!({"Healthcheck": {"Test": cmd}}),
+    ];
+    let specs = containers.into_iter().flat_map(|mut container| {
+        container["Image"] = json!("postgres");
+        let spec = json!({"Name": "s_a", "TaskTemplate": {"ContainerSpec": container}});
+        let post = |data: &str| format!("curl -s --unix-socket /var/run/docker.sock -H 'Content-Type: application/json' -d {data} http://localhost/services/create");
+        [
+            scenario(json!([spec]), json!({}), "true"),
+            scenario(json!([]), json!({}), &post(&format!("'{spec}'"))),
+            scenario(json!([]), json!({"a.json": format!("{spec:#}")}), &post("@a.json")),
+        ]
+    });
+    let lines = lines.iter().map(|it| scenario(json!([]), json!({}), it));
+    stacks.chain(lines).chain(specs).collect()
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig { cases: 1, max_shrink_iters: 0, failure_persistence: None, ..ProptestConfig::default() })]
+
+    /// A marker of three letters is not searched for by itself, so only its place can give it away.
+    #[test]
+    fn a_credential_is_hidden_in_every_form_of_a_command(
+        markers in ("zq[a-z]{6,10}", "Z[A-Z]q"),
+        splits in prop::collection::vec(any::<Index>(), 2 * CREDENTIALS.len()),
+    ) {
+        let (folder, mut leaks) = (folder(""), Vec::new());
+        let all = CREDENTIALS.iter().flat_map(|it| [(it, &markers.0), (it, &markers.1)]);
+        for ((command, marker), split) in all.zip(splits) {
+            let command = command.replace("@@", marker);
+            // Docker prints an entrypoint apart from its arguments, so a short marker stays with the word before it.
+            let splits = command.split(' ').enumerate().skip(1).filter(|it| it.1.len() > 3 || it.1 != marker);
+            for scenario in forms_of(&command, split.get(&splits.collect::<Vec<_>>()).0) {
+                std::fs::write(folder.path().join("c.yaml"), scenario.to_string()).expect("a file");
+                let (_, text) = said(folder.path(), "run c.yaml --format jsonl", "");
+                prop_assert!(text.contains("ContainerSpec"), "{scenario} prints no spec");
+                if text.contains(marker) {
+                    leaks.push(scenario.to_string());
+                }
+            }
+        }
+        prop_assert!(leaks.is_empty(), "{} leaks, such as {:?}", leaks.len(), leaks.first());
+    }
+}
+
+#[test]
+fn a_credential_in_a_list_is_hidden_if_its_file_has_a_mistake() {
+    let folder = folder("");
+    for command in [
+        "[server, --password, zqmarker, {]",
+        "\n    - server\n    - --password\n    - \"zqmarker\n   ]",
+        "[server, --password, $zqmarker]",
+    ] {
+        let text = format!("services:\n  a:\n    image: a\n    command: {command}\n");
+        std::fs::write(folder.path().join("b.yml"), text).expect("a file");
+        let (out, error, _) = run_in(folder.path(), &["run", "b.yml"], &[]);
+        assert!(
+            !format!("{out}{error}").contains("zqmarker"),
+            "{out}{error}"
+        );
+    }
 }

@@ -72,6 +72,25 @@ impl ValueMask {
         }
     }
 
+    /// Hides the values of a list in place. One word of a command can give away that the next is a password.
+    pub(crate) fn edit_words(&self, words: &mut [&mut String]) {
+        let line: String = words.iter().flat_map(|it| [it.as_str(), "\n"]).collect();
+        let (found, mut start) = (self.needles.find(&line), 0);
+        for word in words {
+            let end = start + word.len();
+            let later = &found[found.partition_point(|it| it.0.end <= start)..];
+            let own = later.iter().take_while(|it| it.0.start < end);
+            let own = own.map(|(at, instead)| {
+                (
+                    at.start.max(start) - start..at.end.min(end) - start,
+                    *instead,
+                )
+            });
+            **word = Self::replaced(&line[start..end], own.collect()).into_owned();
+            start = end + 1;
+        }
+    }
+
     /// A file with a star for each byte of a value, so that the places of diagnostics still fit.
     pub fn source(&self, text: &str) -> String {
         let mut bytes = text.as_bytes().to_vec();

@@ -13,6 +13,10 @@ const CONTEXT_BYTES_MAX: usize = 24;
 const CUT_BYTES_MIN: usize = 4;
 /// What docker's tables end a text with that they cut.
 const CUT: char = '…';
+/// What stands between two words of a command: in a line, in a list of YAML, and in an array of JSON.
+const BETWEEN_WORDS: [char; 8] = [' ', '\t', '\n', ',', '"', '\'', '\\', '-'];
+/// The word before a value is looked for up to this distance, which allows for deep indentation.
+const LEAD_BYTES_MAX: usize = 128;
 
 /// Where a needle counts as found.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -31,9 +35,23 @@ struct Needle {
     lower: String,
     written: String,
     fit: Fit,
+    /// The word that has to come before it; empty if any may.
+    lead: String,
     /// The part of it that is a value.
     hidden: Range<usize>,
     instead: String,
+}
+
+impl Needle {
+    fn follows_lead(&self, text: &str, at: usize) -> bool {
+        if self.lead.is_empty() {
+            return true;
+        }
+        let before = &text[text.ceil_char_boundary(at.saturating_sub(LEAD_BYTES_MAX))..at];
+        // `inspect --pretty` repeats this before each word of a health check.
+        let before = before.strip_suffix("Test = ").unwrap_or(before);
+        before.trim_end_matches(BETWEEN_WORDS).ends_with(&self.lead)
+    }
 }
 
 /// Texts to find. Sorted, they serve as a trie.
@@ -117,12 +135,28 @@ impl Needles {
         }
     }
 
+    /// Adds a value that is hidden only after the last word of `before`, however the two are quoted or laid out.
+    pub(crate) fn add_after_word(&mut self, before: &str, value: &str, instead: &str) {
+        let before = before.trim_end_matches(BETWEEN_WORDS);
+        let lead = before
+            .rsplit(char::is_whitespace)
+            .next()
+            .unwrap_or_default();
+        if lead.len() > 1 && (1..=NEEDLE_BYTES_MAX).contains(&value.len()) {
+            self.push(value, Fit::Anywhere, 0..value.len(), instead);
+            if let Some(needle) = self.all.last_mut() {
+                lead.clone_into(&mut needle.lead);
+            }
+        }
+    }
+
     fn push(&mut self, text: &str, fit: Fit, hidden: Range<usize>, instead: &str) {
         if !hidden.is_empty() {
             self.all.push(Needle {
                 lower: text.to_ascii_lowercase(),
                 written: text.to_owned(),
                 fit,
+                lead: String::new(),
                 hidden,
                 instead: instead.to_owned(),
             });
@@ -131,13 +165,13 @@ impl Needles {
 
     /// Makes it ready to search. Of equal needles, the one that was added first counts.
     pub(crate) fn sorted(mut self) -> Self {
-        fn key(it: &Needle) -> (&str, Fit, &str, usize) {
+        fn key(it: &Needle) -> (&str, Fit, &str, usize, &str) {
             let written = if it.fit == Fit::Exact {
                 &*it.written
             } else {
                 ""
             };
-            (&it.lower, it.fit, written, it.hidden.start)
+            (&it.lower, it.fit, written, it.hidden.start, &it.lead)
         }
         self.all.order_by(|a, b| key(a).cmp(&key(b)));
         self.all.dedup_by(|a, b| key(a) == key(b));
@@ -206,7 +240,9 @@ impl Needles {
                 && text
                     .get(at + length..)
                     .is_some_and(|it| it.starts_with(CUT));
-            let cut = longer.iter().filter(|it| it.hidden.start < length);
+            let cut = longer
+                .iter()
+                .filter(|it| it.hidden.start < length && it.follows_lead(text, at));
             if is_cut && let Some(needle) = cut.min_by_key(|it| it.hidden.start) {
                 let end = at + length.min(needle.hidden.end);
                 found.push((at + needle.hidden.start..end, &needle.instead));
@@ -231,6 +267,7 @@ impl Needles {
         let after = after.take_while(is_of_word).count().saturating_sub(1);
         let is_word = before + after == 0;
         match needle.fit {
+            _ if !needle.follows_lead(text, at) => false,
             Fit::Anywhere => is_word || !self.is_public(&text[at - before..end + after]),
             Fit::Word => is_word,
             Fit::Exact => is_word && text[at..end] == needle.written,

@@ -7,7 +7,9 @@ use super::parse::parse;
 use super::template::expand;
 use super::value::{ComposeNode, ComposeValue};
 use crate::base::budget::TEXT_BYTES_MAX;
+use crate::base::collections::FlatSet;
 use crate::base::credentials;
+use crate::docker::cli::values::split_command_line;
 use crate::shell::{HostShells, absolute, directory};
 
 /// A scalar of a stack file, or a variable of one of its env files.
@@ -21,6 +23,10 @@ pub(crate) struct StackText {
     pub(crate) variables: Vec<(String, Range<usize>)>,
     /// Whether docker refuses its `$`, with an error that quotes it as it is written.
     pub(crate) is_refused: bool,
+    /// If it is an item of a list, a number that only the other items have too.
+    pub(crate) list: Option<usize>,
+    /// Whether its list, read as a command, has a credential with one of its unset variables.
+    is_in_credential: bool,
     /// Its line in the stack file.
     line: u32,
     /// The variables that are not set and have no default, so that docker takes them as empty.
@@ -39,6 +45,17 @@ const FREE_KEYS: [&str; 7] = [
 ];
 
 impl StackText {
+    /// Returns the words of a command that it stands for. Docker splits a string, but no item of a list.
+    pub(crate) fn words(&self) -> Vec<String> {
+        let text = if self.is_refused {
+            &self.written
+        } else {
+            &self.expanded
+        };
+        let words = self.list.is_none().then(|| split_command_line(text).ok());
+        words.flatten().unwrap_or_else(|| vec![text.clone()])
+    }
+
     /// Returns the unset variables that the user has to export.
     pub(crate) fn unset(&self) -> impl Iterator<Item = &String> {
         self.unset.iter().filter(|it| !self.is_stray(it))
@@ -56,7 +73,8 @@ impl StackText {
         };
         let key = self.path.last().map_or("", String::as_str);
         let is_password = || {
-            credentials::is_named_password(key, &self.written)
+            self.is_in_credential
+                || credentials::is_named_password(key, &self.written)
                 || credentials::found_in(std::slice::from_ref(&self.written))
                     .iter()
                     .any(|it| it.contains(name))
@@ -121,6 +139,8 @@ pub(crate) fn stack_texts(
             written: value.clone(),
             expanded: value,
             is_refused: false,
+            list: None,
+            is_in_credential: false,
             line: text.line,
             unset: Vec::new(),
         }));
@@ -194,7 +214,13 @@ struct TextReader<'c> {
 impl TextReader<'_> {
     fn walk(&mut self, node: &ComposeNode, path: &mut Vec<String>) {
         match &node.data {
-            ComposeValue::List(items) => items.iter().for_each(|it| self.walk(it, path)),
+            ComposeValue::List(items) => {
+                let first = self.texts.len();
+                items.iter().for_each(|it| self.walk(it, path));
+                let own = self.texts[first..].iter_mut();
+                let own = own.filter(|it| it.list.is_none() && it.path == *path);
+                note_list(own.collect(), first);
+            }
             ComposeValue::Map(entries) if !entries.is_empty() => {
                 for entry in entries {
                     path.push(entry.key.clone());
@@ -228,8 +254,23 @@ impl TextReader<'_> {
                     expanded,
                     variables,
                     is_refused,
+                    list: None,
+                    is_in_credential: false,
                 });
             }
         }
+    }
+}
+
+/// Marks the items of one list.
+fn note_list(items: Vec<&mut StackText>, number: usize) {
+    let has_unset = items.iter().any(|it| !it.unset.is_empty());
+    let written = items.iter().filter(|_| has_unset);
+    let found = credentials::found_in(&written.map(|it| it.written.clone()).collect::<Vec<_>>());
+    let found: FlatSet<&String> = found.iter().collect();
+    for item in items {
+        item.list = Some(number);
+        item.is_in_credential = !item.unset.is_empty()
+            && (found.iter()).any(|it| it.contains('$') && item.written.ends_with(*it));
     }
 }

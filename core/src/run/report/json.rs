@@ -95,7 +95,16 @@ pub fn masked_record(plain: &Record, ids: &IdTexts, mask: &ValueMask) -> Value {
 fn mask_spec(spec: &mut Value, has_free_keys: bool, mask: &ValueMask) {
     match spec {
         Value::String(text) => mask.edit(text),
-        Value::Array(items) => items.iter_mut().for_each(|it| mask_spec(it, false, mask)),
+        Value::Array(items) => {
+            let mut words = Vec::new();
+            for item in items {
+                match item {
+                    Value::String(word) => words.push(word),
+                    other => mask_spec(other, false, mask),
+                }
+            }
+            mask.edit_words(&mut words);
+        }
         Value::Object(fields) => {
             for (mut key, mut value) in std::mem::take(fields) {
                 if has_free_keys {

@@ -188,8 +188,8 @@ impl KnownValues {
         for variable in &container.env {
             self.add_environment(variable);
         }
+        self.add_command(&container.command, &container.args);
         let mut texts = [&container.command[..], &container.args].concat();
-        self.add_patterns(&texts);
         if let Some(check) = &container.healthcheck {
             self.add_patterns(&check.test);
             texts.extend_from_slice(&check.test);
@@ -228,10 +228,9 @@ impl KnownValues {
             .then(|| cli::invocation(call.words.get(1..)?).ok())
             .flatten();
         let Some(Invocation { path, matches }) = invocation else {
-            // The line is not a valid docker command, so it is searched as plain text.
-            return self.add_unparsed(&call.words.join(" "));
+            return self.add_other_call(call, client);
         };
-        let mut names = matches.args.as_slice();
+        let (mut names, mut arguments) = (matches.args.as_slice(), &[][..]);
         match path.as_slice() {
             ["stack", "deploy" | "config"] => {
                 let stack = names.first().map_or("", String::as_str);
@@ -240,9 +239,7 @@ impl KnownValues {
             ["service", "create"]
             | ["container", "run" | "create" | "exec"]
             | ["run" | "create" | "exec"] => {
-                let command;
-                (names, command) = names.split_at(names.len().min(1));
-                self.add_patterns(command);
+                (names, arguments) = names.split_at(names.len().min(1));
             }
             ["secret", "create"] => {
                 let content = match names.get(1) {
@@ -262,8 +259,35 @@ impl KnownValues {
         for name in names {
             self.add_name(name);
         }
+        let mut entrypoint = &[][..];
         for (option, value) in matches.given() {
-            self.add_option(option.trim_end_matches("-add"), value, client);
+            let option = option.trim_end_matches("-add");
+            match (option, value) {
+                ("entrypoint", FlagValue::Texts(words)) => entrypoint = words,
+                ("entrypoint", FlagValue::Text(word)) => entrypoint = std::slice::from_ref(word),
+                ("args", FlagValue::Texts(words)) => arguments = words,
+                _ => {}
+            }
+            self.add_option(option, value, client);
+        }
+        self.add_command(entrypoint, arguments);
+    }
+
+    /// Searches a call that is not a valid docker command as plain text. It may send a spec to the Engine API, from an
+    /// argument, a file or its input.
+    fn add_other_call(&mut self, call: &Call, client: &HostShells) {
+        self.add_unparsed(&call.words.join(" "));
+        self.add_patterns(&call.words);
+        for word in &call.words {
+            let body = match word.split_once('@') {
+                Some(("" | "-d", "-")) => call.input.as_ref(),
+                Some(("" | "-d", path)) => client.read(path).ok(),
+                _ => None,
+            };
+            match body {
+                Some(body) => self.add_unparsed(body),
+                None => self.add_json(word),
+            }
         }
     }
 

@@ -2,13 +2,16 @@
 
 use super::ordinary;
 use super::values::{KnownValues, ValueSource, route_parts};
-use crate::base::collections::{FlatSet, StableSort as _};
+use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::base::credentials;
 use crate::docker::compose::{self, StackText};
 use crate::shell::HostShells;
 
 /// The keys of a service whose values stay visible, because they name an image, a number, a port or an object.
 const OPEN_KEYS: [&str; 5] = ["configs", "deploy", "image", "ports", "secrets"];
+
+/// The keys whose values are commands.
+const COMMAND_KEYS: [&str; 3] = ["command", "entrypoint", "test"];
 
 /// The literal words and the hidden variables of stack files.
 #[derive(Debug, Default)]
@@ -78,6 +81,7 @@ impl KnownValues {
             }
             self.add_text(text, stack, &mut words, &mut open);
         }
+        self.add_commands(&texts);
         for list in [&mut words.literal, &mut open, &mut services] {
             list.order();
             list.dedup();
@@ -115,6 +119,34 @@ impl KnownValues {
             }
         }
         words
+    }
+
+    /// Adds the credentials that only the words of a command together show. `texts` has each word of a list apart.
+    fn add_commands(&mut self, texts: &[StackText]) {
+        let (mut entrypoints, mut commands) = (FlatMap::new(), Vec::new());
+        for list in texts.chunk_by(|a, b| a.list.is_some() && a.list == b.list) {
+            let Some((key, owner)) = list[0].path.split_last() else {
+                continue;
+            };
+            let words = || list.iter().flat_map(StackText::words).collect::<Vec<_>>();
+            match key.as_str() {
+                // As in docker, a later file replaces the entrypoint.
+                "entrypoint" => _ = entrypoints.insert(owner, words()),
+                "command" => commands.push((owner, words())),
+                _ => {}
+            }
+            // An extension field may hold a command that no service uses, and `docker stack config` prints it.
+            if COMMAND_KEYS.contains(&key.as_str())
+                || list[0].path.iter().any(|it| it.starts_with("x-"))
+            {
+                self.add_patterns(&words());
+            }
+        }
+        for (owner, words) in commands {
+            if let Some(entrypoint) = entrypoints.get(owner) {
+                self.add_command(entrypoint, &words);
+            }
+        }
     }
 
     /// Adds the values and names in one string of a stack file. Variables whose values stay visible are added to

@@ -1,5 +1,7 @@
 //! Collects the values to hide from a text that cannot be parsed, because the parse error quotes some of its lines.
 
+use serde_json::Value;
+
 use super::values::{KnownValues, ValueSource};
 
 /// The keys under which environment variables are listed in scenarios, stack files and the output of `inspect`.
@@ -29,6 +31,53 @@ impl KnownValues {
             self.add_assignments(content);
             self.add_piped_secrets(content);
             self.add_patterns(&[content.to_owned()]);
+        }
+        self.add_lists(text);
+        self.add_json(text);
+    }
+
+    /// Adds the credentials in each list of YAML or JSON, since it may hold the words of a command.
+    fn add_lists(&mut self, text: &str) {
+        let word = |item: &str| item.trim().trim_matches(['"', '\'', '\\']).to_owned();
+        for rest in text.split('[').skip(1) {
+            let items = rest.split(']').next().unwrap_or_default().split(',');
+            self.add_patterns(&items.map(word).collect::<Vec<_>>());
+        }
+        let items = text.lines().map(|it| it.trim_start().strip_prefix("- "));
+        for list in items.collect::<Vec<_>>().split(Option::is_none) {
+            let words: Vec<String> = list.iter().flatten().map(|it| word(it)).collect();
+            // A list without an option, such as that of the steps, is not one command.
+            if words.iter().any(|it| it.starts_with('-')) {
+                self.add_patterns(&words);
+            }
+        }
+    }
+
+    /// Adds the credentials in the commands of the JSON that a text ends with, if it does.
+    pub(super) fn add_json(&mut self, text: &str) {
+        let json = text.find(['{', '[']).map(|at| &text[at..]);
+        let mut left = Vec::from_iter(json.and_then(|it| serde_json::from_str::<Value>(it).ok()));
+        while let Some(value) = left.pop() {
+            let words = |keys: &[&str]| -> Vec<String> {
+                let fields = value.as_object().into_iter().flatten();
+                // The engine ignores the case of keys.
+                let lists =
+                    fields.filter(|it| keys.iter().any(|key| it.0.eq_ignore_ascii_case(key)));
+                let items = lists.flat_map(|(_, it)| {
+                    it.as_array()
+                        .map_or(std::slice::from_ref(it), Vec::as_slice)
+                });
+                items
+                    .filter_map(|it| Some(it.as_str()?.to_owned()))
+                    .collect()
+            };
+            self.add_command(&words(&["Command", "Entrypoint"]), &words(&["Args", "Cmd"]));
+            self.add_patterns(&words(&["Test"]));
+            match value {
+                Value::Array(items) => left.extend(items),
+                Value::Object(fields) => left.extend(fields.into_iter().map(|it| it.1)),
+                _ => {}
+            }
         }
     }
 

@@ -182,6 +182,12 @@ impl KnownValues {
         }
     }
 
+    /// Adds what looks like a credential in a container's command. An option may be in the entrypoint and its value
+    /// among the arguments, and only the entrypoint may name the program.
+    pub(super) fn add_command(&mut self, entrypoint: &[String], arguments: &[String]) {
+        self.add_patterns(&[entrypoint, arguments].concat());
+    }
+
     /// Adds the credentials in a label or an option of a driver.
     pub(super) fn add_label(&mut self, key: &str, value: &str) {
         if credentials::is_named_password(key, value) {
@@ -225,6 +231,9 @@ impl KnownValue {
             ValueSource::Pattern | ValueSource::Replaced => false,
         };
         let is_missed = is_ordinary || value.len() < SEARCHED_BYTES_MIN || needles.is_kept(value);
+        if is_missed && self.source == ValueSource::Pattern {
+            needles.add_after_word(&self.around[0], value, instead);
+        }
         for between in ["=", "='", "=\"", ": ", ": '", ": \""] {
             if is_set_apart && is_missed {
                 needles.add_between([&format!("{name}{between}"), value, ""], MASK);
