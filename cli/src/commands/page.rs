@@ -5,6 +5,7 @@ use std::io::{self, Write as _};
 use std::path::Path;
 
 use swarmlab_core::console::Console;
+use swarmlab_core::diagnostic::Diagnostics;
 use swarmlab_core::pages::{BlockFailure, BlockRun, MarkdownPage};
 
 use super::example;
@@ -30,11 +31,20 @@ pub(super) fn run(
         complain!("swarmlab: {why}");
         None
     });
-    let Some((page, mut console)) = opened else {
+    let Some((text, mut page, mut console)) = opened else {
         return Ok(ExitCode::Input);
     };
     let mut spare = console.clone();
     let mut runs = play(&page, path, &mut console, arguments.repair);
+    if runs.iter().any(|it| has_failed(it, arguments))
+        && let Some(passed) = pass_on_default_cluster(&text, path, arguments)
+    {
+        (page, console, runs) = passed;
+        writeln!(
+            out,
+            "The page runs on the default machines, because it fails with the machine that only its constraint on `node.hostname` names.\n"
+        )?;
+    }
     mask::learn(|values| values.add_scenario(&console.saved()));
     let has_expectations = !console.source().expectations.is_empty();
     drop(console);
@@ -73,6 +83,31 @@ pub(super) fn run(
         writeln!(out, "not judged: `expect` of the cluster")?;
     }
     write_verdict(out, path, &runs, arguments)
+}
+
+fn has_failed(run: &BlockRun, arguments: &Run) -> bool {
+    run.failure.is_some() || (arguments.strict && !run.warnings.is_empty())
+}
+
+/// Plays a page without the machines that only its constraints name, as version 0.3 did. None unless it passes there.
+fn pass_on_default_cluster(
+    text: &str,
+    path: &Path,
+    arguments: &Run,
+) -> Option<(MarkdownPage, Console, Vec<BlockRun>)> {
+    let page = MarkdownPage::parse_for_default_cluster(text)?;
+    let mut console = start(&page.scenario, path, arguments).ok()?.ok()?;
+    let runs = play(&page, path, &mut console, arguments.repair);
+    let passes = !runs.iter().any(|it| has_failed(it, arguments));
+    passes.then_some((page, console, runs))
+}
+
+fn start(yaml: &str, path: &Path, arguments: &Run) -> io::Result<Result<Console, Diagnostics>> {
+    let parsed = input::parse_beside(yaml, &arguments.overrides.set, path)?;
+    Ok(parsed.and_then(|(mut scenario, _)| {
+        scenario.seed = arguments.overrides.seed.unwrap_or(scenario.seed);
+        Console::start(scenario, arguments.limits.budget())
+    }))
 }
 
 fn play(
@@ -140,10 +175,7 @@ fn write_verdict(
         format!(" ({})", counts.join(", "))
     };
     let (name, all) = (path.display(), blocks(runs.len()));
-    let failed = runs
-        .iter()
-        .filter(|it| it.failure.is_some() || (arguments.strict && !it.warnings.is_empty()))
-        .count();
+    let failed = runs.iter().filter(|it| has_failed(it, arguments)).count();
     if failed > 0 {
         writeln!(out, "✗ {name}: {failed} of {all} not as expected{details}")?;
         return Ok(ExitCode::Failed);
@@ -175,8 +207,12 @@ fn unusable_option(it: &Run) -> Option<&'static str> {
         .find_map(|(name, is_given)| is_given.then_some(name))
 }
 
-/// The page and its cluster. None if mistakes of the cluster have been reported.
-fn open(path: &Path, arguments: &Run, color: Color) -> io::Result<Option<(MarkdownPage, Console)>> {
+/// The text, the page and its cluster. None if mistakes of the cluster have been reported.
+fn open(
+    path: &Path,
+    arguments: &Run,
+    color: Color,
+) -> io::Result<Option<(String, MarkdownPage, Console)>> {
     let refuse = |why: &str| io::Error::other(format!("{}: {why}", path.display()));
     if let Some(option) = unusable_option(arguments) {
         return Err(refuse(&format!(
@@ -200,13 +236,10 @@ fn open(path: &Path, arguments: &Run, color: Color) -> io::Result<Option<(Markdo
         None => &page.scenario,
     };
     let settings = &arguments.overrides.set;
-    let console = input::parse_beside(yaml, settings, path)?.and_then(|(mut scenario, _)| {
-        scenario.seed = arguments.overrides.seed.unwrap_or(scenario.seed);
-        Console::start(scenario, arguments.limits.budget())
-    });
+    let console = start(yaml, path, arguments)?;
     let name = format!("the cluster of {}", path.display());
     let console = console.map_err(|why| input::report_with(settings, &why, yaml, &name, color));
-    Ok(console.ok().map(|console| (page, console)))
+    Ok(console.ok().map(|console| (text, page, console)))
 }
 
 /// What `--repair` does for a block, in sentences.

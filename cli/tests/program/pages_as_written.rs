@@ -439,3 +439,15 @@ fn a_repair_is_suggested_only_if_the_block_passes_with_it() {
         assert_eq!(out.contains("--repair writes"), helps, "{out}");
     }
 }
+
+#[test]
+fn a_constraint_gives_a_page_a_machine_only_if_the_page_passes_with_it() {
+    let create = "docker service create -d --name web --constraint node.hostname==gpu1 nginx";
+    let placed = passed(&[create, "docker service ps web | grep gpu1"], &[]);
+    assert!(placed.contains("name: gpu1") && !placed.contains("default machines"));
+    let pending = passed(&[create, "docker service ps web | grep Pending"], &[]);
+    assert!(pending.starts_with("The page runs on the default machines"));
+    // A page that fails on both clusters is reported on the inferred one.
+    let (out, code) = play(&page(&[create, "false"]), &[]);
+    assert!(code == Some(1) && out.contains("name: gpu1"), "{out}");
+}

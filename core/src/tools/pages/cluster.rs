@@ -60,6 +60,15 @@ struct ClusterReader<'p> {
 
 /// Returns the YAML of the scenario inferred for a page, or `None` if the default cluster fits the page.
 pub(super) fn infer(blocks: &[DraftBlock], markdown: &str) -> Option<String> {
+    read(blocks, markdown, true)
+}
+
+/// Whether the inferred cluster has a machine that only a constraint names.
+pub(super) fn has_constrained_machine(blocks: &[DraftBlock], markdown: &str) -> bool {
+    read(blocks, markdown, true) != read(blocks, markdown, false)
+}
+
+fn read(blocks: &[DraftBlock], markdown: &str, reads_constraints: bool) -> Option<String> {
     let commands: Vec<_> = blocks.iter().flat_map(DraftBlock::working).collect();
     let first = commands
         .iter()
@@ -78,7 +87,7 @@ pub(super) fn infer(blocks: &[DraftBlock], markdown: &str) -> Option<String> {
     if founding.is_none() && reader.is_written_for_default() {
         return None;
     }
-    reader.add_named(is_listed);
+    reader.add_named(is_listed, reads_constraints);
     reader.choose_first();
     if !is_listed {
         reader.add_unnamed();
@@ -172,7 +181,7 @@ impl<'p> ClusterReader<'p> {
 
     /// Adds the machines that prompts and commands name. If the page prints a node list (`is_listed`), adds only
     /// machines that it logs in to or joins, because any other name is the author's laptop or a mistake.
-    fn add_named(&mut self, is_listed: bool) {
+    fn add_named(&mut self, is_listed: bool, reads_constraints: bool) {
         let ids: Vec<&str> = self
             .rows(PlaceholderKind::Node)
             .map(|it| it[0])
@@ -214,7 +223,7 @@ impl<'p> ClusterReader<'p> {
                 .text()
                 .split("node.hostname")
                 .skip(1)
-                .filter(|_| !is_listed && !block.marks.block.fails);
+                .filter(|_| reads_constraints && !is_listed && !block.marks.block.fails);
             let values = constraints
                 .filter_map(|it| it.trim_start().strip_prefix("=="))
                 .map(str::trim_start);

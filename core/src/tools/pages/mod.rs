@@ -231,6 +231,17 @@ impl MarkdownPage {
         )
     }
 
+    /// Parses a page for the default cluster, if only a constraint such as `node.hostname==gpu1` gives it one of its
+    /// inferred machines. Such a page may mean to show a constraint that no node meets, which only a run can tell.
+    #[doc(hidden)]
+    pub fn parse_for_default_cluster(text: &str) -> Option<Self> {
+        Self::parse(text).ok().filter(|it| it.is_cluster_inferred)?;
+        let (_, mut drafts, _) = content::read(text.trim_start_matches('\u{feff}'), false).ok()?;
+        draft::read(&mut drafts).ok()?;
+        cluster::has_constrained_machine(&drafts, text)
+            .then(|| Self::read(text, Some(course_beginning()), false).ok())?
+    }
+
     fn read(text: &str, stored: Option<String>, is_earlier: bool) -> Result<Self, PageError> {
         let is_stored = stored.is_some();
         if text.len() > BYTES_MAX {
