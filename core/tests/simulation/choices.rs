@@ -1,8 +1,11 @@
 //! Choices: a list decides ties, delays and races, and a result names the races that it hangs on.
 
 use expect_test::expect;
+use swarmlab_core::chance::{ChoiceKind, Race};
+use swarmlab_core::lab::Outcome;
 use swarmlab_core::report::why;
 use swarmlab_core::scenario::ParsedScenario;
+use swarmlab_core::simulation::{RunOptions, Simulation};
 
 use crate::Played;
 
@@ -378,4 +381,128 @@ choices:
         test.yaml:6:28: error[E0007]: `slot-order` needs `order` with a list of names
         test.yaml:7:27: error[E0007]: `service-order` is about the whole swarm, so it has no `of`
         test.yaml:7:41: error[E0007]: `nth` counts from 1"#]].assert_eq(&heads.join("\n"));
+}
+
+/// Scenarios that together come to every kind of choice. Their `choices`, if any, are the last line.
+const OF_EVERY_KIND: [&str; 10] = [
+    "cluster: {managers: 1}
+steps: [{at: 1s, run: docker service create -d --name web nginx}, {at: 20s, freeze: manager1}, {at: 80s, thaw: manager1}]",
+    "cluster: {managers: 1, workers: 2}
+steps:
+- {at: 1s, run: docker service create -d --name web --update-order start-first --restart-max-attempts 1 alpine sleep 1d}
+- {at: 20s, run: docker service update -d --args false web}",
+    "cluster: {managers: 1, workers: 3}
+images: {'web:2': {missing: true}}
+steps:
+- {at: 1s, run: docker service create -d --name web --replicas 5 --update-order start-first --restart-condition none web:1}
+- {at: 1s, run: docker service create -d --name api --replicas 6 --update-parallelism 2 --update-order start-first --restart-max-attempts 1 web:1}
+- {at: 20s, run: docker service update -d --no-resolve-image --image web:2 web}
+- {at: 20s, run: docker service update -d --no-resolve-image --image web:2 api}",
+    "cluster: {managers: 1, nodes: [{name: fresh, role: worker, joined: false}]}
+steps:
+- {at: 1s, run: docker service create -d --name '1' --mode global --restart-condition none --reserve-memory 64M nginx}
+- {at: 20s, on: fresh, run: 'docker swarm join --token {token:worker} manager1:2377'}",
+    "cluster: {managers: 1, workers: 1}
+steps:
+- {at: 1s, run: docker network create -d overlay back}
+- {at: 2s, run: docker service create -d --name web --network back --constraint node.role==worker --restart-condition on-failure nginx}
+- {at: 20s, stop_engine: worker1}
+- {at: 22s, recover: worker1}",
+    "cluster: {managers: 1, workers: 1}
+steps:
+- {at: 1s, run: docker service create -d --name web --mode global -p 80:80 nginx}
+- {at: 20s, stop_engine: worker1}
+- {at: 22s, recover: worker1}
+choices: [{choice: gossip-sync, of: web.worker1, is: timed-out}]",
+    "cluster: {managers: 1, workers: 2}
+until: 30s
+steps:
+- {at: 1s, run: docker network create -d overlay n}
+- {at: 2s, run: docker service create -d --name one --mode global --reserve-cpu 3 nginx}
+- {at: 9s, run: docker service create -d --name two --mode global --reserve-cpu 3 --network n nginx}",
+    "cluster: {managers: 2, workers: 2}
+images: {'migrate:1': {exits: {after: 1m}}}
+until: 190s
+steps:
+- {at: 10s, stop_engine: manager2}
+- {at: 70s, recover: manager2}
+- {at: 3m, run: docker service create -d --name migrate --mode replicated-job --replicas 2 migrate:1}
+choices: [{choice: election-timeout, is: latest}, {choice: election-timeout, of: manager1, is: 11s}]",
+    "cluster: {managers: 3, workers: [{name: a, labels: {zone: a}}, {name: b, labels: {zone: b}}]}
+images: {flaky: {crashes: {probability: 0.3, after: 2s}}}
+files: {s.yml: 'services: {a: {image: flaky, deploy: {replicas: 3, placement: {preferences: [spread: node.labels.zone]}}}, b: {image: nginx}}'}
+steps:
+- {at: 1s, run: docker stack deploy -d -c s.yml s}
+- {at: 20s, crash: a}
+- {at: 60s, on: manager2, run: docker node demote manager1}
+choices: [{choice: node, of: s_a.1, is: b}]",
+    "cluster: {managers: 3, workers: 3}
+steps:
+- {at: 10s, crash: manager1}
+- {at: 10s, crash: worker1}
+- {at: 60s, recover: manager1}
+- {at: 90s, partition: manager2}
+- {at: 150s, heal: network}",
+];
+
+fn outcome(text: &str) -> Outcome {
+    let parsed = ParsedScenario::parse(text);
+    let (scenario, _) = parsed.unwrap_or_else(|it| panic!("{}", it.render(text, "a.yaml", false)));
+    Outcome::of_run(&scenario, &RunOptions::default()).expect("a run")
+}
+
+#[test]
+fn the_printed_entry_of_each_kind_of_choice_is_accepted_and_followed() {
+    let mut missing = ChoiceKind::ALL.to_vec();
+    for text in OF_EVERY_KIND {
+        let (scenario, _) = ParsedScenario::parse(text).expect("a scenario");
+        let mut options = RunOptions::default();
+        options.notes_choices = true;
+        let mut run = Simulation::start(&scenario, &options).expect("a swarm");
+        run.run_to_end();
+        let made = run.choices_made().iter().map(|it| &it.choice);
+        missing.retain(|kind| made.clone().all(|it| it.kind != *kind));
+        let entries: Vec<String> = made.map(|it| format!("\n- {it}")).collect();
+        let rest = text.split("\nchoices:").next().unwrap_or_default();
+        let again = outcome(&format!("{rest}\nchoices:{}", entries.concat()));
+        assert_eq!(again.verdict.unfollowed, [""; 0], "{text}");
+        assert_eq!(again.fingerprint, outcome(text).fingerprint, "{text}");
+    }
+    assert_eq!(missing, []);
+}
+
+/// Does to a scenario what the advice about a race says, as a user would.
+fn with_advice(text: &str, advice: &str) -> String {
+    let (_, advice) = advice.split_once("to play that, ").expect("advice");
+    match advice.split('`').collect::<Vec<_>>()[..] {
+        ["add ", key, " to the scenario"] => format!("{text}\n{key}"),
+        ["add ", entry, " to the scenario's ", "choices", ""] => {
+            format!("{}, {entry}]", text.strip_suffix(']').expect("a list"))
+        }
+        ["replace ", old, " with ", new, " in the scenario"] => text.replace(old, new),
+        _ => panic!("{advice}"),
+    }
+}
+
+#[test]
+fn the_advice_about_each_race_plays_its_other_outcome_and_then_the_first_again() {
+    // The order of a failure never counts as deciding, so no report has advice about it.
+    let mut missing: Vec<&str> = Race::ALL.iter().map(|it| it.kind.as_str()).collect();
+    missing.retain(|it| *it != ChoiceKind::FailureOrder.as_str());
+    for text in OF_EVERY_KIND {
+        for race in outcome(text).verdict.races {
+            missing.retain(|it| *it != race.choice);
+            let text = with_advice(text, &race.otherwise);
+            let verdict = outcome(&text).verdict;
+            assert_eq!(verdict.unfollowed, [""; 0], "{text}");
+            let mut races = verdict.races.into_iter();
+            let same = races.find(|it| (&it.choice, &it.service) == (&race.choice, &race.service));
+            // A race that only delays a task is mentioned only if it does.
+            let Some(other) = same else { continue };
+            assert_ne!(other.is, race.is, "{text}");
+            let back = outcome(&with_advice(&text, &other.otherwise)).verdict.races;
+            assert!(back.iter().any(|it| it.what == race.what), "{text}");
+        }
+    }
+    assert_eq!(missing, [""; 0]);
 }

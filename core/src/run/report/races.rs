@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::base::collections::StableSort as _;
 use crate::base::time::SimTime;
-use crate::state::chance::{Choice, ChoiceFate, ChoiceValue, RaceRun};
+use crate::state::chance::{Choice, ChoiceFate, ChoiceScope, ChoiceValue, RaceRun};
 use crate::state::context::Context;
 
 /// A race condition whose other outcome would have changed what happened to a service.
@@ -32,11 +32,10 @@ pub struct DecidingRace {
 }
 
 impl DecidingRace {
-    fn of(service: &str, run: &RaceRun) -> Self {
+    fn of(context: &Context, service: &str, run: &RaceRun) -> Self {
         let race = run.race;
         let [taken, other] =
             [run.is_upset, !run.is_upset].map(|it| &race.outcomes[usize::from(it)]);
-        let entry = Choice::new(race.kind, ChoiceValue::Word(other.word.to_owned())).of(service);
         Self {
             choice: race.kind.as_str().to_owned(),
             service: service.to_owned(),
@@ -45,8 +44,9 @@ impl DecidingRace {
             percent: race.percent(taken),
             what: format!("{} {}", run.subject, taken.what),
             otherwise: format!(
-                "or it {}; to play that, add `choices: [{entry}]` to the scenario",
-                other.what
+                "or it {}; to play that, {}",
+                other.what,
+                edit_for(context, service, run, other.word)
             ),
         }
     }
@@ -59,6 +59,32 @@ impl DecidingRace {
         {
             all.push(self);
         }
+    }
+}
+
+/// Says how to change a scenario so that a race has the outcome `word`.
+fn edit_for(context: &Context, service: &str, run: &RaceRun, word: &str) -> String {
+    let kind = run.race.kind;
+    let mut entry = Choice::new(kind, ChoiceValue::Word(word.to_owned()));
+    // `of` can name a service only for a choice about it or its tasks.
+    let is_of_service = matches!(kind.subject(), ChoiceScope::Service | ChoiceScope::Task);
+    entry.of = is_of_service.then(|| service.to_owned());
+    let written = || context.chance.fates().filter(|(it, _)| it.span.line > 0);
+    // A further entry might lose against the one that has decided the race, which names its subject most closely.
+    let followed = written().filter(|(it, fate)| it.kind == kind && **fate == ChoiceFate::Followed);
+    let ranked = followed.filter_map(|(it, _)| match it.of.as_deref() {
+        Some(of) if of == run.subject || !is_of_service => Some((0, it)),
+        Some(of) => (of == service).then_some((1, it)),
+        None => Some((2, it)),
+    });
+    match ranked.min_by_key(|(rank, it)| (*rank, it.nth.is_none())) {
+        Some((_, deciding)) => {
+            (entry.of, entry.nth) = (deciding.of.clone(), deciding.nth);
+            format!("replace `{deciding}` with `{entry}` in the scenario")
+        }
+        // A file cannot have the key twice.
+        None if written().next().is_some() => format!("add `{entry}` to the scenario's `choices`"),
+        None => format!("add `choices: [{entry}]` to the scenario"),
     }
 }
 
@@ -76,7 +102,7 @@ impl fmt::Display for DecidingRace {
 pub(super) fn deciding(context: &Context) -> Vec<DecidingRace> {
     let all = context.chance.deciding();
     let mut all: Vec<_> = all
-        .map(|(service, run)| DecidingRace::of(service, run))
+        .map(|(service, run)| DecidingRace::of(context, service, run))
         .collect();
     all.order_by_key(|it| it.at_ns);
     all
