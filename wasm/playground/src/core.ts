@@ -1971,6 +1971,9 @@ export interface MessageArgs {
   /** Equal nodes, and ties that are decided by the seed.
    * @example it is as good as {node}, and the tie is broken at random */
   "placement.tie_by_chance": { node: string };
+  /** Equal nodes, and a tie that the scenario decides.
+   * @example it is as good as {node}, and the tie is broken by `choices` */
+  "placement.tie_by_choice": { node: string };
   /** A command of the scenario file failed, or should have failed and did not.
    * @example line {line}: {command}: {error} */
   "problem.command": { line: number; command: string; error: string };

@@ -138,4 +138,6 @@ messages! {
     tie_by_name(node: &str) = "it is as good as {node}, and the tie is broken by name";
     /// Equal nodes, and ties that are decided by the seed.
     tie_by_chance(node: &str) = "it is as good as {node}, and the tie is broken at random";
+    /// Equal nodes, and a tie that the scenario decides.
+    tie_by_choice(node: &str) = "it is as good as {node}, and the tie is broken by `choices`";
 }

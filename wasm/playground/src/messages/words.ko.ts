@@ -594,6 +594,7 @@ export const ko: Wording = {
     `태스크가 ${count}개로 ${node}의 ${other_count}개보다 적습니다`,
   "placement.tie_by_name": ({ node }) => `${josa(node, "과/와")} 조건이 같아서 이름 순서로 정해집니다`,
   "placement.tie_by_chance": ({ node }) => `${josa(node, "과/와")} 조건이 같아서 무작위로 정해집니다`,
+  "placement.tie_by_choice": ({ node }) => `${josa(node, "과/와")} 조건이 같아서 \`choices\`에 따라 정해집니다`,
 
   "problem.command": ({ line, command, error }) => `${line}번째 줄: ${command}: ${error}`,
   "problem.container_command": ({ service, error }) => `${service}의 명령: ${error}`,

@@ -1,7 +1,4 @@
-//! How two scenarios differ in what affects a run. Compares nodes, services, steps and settings, not the
-//! text of the files.
-//!
-//! Left out: titles, notes and expectations.
+//! How two scenarios differ. Compares what each key means, not the text of the files.
 
 use std::fmt::{self, Write as _};
 
@@ -62,71 +59,67 @@ impl fmt::Display for ScenarioChange {
     }
 }
 
-/// Returns the differences between two scenarios, apart from titles, notes and expectations.
+/// The keys that are listed first, in this order. `nodes` stands for all keys that describe machines.
+const FIRST_KEYS: [&str; 16] = [
+    "seed",
+    "ties",
+    "until",
+    NODES,
+    "task_history_limit",
+    "networks",
+    "configs",
+    "secrets",
+    "services",
+    "timing",
+    "images",
+    "files",
+    "environment",
+    "overrides",
+    "traffic",
+    "steps",
+];
+const NODES: &str = "nodes";
+
+/// Returns the differences between two scenarios. Each key whose saved values differ has at least one.
 pub(super) fn between(a: &ParsedScenario, b: &ParsedScenario) -> Vec<ScenarioChange> {
     let mut found = Changes {
         all: Vec::new(),
         masks: [&a.mask, &b.mask],
     };
-    found.value("seed", &a.seed.to_string(), &b.seed.to_string());
-    let values = [a, b].map(|scenario| serde_json::to_value(scenario).unwrap_or_default());
-    let [from, to] = values.each_ref().map(Value::as_object);
-    let (Some(from), Some(to)) = (from, to) else {
-        return found.all;
-    };
-    found.field("ties", from, to, "by-name");
-    found.field("until", from, to, "nothing is left to do");
-    found.nodes(&a.nodes, &b.nodes);
-    let named = a.engine_versions.keys().chain(b.engine_versions.keys());
-    for name in named.collect::<FlatSet<_>>() {
-        if [a, b]
-            .iter()
-            .all(|it| it.nodes.iter().any(|node| node.name == *name))
-        {
-            let [old, new] = [a, b].map(|it| {
-                it.engine_versions
-                    .get(name)
-                    .map_or(ENGINE_VERSION, String::as_str)
-            });
-            found.value(&format!("engine version of {name}"), old, new);
+    let files = [a, b].map(saved_keys);
+    let keys: FlatSet<&str> = files
+        .iter()
+        .flat_map(Map::keys)
+        .map(String::as_str)
+        .collect();
+    let others = keys.into_iter().filter(|it| !FIRST_KEYS.contains(it));
+    for key in FIRST_KEYS.into_iter().chain(others) {
+        let (values, count) = (files.each_ref().map(|it| it.get(key)), found.all.len());
+        if values[0] == values[1] {
+            continue;
+        }
+        found.describe(key, values, [a, b]);
+        if found.all.len() == count {
+            found.add(Sign::Changed, key.replace('_', " "));
         }
     }
-    let [old, new] = [from, to].map(|file| file.get("cluster").and_then(Value::as_object));
-    if let (Some(old), Some(new)) = (old, new) {
-        for key in [
-            "task_history_limit",
-            "networks",
-            "configs",
-            "secrets",
-            "services",
-        ] {
-            found.field(key, old, new, "nothing");
-        }
-    }
-    for (key, noun) in [
-        ("timing", "timing of"),
-        ("images", "image"),
-        ("files", "file"),
-        ("environment", "variable"),
-    ] {
-        let entries = |file: &Map<String, Value>| match file.get(key) {
-            Some(Value::Object(entries)) => entries.clone(),
-            _ => Map::new(),
-        };
-        found.entries(noun, &entries(from), &entries(to));
-    }
-    let clients = |file: &Map<String, Value>| -> Map<String, Value> {
-        let clients = file.get("traffic").and_then(Value::as_array);
-        let clients = clients.into_iter().flatten().filter_map(|client| {
-            let name = client.get("name")?.as_str()?;
-            Some((name.to_owned(), client.clone()))
-        });
-        clients.collect_tree()
-    };
-    found.field("overrides", from, to, "none");
-    found.entries("client", &clients(from), &clients(to));
-    found.steps(&steps(a, from), &steps(b, to));
     found.all
+}
+
+/// Returns the keys of a scenario as it is saved, with those of `cluster` among them.
+fn saved_keys(scenario: &ParsedScenario) -> Map<String, Value> {
+    let Ok(Value::Object(mut keys)) = serde_json::to_value(scenario) else {
+        return Map::new();
+    };
+    if let Some(Value::Object(mut cluster)) = keys.remove("cluster") {
+        let machines = ["managers", "workers", NODES].map(|it| cluster.remove(it));
+        keys.insert(
+            NODES.to_owned(),
+            machines.map(Option::unwrap_or_default).to_vec().into(),
+        );
+        keys.extend(cluster);
+    }
+    keys
 }
 
 struct Changes<'s> {
@@ -138,8 +131,8 @@ struct Changes<'s> {
 type StepText = (SimTime, String);
 
 /// The steps of a scenario: commands as they are typed, the others with their keys.
-fn steps(scenario: &ParsedScenario, file: &Map<String, Value>) -> Vec<StepText> {
-    let written = file.get("steps").and_then(Value::as_array);
+fn steps(scenario: &ParsedScenario, written: Option<&Value>) -> Vec<StepText> {
+    let written = written.and_then(Value::as_array);
     let steps = scenario.steps.iter().zip(written.into_iter().flatten());
     let steps = steps.map(|(step, written)| {
         let mut words = String::new();
@@ -184,9 +177,55 @@ impl Changes<'_> {
         self.add(Sign::Changed, text);
     }
 
-    fn field(&mut self, key: &str, a: &Map<String, Value>, b: &Map<String, Value>, usual: &str) {
-        let [a, b] = [a, b].map(|of| shown(of.get(key), usual));
-        self.value(&key.replace('_', " "), &a, &b);
+    /// Records how the two values of a key differ.
+    fn describe(&mut self, key: &str, values: [Option<&Value>; 2], [a, b]: [&ParsedScenario; 2]) {
+        let noun = match key {
+            "timing" => "timing of",
+            "images" => "image",
+            "files" => "file",
+            "environment" => "variable",
+            "traffic" => "client",
+            NODES => return self.machines(a, b),
+            "steps" => return self.steps(&steps(a, values[0]), &steps(b, values[1])),
+            _ => {
+                let usual = match key {
+                    "seed" => "1",
+                    "ties" => "by-name",
+                    "until" => "nothing is left to do",
+                    "overrides" | "choices" => "none",
+                    _ if values.iter().flatten().any(|it| it.is_boolean()) => "false",
+                    _ => "nothing",
+                };
+                let [old, new] = values.map(|it| shown(it, usual));
+                return self.value(&key.replace('_', " "), &old, &new);
+            }
+        };
+        let [old, new] = values.map(|value| match value {
+            Some(Value::Object(entries)) => entries.clone(),
+            Some(Value::Array(items)) => (items.iter())
+                .filter_map(|it| Some((it.get("name")?.as_str()?.to_owned(), it.clone())))
+                .collect_tree(),
+            _ => Map::new(),
+        });
+        self.entries(noun, &old, &new);
+    }
+
+    fn machines(&mut self, a: &ParsedScenario, b: &ParsedScenario) {
+        self.nodes(&a.nodes, &b.nodes);
+        let named = a.engine_versions.keys().chain(b.engine_versions.keys());
+        for name in named.collect::<FlatSet<_>>() {
+            if [a, b]
+                .iter()
+                .all(|it| it.nodes.iter().any(|node| node.name == *name))
+            {
+                let [old, new] = [a, b].map(|it| {
+                    it.engine_versions
+                        .get(name)
+                        .map_or(ENGINE_VERSION, String::as_str)
+                });
+                self.value(&format!("engine version of {name}"), old, new);
+            }
+        }
     }
 
     /// Records the entries that were removed, changed or added between two maps. `noun` says what they are, as in
@@ -248,6 +287,14 @@ impl Changes<'_> {
             if let Some(other) = new.get(node.name.as_str()) {
                 for (what, old, new) in fields(node, other) {
                     self.value(&format!("{what} of {}", node.name), &old, &new);
+                }
+                // A default address follows from the position of its machine, and moves whenever one is added.
+                if a.len() == b.len() {
+                    self.value(
+                        &format!("address of {}", node.name),
+                        &node.address,
+                        &other.address,
+                    );
                 }
             }
         }

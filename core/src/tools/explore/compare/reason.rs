@@ -9,8 +9,10 @@ use crate::manager::scheduler::explain::{Explanation, PlacementVerdict, Ranked, 
 use crate::manager::scheduler::filters::Mismatch;
 use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::{RunOptions, Simulation};
+use crate::state::chance::{ChoiceFate, ChoiceKind};
 use crate::state::context::Ties;
 use crate::state::message::{Message, joined, placement as message};
+use crate::state::model::TaskName;
 
 /// A task that the scheduler places differently in two runs.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -53,14 +55,15 @@ pub(super) fn explain(
 ) -> Option<PlacementDifference> {
     let asked = placed.decisions.zip(*scenarios);
     let Both { a, b } = asked.map(|((at, task), scenario)| decided(scenario, at, task, options));
-    let whys = Both { a: a?, b: b? };
-    let nodes = whys.as_ref().map(node);
+    let decided = Both { a: a?, b: b? };
+    let whys = decided.as_ref().map(|it| &it.0);
+    let nodes = whys.map(node);
     let others = Both {
         a: nodes.b,
         b: nodes.a,
     };
-    let all = whys.as_ref().zip(others).zip(*scenarios);
-    let reasons = all.map(|((why, other), scenario)| reason(why, other, scenario.ties));
+    let all = decided.as_ref().zip(others);
+    let reasons = all.map(|((why, tie), other)| reason(why, other, *tie));
     let decisions = placed.decisions.zip(nodes).zip(reasons);
     Some(PlacementDifference {
         task: placed.name,
@@ -73,12 +76,15 @@ pub(super) fn explain(
     })
 }
 
+/// Says how a tie with a node is broken.
+type TieMessage = fn(&str) -> Message;
+
 fn decided(
     scenario: &ParsedScenario,
     at: SimTime,
     task: TaskId,
     options: &RunOptions,
-) -> Option<Explanation> {
+) -> Option<(Explanation, TieMessage)> {
     let options = RunOptions {
         forget_past: true,
         ..options.clone()
@@ -86,11 +92,29 @@ fn decided(
     // Starting cannot fail here, because the comparison has already simulated this scenario.
     let mut simulation = Simulation::start(scenario, &options).ok()?;
     simulation.run_until(SimTime(at.0.saturating_sub(1)));
-    if let Some(explanation) = simulation.clone().explain_next(task, at) {
-        return Some(explanation);
-    }
+    let next = simulation.clone().explain_next(task, at);
     simulation.run_until(at);
-    simulation.explain(task).map(|(_, explanation)| explanation)
+    let explanation = next.or_else(|| simulation.explain(task).map(|(_, it)| it))?;
+    let tie = match scenario.ties {
+        _ if has_chosen_nodes(&simulation, task) => message::tie_by_choice,
+        Ties::ByName => message::tie_by_name,
+        Ties::Seeded => message::tie_by_chance,
+    };
+    Some((explanation, tie))
+}
+
+/// Whether the scenario's `choices` have ordered the nodes for the service of a task. The node that they give one task
+/// is also what leaves the others for the rest.
+fn has_chosen_nodes(simulation: &Simulation, task: TaskId) -> bool {
+    let context = &simulation.swarm().kernel;
+    let service = (context.store.task(task)).and_then(|it| context.store.service(it.service_id?));
+    let is_own =
+        |of: &str| service.is_some_and(|it| [of, TaskName::parse(of).service].contains(&it.name()));
+    context.chance.fates().any(|(choice, fate)| {
+        matches!(choice.kind, ChoiceKind::Node | ChoiceKind::NodeOrder)
+            && *fate == ChoiceFate::Followed
+            && choice.of.as_deref().is_none_or(is_own)
+    })
 }
 
 fn node(why: &Explanation) -> Option<&str> {
@@ -102,7 +126,7 @@ fn node(why: &Explanation) -> Option<&str> {
 }
 
 /// Why a task is placed on its node and not on that of the other run.
-fn reason(why: &Explanation, other: Option<&str>, ties: Ties) -> Message {
+fn reason(why: &Explanation, other: Option<&str>, tie: TieMessage) -> Message {
     let failure = other.and_then(|other| failure(why, other));
     let (own, turn) = match &why.verdict {
         PlacementVerdict::Placed { hostname, turn, .. } => (hostname.as_str(), *turn),
@@ -123,7 +147,7 @@ fn reason(why: &Explanation, other: Option<&str>, ties: Ties) -> Message {
         if is_elsewhere {
             Some(message::other_branch(&other.hostname))
         } else {
-            better(own, other, ties)
+            better(own, other, tie)
         }
     });
     better.unwrap_or_else(|| text::why(turn))
@@ -145,7 +169,7 @@ fn failure(why: &Explanation, name: &str) -> Option<Message> {
 
 /// Returns why the scheduler prefers `own` to `other`: fewer failures, fewer tasks, or a tie-break. Returns `None` if
 /// `other` has the better counts.
-fn better(own: &Ranked, other: &Ranked, ties: Ties) -> Option<Message> {
+fn better(own: &Ranked, other: &Ranked, tie: TieMessage) -> Option<Message> {
     type Fewer = fn(u64, &str, u64) -> Message;
     let compared: [(u32, u32, Fewer); 3] = [
         (own.failures, other.failures, message::fewer_failures),
@@ -161,9 +185,6 @@ fn better(own: &Ranked, other: &Ranked, ties: Ties) -> Option<Message> {
         Some((own, its, fewer)) => {
             (own < its).then(|| fewer(own.into(), &other.hostname, its.into()))
         }
-        None => Some(match ties {
-            Ties::ByName => message::tie_by_name(&other.hostname),
-            Ties::Seeded => message::tie_by_chance(&other.hostname),
-        }),
+        None => Some(tie(&other.hostname)),
     }
 }
