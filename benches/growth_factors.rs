@@ -7,6 +7,7 @@
 //! Names after `--` select kinds; `--write` prints the larger scenarios instead, for a profiler.
 
 mod check_reports;
+mod claims;
 mod whole_commands;
 
 use std::fmt::Write as _;
@@ -466,6 +467,11 @@ fn time(text: &str, work: Work) -> Duration {
     start.elapsed()
 }
 
+/// The smaller and the larger size.
+const fn sizes(size: usize) -> [usize; 2] {
+    [size, size * FACTOR as usize]
+}
+
 /// The median ratio of the second time to the first, with the two times of that pair.
 fn median(mut pair: impl FnMut() -> [Duration; 2]) -> (f64, [String; 2]) {
     let ratio = |[first, second]: &[Duration; 2]| second.div_duration_f64(*first);
@@ -503,12 +509,16 @@ fn main() {
         );
     }
     let runs = KINDS.iter().map(|kind| (kind, run as Work));
-    let all = runs.chain(QUESTIONS.iter().map(|(kind, work)| (kind, *work)));
-    for (kind, work) in all.filter(|(kind, _)| is_chosen(kind.name)) {
-        let (small, large) = (
-            (kind.scenario)(kind.size),
-            (kind.scenario)(kind.size * FACTOR as usize),
-        );
+    let kinds = runs.chain(QUESTIONS.iter().map(|(kind, work)| (kind, *work)));
+    let kinds = kinds.map(|(kind, work)| {
+        let texts = sizes(kind.size).map(kind.scenario);
+        (kind.name, kind.size, texts, work)
+    });
+    let watched = claims::ALL.iter().map(|&(name, claim)| {
+        let texts = sizes(claims::SIZE).map(|size| claims::scenario(claim, size));
+        (name, claims::SIZE, texts, run as Work)
+    });
+    for (name, size, [small, large], work) in kinds.chain(watched).filter(|it| is_chosen(it.0)) {
         if writes {
             println!("{large}");
             continue;
@@ -517,10 +527,7 @@ fn main() {
             let small = (0..FACTOR).map(|_| time(&small, work)).sum::<Duration>() / FACTOR;
             [small, time(&large, work)]
         });
-        println!(
-            "{:34}{:>8}{small:>12}{large:>12}{factor:>9.1}",
-            kind.name, kind.size
-        );
+        println!("{name:34}{size:>8}{small:>12}{large:>12}{factor:>9.1}");
     }
     for row in whole_commands::ALL
         .iter()

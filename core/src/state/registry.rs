@@ -2,30 +2,15 @@
 //!
 //! Upstream: `distribution/reference`. Registries have every image that the scenario does not call missing.
 
-use std::borrow::Cow;
-
 use crate::state::context::{Context, Settings};
 use crate::state::engine::{ALL_OTHER_IMAGES, Image, WellKnownImage, split_name};
 use crate::state::message::{Message, tip};
-use crate::state::model::{ContainerSpec, Service, TaskSpec};
+use crate::state::model::{ContainerSpec, Service, TaskSpec, familiar_name};
 
 /// The familiar name of an image reference, with a tag and without a digest: `web:latest` for
 /// `docker.io/library/web@sha256:...`.
 pub fn familiar(reference: &str) -> String {
     familiar_name(reference).into_owned()
-}
-
-/// Returns the [`familiar`] name without copying it, if the reference has a tag.
-fn familiar_name(reference: &str) -> Cow<'_, str> {
-    let name = reference.split('@').next().unwrap_or_default();
-    let name = name.strip_prefix("docker.io/").unwrap_or(name);
-    let name = name.strip_prefix("library/").unwrap_or(name);
-    let has_tag = name.bytes().rfind(|byte| matches!(byte, b'/' | b':')) == Some(b':');
-    if has_tag {
-        name.into()
-    } else {
-        [name, ":latest"].concat().into()
-    }
 }
 
 /// The name of a reference in an image store. A digest replaces the tag.

@@ -188,7 +188,7 @@ impl Swarm {
     }
 
     /// Whether clients have a node with a working overlay network. Without one, they enter at the node of a task.
-    fn has_intact_node(&self) -> bool {
+    pub(crate) fn has_intact_node(&self) -> bool {
         let mut nodes = self.kernel.store.nodes();
         nodes.any(|it| self.has_power(it.id) && !self.is_isolated(it.id))
     }

@@ -135,6 +135,8 @@ pub(crate) struct AvailabilityHistory {
     uncounted: Vec<ServiceId>,
     /// The services whose available tasks have changed since expectations last asked.
     unjudged: FlatSet<ServiceId>,
+    /// The same for single tasks. None until expectations first ask.
+    unjudged_tasks: Option<Vec<TaskId>>,
     /// When tasks change without an event, by time and by task.
     due: BTreeSet<(SimTime, TaskId)>,
     due_at: BTreeMap<TaskId, SimTime>,
@@ -168,6 +170,10 @@ impl AvailabilityHistory {
 
     pub(super) fn take_unjudged(&mut self) -> FlatSet<ServiceId> {
         std::mem::take(&mut self.unjudged)
+    }
+
+    pub(super) fn take_unjudged_tasks(&mut self) -> Vec<TaskId> {
+        std::mem::take(self.unjudged_tasks.get_or_insert_default())
     }
 
     /// Whether [`Self::advance`] has nothing to catch up on, apart from touched containers.
@@ -275,6 +281,9 @@ impl AvailabilityHistory {
     }
 
     fn look(&mut self, swarm: &Swarm, id: TaskId, at: SimTime, log: &mut CauseLog) {
+        if let Some(tasks) = &mut self.unjudged_tasks {
+            tasks.push(id);
+        }
         let deleted = self.deleted.remove(&id);
         let Some(task) = swarm
             .kernel

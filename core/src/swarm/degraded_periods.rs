@@ -333,6 +333,11 @@ impl Swarm {
         self.degraded_periods.availability.take_unjudged()
     }
 
+    /// Returns the tasks whose availability may have changed since the last call. The first call only starts the list.
+    pub(crate) fn take_recounted_tasks(&mut self) -> Vec<TaskId> {
+        self.degraded_periods.availability.take_unjudged_tasks()
+    }
+
     /// Returns the degraded periods so far.
     pub(crate) fn degraded_periods(&self) -> Cow<'_, DegradedPeriods> {
         let (mut periods, now) = (Cow::Borrowed(&self.degraded_periods), self.kernel.now);

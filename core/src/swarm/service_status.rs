@@ -3,13 +3,16 @@
 //! It looks at the containers, because the managers count the tasks of a dead node as running until its
 //! heartbeat times out. `docker service ls` keeps docker's own count.
 
+use std::sync::Arc;
+
 use super::Swarm;
-use crate::base::ids::ServiceId;
+use crate::base::ids::TaskId;
 use crate::base::time::MINUTE;
 use crate::manager::orchestrator::dirty::is_task_dirty;
 use crate::manager::orchestrator::task::{is_invalid_node, node_meets, parse_constraints};
 use crate::manager::orchestrator::update::UpdateSupervisor;
 use crate::node::agent::{Container, HealthState};
+use crate::state::constraint::Constraint;
 use crate::state::model::{
     Availability, Node, RestartCondition, Service, ServiceMode, SlotKey, Task, TaskState,
 };
@@ -151,11 +154,9 @@ impl Swarm {
             && task.node_id.is_some_and(|node| self.has_power(node))
     }
 
-    /// The services whose containers may have changed since the last call, perhaps repeated.
-    pub(crate) fn take_touched_services(&mut self) -> impl Iterator<Item = ServiceId> {
-        let store = &self.kernel.store;
-        let tasks = self.agents.take_unjudged().into_tasks(store);
-        (tasks.into_iter()).filter_map(|task| store.task(task)?.service_id)
+    /// The tasks whose containers may have changed since the last call.
+    pub(crate) fn take_touched_tasks(&mut self) -> Vec<TaskId> {
+        self.agents.take_unjudged().into_tasks(&self.kernel.store)
     }
 
     /// Whether the container of a task runs and is healthy. That does not make it [available](Self::is_available).
@@ -194,17 +195,25 @@ impl Swarm {
             .filter(|it| it.spec.availability == Availability::Active)
     }
 
+    /// Whether a node is one of the [eligible](Self::eligible_nodes) ones.
+    pub(crate) fn is_eligible(&self, node: &Arc<Node>, service: &Service) -> bool {
+        let constraints = parse_constraints(&service.spec.task.placement.constraints);
+        node.spec.availability == Availability::Active && self.is_suitable(node, &constraints)
+    }
+
+    fn is_suitable(&self, node: &Arc<Node>, constraints: &[Constraint]) -> bool {
+        !is_invalid_node(Some(node))
+            && self.has_power(node.id)
+            && node_meets(constraints, node, &self.kernel.ids)
+    }
+
     /// The nodes that are up, not drained, and within the constraints of a service. They may be paused.
     pub(crate) fn suitable_nodes(&self, service: &Service) -> impl Iterator<Item = &Node> {
         let constraints = parse_constraints(&service.spec.task.placement.constraints);
         self.kernel
             .store
             .nodes()
-            .filter(move |node| {
-                !is_invalid_node(Some(node))
-                    && self.has_power(node.id)
-                    && node_meets(&constraints, node, &self.kernel.ids)
-            })
+            .filter(move |node| self.is_suitable(node, &constraints))
             .map(|node| &**node)
     }
 

@@ -1,11 +1,14 @@
 //! The law of selectors, skew, reserved shares and `stays`: they say what a user can work out from the lists of a session.
 
 use std::collections::BTreeMap;
+use std::fmt::Write as _;
 
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
-use swarmlab_core::lab::{Error, Lab, Property, Session, TaskState};
+use swarmlab_core::lab::{Error, Lab, Outcome, Property, Session, TaskState};
+use swarmlab_core::scenario::ParsedScenario;
+use swarmlab_core::simulation::{ExpectationOutcome, RunOptions};
 
 use crate::cases;
 
@@ -85,6 +88,80 @@ proptest! {
         ] {
             let error = Lab::new(lab.clone().at_end(property.clone()).to_yaml()?).play(&operations).err();
             prop_assert!(matches!((&error, holds), (None, true) | (Some(Error::Violated(_)), false)), "{property:?}: {error:?}");
+        }
+    }
+}
+
+/// Claims that some of the steps below make false, and others true again.
+const WATCHED: [&str; 10] = [
+    "service: tier=app, max_skew: 1",
+    "service: '*', per: zone, max_skew: 2",
+    "service: [web, 'zk*'], serving: {at_least: 4}",
+    "service: web, node: zone=a, running: {at_most: 2}",
+    "service: 'zk?', distinct: {at_least: 2}",
+    "service: web, per: zone, serving: {at_least: 1}",
+    "service: tier=app, apart_from: zk1",
+    "service: web, per: zone, stays: true",
+    "node: 'a*', tasks: {at_least: 1}",
+    "node: [a1, zone=b], max_reserved: {memory: 20%}",
+];
+const CHANGES: [&str; 16] = [
+    "crash: a1",
+    "recover: a1",
+    "crash: zone=b",
+    "stop_engine: a2",
+    "partition: b1",
+    "heal: network",
+    "kill: web.1",
+    "join: fresh",
+    "run: docker node update --availability drain a2",
+    "run: docker node update --label-add zone=b a1",
+    "run: docker node rm --force a1",
+    "run: docker service scale -d web=1 zk1=3",
+    "run: docker service update -d --label-add tier=app zk1",
+    "run: docker service update -d --constraint-add node.labels.zone==a web",
+    "run: docker service rm zk1",
+    "run: docker service create -d --name zk3 --mode global nginx",
+];
+
+proptest! {
+    #![proptest_config(cases(96))]
+
+    /// `always` follows the changes, whereas `at` counts everything afresh.
+    #[test]
+    fn a_watched_claim_fails_no_later_than_a_look_at_one_moment_does(
+        changes in vec((select(&CHANGES[..]), 1..20_u32), 1..6),
+    ) {
+        let mut text = "\
+cluster:
+  managers: [{name: m, availability: drain}]
+  workers: [{name: a, count: 2, labels: {zone: a}}, {name: b1, labels: {zone: b}}, {name: fresh, joined: false}]
+images: {slow: {warm_up: 3s}}
+steps:
+- run: docker service create -d --name web --replicas 3 --reserve-memory 1g --label tier=app -p 80:80 slow
+- run: docker service create -d --name zk1 --health-cmd true --health-interval 2s nginx
+- run: docker service create -d --name zk2 --label tier=app nginx
+- {at: 10s, run: 'true'}
+".to_owned();
+        for (change, after_s) in changes {
+            let _ = writeln!(text, "- {{after: {after_s}s, {change}}}");
+        }
+        text += "expect:\n";
+        let moments = (10..130).step_by(4);
+        for claim in WATCHED {
+            let _ = writeln!(text, "- {{always: {{from: 10s}}, {claim}}}");
+            for at_s in moments.clone() {
+                let _ = writeln!(text, "- {{at: {at_s}s, {claim}}}");
+            }
+        }
+        let (scenario, _) = ParsedScenario::parse(&text).expect("a scenario");
+        let outcome = Outcome::of_run(&scenario, &RunOptions::default()).expect("a run");
+        for own in outcome.expectations.chunks(1 + moments.count()) {
+            let mut failures = own.iter().map(|it| it.judgement.at.filter(|_| it.judgement.outcome == ExpectationOutcome::Fails));
+            let watched = failures.next().flatten();
+            if let Some(seen) = failures.flatten().next() {
+                prop_assert!(watched.is_some_and(|it| it <= seen), "{}", own[0].claim);
+            }
         }
     }
 }

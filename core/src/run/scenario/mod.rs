@@ -53,7 +53,8 @@ pub use expect::{
     TolerantClaim, TrafficClaim, When,
 };
 pub(crate) use expect::{
-    NodeLimits, Percent, ReservedShares, Selector, SelectorTerm, TaskTotals, node_label,
+    NodeLimits, Percent, ReservedShares, Selector, SelectorIndex, SelectorTerm, TaskTotals,
+    node_label,
 };
 pub(crate) use freedom::{EXISTS, Freedom, ThingKind};
 pub use lesson::{Countdown, Lesson, Question, Translated};

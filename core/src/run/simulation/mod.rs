@@ -212,6 +212,11 @@ impl Simulation {
         expectations::holds(self.history.world(), claim)
     }
 
+    /// Stops watching the expectations with this claim, and counts them as holding. It must not seek afterwards.
+    pub(crate) fn withdraw(&mut self, claim: &Claim) {
+        self.history.world_mut().expectations.withdraw(claim);
+    }
+
     /// Whether an expectation is false now, and still within its tolerance.
     pub(crate) fn has_lapse(&self) -> bool {
         self.history.world().expectations.has_lapse()

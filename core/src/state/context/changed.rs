@@ -4,7 +4,8 @@ use std::mem;
 
 use crate::base::collections::FlatSet;
 use crate::base::ids::{NodeId, ServiceId, TaskId};
-use crate::state::store::{Change, Commit};
+use crate::state::model::SlotKey;
+use crate::state::store::{Change, Commit, Delta};
 
 /// The changes since they were last taken.
 #[derive(Clone, Debug, Default)]
@@ -15,10 +16,46 @@ pub struct Changed {
     others: bool,
     /// Services of which an agent was assigned tasks.
     assigned: FlatSet<ServiceId>,
+    /// None until they are first taken, so that other runs pay nothing for them.
+    objects: Option<ChangedObjects>,
+}
+
+/// The objects that were created, changed or deleted, perhaps repeated.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct ChangedObjects {
+    pub(crate) services: Vec<ServiceId>,
+    pub(crate) nodes: Vec<NodeId>,
+    pub(crate) tasks: Vec<TaskId>,
+    /// The slots of the deleted ones among `tasks`, which the store no longer knows.
+    pub(crate) slots_of_deleted: Vec<(ServiceId, SlotKey)>,
+}
+
+impl ChangedObjects {
+    fn note(&mut self, change: &Change) {
+        match change {
+            Change::Service(delta) => self.services.push(delta.object().id),
+            Change::Node(delta) => self.nodes.push(delta.object().id),
+            Change::Task(delta) => {
+                self.tasks.push(delta.object().id);
+                if let Delta::Deleted(task) = delta {
+                    let slot = task.service_id.map(|it| (it, task.slot_key()));
+                    self.slots_of_deleted.extend(slot);
+                }
+            }
+            _ => {}
+        }
+    }
+
+    pub(crate) const fn is_empty(&self) -> bool {
+        self.services.is_empty() && self.nodes.is_empty() && self.tasks.is_empty()
+    }
 }
 
 impl Changed {
     pub(super) fn note(&mut self, commit: &Commit) {
+        if let Some(objects) = &mut self.objects {
+            commit.changes.iter().for_each(|it| objects.note(it));
+        }
         let mut last = None;
         for change in &commit.changes {
             let service = match change {
@@ -46,6 +83,11 @@ impl Changed {
     /// The services that were written, and whether other writes may concern every service.
     pub fn take_services(&mut self) -> (FlatSet<ServiceId>, bool) {
         (mem::take(&mut self.services), mem::take(&mut self.others))
+    }
+
+    /// The objects that were written. The first call only starts the list, and returns `None`.
+    pub(crate) fn take_objects(&mut self) -> Option<ChangedObjects> {
+        self.objects.replace(ChangedObjects::default())
     }
 
     /// The services of which agents were assigned tasks.

@@ -15,12 +15,14 @@ mod record;
 mod settings;
 
 pub use changed::Changed;
-pub(crate) use changed::ContainerNews;
+pub(crate) use changed::{ChangedObjects, ContainerNews};
 pub use choices::{Choices, RecordedSlot, Replay, StartFailure, TaskChoice};
 pub use event::Event;
 pub(crate) use gaps::{GapKind, Gaps};
 pub(crate) use incidents::{Incidents, LeftData};
-pub(crate) use overrides::{OverrideEffect, ServiceOverrides, SpecChange, SpecOverride};
+pub(crate) use overrides::{
+    AwaitedKind, AwaitedName, OverrideEffect, ServiceOverrides, SpecChange, SpecOverride,
+};
 pub use recent::RecentChanges;
 pub use record::{RaftStep, Record, RecordKind, Trace};
 pub use settings::{Amendment, Components, Settings, Ties};
@@ -292,6 +294,7 @@ impl Context {
         self.trace.record_each(commit.at, &commit.changes);
         self.recent.note(commit);
         self.changed.note(commit);
+        self.note_awaited_names(commit);
         (self.chance).on_changes(&self.store, commit.at, &commit.changes);
         if let Some(followed) = &mut self.followed {
             followed.on_changes(&self.store, &commit.changes);

@@ -7,7 +7,9 @@ use std::sync::Arc;
 use super::Context;
 use crate::base::ids::TaskId;
 use crate::base::time::SECOND;
-use crate::state::model::{ServiceSpec, Task};
+use crate::state::message::listed;
+use crate::state::model::{Annotations, Service, ServiceSpec, Task, familiar_name};
+use crate::state::store::{Change, Commit, Store};
 
 /// The first tasks of a service are created within this time.
 const FIRST_TASKS_NS: u64 = SECOND;
@@ -18,6 +20,71 @@ pub(crate) struct ServiceOverrides {
     pub(crate) specs: Vec<SpecOverride>,
     /// How much longer a task takes to start, unless it is one of the first of its service.
     pub(crate) start_delay_ns: u64,
+    /// The names in changes that have become steps, until the run has had an object with that name. No file has them.
+    pub(crate) awaited: Vec<AwaitedName>,
+}
+
+/// A name in a change that may be mistyped, which only the end of a run can tell.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct AwaitedName {
+    pub(crate) kind: AwaitedKind,
+    pub(crate) name: String,
+    /// The change.
+    pub(crate) written: String,
+}
+
+/// What a change takes a name for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum AwaitedKind {
+    Service,
+    /// A service, or its alias in a network.
+    Upstream,
+    /// The image of a service.
+    Image,
+    Network,
+    Secret,
+    Config,
+}
+
+impl AwaitedName {
+    fn is_of_service(&self, service: &Service) -> bool {
+        let task = &service.spec.task;
+        match self.kind {
+            AwaitedKind::Service => service.name() == self.name,
+            AwaitedKind::Upstream => {
+                service.name() == self.name
+                    || (task.networks.iter()).any(|it| it.aliases.contains(&self.name))
+            }
+            AwaitedKind::Image => familiar_name(&task.container.image) == familiar_name(&self.name),
+            AwaitedKind::Network | AwaitedKind::Secret | AwaitedKind::Config => false,
+        }
+    }
+
+    fn is_named(&self, kind: AwaitedKind, annotations: &Annotations) -> bool {
+        self.kind == kind && annotations.name == self.name
+    }
+
+    fn is_in(&self, change: &Change) -> bool {
+        match change {
+            Change::Service(it) => {
+                (it.before().into_iter().chain(it.present())).any(|it| self.is_of_service(it))
+            }
+            Change::Network(it) => {
+                self.is_named(AwaitedKind::Network, &it.object().spec.annotations)
+            }
+            Change::Secret(it) => self.is_named(AwaitedKind::Secret, &it.object().annotations),
+            Change::Config(it) => self.is_named(AwaitedKind::Config, &it.object().annotations),
+            _ => false,
+        }
+    }
+
+    fn exists(&self, store: &Store) -> bool {
+        store.services().any(|it| self.is_of_service(it))
+            || (store.networks())
+                .any(|it| self.is_named(AwaitedKind::Network, &it.spec.annotations))
+            || (store.secrets()).any(|it| self.is_named(AwaitedKind::Secret, &it.annotations))
+            || (store.configs()).any(|it| self.is_named(AwaitedKind::Config, &it.annotations))
+    }
 }
 
 /// Changes a spec. The parser of docker's flags is in a higher layer.
@@ -97,6 +164,60 @@ impl Context {
                 Arc::make_mut(&mut self.overrides).specs[index].effect = effect;
             }
         }
+    }
+
+    /// Stops waiting for the names that a commit has.
+    pub(super) fn note_awaited_names(&mut self, commit: &Commit) {
+        let has_come = |name: &AwaitedName| commit.changes.iter().any(|it| name.is_in(it));
+        if self.overrides.awaited.iter().any(has_come) {
+            let awaited = &mut Arc::make_mut(&mut self.overrides).awaited;
+            awaited.retain(|it| !has_come(it));
+        }
+    }
+
+    /// Returns a sentence for each change that has had no effect so far, because docker refuses it or because it names
+    /// something that the run has never had.
+    pub(crate) fn untried_changes(&self) -> Vec<String> {
+        let no_service = |name: &str| {
+            let names: Vec<&str> = self.store.services().map(|it| it.name()).collect();
+            let others = if names.is_empty() {
+                String::new()
+            } else {
+                format!(", only {}", listed(&names))
+            };
+            format!("the run creates no service `{name}`{others}")
+        };
+        let of_specs = self
+            .overrides
+            .specs
+            .iter()
+            .filter_map(|it| match &it.effect {
+                OverrideEffect::NoService => Some((&it.written, no_service(&it.service))),
+                OverrideEffect::Refused(why) => {
+                    Some((&it.written, self.mask.text(why).into_owned()))
+                }
+                OverrideEffect::Unchanged | OverrideEffect::Changed => None,
+            });
+        let missing = (self.overrides.awaited.iter()).filter(|it| !it.exists(&self.store));
+        let of_steps = missing.map(
+            |AwaitedName {
+                 kind,
+                 name,
+                 written,
+             }| {
+                let why = match kind {
+                    AwaitedKind::Service | AwaitedKind::Upstream => no_service(name),
+                    AwaitedKind::Image => format!("no service of the run has the image `{name}`"),
+                    AwaitedKind::Network => format!("the run creates no network `{name}`"),
+                    AwaitedKind::Secret => format!("the run creates no secret `{name}`"),
+                    AwaitedKind::Config => format!("the run creates no config `{name}`"),
+                };
+                (written, why)
+            },
+        );
+        (of_specs.chain(of_steps))
+            .map(|(written, why)| format!("`{}` was not tried: {why}", self.mask.text(written)))
+            .collect()
     }
 
     /// What a slow image adds to the start of a task. The first tasks are spared, or the story would begin without them.

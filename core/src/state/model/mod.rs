@@ -9,6 +9,7 @@
 mod address;
 mod cluster;
 mod form;
+mod image_name;
 mod network;
 mod node;
 mod resources;
@@ -29,6 +30,7 @@ pub use cluster::{
 };
 pub use form::SpecForm;
 pub(crate) use form::SpecPart;
+pub(crate) use image_name::familiar_name;
 pub use network::{
     IpamConfig, Network, NetworkAttachment, NetworkAttachmentConfig, NetworkSpec, OVERLAY,
     PREDEFINED_LABEL, VirtualIp,

@@ -21,7 +21,7 @@ pub(super) use file::{ExpectFile, lower, lower_one, raise};
 pub(crate) use load::{NodeLimits, Percent, ReservedShares};
 pub(crate) use placement::TaskTotals;
 pub use placement::{PlacementClaim, TolerantClaim};
-pub(crate) use selector::{Selector, SelectorTerm, node_label};
+pub(crate) use selector::{Selector, SelectorIndex, SelectorTerm, node_label};
 
 /// An expectation.
 #[derive(Clone, Debug, PartialEq, Eq)]

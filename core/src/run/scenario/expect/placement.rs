@@ -1,6 +1,7 @@
 //! Claims about where tasks are, and claims that may be false for a while.
 
-use super::{Claim, NodeLimits, Selector, SelectorTerm, numbers};
+use super::{Claim, NodeLimits, Selector, SelectorIndex, SelectorTerm, numbers};
+use crate::base::collections::FlatSet;
 use crate::run::scenario::{Count, NodeSetup};
 use crate::state::message::{Message, expect};
 use crate::state::model::{Service, TaskName};
@@ -115,9 +116,13 @@ impl PlacementClaim {
                 .into_iter()
                 .collect();
         };
-        let all = store.services().map(|it| &**it);
-        all.filter(|it| selector.terms().any(|term| term.matches_service(it)))
-            .collect()
+        let (index, all) = (SelectorIndex::new(selector.terms()), store.services());
+        all.filter(|it| index.selects(it)).map(|it| &**it).collect()
+    }
+
+    /// Whether a group counts that has no task but could take one.
+    pub(crate) fn counts_empty_groups(&self) -> bool {
+        self.max_skew.is_some() || self.serving.is_some_and(|it| !it.holds(0))
     }
 
     /// Whether the claim can distinguish two machines that differ only in their names.
@@ -199,7 +204,8 @@ impl Claim {
         let mut names = self.services();
         if let Self::Placement(claim) = self.strict() {
             let mut more = claim.selected_services(store);
-            more.retain(|it| !names.contains(&it.name()));
+            let named: FlatSet<&str> = names.iter().copied().collect();
+            more.retain(|it| !named.contains(it.name()));
             if more.len() <= MAIN_SERVICE_COUNT_MAX {
                 names.extend(more.into_iter().map(Service::name));
             }

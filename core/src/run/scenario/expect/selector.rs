@@ -6,6 +6,7 @@ use serde::de::value::SeqAccessDeserializer;
 use serde::de::{self, Deserializer, SeqAccess, Visitor};
 use serde::{Deserialize, Serialize, Serializer};
 
+use crate::base::collections::{FlatMap, StableSort as _};
 use crate::shell::matches_pattern;
 use crate::state::model::{Node, NodeRole, Service};
 
@@ -63,26 +64,103 @@ impl<'s> SelectorTerm<'s> {
             Self::Label(..) => false,
         }
     }
+}
 
-    pub(crate) fn matches_service(self, service: &Service) -> bool {
-        let Self::Label(key, pattern) = self else {
-            return self.matches_name(service.name());
-        };
-        let value = service.spec.annotations.labels.get(key);
-        value.is_some_and(|it| matches_pattern(pattern, it))
+/// The terms of a selector, arranged so that a long list takes hardly longer to match than a short one.
+#[derive(Clone, Debug)]
+pub(crate) struct SelectorIndex {
+    /// By the key of the label, or under `None` for names. Each list is in the order of `start`.
+    by_key: FlatMap<Option<String>, Vec<IndexedTerm>>,
+}
+
+#[derive(Clone, Debug)]
+struct IndexedTerm {
+    /// What every matching text begins with.
+    start: String,
+    /// None if only `start` itself matches.
+    pattern: Option<String>,
+    /// Its position in the selector.
+    number: usize,
+}
+
+impl SelectorIndex {
+    pub(crate) fn new<'t>(terms: impl Iterator<Item = SelectorTerm<'t>>) -> Self {
+        let mut by_key: FlatMap<_, Vec<_>> = FlatMap::new();
+        for (number, term) in terms.enumerate() {
+            let wildcard = |text: &str| text.find(['*', '?', '[', '\\']);
+            let (key, text, wildcard) = match term {
+                SelectorTerm::Name(name) => (None, name, None),
+                SelectorTerm::Pattern(text) => (None, text, wildcard(text)),
+                SelectorTerm::Label(key, text) => (Some(key.to_owned()), text, wildcard(text)),
+            };
+            by_key.entry(key).or_default().push(IndexedTerm {
+                start: text[..wildcard.unwrap_or(text.len())].to_owned(),
+                pattern: wildcard.map(|_| text.to_owned()),
+                number,
+            });
+        }
+        for terms in by_key.values_mut() {
+            terms.order_by(|a, b| a.start.cmp(&b.start));
+        }
+        Self { by_key }
     }
 
-    pub(crate) fn matches_node(self, node: &Node) -> bool {
-        let Self::Label(key, pattern) = self else {
-            return self.matches_name(node.hostname());
-        };
-        let value = match (key, node.role) {
+    pub(crate) fn term_count(&self) -> usize {
+        self.by_key.values().map(Vec::len).sum()
+    }
+
+    /// Whether a term is exactly this name.
+    pub(crate) fn has_name(&self, name: &str) -> bool {
+        let terms = self.by_key.get(&None).map_or(&[][..], Vec::as_slice);
+        starting_with(terms, name).any(|it| it.pattern.is_none())
+    }
+
+    pub(crate) fn selects(&self, service: &Service) -> bool {
+        !self.terms_of_service(service).is_empty()
+    }
+
+    /// Returns the positions of the terms that match a service.
+    pub(crate) fn terms_of_service(&self, service: &Service) -> Vec<usize> {
+        let labels = &service.spec.annotations.labels;
+        self.matching(service.name(), &|key| labels.get(key).map(String::as_str))
+    }
+
+    /// Returns the positions of the terms that match a node.
+    pub(crate) fn terms_of_node(&self, node: &Node) -> Vec<usize> {
+        self.matching(node.hostname(), &|key| match (key, node.role) {
             ("node.role", NodeRole::Manager) => Some("manager"),
             ("node.role", NodeRole::Worker) => Some("worker"),
             _ => node_label(node, key),
-        };
-        value.is_some_and(|it| matches_pattern(pattern, it))
+        })
     }
+
+    fn matching<'o>(&self, name: &'o str, label: &dyn Fn(&str) -> Option<&'o str>) -> Vec<usize> {
+        let mut found = Vec::new();
+        for (key, terms) in &self.by_key {
+            let Some(text) = key.as_deref().map_or(Some(name), label) else {
+                continue;
+            };
+            for end in text.char_indices().map(|it| it.0).chain([text.len()]) {
+                let matching = starting_with(terms, &text[..end]).filter(|it| match &it.pattern {
+                    Some(pattern) => pattern == "*" || matches_pattern(pattern, text),
+                    None => end == text.len(),
+                });
+                found.extend(matching.map(|it| it.number));
+            }
+        }
+        found
+    }
+}
+
+/// Returns the terms with exactly this `start`.
+fn starting_with<'t>(
+    terms: &'t [IndexedTerm],
+    start: &'t str,
+) -> impl Iterator<Item = &'t IndexedTerm> {
+    let first = terms.partition_point(|it| it.start.as_str() < start);
+    terms[first..]
+        .iter()
+        .take_while(move |it| it.start == start)
 }
 
 /// Returns the value of a label such as `zone`, `node.labels.zone` or `engine.labels.disk`.

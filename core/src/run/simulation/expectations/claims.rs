@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use super::placement;
 use super::serving::ServingCount;
+use super::tally::PlacementTally;
 use crate::base::collections::{BTreeSet, CollectTree as _};
 use crate::base::units::{Bytes, Cpus, Duration};
 use crate::docker::cli::Failure;
@@ -34,7 +34,7 @@ pub(super) fn look(stage: &Stage, claim: &Claim) -> (bool, Message) {
     (report.holds, report.into_message())
 }
 
-pub(super) fn look_at_totals<'t, I: Iterator<Item = &'t Arc<Task>>>(
+fn look_at_totals<'t, I: Iterator<Item = &'t Arc<Task>>>(
     stage: &Stage,
     tasks: impl Fn() -> I,
     wanted: &TaskTotals,
@@ -61,7 +61,7 @@ fn look_at_serving<'t>(
     report: &mut ClaimReport,
 ) {
     // A search requires one serving task of every service, and asks at each change of any of its tasks.
-    let enough = wanted.enough().filter(|_| report.seen.is_none());
+    let enough = wanted.enough().filter(|_| !report.has_values());
     let mut count = ServingCount::default();
     for task in tasks {
         if enough.is_some_and(|it| count.available >= it as u64) {
@@ -69,11 +69,7 @@ fn look_at_serving<'t>(
         }
         count.add(&stage.swarm, stage.serving_rule, task);
     }
-    let seen = count.seen_by(wanted);
-    report.value(count.meets(wanted), || match count.healthy - seen {
-        0 => message::exactly("serving", seen),
-        others => message::with_unavailable(message::exactly("serving", seen), others),
-    });
+    report.serving(wanted, count);
 }
 
 /// Compares a claim with the current state of the swarm.
@@ -99,9 +95,7 @@ fn compare(stage: &Stage, claim: &Claim, report: &mut ClaimReport) {
         }
         Claim::Tolerant(it) => compare(stage, &it.claim, report),
         Claim::Placement(claim) => {
-            if let Err(missing) = placement::compare(stage, claim, report) {
-                report.missing(|| missing);
-            }
+            PlacementTally::new(stage, Arc::new(claim.clone())).compare(stage, report);
         }
         Claim::Quorum(wanted) => {
             let has = !swarm.kernel.raft.is_empty() && swarm.can_act();
@@ -348,6 +342,19 @@ impl ClaimReport {
 
     pub(super) fn into_message(self) -> Message {
         message::seen(self.seen.unwrap_or_default())
+    }
+
+    /// Whether it collects the observed values.
+    pub(super) const fn has_values(&self) -> bool {
+        self.seen.is_some()
+    }
+
+    pub(super) fn serving(&mut self, wanted: Count, count: ServingCount) {
+        let seen = count.seen_by(wanted);
+        self.value(count.meets(wanted), || match count.healthy - seen {
+            0 => message::exactly("serving", seen),
+            others => message::with_unavailable(message::exactly("serving", seen), others),
+        });
     }
 
     fn missing(&mut self, what: impl FnOnce() -> Message) {

@@ -4,22 +4,27 @@
 
 use std::sync::Arc;
 
-use super::claims::ClaimReport;
-use super::selection::ClaimSubjects;
-use crate::base::collections::FlatMap;
+use crate::base::collections::{FlatMap, StableSort as _};
 use crate::base::ids::ServiceId;
-use crate::run::scenario::{Claim, PlacementClaim, Scenario, node_label};
+use crate::run::scenario::{Claim, PlacementClaim, Scenario, SelectorIndex, node_label};
+use crate::state::context::ChangedObjects;
 use crate::state::facts::{HasFuture, StateFacts};
-use crate::state::message::expect as message;
 use crate::state::model::{SlotKey, Task, TaskState};
 use crate::swarm::Swarm;
 
-/// The first place of each slot, such as `w1` or `zone=a`.
-type FirstPlaces = FlatMap<(ServiceId, SlotKey), Arc<str>>;
+type ServiceSlot = (ServiceId, SlotKey);
 
-/// Each claim of a scenario that has `stays`, with the first places of the slots that it selects.
+/// A claim that has `stays`, with the first place of each slot that it selects, such as `w1` or `zone=a`.
 #[derive(Clone, Debug)]
-pub(in crate::run::simulation) struct SlotHomes(Vec<(Arc<PlacementClaim>, FirstPlaces)>);
+struct ClaimHomes {
+    claim: Arc<PlacementClaim>,
+    services: Arc<SelectorIndex>,
+    places: FlatMap<ServiceSlot, Arc<str>>,
+}
+
+/// The first places for each claim of a scenario that has `stays`.
+#[derive(Clone, Debug)]
+pub(in crate::run::simulation) struct SlotHomes(Vec<ClaimHomes>);
 
 impl SlotHomes {
     pub(in crate::run::simulation) fn new(scenario: &Scenario, swarm: &Swarm) -> Self {
@@ -27,62 +32,90 @@ impl SlotHomes {
             .expectations
             .iter()
             .filter_map(|it| match it.claim.strict() {
-                Claim::Placement(claim) if claim.stays => {
-                    Some((Arc::new(claim.clone()), FlatMap::new()))
-                }
+                Claim::Placement(claim) if claim.stays => Some(ClaimHomes {
+                    claim: Arc::new(claim.clone()),
+                    services: Arc::new(SelectorIndex::new(claim.service_terms())),
+                    places: FlatMap::new(),
+                }),
                 _ => None,
             });
         let mut homes = Self(claims.collect());
         // The tasks of a snapshot run before the first event.
-        homes.note(swarm);
+        homes.note(swarm, None);
         homes
     }
 
-    /// Adds the slots that have begun to run, and forgets those that scaling down has removed.
-    pub(in crate::run::simulation) fn note(&mut self, swarm: &Swarm) {
+    pub(super) const fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    /// Returns the position of a claim among those with `stays`.
+    pub(super) fn index_of(&self, claim: &PlacementClaim) -> Option<usize> {
+        self.0.iter().position(|it| *it.claim == *claim)
+    }
+
+    /// Looks at the slots of what has changed, or else at all. The tasks of a slot that gets or loses its first place
+    /// then count as changed too.
+    pub(super) fn note(&mut self, swarm: &Swarm, mut changed: Option<&mut ChangedObjects>) {
+        if self.is_empty() {
+            return;
+        }
         let store = &swarm.kernel.store;
-        for (claim, places) in &mut self.0 {
-            places.retain(|&(service, slot), _| {
-                let newest = store.tasks_of_slot(service, slot).max_by_key(|it| it.id);
-                newest.is_some_and(|it| it.desired_state != TaskState::Remove)
-            });
-            for service in claim.selected_services(store) {
-                for task in store.tasks_of_service(service.id) {
-                    // The task of a global service belongs to its node, and cannot move.
-                    if let slot @ SlotKey::Slot(_) = task.slot_key()
-                        && task.is_wanted()
-                        && !places.contains_key(&(service.id, slot))
-                        && let Some(place) = running_place(swarm, claim, task)
-                    {
-                        places.insert((service.id, slot), place.into());
-                    }
+        let slot_of = |task: &Arc<Task>| Some((task.service_id?, task.slot_key()));
+        let mut slots: Vec<ServiceSlot> = if let Some(changed) = &changed {
+            let tasks = changed.tasks.iter().filter_map(|&it| store.task(it));
+            let services = changed.services.iter();
+            let tasks = tasks.chain(services.flat_map(|&it| store.tasks_of_service(it)));
+            let deleted = changed.slots_of_deleted.iter().copied();
+            tasks.filter_map(slot_of).chain(deleted).collect()
+        } else {
+            let known = self.0.iter().flat_map(|it| it.places.keys()).copied();
+            store.tasks().filter_map(slot_of).chain(known).collect()
+        };
+        slots.order();
+        slots.dedup();
+        for homes in &mut self.0 {
+            for &slot in &slots {
+                if homes.note(swarm, slot)
+                    && let Some(changed) = &mut changed
+                {
+                    let tasks = store.tasks_of_slot(slot.0, slot.1);
+                    changed.tasks.extend(tasks.map(|it| it.id));
                 }
             }
         }
     }
 
-    /// Reports the first task that runs elsewhere than the first task of its slot did.
-    pub(super) fn compare(
-        &self,
-        swarm: &Swarm,
-        claim: &PlacementClaim,
-        subjects: &ClaimSubjects<'_>,
-        report: &mut ClaimReport,
-    ) {
-        let places = self.0.iter().find(|it| *it.0 == *claim).map(|it| &it.1);
+    /// Returns where the first task of a task's slot ran, and where this one runs, if that is elsewhere.
+    pub(super) fn moved(&self, swarm: &Swarm, index: usize, task: &Task) -> Option<(&str, String)> {
         // A removed task may still be stopping when a new replica gets the number of its slot.
-        let mut tasks = subjects
-            .tasks()
-            .filter(|it| it.desired_state != TaskState::Remove);
-        let moved = tasks.find_map(|task| {
-            let service = swarm.kernel.store.service(task.service_id?)?;
-            let first = places?.get(&(service.id, task.slot_key()))?;
-            let place = running_place(swarm, claim, task).filter(|it| **it != **first)?;
-            Some(message::has_moved(service.name(), task.slot, first, &place))
-        });
-        report.value(moved.is_none(), || {
-            moved.unwrap_or_else(message::none_moved)
-        });
+        let homes = (self.0.get(index)).filter(|_| task.desired_state != TaskState::Remove)?;
+        let first = homes.places.get(&(task.service_id?, task.slot_key()))?;
+        let place = running_place(swarm, &homes.claim, task).filter(|it| **it != **first)?;
+        Some((first, place))
+    }
+}
+
+impl ClaimHomes {
+    /// Adds a slot that has begun to run, or forgets one that scaling down has removed. Returns whether it did either.
+    fn note(&mut self, swarm: &Swarm, key @ (service, slot): ServiceSlot) -> bool {
+        let store = &swarm.kernel.store;
+        let tasks = || store.tasks_of_slot(service, slot);
+        let is_removed =
+            (tasks().max_by_key(|it| it.id)).is_none_or(|it| it.desired_state == TaskState::Remove);
+        let is_forgotten = is_removed && self.places.remove(&key).is_some();
+        // The task of a global service belongs to its node, and cannot move.
+        if matches!(slot, SlotKey::Slot(_))
+            && !self.places.contains_key(&key)
+            && let Some(place) = tasks()
+                .filter(|it| it.is_wanted())
+                .find_map(|it| running_place(swarm, &self.claim, it))
+            && (store.service(service)).is_some_and(|it| self.services.selects(it))
+        {
+            self.places.insert(key, place.into());
+            return true;
+        }
+        is_forgotten
     }
 }
 
@@ -103,8 +136,8 @@ fn running_place(swarm: &Swarm, claim: &PlacementClaim, task: &Task) -> Option<S
 impl HasFuture for SlotHomes {
     fn tell(&self, facts: &mut StateFacts<'_>) {
         let Self(claims) = self;
-        for (index, (_, places)) in claims.iter().enumerate() {
-            for (&(service, slot), place) in places {
+        for (index, homes) in claims.iter().enumerate() {
+            for (&(service, slot), place) in &homes.places {
                 facts.of_slot(service, slot, "first place", (index, place));
             }
         }

@@ -1,11 +1,14 @@
 //! Evaluates a scenario's expectations during the run.
 
 mod claims;
+mod follower;
 mod homes;
 mod load;
 mod placement;
 mod selection;
 mod serving;
+mod sums;
+mod tally;
 
 use std::sync::Arc;
 
@@ -13,12 +16,13 @@ use serde::{Deserialize, Serialize};
 
 use claims::look;
 pub(super) use claims::{holds, newest_task};
+use follower::PlacementFollower;
 pub(super) use homes::SlotHomes;
 pub(super) use serving::ServingRule;
 
 use super::stage::Stage;
 use crate::base::collections::{CopyOnWrite, FlatMap, FlatSet, StableSort as _};
-use crate::base::ids::ServiceId;
+use crate::base::ids::{NodeId, ServiceId};
 use crate::base::time::SimTime;
 use crate::manager::dispatcher::REPORT_BATCH_INTERVAL_NS;
 use crate::run::scenario::{Claim, Expectation, When};
@@ -88,6 +92,7 @@ pub(super) struct Expectations {
     /// The indexes of the expectations whose tolerance was enough in this run, but may not be in one that is much alike.
     pub(super) doubts: FlatSet<(usize, ToleranceDoubt)>,
     watched: WatchedExpectations,
+    follower: PlacementFollower,
 }
 
 /// The `always` and `eventually` expectations by what can change their result, so that a change only
@@ -154,7 +159,9 @@ impl WatchedExpectations {
 
     /// Takes the expectations whose result may have changed, in order.
     fn take_open(&mut self, swarm: &mut Swarm) -> Vec<usize> {
-        self.suspects.extend(swarm.take_touched_services());
+        let touched = swarm.take_touched_tasks().into_iter();
+        self.suspects
+            .extend(touched.filter_map(|it| swarm.kernel.store.task(it)?.service_id));
         let names = Some(swarm.kernel.store.names_stamp());
         if self.names != names {
             self.names = names;
@@ -216,6 +223,9 @@ impl WatchedExpectations {
     }
 }
 
+/// Debug builds compare the followed counts with fresh ones while the swarm has at most this many tasks.
+const CHECKED_TASK_COUNT_MAX: usize = 64;
+
 /// Stands for services that do not exist.
 const NO_SERVICE: ServiceId = ServiceId(u32::MAX);
 
@@ -248,6 +258,7 @@ impl Expectations {
             failing: FlatMap::new(),
             lapses: FlatMap::new(),
             doubts: FlatSet::new(),
+            follower: PlacementFollower::default(),
             watched: WatchedExpectations {
                 open: (0..expectations.len()).collect(),
                 ..WatchedExpectations::default()
@@ -292,19 +303,22 @@ impl Expectations {
     }
 
     /// Takes the `always` and `eventually` expectations that changes since the last call concern.
-    pub(super) fn take_concerned(&mut self, swarm: &mut Swarm) -> Vec<usize> {
-        if self.list.is_empty() {
+    pub(super) fn take_concerned(stage: &mut Stage) -> Vec<usize> {
+        if stage.expectations.list.is_empty() {
             return Vec::new();
         }
+        let touched = PlacementFollower::follow(stage);
+        let (own, swarm) = (&mut stage.expectations, &mut stage.swarm);
+        own.watched.suspects.extend(touched);
         let recounted = swarm.take_recounted_services();
         if !recounted.is_empty() {
-            self.invalidate_services(recounted.into_iter());
+            own.invalidate_services(recounted.into_iter());
         }
         let state = (swarm.kernel.store.version(), swarm.can_act());
-        if self.seen.replace(state) == Some(state) {
+        if own.seen.replace(state) == Some(state) {
             return Vec::new();
         }
-        self.watched.take_open(swarm)
+        own.watched.take_open(swarm)
     }
 
     /// Evaluates the expectations from [`Self::take_concerned`].
@@ -322,9 +336,13 @@ impl Expectations {
                     When::Always { from, to } | When::Within { from, to },
                     ExpectationOutcome::Open,
                 ) => (Some(from), to),
-                _ => continue,
+                _ => {
+                    self.follower.forget(index);
+                    continue;
+                }
             };
             if to.is_some_and(|to| now > to) {
+                self.follower.forget(index);
                 continue;
             }
             if let Some(from) = from.filter(|&from| now <= from) {
@@ -334,8 +352,7 @@ impl Expectations {
                 }
                 continue;
             }
-            let holds = holds(stage, &expectation.claim);
-            self.watched.note(&stage.swarm, index, &expectation.claim);
+            let holds = self.holds_watched(stage, index);
             match (expectation.when, outcome) {
                 (_, ExpectationOutcome::Fails) => self.count_failing(index, now, holds),
                 (When::Eventually(_) | When::Within { .. }, _) if holds => {
@@ -349,6 +366,55 @@ impl Expectations {
         }
     }
 
+    /// Whether the claim of a watched expectation holds. Also notes when it has to be evaluated again.
+    fn holds_watched(&mut self, stage: &Stage, index: usize) -> bool {
+        let (expectation, kernel) = (&self.list[index], &stage.swarm.kernel);
+        let claim = &expectation.claim;
+        let Some(is_met) = self.follower.holds(stage, index, claim) else {
+            self.watched.note(&stage.swarm, index, claim);
+            return holds(stage, claim);
+        };
+        self.watched.open.push(index);
+        debug_assert!(
+            kernel.store.task_count() > CHECKED_TASK_COUNT_MAX
+                || kernel.queue.next_at() == Some(kernel.now)
+                || is_met == holds(stage, claim),
+            "at {}, the counts for expectation {index} have missed a change",
+            kernel.now
+        );
+        let is_decisive = match (expectation.when, claim) {
+            _ if self.judgements[index].outcome != ExpectationOutcome::Open => false,
+            (When::Always { .. }, Claim::Tolerant(_)) => false,
+            (When::Always { .. }, _) => !is_met,
+            _ => is_met,
+        };
+        // The history of availability catches up only after the last event of a moment, so count afresh before deciding.
+        if is_decisive {
+            holds(stage, claim)
+        } else {
+            is_met
+        }
+    }
+
+    /// Stops watching the expectations with this claim, and counts them as holding.
+    pub(super) fn withdraw(&mut self, claim: &Claim) {
+        for index in 0..self.list.len() {
+            if self.list[index].claim == *claim {
+                self.end_lapse(index);
+                self.failing.remove(&index);
+                self.judgements[index].outcome = ExpectationOutcome::Holds;
+            }
+        }
+    }
+
+    /// Notes that a node, or else any, may have lost or regained power.
+    pub(super) fn doubt_power(&mut self, node: Option<NodeId>) {
+        match node {
+            Some(node) => self.follower.note_booted(node),
+            None => self.follower.doubts_power = true,
+        }
+    }
+
     /// Requests an evaluation after something that the store does not show: a finished request, a
     /// container that ended, a node that lost power.
     pub(super) fn invalidate(&mut self) {
@@ -358,7 +424,7 @@ impl Expectations {
 
     /// The same after the store may have been exchanged for that of another swarm, whose stamps say nothing.
     pub(super) fn invalidate_store(&mut self) {
-        self.seen = None;
+        (self.seen, self.follower.reach) = (None, None);
         self.watched.open_all();
     }
 
@@ -376,6 +442,7 @@ impl Expectations {
     /// Invalidates earlier evaluations, because something is changed from outside.
     pub(super) fn invalidate_all(&mut self) {
         self.watched.is_in_doubt = true;
+        self.doubt_power(None);
         // A tolerance runs out without any change.
         self.watched.open.extend(self.lapses.keys());
     }
@@ -476,7 +543,7 @@ impl Expectations {
             look(stage, claim)
         };
         // A tolerance that outlasts the period must not hide a misspelt selector.
-        let is_void = !holds && selection::is_void(&stage.swarm.kernel.store, claim);
+        let is_void = !holds && placement::is_void(stage, claim);
         let holds = self.tolerate(index, now, holds, stage) && !is_void;
         let since = self.end_lapse(index).unwrap_or(now);
         let outcome = if holds {

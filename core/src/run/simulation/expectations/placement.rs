@@ -1,57 +1,148 @@
-//! Compares a claim about placement with where tasks serve.
+//! Compares a claim about placement with the counts of its tasks.
 
 use std::sync::Arc;
 
-use super::claims::{ClaimReport, look_at_totals};
+use super::claims::ClaimReport;
 use super::load;
-use super::selection::ClaimSubjects;
-use super::serving::ServingCount;
-use crate::base::collections::FlatMap;
-use crate::run::scenario::{Count, PlacementClaim, node_label};
+use super::sums::TaskFact;
+use super::tally::{GroupTally, PlacementTally};
+use crate::run::scenario::{Claim, SelectorTerm, TaskTotals};
 use crate::run::simulation::stage::Stage;
 use crate::state::message::{Message, expect as message};
-use crate::state::model::{Node, Task, TaskState};
 
 /// The observed values name at most this many services whose tasks wait.
 const WAITING_SHOWN: usize = 4;
 
-/// Serving tasks, by node or by value of a label.
-struct TaskSpread<'s>(FlatMap<&'s str, ServingCount>);
+/// Whether a claim has a selector, and a part of it matches nothing.
+pub(super) fn is_void(stage: &Stage, claim: &Claim) -> bool {
+    let Claim::Placement(claim) = claim.strict() else {
+        return false;
+    };
+    (claim.services.is_some() || claim.nodes.is_some())
+        && PlacementTally::new(stage, Arc::new(claim.clone())).lacks_subject()
+}
 
-impl<'s> TaskSpread<'s> {
-    fn of(
-        stage: &'s Stage,
-        tasks: &mut dyn Iterator<Item = &'s Arc<Task>>,
-        label: Option<&str>,
-    ) -> Self {
-        let swarm = &stage.swarm;
-        let (store, mut counts) = (&swarm.kernel.store, FlatMap::<_, ServingCount>::new());
-        for task in tasks.filter(|it| swarm.is_healthy(it)) {
-            if let Some(group) = task.node_id.and_then(|it| group_of(store.node(it)?, label)) {
-                counts
-                    .entry(group)
-                    .or_default()
-                    .add(swarm, stage.serving_rule, task);
+impl PlacementTally {
+    /// Reports whether the claim holds, and what was seen. Only the latter takes longer on a larger cluster.
+    pub(super) fn compare(&self, stage: &Stage, report: &mut ClaimReport) {
+        let claim = &self.claim;
+        if self.lacks_subject() {
+            return report.value(false, || self.missing_subject());
+        }
+        for (name, id) in [&claim.together_with, &claim.apart_from]
+            .into_iter()
+            .zip(self.others)
+        {
+            if let (Some(name), None) = (name, id) {
+                return report.value(false, || message::no_service(name));
             }
         }
-        Self(counts)
+        if claim.each_node.is_some() {
+            load::compare(&stage.swarm, self, report);
+        } else if let Some(total) = &claim.total {
+            self.compare_totals(stage, total, report);
+        } else {
+            self.compare_groups(report);
+        }
+        if claim.stays {
+            let has_stayed = self.summary.total.count(TaskFact::Moved) == 0;
+            report.value(has_stayed, || {
+                self.first_move(stage).unwrap_or_else(message::none_moved)
+            });
+        }
     }
 
-    /// Returns the difference between the fullest and the emptiest group.
-    fn skew(&self) -> u64 {
-        let counts = || self.0.values().map(|it| it.healthy);
-        counts().max().unwrap_or(0) - counts().min().unwrap_or(0)
+    fn lacks_label(&self) -> bool {
+        self.claim.label.is_some() && self.summary.grouped_node_count == 0
     }
 
-    /// `wanted` is the count of the claim, which decides which of the two numbers of a group is shown.
-    fn message(&self, service: &str, wanted: Option<Count>) -> Message {
-        let counts: Vec<String> = self
-            .0
-            .iter()
-            .map(|(group, count)| {
-                let count = wanted.map_or(count.healthy, |it| count.seen_by(it));
-                format!("{group}×{count}")
+    fn lacks_subject(&self) -> bool {
+        self.lacks_label()
+            || self.services.has_unmatched_term()
+            || self.selected_nodes.has_unmatched_term()
+    }
+
+    /// Names the first label or term that matches nothing.
+    fn missing_subject(&self) -> Message {
+        let claim = &self.claim;
+        let service = (self.services.unmatched_term()).and_then(|it| claim.service_terms().nth(it));
+        let node = (self.selected_nodes.unmatched_term()).and_then(|it| claim.node_terms().nth(it));
+        match (
+            service.filter(|_| !self.lacks_label()),
+            node.filter(|_| !self.lacks_label()),
+        ) {
+            (Some(SelectorTerm::Name(name)), _) => message::no_service(name),
+            (Some(term), _) => message::no_service_matches(&term.to_string()),
+            (None, Some(SelectorTerm::Name(name))) => message::no_node(name),
+            (None, Some(term)) => message::no_node_matches(&term.to_string()),
+            (None, None) => message::no_label(claim.label.as_deref().unwrap_or_default()),
+        }
+    }
+
+    fn compare_totals(&self, stage: &Stage, wanted: &TaskTotals, report: &mut ClaimReport) {
+        let (store, total) = (&stage.swarm.kernel.store, &self.summary.total);
+        report.count("running", wanted.running, || total.count(TaskFact::Running));
+        if let Some(serving) = wanted.serving {
+            report.serving(serving, total.serving());
+        }
+        report.count("desired", wanted.desired, || total.count(TaskFact::Desired));
+        report.count("pending", wanted.pending, || total.count(TaskFact::Pending));
+        if report.holds
+            || !report.has_values()
+            || wanted.pending.is_none()
+            || self.claim.services.is_none()
+        {
+            return;
+        }
+        // A total does not show whose tasks wait for a node.
+        let waiting = self.services.ids().filter_map(|id| {
+            let count = self.tasks_with(store, id, TaskFact::Pending).count() as u64;
+            Some((store.service(id).filter(|_| count > 0)?.name(), count))
+        });
+        for (name, count) in waiting.take(WAITING_SHOWN) {
+            report.value(false, || {
+                message::claim(
+                    message::subject(name),
+                    vec![message::exactly("pending", count)],
+                )
+            });
+        }
+    }
+
+    fn compare_groups(&self, report: &mut ClaimReport) {
+        let (claim, summary) = (&self.claim, &self.summary);
+        let sizes = || summary.sizes.keys();
+        let skew = sizes().next_back().unwrap_or(&0) - sizes().next().unwrap_or(&0);
+        let holds = summary.broken_count == 0
+            && claim.distinct.is_none_or(|it| summary.places.meets(it))
+            && claim.max_skew.is_none_or(|most| skew <= most)
+            && (!summary.sizes.is_empty() || claim.serving.is_none_or(|it| it.holds(0)));
+        report.value(holds, || {
+            // The count of the claim decides which of the two numbers of a group is shown.
+            let wanted = claim.serving.or(claim.distinct);
+            self.spread(&claim.service_text(), &|group| {
+                let count = group.sums.serving();
+                (group.counts()).then(|| wanted.map_or(count.healthy, |it| count.seen_by(it)))
             })
+        });
+        for (name, fact) in [
+            (&claim.together_with, TaskFact::Companion),
+            (&claim.apart_from, TaskFact::Rival),
+        ] {
+            let Some(name) = name else { continue };
+            report.value(holds, || {
+                self.spread(name, &|group| {
+                    Some(group.sums.count(fact)).filter(|&it| it > 0)
+                })
+            });
+        }
+    }
+
+    /// Lists the groups for which `count` has a number, as in `web a×2 b×0`.
+    fn spread(&self, service: &str, count: &dyn Fn(&GroupTally) -> Option<u64>) -> Message {
+        let counts: Vec<String> = self
+            .groups()
+            .filter_map(|(name, group)| Some(format!("{name}×{}", count(group)?)))
             .collect();
         if counts.is_empty() {
             message::nothing(service)
@@ -59,112 +150,15 @@ impl<'s> TaskSpread<'s> {
             message::value(service, &counts.join(" "))
         }
     }
-}
 
-/// A node without the label is in no group.
-fn group_of<'n>(node: &'n Node, label: Option<&str>) -> Option<&'n str> {
-    label.map_or(Some(node.hostname()), |it| node_label(node, it))
-}
-
-/// Reports whether the claim holds, and what was seen. The error names what does not exist.
-pub(super) fn compare(
-    stage: &Stage,
-    claim: &PlacementClaim,
-    report: &mut ClaimReport,
-) -> Result<(), Message> {
-    let subjects = ClaimSubjects::of(&stage.swarm.kernel.store, claim)?;
-    if let Some(limits) = &claim.each_node {
-        load::compare(&stage.swarm, claim, limits, &subjects, report);
-    } else if let Some(total) = &claim.total {
-        look_at_totals(stage, || subjects.tasks(), total, report);
-        if !report.holds && total.pending.is_some() && claim.services.is_some() {
-            name_waiting(&subjects, report);
-        }
-    } else {
-        compare_groups(stage, claim, &subjects, report)?;
+    /// Describes the first task that runs elsewhere than the first task of its slot did.
+    fn first_move(&self, stage: &Stage) -> Option<Message> {
+        let store = &stage.swarm.kernel.store;
+        self.services.ids().find_map(|id| {
+            let task = self.tasks_with(store, id, TaskFact::Moved).next()?;
+            let (first, place) = stage.homes.moved(&stage.swarm, self.home_index?, task)?;
+            let name = store.service(id)?.name();
+            Some(message::has_moved(name, task.slot, first, &place))
+        })
     }
-    if claim.stays {
-        stage.homes.compare(&stage.swarm, claim, &subjects, report);
-    }
-    Ok(())
-}
-
-/// Adds the services whose tasks wait for a node, which a total does not show.
-fn name_waiting(subjects: &ClaimSubjects<'_>, report: &mut ClaimReport) {
-    let mut counts = FlatMap::<_, u64>::new();
-    for task in subjects.tasks() {
-        if task.desired_state <= TaskState::Running && task.status.state <= TaskState::Pending {
-            *counts.entry(task.service_id).or_default() += 1;
-        }
-    }
-    let waiting = subjects
-        .services
-        .iter()
-        .filter_map(|it| Some((it.name(), *counts.get(&Some(it.id))?)));
-    for (name, count) in waiting.take(WAITING_SHOWN) {
-        report.value(false, || {
-            message::claim(
-                message::subject(name),
-                vec![message::exactly("pending", count)],
-            )
-        });
-    }
-}
-
-fn compare_groups<'s>(
-    stage: &'s Stage,
-    claim: &PlacementClaim,
-    subjects: &ClaimSubjects<'s>,
-    report: &mut ClaimReport,
-) -> Result<(), Message> {
-    let (store, label) = (&stage.swarm.kernel.store, claim.label.as_deref());
-    let mut own = TaskSpread::of(stage, &mut subjects.tasks(), label);
-    let places = ServingCount {
-        available: own.0.values().filter(|it| it.available > 0).count() as u64,
-        healthy: own.0.len() as u64,
-    };
-    let mut holds = claim.distinct.is_none_or(|it| places.meets(it));
-    let mut others = Vec::new();
-    for (name, is_together) in [(&claim.together_with, true), (&claim.apart_from, false)] {
-        let Some(name) = name else { continue };
-        let id = store
-            .service_by_name(name)
-            .ok_or_else(|| message::no_service(name))?
-            .id;
-        let other = TaskSpread::of(stage, &mut store.tasks_of_service(id), label);
-        // A selector such as `*` matches the other service too, which is not compared with itself.
-        let rest = claim.services.is_some().then(|| {
-            TaskSpread::of(
-                stage,
-                &mut subjects.tasks().filter(|it| it.service_id != Some(id)),
-                label,
-            )
-        });
-        let mut groups = rest.as_ref().unwrap_or(&own).0.keys();
-        holds &= groups.all(|group| other.0.contains_key(group) == is_together);
-        others.push((name, other));
-    }
-    let needs_tasks = claim.serving.is_some_and(|it| !it.holds(0));
-    if needs_tasks || claim.max_skew.is_some() {
-        let nodes = subjects
-            .services
-            .iter()
-            .flat_map(|it| stage.swarm.eligible_nodes(it));
-        let nodes = nodes.filter(|it| subjects.covers(Some(it.id)));
-        for group in nodes.filter_map(|node| group_of(node, label)) {
-            own.0.entry(group).or_default();
-        }
-    }
-    holds &= !(needs_tasks && own.0.is_empty());
-    holds &= claim
-        .serving
-        .is_none_or(|wanted| own.0.values().all(|it| it.meets(wanted)));
-    holds &= claim.max_skew.is_none_or(|most| own.skew() <= most);
-    report.value(holds, || {
-        own.message(&claim.service_text(), claim.serving.or(claim.distinct))
-    });
-    for (name, other) in others {
-        report.value(holds, || other.message(name, None));
-    }
-    Ok(())
 }

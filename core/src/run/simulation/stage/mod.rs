@@ -255,8 +255,7 @@ impl Stage {
     }
 
     fn watch_expectations(&mut self) {
-        self.homes.note(&self.swarm);
-        let concerned = self.expectations.take_concerned(&mut self.swarm);
+        let concerned = Expectations::take_concerned(self);
         if !concerned.is_empty() {
             self.judge(|expectations, stage| expectations.watch(stage, &concerned));
         }
@@ -466,6 +465,11 @@ impl Stage {
 
     /// Re-evaluates expectations that an event can affect without writing to the store.
     fn look_again_after(&mut self, event: &Event) {
+        match *event {
+            Event::NodeBooted { node } => self.expectations.doubt_power(Some(node)),
+            Event::ScenarioStep { .. } => self.expectations.doubt_power(None),
+            _ => {}
+        }
         let store = &self.swarm.kernel.store;
         let services = match *event {
             Event::AgentStep { task, .. } => {
