@@ -607,3 +607,79 @@ fn the_warning_about_even_managers_goes_when_a_setting_adds_one() {
     };
     assert!(warns("run - --set workers=+1") && !warns("run - --set managers=+1"));
 }
+
+#[test]
+fn a_mistyped_name_in_a_change_fails_every_command() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let setup = [
+        "docker network create -d overlay back",
+        "echo a | docker secret create token -",
+        "echo a | docker config create conf -",
+        "docker service create -d --name api nginx",
+        "docker service create -d --name web --replicas 3 --health-cmd true nginx",
+    ];
+    let steps = setup.map(|it| format!("- run: {it}\n")).concat();
+    let expect = "expect: [{at: end, service: web, running: {at_least: 1}}]";
+    for (name, text) in [
+        (
+            "s.yaml",
+            format!("cluster: {{managers: 1, workers: 2}}\n{expect}\nsteps:\n{steps}"),
+        ),
+        ("p.md", format!("```sh\n{}\n```\n", setup.join("\n"))),
+    ] {
+        std::fs::write(folder.path().join(name), text).expect("a file");
+    }
+    let said = |command: &str, change: &str| {
+        let arguments = [words(command), vec!["--set", change]].concat();
+        let (out, error, code) = run_in(folder.path(), &arguments, &[]);
+        assert!(!out.contains("line 0"), "{command} {change}: {out}");
+        (out + &error, code)
+    };
+    let check = "check s.yaml --only-expected --faults 0 --ties by-name";
+    for (change, name) in [
+        ("update=#", "web"),
+        ("#.replicas=2", "web"),
+        ("#.replicas=2@50s", "web"),
+        ("kill=#.1@50s", "web"),
+        ("unhealthy=#.1@50s", "web"),
+        ("calls=#,api", "web"),
+        ("calls=web,#:80", "api"),
+        ("push=#", "nginx"),
+        ("web.network-add=#@50s", "back"),
+        ("web.secret-add=source=#,target=a@50s", "token"),
+        ("web.config-add=#@50s", "conf"),
+    ] {
+        let [right, wrong] = [name, "typo"].map(|it| change.replace('#', it));
+        for command in [
+            check,
+            "check s.yaml --only-expected --depth 1 --runs 3 --ties by-name --no-remedies",
+            "run s.yaml",
+            "run s.yaml --vary workers=2,3 --seeds 1",
+            "sweep s.yaml --seeds 1",
+            "run p.md",
+        ] {
+            let (text, code) = said(command, &wrong);
+            assert!(
+                code == Some(1) && text.contains("`typo`"),
+                "{command} {wrong}: {text}"
+            );
+        }
+        for command in [check, "run p.md"] {
+            let (text, code) = said(command, &right);
+            assert_eq!(code, Some(0), "{command} {right}: {text}");
+        }
+    }
+    // These may be meant to have no effect, so they only leave a question open.
+    for (command, change) in [
+        ("check s.yaml --only-expected --faults 0", "kill=web.9"),
+        (
+            "check s.yaml --only-expected --faults 0",
+            "run=docker service scale typo=2",
+        ),
+        ("run s.yaml --vary workers=2,3 --seeds 1", "kill=web.9"),
+    ] {
+        let (text, code) = said(command, change);
+        assert!(code == Some(0) && !text.contains("\n✓"), "{text}");
+    }
+    said("run s.yaml --until 5s", "update=web@1m");
+}

@@ -304,14 +304,16 @@ fn unreached(scenario: &Scenario, end: SimTime) -> Option<String> {
         .steps
         .iter()
         .filter(|step| step.at > end)
-        .map(|step| step.span.line);
+        .map(|step| match step.span.line {
+            0 => format!("the added step at {}", step.at),
+            line => format!("line {line}"),
+        });
     let expectations = scenario.expectations.iter().filter(|it| {
         matches!(it.when, When::At(at) | When::Always { from: at, .. } | When::Within { from: at, .. }
             if at > end)
     });
     let lines: Vec<String> = steps
-        .chain(expectations.map(|it| it.span.line))
-        .map(|line| format!("line {line}"))
+        .chain(expectations.map(|it| format!("line {}", it.span.line)))
         .collect();
     (!lines.is_empty()).then(|| {
         format!(

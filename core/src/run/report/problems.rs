@@ -169,8 +169,8 @@ impl Problem {
     pub fn message(&self) -> Message {
         match self {
             Self::Line(line) => line.message(),
-            Self::Fault(IdleFault { line, why, .. }) => match line {
-                Some(line) => message::fault(u64::from(*line), why),
+            Self::Fault(IdleFault { line, why, .. }) => match in_file(*line) {
+                Some(line) => message::fault(u64::from(line), why),
                 None => message::injected_fault(why),
             },
             Self::Expectation(expected) => expected.message(),
@@ -178,6 +178,11 @@ impl Problem {
             Self::Loop(endless) => endless.message(),
         }
     }
+}
+
+/// Leaves out line 0, which stands for a step that no file has, such as one that `--set` has added.
+fn in_file(line: Option<u32>) -> Option<u32> {
+    line.filter(|&it| it > 0)
 }
 
 /// A problem as JSON: its data, with its `kind`, its `severity` and a readable `text`.
@@ -244,7 +249,7 @@ impl FailedLine {
     /// Returns a line such as `line 4: docker service ls --all: unknown flag: --all`.
     fn message(&self) -> Message {
         let command = self.command.trim_end();
-        match self.line {
+        match in_file(self.line) {
             Some(line) => message::command(u64::from(line), command, &self.error),
             None if command.is_empty() => message::container_command(&self.on, &self.error),
             None => message::typed_command(&self.on, command, &self.error),

@@ -20,7 +20,6 @@ use crate::node::agent::is_well_known;
 use crate::run::scenario::{Expectation, ParsedScenario};
 use crate::run::simulation::Simulation;
 use crate::shell::is_inert_system_file;
-use crate::state::context::OverrideEffect;
 use crate::state::context::{Context, GapKind};
 use crate::state::observed::INFO;
 use crate::state::registry::{assumed_version, doubts, image_of, uses_well_known};
@@ -193,24 +192,8 @@ impl Verdict {
             verdict.abort(format!("what happens after {at}: {why}"));
         }
         let context = &simulation.swarm().kernel;
-        for one in &context.overrides.specs {
-            let why = match &one.effect {
-                OverrideEffect::NoService => {
-                    let names: Vec<&str> = context.store.services().map(|it| it.name()).collect();
-                    let others = if names.is_empty() {
-                        String::new()
-                    } else {
-                        format!(", only {}", crate::state::message::listed(&names))
-                    };
-                    format!("the run creates no service `{}`{others}", one.service)
-                }
-                OverrideEffect::Refused(why) => context.mask.text(why).into_owned(),
-                OverrideEffect::Unchanged | OverrideEffect::Changed => continue,
-            };
-            verdict.abort(format!(
-                "`{}` was not tried: {why}",
-                context.mask.text(&one.written)
-            ));
+        for why in context.untried_changes() {
+            verdict.abort(why);
         }
         verdict.assume(
             AssumptionKind::Variants,

@@ -25,6 +25,15 @@ pub(super) fn judge(
     let outcome = Outcome::of_run(scenario, &untraced)?;
     for problem in outcome.problems {
         let text = problem.to_string();
+        // Such a step comes from `--set`, and is what the user has asked about.
+        if problem.line() == Some(0)
+            && problem.severity() == ProblemSeverity::Warning
+            && !verdict.is_aborted()
+        {
+            verdict.cut_short.push(format!(
+                "an added step had no effect, so it was not tested ({text})"
+            ));
+        }
         let is_known = problems.iter().any(|it| it.to_string() == text);
         if problem.severity() == ProblemSeverity::Error && !is_known {
             problems.push(problem);

@@ -288,6 +288,8 @@ impl SearchReport for Findings {
         let mut lines: Vec<String> = steps
             .filter_map(|it| match it.severity() {
                 ProblemSeverity::Error => Some(format!("Hint: {}", it.remedy()?)),
+                // The verdict names a step that no file has.
+                _ if it.line() == Some(0) => None,
                 _ => Some(format!("Even without a failure, a step fails in {it}")),
             })
             .collect();

@@ -117,6 +117,9 @@ impl<'p> PagePlayer<'p> {
                 .warnings
                 .extend(lacking.map(|it| format!("at the end of the page, {it}")));
         }
+        if is_last && let Some(why) = simulation.swarm().kernel.untried_changes().pop() {
+            return Err(BlockFailure::Impossible(why));
+        }
         let gaps: Vec<String> = problems::of_containers(simulation)
             .iter()
             .map(ToString::to_string)

@@ -41,6 +41,7 @@ impl ParsedScenario {
         for (expectation, own) in new.expectations.iter_mut().zip(&self.expectations) {
             expectation.span = own.span;
         }
+        new.overrides.awaited = std::mem::take(&mut self.overrides.awaited);
         *self = Self {
             fixes_ties: new.fixes_ties || (self.fixes_ties && setting.name != "ties"),
             mask: self.mask.clone(),

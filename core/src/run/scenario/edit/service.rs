@@ -9,7 +9,7 @@ use crate::base::yaml::NodeRef;
 use crate::docker::cli::flags::{Flag, FlagKind};
 use crate::docker::cli::service::ServiceFlags;
 use crate::shell::quoted;
-use crate::state::context::{OverrideEffect, ServiceOverrides, SpecOverride};
+use crate::state::context::{AwaitedKind, OverrideEffect, ServiceOverrides, SpecOverride};
 use crate::state::model::SpecEdit;
 
 /// Names that docker does not have.
@@ -23,6 +23,8 @@ pub(super) struct ServiceEdit {
     pub(super) flag: &'static str,
     /// Whether an update with it is forced, because it would move no task otherwise.
     pub(super) is_forced: bool,
+    /// The network, secret or config that it adds.
+    pub(super) object: Option<(AwaitedKind, String)>,
 }
 
 impl ServiceEdit {
@@ -112,7 +114,24 @@ pub(super) fn parse(service: &str, key: &str, value: &str) -> Result<ServiceEdit
         },
         flag: given[0].0.name,
         is_forced: matches!(key, "max-per-node" | "spread"),
+        object: added_object(given[0].0.name, value),
     })
+}
+
+fn added_object(flag: &str, value: &str) -> Option<(AwaitedKind, String)> {
+    let kind = match flag {
+        "network-add" => AwaitedKind::Network,
+        "secret-add" => AwaitedKind::Secret,
+        "config-add" => AwaitedKind::Config,
+        _ => return None,
+    };
+    let name = value
+        .split(',')
+        .find_map(|field| match field.split_once('=') {
+            Some((key, name)) => matches!(key, "name" | "source" | "src").then_some(name),
+            None => Some(field),
+        });
+    Some((kind, name?.to_owned()))
 }
 
 fn unknown(key: &str) -> EditError {
