@@ -131,8 +131,8 @@ fn a_missing_stack_file_fails_a_run_and_a_check() {
             Hint: shop.yml: put it beside the scenario file, or into `files` in it
             `--depth 2` tries updates, drains and power losses in a row instead.
 
-              Not known: there is no requirement to check. A check needs a running service or an expectation
-                with `always` or `at: end`
+              Not known: there is no requirement to check, because no service keeps running, and the scenario
+                has no expectation with `always` or `at: end`
               `--all` shows the whole report.
 
             ✗ 1 finding fails the check.
@@ -184,8 +184,8 @@ fn a_check_tells_what_never_runs() {
             daemon: service wbe not found
             `--depth 2` tries updates, drains and power losses in a row instead.
 
-              Not known: there is no requirement to check. A check needs a running service or an expectation
-                with `always` or `at: end`
+              Not known: there is no requirement to check, because no service keeps running, and the scenario
+                has no expectation with `always` or `at: end`
               `--all` shows the whole report.
 
             ✗ 2 findings fail the check.

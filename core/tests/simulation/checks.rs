@@ -348,8 +348,8 @@ expect: [{always: {from: 30s}, service: web, serving: {at_least: 3}}]
             1 run without a failure
 
             Not known:
-              ✗ line 3: web: serving at least 3: no run has a failure while it applies; allow more `--runs` or
-                another `--kind`
+              ✗ line 3: web: serving at least 3: no run has a failure while it applies, because the cluster then
+                has no target for these kinds of failure
 
             ✗ No requirement was tested: not decided
         "#]],
@@ -488,4 +488,37 @@ expect: [{at: end, service: app, serving: 1}]
             ✗ 1 of 1 requirements break
         "#]],
     );
+}
+
+#[test]
+fn a_requirement_that_no_failure_tests_says_why() {
+    let text = |period: &str, more: &str| {
+        format!(
+            "cluster: {{managers: 1}}
+steps: [{{at: 1s, run: docker service create -d --name web nginx}}{more}]
+expect: [{{always: {{{period}}}, service: web, desired: 1}}]"
+        )
+    };
+    let limits = |kind, run_count_max| Search {
+        kinds: vec![kind],
+        run_count_max,
+        only_expected: true,
+        ..Search::default()
+    };
+    let update = ", {at: 40s, run: docker service update -d --force web}";
+    let told = [
+        (text("from: 10s", ""), limits(Kind::Zone, 50)),
+        (text("from: 10s", ""), limits(Kind::Power, 1)),
+        (text("from: 10s, to: 20s", update), limits(Kind::Power, 50)),
+    ]
+    .map(|(text, search)| {
+        let (scenario, _) = ParsedScenario::parse(&text).expect("a valid scenario");
+        let check = Check::prepare(&scenario, &RunOptions::default(), &search);
+        let open = check.expect("a valid scenario").verdict().cut_short;
+        open.last().cloned().unwrap_or_default()
+    });
+    expect![[r#"
+        line 3: web: desired 1: no run has a failure while it applies, because the cluster then has no target for these kinds of failure
+        line 3: web: desired 1: no run has a failure while it applies, because there were too few runs, so raise `--runs` to try more
+        line 3: web: desired 1: no run has a failure while it applies, because a command runs on each node that could fail before it would be back"#]].assert_eq(&told.join("\n"));
 }

@@ -172,7 +172,7 @@ operations: {only: [outage manager2]}";
         let _ = writeln!(told, "passes: {}; {}", verdict.passes, lines.join("; "));
     }
     expect![[r#"
-        passes: false; failures were not tested against the expectation in line 4. Only `always` and `at: end` are checked under failures; nothing was tested, because a search needs an operation, and an expectation with `always` or `at: end`
+        passes: false; failures were not tested against the expectation in line 4. Only `always` and `at: end` are checked under failures; nothing was tested, because only the scenario's expectations count, and it has none with `always` or `at: end`
         passes: false; m$ docker servce ls: docker: unknown command: docker servce; in 6 of the runs docker refused a command, first at `run docker servce ls`
         passes: true; in 6 of the runs docker refused a command, first at `run docker network create -d overlay once, run docker network create -d overlay once`
         passes: true; in 4 of the runs the cluster stayed busy or a node did not come back, first at `outage manager2`
@@ -207,4 +207,122 @@ fn it_says_so_if_no_remedy_helps() {
 
         ✗ 1 of 1 requirements break
     "#]].assert_eq(&findings.to_string());
+}
+
+#[test]
+fn a_permanent_operation_breaks_no_expectation_by_doing_what_it_is_meant_to() {
+    let grown = "--replicas 2 --reserve-memory 5g";
+    for (flags, claim) in [
+        (grown, "at: end, service: web, distinct: 2"),
+        (grown, "at: end, service: [web], running: 2"),
+        (
+            grown,
+            "at: end, service: web, max_skew: 1, distinct: {at_most: 2}",
+        ),
+        (
+            grown,
+            "at: end, output_of: docker service ls, contains: 2/2",
+        ),
+        (
+            grown,
+            "always: {from: 10s}, tolerate: 5m, output_of: docker service ls, contains: 2/2",
+        ),
+        (grown, "at: end, output_of: docker node ls, lacks: Drain"),
+        (grown, "at: end, node: '*', availability: active"),
+        (
+            "--replicas 3 --replicas-max-per-node 2 --restart-delay 2m",
+            "at: end, output_of: docker service ls, contains: /3",
+        ),
+        (
+            "--mode global",
+            "at: end, service: web, distinct: {at_least: 3}",
+        ),
+        ("--mode global", "at: end, node: '*', tasks: 1"),
+        (
+            "--mode global",
+            "at: end, service: web, node: 'worker*', running: 2",
+        ),
+        (
+            "--mode global",
+            "at: end, task: web.worker1, state: running",
+        ),
+    ] {
+        let text = format!(
+            "cluster: {{managers: 1, workers: 2}}
+steps: [{{at: 1s, run: docker service create -d --name web {flags} nginx}}]
+expect: [{{{claim}}}]\n"
+        );
+        let verdict =
+            |operations: &str| search(&format!("{text}{operations}"), &without_remedies(1)).verdict;
+        assert!(
+            verdict("operations: {except: [grow, drain]}").passes,
+            "{text}"
+        );
+        let usual = verdict("");
+        assert!(usual.passes, "{text}{:?}", usual.failed);
+        let is_broken = !verdict("operations: {only: [grow, drain, update]}").passes;
+        let is_named = usual.assumed.iter().any(|it| it.kind == "superseded");
+        assert_eq!(is_broken, is_named, "{text}");
+    }
+}
+
+#[test]
+fn a_replica_without_room_is_a_hazard_even_beside_a_superseded_expectation() {
+    let findings = search(
+        "cluster: {managers: 1, workers: 2}
+steps:
+- {at: 1s, run: docker service create -d --name web --replicas 2 --reserve-memory 5g nginx}
+- {at: 1s, run: docker service create -d --name db --reserve-memory 5g redis}
+expect:
+- {at: end, service: '*', pending: 0}
+- {at: end, output_of: docker service ls, contains: 2/2}",
+        &without_remedies(1),
+    );
+    let broken = findings.requirements.iter().map(|it| {
+        let operations = it.counterexample.iter().flat_map(|it| it.operations());
+        operations.map(ToString::to_string).collect::<String>()
+    });
+    assert_eq!(broken.collect::<Vec<_>>(), ["grow web", "drain manager1"]);
+}
+
+#[test]
+fn a_search_with_nothing_to_do_says_why() {
+    let mut one_run = without_remedies(1);
+    one_run.run_count_max = 1;
+    let ended = "cluster: {managers: 1}
+steps: [{at: 1s, run: docker service create -d --name web nginx}, {at: 1m, run: docker service rm web}]";
+    let mut told = String::new();
+    for (text, limits) in [
+        (
+            format!("{WEB}operations: {{only: []}}"),
+            without_remedies(1),
+        ),
+        (
+            format!("{WEB}- {{at: end, service: web, running: 4}}\noperations: {{only: [grow]}}"),
+            without_remedies(1),
+        ),
+        (WEB.to_owned(), without_remedies(0)),
+        (WEB.to_owned(), one_run),
+        (ended.to_owned(), SequenceSearch::new(1)),
+        (ended.to_owned(), without_remedies(1)),
+        (
+            format!(
+                "{ended}\nexpect: [{{always: {{from: 10s, to: 20s}}, service: web, running: 1}}]"
+            ),
+            without_remedies(1),
+        ),
+    ] {
+        let open = search(&text, &limits).verdict.cut_short;
+        let why = open.iter().find(|it| it.starts_with("nothing"));
+        let _ = writeln!(told, "{}", why.map_or("-", String::as_str));
+    }
+    expect![[r#"
+        nothing was tested, because the key `operations` leaves none that suits this cluster and its expectations
+        nothing was tested, because the key `operations` leaves none that suits this cluster and its expectations
+        nothing was tested, because the depth of the search is 0
+        nothing was tested, because the set-up has used all runs, so raise `--runs` to test more
+        nothing was tested, because no service keeps running, and the scenario has no expectation with `always` or `at: end`
+        nothing was tested, because only the scenario's expectations count, and it has none with `always` or `at: end`
+        nothing was tested, because every requirement applies only before the first operation
+    "#]].assert_eq(&told);
 }

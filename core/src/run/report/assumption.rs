@@ -145,6 +145,9 @@ assumptions! {
     ClientVersion "client-version",
         "the docker client has the engine's version, which decides whether it reorders the ports of these services",
         "list them as clients from 29.3 sort them: by published port, target port, protocol and mode";
+    Superseded "superseded",
+        "these expectations no longer apply after an operation whose intended result contradicts them",
+        "name `grow` or `drain` in `operations.only` to check them there too";
 }
 
 impl AssumptionKind {

@@ -20,7 +20,7 @@ const NAME_COUNT_MAX: usize = 12;
 
 /// The assumptions that even the short report spells out, because they mean that the simulated input may not be what
 /// the user thinks.
-const NEVER_FOLDED: [AssumptionKind; 12] = [
+const NEVER_FOLDED: &[AssumptionKind] = &[
     AssumptionKind::ImageVersion,
     AssumptionKind::MadeUpVariable,
     AssumptionKind::Variable,
@@ -33,6 +33,7 @@ const NEVER_FOLDED: [AssumptionKind; 12] = [
     AssumptionKind::OneOff,
     AssumptionKind::LeftOut,
     AssumptionKind::Variants,
+    AssumptionKind::Superseded,
 ];
 
 impl Verdict {

@@ -294,6 +294,11 @@ impl OperationFilter {
         self.only.is_some()
     }
 
+    /// Whether it may leave out some of the usual operations.
+    pub(crate) const fn is_narrowed(&self) -> bool {
+        self.has_only() || !self.except.is_empty()
+    }
+
     pub(crate) fn allows(&self, operation: &Operation) -> bool {
         let is_in =
             |list: &Vec<(Operation, Span)>| list.iter().any(|(it, _)| it.selects(operation));

@@ -8,7 +8,7 @@ use super::fault::{Mishap, Target, TimedFault};
 use super::unrelated::Unrelated;
 use crate::base::collections::{BTreeSet, FlatMap, FlatSet, StableSort as _};
 use crate::base::rng::Stream;
-use crate::base::time::MINUTE;
+use crate::base::time::{MINUTE, SimTime};
 use crate::run::scenario::{Action, ParsedScenario, Scenario};
 use crate::state::message::listed;
 use crate::tools::rehearse::{FailureDomain, without_reads};
@@ -54,20 +54,20 @@ impl CaseList {
 }
 
 /// Returns all single faults in order of time. Skips a fault if the scenario runs a command on its node before the
-/// repair. The second value is a note for the report that names the skipped nodes and zones.
+/// repair. Also returns the moments with skipped faults, and a note for the report that names their nodes and zones.
 pub(super) fn singles(
     scenario: &Scenario,
     run: &baseline::BaselineRun,
     search: &Search,
     list: CaseList,
-) -> (Vec<TimedFault>, Option<String>) {
+) -> (Vec<TimedFault>, Vec<SimTime>, Option<String>) {
     let mut faults = Vec::new();
     let kinds = |target: Target| {
         let kinds = search.kinds.iter().copied();
         kinds.filter(move |kind| kind.target() == target)
     };
     let first = FailureDomain::among(scenario.nodes.iter().map(|it| (&*it.name, &it.labels)));
-    let (mut spared, mut spared_count) = (FlatSet::<&str>::new(), 0);
+    let (mut spared, mut spared_moments) = (FlatSet::<&str>::new(), Vec::new());
     for moment in &run.moments {
         let until_ns = moment.at + search.lasting_ns;
         let typed_at = scenario.steps.iter().filter_map(|step| match &step.action {
@@ -114,8 +114,9 @@ pub(super) fn singles(
                 });
             }
         }
-        spared_count += usize::from(spares);
+        spared_moments.extend(spares.then_some(moment.at));
     }
+    let spared_count = spared_moments.len();
     let spared: Vec<&str> = spared.into_iter().collect();
     let unknown = (spared_count > 0 && search.fault_count_max > 0).then(|| {
         format!(
@@ -124,7 +125,7 @@ pub(super) fn singles(
             run.moments.len()
         )
     });
-    (faults, unknown)
+    (faults, spared_moments, unknown)
 }
 
 /// Estimates how many cases [`cases`] returns, and how many single-fault cases it has to list to choose them.

@@ -104,6 +104,10 @@ pub struct Check {
     pub(super) moments: Vec<SimTime>,
     /// The moments at which no failure is tried, because there are too many.
     pub(super) dropped_moments: Vec<SimTime>,
+    /// Those of `moments` at which some failure can strike.
+    fault_moments: Vec<SimTime>,
+    /// Those at which a node is spared, because a command runs on it.
+    spared_moments: Vec<SimTime>,
     pub(super) unrelated: Unrelated,
     pub(super) shares: CaseShares,
     /// Whether the cluster is [small](is_small).
@@ -239,7 +243,7 @@ impl Check {
         let mut problems = problems(&run, search.only_expected);
         scenario.expectations = expectations(&requirements);
         let seed = options.seed.unwrap_or(scenario.seed);
-        let (singles, spared) = singles(&scenario, &run, search, list);
+        let (singles, spared_moments, spared) = singles(&scenario, &run, search, list);
         let (run_count, listed_count) = counts(&singles, search);
         listing::admit(run_count, listed_count, options.budget)?;
         let mut baseline_verdict = run.outcome.verdict.without_failures();
@@ -280,6 +284,8 @@ impl Check {
             is_small: is_small(run.ended.swarm()),
             moments: run.moments.iter().map(|it| it.at).collect(),
             dropped_moments: run.dropped_moments,
+            fault_moments: moments_of(&singles),
+            spared_moments,
             has_faults: search.fault_count_max > 0,
             scenario,
             options,
@@ -333,10 +339,40 @@ impl Check {
     /// Returns the requirements that no injected failure tests, because none strikes while they apply. Empty if no
     /// failures were asked for.
     pub fn untested(&self) -> impl Iterator<Item = &Requirement> {
+        self.without_case().map(|it| &it.requirement)
+    }
+
+    fn without_case(&self) -> impl Iterator<Item = &MonitoredRequirement> {
         self.requirements
             .iter()
             .filter(|it| self.has_faults && !self.cases.iter().any(|case| it.is_tested_by(case)))
-            .map(|it| &it.requirement)
+    }
+
+    /// Fails a verdict because no run has put a requirement to the test, and says what has kept the runs from it.
+    pub(super) fn note_untested(
+        &self,
+        verdict: &mut verdict::Verdict,
+        monitored: &MonitoredRequirement,
+        is_interrupted: bool,
+    ) {
+        let has_any = |moments: &[SimTime]| moments.iter().any(|&it| monitored.applies_at(it));
+        let why = if has_any(&self.fault_moments) && is_interrupted {
+            "the search was interrupted"
+        } else if has_any(&self.fault_moments) {
+            "there were too few runs, so raise `--runs` to try more"
+        } else if has_any(&self.spared_moments) {
+            "a command runs on each node that could fail before it would be back"
+        } else if has_any(&self.moments) {
+            "the cluster then has no target for these kinds of failure"
+        } else if has_any(&self.dropped_moments) {
+            "too few moments were tried, so raise `--moments` to try more"
+        } else {
+            "the run has no moment for a failure in that period"
+        };
+        verdict.abort(format!(
+            "{}: no run has a failure while it applies, because {why}",
+            monitored.requirement
+        ));
     }
 
     /// Returns the cases that the check will run, each a seed with the faults to inject.
@@ -358,8 +394,8 @@ impl Check {
         let mut verdict = self.baseline_verdict.clone();
         let baseline = self.baseline_findings.as_deref().unwrap_or_default();
         self.judge(&mut verdict, rating::rated(baseline, &[], &[]));
-        for requirement in self.untested() {
-            rating::note_untested(&mut verdict, requirement);
+        for monitored in self.without_case() {
+            self.note_untested(&mut verdict, monitored, false);
         }
         verdict
     }
@@ -535,6 +571,11 @@ impl Check {
         }
         run.run_to_end()
     }
+}
+
+fn moments_of(faults: &[TimedFault]) -> Vec<SimTime> {
+    let together = faults.chunk_by(|a, b| a.at_ns == b.at_ns);
+    together.map(|it| it[0].at_ns).collect()
 }
 
 /// The requirements that the run of a case violates.

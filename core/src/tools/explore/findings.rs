@@ -15,7 +15,7 @@ use super::document::{Extent, document};
 use super::fault::{Kind, Mishap, Target};
 use super::proof::{self, SearchEvidence};
 use super::rating;
-use super::requirement::{Cost, Requirement};
+use super::requirement::{Cost, Requirement, why_no_requirement};
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::base::units::Duration;
 use crate::run::report::document::text;
@@ -268,11 +268,15 @@ impl Findings {
         };
         let problems = check.problems.iter().filter(|it| !is_reported(it));
         let problems = problems.cloned().collect();
-        for finding in requirements.iter().filter(|it| !it.is_tested) {
-            rating::note_untested(&mut verdict, &finding.promise);
+        let all = check.requirements.iter().zip(&requirements);
+        for (monitored, _) in all.filter(|it| !it.1.is_tested) {
+            check.note_untested(&mut verdict, monitored, missing > 0);
         }
         if requirements.is_empty() {
-            verdict.cut_short.push("there is no requirement to check. A check needs a running service or an expectation with `always` or `at: end`".to_owned());
+            let why = why_no_requirement(check.search.only_expected);
+            verdict
+                .cut_short
+                .push(format!("there is no requirement to check, because {why}"));
         }
         let runs = runs_by_fault_count(&check);
         if let Some(tried) = runs

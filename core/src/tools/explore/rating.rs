@@ -112,10 +112,3 @@ pub(super) fn note_unobserved(verdict: &mut Verdict, count: usize) {
         format!("{count} of the runs were checked only for their requirements, and not for other problems such as lost data")
     }));
 }
-
-/// Fails a verdict because no run has put a requirement to the test.
-pub(super) fn note_untested(verdict: &mut Verdict, requirement: &Requirement) {
-    verdict.abort(format!(
-        "{requirement}: no run has a failure while it applies; allow more `--runs` or another `--kind`"
-    ));
-}

@@ -154,6 +154,15 @@ pub(super) fn requirements(
     Ok(requirements)
 }
 
+/// Says why [`requirements`] has returned none.
+pub(super) const fn why_no_requirement(only_expected: bool) -> &'static str {
+    if only_expected {
+        "only the scenario's expectations count, and it has none with `always` or `at: end`"
+    } else {
+        "no service keeps running, and the scenario has no expectation with `always` or `at: end`"
+    }
+}
+
 /// Returns the expectations of the requirements. Each has the same index as its requirement.
 pub(super) fn expectations(all: &[MonitoredRequirement]) -> Vec<Expectation> {
     all.iter().filter_map(|it| it.expectation.clone()).collect()
@@ -384,12 +393,14 @@ impl MonitoredRequirement {
 
     /// Whether a run has a failure while the requirement applies.
     pub(super) fn is_tested_by(&self, case: &Case) -> bool {
-        let is_over = |at| matches!(self.when(), When::Always { to: Some(to), .. } if to < at);
-        self.is_about(case)
-            && case
-                .faults
-                .first()
-                .is_some_and(|fault| !is_over(fault.at_ns))
+        case.faults
+            .first()
+            .is_some_and(|it| self.applies_at(it.at_ns))
+    }
+
+    /// Whether a failure at this moment tests the requirement.
+    pub(super) fn applies_at(&self, at: SimTime) -> bool {
+        self.from <= at && !matches!(self.when(), When::Always { to: Some(to), .. } if to < at)
     }
 
     /// Whether a run without failures violates this requirement only because its ties or timing differ from the first

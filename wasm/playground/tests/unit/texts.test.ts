@@ -59,7 +59,7 @@ test.each([
   ["only 3 of 9 single failures were tried", ", so raise `--runs` to try more"],
   ["only a sample of the sequences was tested", ", so raise `--runs` to test more"],
   ["only a sample of placements and timings was tested", ", so raise `--runs` to test more"],
-  ["web: no run has a failure while it applies", "; allow more `--runs` or another `--kind`"],
+  ["web: no run has a failure while it applies, because there were too few runs", ", so raise `--runs` to try more"],
 ])("the page advises no option of the command line after %j", (gap, advice) => {
   expect(withoutFlags(gap + advice)).toBe(gap);
 });

@@ -112,6 +112,9 @@ impl SearchSpace {
         source: FaultSource<'_>,
     ) {
         let failed_count = branch.run.failed_lines().len();
+        for claim in self.superseded_by(operation) {
+            branch.run.withdraw(claim);
+        }
         let awaits_fault = branch.faults.len() < self.search.fault_count_max;
         if let Some(explorer) = branch.run.explorer() {
             explorer.is_last = branch.done.len() >= self.search.depth;

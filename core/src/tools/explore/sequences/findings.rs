@@ -24,10 +24,8 @@ use crate::tools::explore::chains::{self, FindingOrigin};
 use crate::tools::explore::conclusion::leading_findings;
 use crate::tools::explore::document::Extent;
 use crate::tools::explore::proof::{self, ProofGap, SearchEvidence};
-use crate::tools::explore::requirement::{Cost, Requirement};
+use crate::tools::explore::requirement::{Cost, Requirement, why_no_requirement};
 use crate::tools::explore::{rating, slow_nodes};
-
-const NOTHING_TESTED: &str = "nothing was tested, because a search needs an operation, and an expectation with `always` or `at: end`";
 
 /// The result of a search for sequences.
 #[derive(Clone, Debug, Serialize)]
@@ -438,6 +436,24 @@ impl SequenceBatch {
         )
     }
 
+    /// Says why a search that was not interrupted has tested no requirement.
+    fn why_untested(&self) -> &'static str {
+        let space = &self.space;
+        if space.requirements.is_empty() && !space.untested.is_empty() {
+            "every requirement applies only before the first operation"
+        } else if space.requirements.is_empty() {
+            why_no_requirement(space.search.only_expected)
+        } else if space.search.depth == 0 {
+            "the depth of the search is 0"
+        } else if !space.operations.is_empty() {
+            "the set-up has used all runs, so raise `--runs` to test more"
+        } else if space.scenario.operations.is_narrowed() {
+            "the key `operations` leaves none that suits this cluster and its expectations"
+        } else {
+            "the set-up leaves no node or service to operate on"
+        }
+    }
+
     /// Adds to the verdict the violations, notes on what was not tested, and the assumptions of the counterexamples.
     fn judge(&self, findings: &mut SequenceFindings, results: &[SequenceResult]) {
         let SequenceFindings {
@@ -472,7 +488,10 @@ impl SequenceBatch {
         if findings.is_interrupted {
             verdict.abort("the search was interrupted".to_owned());
         } else if !requirements.iter().any(|it| it.is_tested) {
-            verdict.abort(NOTHING_TESTED.to_owned());
+            verdict.abort(format!(
+                "nothing was tested, because {}",
+                self.why_untested()
+            ));
         } else if coverage.covered < coverage.sequences
             && requirements.iter().any(|it| it.counterexample.is_none())
         {

@@ -1,19 +1,27 @@
 //! Decides where the permanent operations `grow` and `drain` make sense, and what is required after them.
 
 use std::borrow::Cow;
+use std::cell::OnceCell;
 
-use super::branch::SequenceBranch;
+use super::branch::{FaultSource, SequenceBranch};
 use super::operations::replicas;
 use super::space::SearchSpace;
 use crate::base::collections::FlatSet;
+use crate::run::report::verdict::AssumptionKind;
 use crate::run::scenario::{Claim, Count, Operation, OperationKind, Scenario};
+use crate::state::chance::Tape;
+use crate::state::message::listed;
 use crate::state::model::{Node, PublishMode, Service};
 use crate::swarm::{ServiceStatus, Swarm};
+use crate::tools::explore::draws::{DrawLimits, DrawQueue};
 use crate::tools::explore::requirement::{MonitoredRequirement, Requirement, is_lasting};
 use crate::tools::explore::unrelated::eligible_nodes;
 
 /// A drain must leave each service this many nodes. With fewer, the next outage would obviously stop the service.
 const NODE_COUNT_MIN: u64 = 2;
+
+/// The intended result of an operation is looked at under at most this many choices of ties and timing.
+const TRIAL_DRAW_COUNT_MAX: usize = 12;
 
 /// Returns `grow` and `drain`, the permanent forms of `scale` and `maintain`, wherever they contradict no spec or
 /// expectation.
@@ -110,6 +118,120 @@ fn allows(claim: &Claim, service: &str, tasks: u64, nodes: u64) -> bool {
 }
 
 impl SearchSpace {
+    /// Tries each `grow` and `drain`, and notes the user's expectations that are false once it has fully succeeded.
+    /// They describe the cluster that the operator has decided to change. A scenario that asks for these operations by
+    /// name keeps all its expectations.
+    pub(super) fn find_superseded(&mut self) {
+        let own = (self.requirements.iter())
+            .filter(|it| matches!(it.requirement, Requirement::Expected { .. }));
+        // Requests are counted over the whole run, so a claim about them describes no result.
+        let own: Vec<(&MonitoredRequirement, &Claim)> = own
+            .filter_map(|it| Some((it, it.claim()?)))
+            .filter(|(_, claim)| !matches!(claim.strict(), Claim::Traffic(_)))
+            .collect();
+        let lasting = || self.operations.iter().filter(|it| it.is_lasting());
+        if self.scenario.operations.has_only() || own.is_empty() || lasting().next().is_none() {
+            return;
+        }
+        let claims: Vec<&Claim> = own.iter().map(|it| it.1).collect();
+        let (starts, roomy) = (self.trial_starts(), OnceCell::new());
+        let mut found: Vec<(&Operation, FlatSet<usize>)> = Vec::new();
+        for operation in lasting() {
+            let mut numbers = FlatSet::new();
+            for start in &starts {
+                let [intended, failed] = self.try_lasting(start, operation, &claims);
+                // A lack of room is a real hazard, but not for a claim that would be false with enough room too.
+                if !failed.is_subset(&intended) {
+                    let roomy = roomy.get_or_init(|| self.start_with_room());
+                    let [anyway, _] = self.try_lasting(roomy, operation, &claims);
+                    numbers.extend(failed.intersection(&anyway).copied());
+                }
+                numbers.extend(intended);
+            }
+            found.extend((!numbers.is_empty()).then_some((operation, numbers)));
+        }
+        let subjects = own
+            .iter()
+            .enumerate()
+            .filter_map(|(number, (monitored, _))| {
+                let operations = found.iter().filter(|it| it.1.contains(&number));
+                let operations: Vec<String> = operations.map(|it| it.0.to_string()).collect();
+                let title = monitored.requirement.title();
+                (!operations.is_empty()).then(|| format!("`{title}` after {}", listed(&operations)))
+            });
+        let subjects: Vec<String> = subjects.collect();
+        let superseded = found.into_iter().map(|(operation, numbers)| {
+            let claims = numbers.into_iter().map(|it| claims[it].clone());
+            (operation.clone(), claims.collect())
+        });
+        self.superseded = superseded.collect();
+        self.baseline_verdict
+            .assume(AssumptionKind::Superseded, subjects);
+    }
+
+    /// Returns the cluster after the set-up. If a machine can join first, also returns it after that, since a task may
+    /// only then have another place to go.
+    fn trial_starts(&self) -> Vec<SequenceBranch> {
+        let start = self.start_drawn(self.scenario.seed, Tape::default(), false);
+        let join = (self.operations.iter())
+            .find(|it| it.kind == OperationKind::Join && self.search.depth > 1);
+        let joined = join.map(|join| {
+            let mut branch = start.clone();
+            self.perform(&mut branch, Some(join), FaultSource::Replayed(&[]));
+            branch
+        });
+        [start].into_iter().chain(joined).collect()
+    }
+
+    /// Returns the positions of the claims that hold before an operation and not after it: first for the draws in which
+    /// every service gets its tasks, then for the others.
+    fn try_lasting(
+        &self,
+        start: &SequenceBranch,
+        operation: &Operation,
+        claims: &[&Claim],
+    ) -> [FlatSet<usize>; 2] {
+        let mut found = [FlatSet::new(), FlatSet::new()];
+        let has_tasks = |branch: &SequenceBranch, name: &str| {
+            let swarm = branch.run.swarm();
+            let service = swarm.kernel.store.service_by_name(name);
+            service.is_some_and(|it| ServiceStatus::of(swarm, it).is_converged())
+        };
+        let count = if self.is_large {
+            1
+        } else {
+            TRIAL_DRAW_COUNT_MAX
+        };
+        let mut queue = DrawQueue::new(self.scenario.seed, "intended result");
+        queue.each(DrawLimits::sample(count), &mut |_, tape| {
+            let mut branch = start.clone();
+            branch.begin(tape);
+            self.perform(&mut branch, Some(operation), FaultSource::Replayed(&[]));
+            let ended = (0..claims.len())
+                .filter(|&it| !branch.run.holds(claims[it]) && start.run.holds(claims[it]));
+            let ended: Vec<usize> = ended.collect();
+            let mut services = start
+                .run
+                .swarm()
+                .kernel
+                .store
+                .services()
+                .map(|it| it.name());
+            let has_failed = !ended.is_empty()
+                && (branch.is_refused
+                    || services.any(|it| !has_tasks(&branch, it) && has_tasks(start, it)));
+            found[usize::from(has_failed)].extend(ended);
+            Some(std::mem::take(branch.tape()))
+        });
+        found
+    }
+
+    /// Returns the claims that no longer apply once an operation has begun.
+    pub(super) fn superseded_by(&self, operation: Option<&Operation>) -> &[Claim] {
+        let claims = operation.and_then(|it| self.superseded.get(it));
+        claims.map_or(&[], Vec::as_slice)
+    }
+
     /// Returns the `grow` or `drain` operation of a sequence, which has at most one.
     pub(super) fn lasting_operation(&self, path: &[usize]) -> Option<&Operation> {
         path.iter()
@@ -117,14 +239,24 @@ impl SearchSpace {
             .find(|it| it.is_lasting())
     }
 
-    /// Returns the requirement with its number of tasks adjusted for a `grow` or `drain` in the branch.
+    /// Returns the requirement with its number of tasks adjusted for a `grow` or `drain` in the branch, or without its
+    /// expectation if that operation supersedes it.
     pub(super) fn as_asked<'j>(
         &self,
         monitored: &'j MonitoredRequirement,
         branch: &SequenceBranch,
     ) -> Cow<'j, MonitoredRequirement> {
+        let lasting = self.lasting_operation(&branch.done);
+        if matches!(monitored.requirement, Requirement::Expected { .. })
+            && (monitored.claim()).is_some_and(|it| self.superseded_by(lasting).contains(it))
+        {
+            return Cow::Owned(MonitoredRequirement {
+                expectation: None,
+                ..monitored.clone()
+            });
+        }
         let (Requirement::Recovers { service }, Some(operation)) =
-            (&monitored.requirement, self.lasting_operation(&branch.done))
+            (&monitored.requirement, lasting)
         else {
             return Cow::Borrowed(monitored);
         };

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use super::branch::{FaultSource, SequenceBranch};
 use super::play::SequenceResult;
 use super::{SequenceSearch, operations};
-use crate::base::collections::FlatSet;
+use crate::base::collections::{FlatMap, FlatSet};
 use crate::base::diagnostic::Diagnostics;
 use crate::base::time::{DAY, SimTime};
 use crate::run::report::finding::{RatedFinding, SwarmFinding};
@@ -39,6 +39,9 @@ const FIRST_PROBES_AT: SimTime = SimTime::from_secs(2);
 /// From this many replicas on, the result of scaling down can depend on which slot is on which node.
 const NUMBERED_REPLICA_COUNT: u64 = 4;
 
+/// Nodes that are so many times as large have room for the tasks of any other.
+const ROOMY_FACTOR: i64 = 1024;
+
 #[derive(Clone, Debug)]
 pub(super) struct SearchSpace {
     /// The scenario, with clients that keep sending requests and a spare machine that can join.
@@ -67,6 +70,8 @@ pub(super) struct SearchSpace {
     pub(super) requirements: Vec<MonitoredRequirement>,
     /// Expectations whose period is over before the first operation.
     pub(super) untested: Vec<MonitoredRequirement>,
+    /// Each `grow` or `drain` whose intended result contradicts expectations, with their claims.
+    pub(super) superseded: FlatMap<Operation, Vec<Claim>>,
     pub(super) begins_at: SimTime,
     /// The forced update that a remedy under test adds after each operation on nodes.
     pub(super) afterwards: Option<Operation>,
@@ -144,6 +149,7 @@ impl SearchSpace {
             },
             requirements: all.iter().map(|it| prolonged(it, &written)).collect(),
             untested: Vec::new(),
+            superseded: FlatMap::new(),
             begins_at,
             afterwards: None,
             baseline_verdict,
@@ -166,6 +172,7 @@ impl SearchSpace {
         space.try_commands(&start);
         space.look_at(&start, explores);
         space.require_updates(&start);
+        space.find_superseded();
         space.note_assumptions(&start, has_clients);
         let baseline = space.baseline_findings.as_deref().unwrap_or_default();
         let findings = rating::rated(baseline, &[], &[]).into_iter();
@@ -382,6 +389,17 @@ impl SearchSpace {
         edit: impl FnOnce(&mut ParsedScenario),
     ) -> SequenceBranch {
         self.start_as(&self.played.edited(edit), &self.options(seed), None)
+    }
+
+    /// Like [`Self::start`], but on nodes so large that every task has room.
+    pub(super) fn start_with_room(&self) -> SequenceBranch {
+        let mut roomy = self.clone();
+        for node in &mut roomy.played.nodes {
+            node.cpu_nano = node.cpu_nano.saturating_mul(ROOMY_FACTOR);
+            node.memory_bytes = node.memory_bytes.saturating_mul(ROOMY_FACTOR);
+        }
+        roomy.prepared = Arc::new(Prepared::new(&roomy.played));
+        roomy.start(self.scenario.seed)
     }
 
     fn options(&self, seed: u64) -> RunOptions {
