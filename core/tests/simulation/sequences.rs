@@ -279,7 +279,10 @@ expect:
         &without_remedies(1),
     );
     let broken = findings.requirements.iter().map(|it| {
-        let operations = it.counterexample.iter().flat_map(|it| it.operations());
+        let operations = it
+            .counterexample
+            .iter()
+            .flat_map(swarmlab_core::lab::Counterexample::operations);
         operations.map(ToString::to_string).collect::<String>()
     });
     assert_eq!(broken.collect::<Vec<_>>(), ["grow web", "drain manager1"]);
