@@ -753,10 +753,21 @@ steps:
 - {{at: 1s, run: docker stack deploy -c old.yml s}}
 - {{at: 30s, run: docker stack deploy --prune -c new.yml s}}"
         ));
+        let assumed = played
+            .verdict
+            .assumed
+            .iter()
+            .filter(|it| it.kind == "deploy-order");
+        let assumed: Vec<String> = assumed.map(|it| it.subjects.concat()).collect();
         played.prints("docker service ls --format '{{.Name}} {{.Replicas}} {{.Ports}}'")
+            + &assumed.concat()
     };
     let (app, proxy) = ("app: {image: nginx}", "proxy: {image: nginx}");
-    let moved = "s_app 1/1\ns_proxy 1/1 *:80->80/tcp";
+    // Another order would be refused, so the verdict has an assumption.
+    let moved = concat!(
+        "s_app 1/1\ns_proxy 1/1 *:80->80/tcp",
+        "s_proxy (after s_app)"
+    );
     assert_eq!(deployed("", app, "s_app"), moved);
     assert_eq!(deployed(proxy, app, "s_app"), moved);
     assert_eq!(deployed("", "", "s_app"), "s_proxy 1/1 *:80->80/tcp");

@@ -216,7 +216,9 @@ impl TextReader<'_> {
         match &node.data {
             ComposeValue::List(items) => {
                 let first = self.texts.len();
-                items.iter().for_each(|it| self.walk(it, path));
+                for item in items {
+                    self.walk(item, path);
+                }
                 let own = self.texts[first..].iter_mut();
                 let own = own.filter(|it| it.list.is_none() && it.path == *path);
                 note_list(own.collect(), first);

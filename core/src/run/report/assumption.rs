@@ -148,6 +148,9 @@ assumptions! {
     Superseded "superseded",
         "these expectations no longer apply after an operation whose intended result contradicts them",
         "name `grow` or `drain` in `operations.only` to check them there too";
+    DeployOrder "deploy-order",
+        "docker deploys these services after those whose ports they take; it picks the order at random, and refuses any other",
+        "deploy twice, and remove the port from its old service first";
 }
 
 impl AssumptionKind {
@@ -180,6 +183,7 @@ impl AssumptionKind {
             GapKind::Program => Self::Program,
             GapKind::Route => Self::Route,
             GapKind::Template => Self::Template,
+            GapKind::DeployOrder => Self::DeployOrder,
         })
     }
 }

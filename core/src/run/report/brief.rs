@@ -34,6 +34,7 @@ const NEVER_FOLDED: &[AssumptionKind] = &[
     AssumptionKind::LeftOut,
     AssumptionKind::Variants,
     AssumptionKind::Superseded,
+    AssumptionKind::DeployOrder,
 ];
 
 impl Verdict {

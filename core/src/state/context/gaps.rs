@@ -37,6 +37,8 @@ pub(crate) enum GapKind {
     Template,
     /// A part of the configuration of a proxy is not understood, or has to be guessed.
     Route,
+    /// A deployment has succeeded only because the client took one service before another.
+    DeployOrder,
 }
 
 /// The gaps of a run.

@@ -269,7 +269,7 @@ pub(super) fn guess(swarm: &Swarm, service: &Service, language: &str) -> Option<
                     |detail: &&String| command.iter().chain(&check).any(|it| it.contains(*detail));
                 return details.iter().find(is_named).cloned();
             }
-            GapKind::Engine | GapKind::Route => return None,
+            GapKind::Engine | GapKind::Route | GapKind::DeployOrder => return None,
         };
         details
             .iter()

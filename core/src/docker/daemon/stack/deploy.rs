@@ -23,7 +23,7 @@ use crate::docker::compose::{
 };
 use crate::manager::control::Refusal;
 use crate::manager::control::{self, DataObject, GrpcCode};
-use crate::state::context::Context;
+use crate::state::context::{Context, GapKind};
 use crate::state::engine::bugs::EngineVersion;
 use crate::state::message::service as message;
 use crate::state::model::{Config, IpamConfig, NetworkSpec, Secret};
@@ -63,6 +63,7 @@ pub(super) fn deploy(swarm: &mut Swarm, at: NodeId, command: &StackDeploy) -> Ex
     let mut deployment = StackDeployer {
         swarm,
         at,
+        changed_endpoints: Vec::new(),
         stack: &command.stack,
         resolve,
         with_registry_auth: command.with_registry_auth,
@@ -85,6 +86,8 @@ pub(super) fn deploy(swarm: &mut Swarm, at: NodeId, command: &StackDeploy) -> Ex
 /// A running deployment.
 struct StackDeployer<'k> {
     swarm: &'k mut Swarm,
+    /// The services whose ports this deployment has changed so far.
+    changed_endpoints: Vec<String>,
     at: NodeId,
     stack: &'k str,
     /// `--resolve-image`: when to query the registry for image digests.
@@ -102,10 +105,20 @@ impl StackDeployer<'_> {
     /// Sends a request to the manager. A real manager has handled the earlier requests by then, so its allocator has
     /// freed the ports that they gave up. Only a refusal can depend on that, so the manager catches up only then, and
     /// other deployments keep their IDs and addresses.
-    fn request<T, E>(&mut self, send: impl Fn(&mut Context) -> Result<T, E>) -> Result<T, E> {
+    fn request<T, E>(
+        &mut self,
+        service: &str,
+        send: impl Fn(&mut Context) -> Result<T, E>,
+    ) -> Result<T, E> {
         send(&mut self.swarm.kernel).or_else(|_| {
             self.swarm.settle();
-            send(&mut self.swarm.kernel)
+            let context = &mut self.swarm.kernel;
+            let done = send(context)?;
+            for other in &self.changed_endpoints {
+                let detail = format!("after {other}");
+                (context.gaps).note(context.now, GapKind::DeployOrder, service, &detail);
+            }
+            Ok(done)
         })
     }
 
@@ -351,7 +364,8 @@ impl StackDeployer<'_> {
         let lookup =
             Lookup::of_client(&self.swarm.kernel, &spec, resolves, self.with_registry_auth);
         let notice = pin(&self.swarm.kernel, &mut spec, lookup);
-        let done = self.request(|context| {
+        let name = &spec.annotations.name;
+        let done = self.request(name, |context| {
             let mut spec = spec.clone();
             let Some(service) = &known else {
                 return control::create_service_as(context, spec, form);
@@ -361,6 +375,12 @@ impl StackDeployer<'_> {
             control::update_service_as(context, id, seen, spec, form).map(|()| id)
         });
         let done = done.map_err(|error| failed(Refusal::from(error).classified()))?;
+        if known
+            .as_ref()
+            .is_some_and(|it| it.spec.endpoint != spec.endpoint)
+        {
+            self.changed_endpoints.push(name.clone());
+        }
         // The client drops the warnings about new services.
         if known.is_some() {
             self.printed.stderr += &notice;
