@@ -161,6 +161,25 @@ steps: [{at: 1s, run: docker service create -d --name web --replicas 2 nginx}]";
 }
 
 #[test]
+fn the_removal_of_an_item_that_a_service_lacks_gets_no_clean_proof() {
+    let scenario = "cluster: {managers: 1}
+steps: [{at: 1s, run: docker service create -d --name web -e A=1 nginx}]
+expect: [{at: end, service: web, running: 1}]";
+    let project = Project::of(&[("s.yaml", scenario)]);
+    let report = |name: &str| {
+        let line = format!("check s.yaml --only-expected --faults 0 --set web.env-rm={name}");
+        one_line(&project.run(&line).0)
+    };
+    assert!(report("A").contains('✓'));
+    let mistyped = report("B");
+    assert!(
+        mistyped.contains("was not tried: web has no such item"),
+        "{mistyped}"
+    );
+    assert!(!mistyped.contains('✓'), "{mistyped}");
+}
+
+#[test]
 fn a_refusal_has_the_reason_below_its_heading() {
     let project = Project::of(&[(
         "s.yml",

@@ -195,6 +195,7 @@ impl Verdict {
         for why in context.untried_changes() {
             verdict.abort(why);
         }
+        verdict.cut_short.extend(context.idle_removals());
         verdict.assume(
             AssumptionKind::Variants,
             context.unplayed_variants.iter().cloned(),

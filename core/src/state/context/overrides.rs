@@ -102,6 +102,8 @@ pub(crate) struct SpecOverride {
     /// The same as flags of `docker service update`. None if only `create` has them.
     pub(crate) update_flags: Option<String>,
     pub(crate) change: Arc<dyn SpecChange>,
+    /// Whether it removes an item of a list, so that it only changes nothing if the service has no such item.
+    pub(crate) is_removal: bool,
     pub(crate) effect: OverrideEffect,
 }
 
@@ -173,6 +175,16 @@ impl Context {
             let awaited = &mut Arc::make_mut(&mut self.overrides).awaited;
             awaited.retain(|it| !has_come(it));
         }
+    }
+
+    /// Returns a sentence for each change that was to remove an item which its service has never had.
+    pub(crate) fn idle_removals(&self) -> impl Iterator<Item = String> {
+        let specs = self.overrides.specs.iter();
+        let idle = specs.filter(|it| it.is_removal && it.effect == OverrideEffect::Unchanged);
+        idle.map(|it| {
+            let written = self.mask.text(&it.written);
+            format!("`{written}` was not tried: {} has no such item", it.service)
+        })
     }
 
     /// Returns a sentence for each change that has had no effect so far, because docker refuses it or because it names

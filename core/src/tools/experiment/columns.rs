@@ -113,7 +113,7 @@ impl ExperimentColumn {
             .overrides
             .specs
             .iter()
-            .filter(|it| it.effect == OverrideEffect::Unchanged);
+            .filter(|it| it.effect == OverrideEffect::Unchanged && !it.is_removal);
         self.spec_notes.extend(unchanged.map(|it| {
             format!(
                 "`{}` changes nothing in the spec of {}",

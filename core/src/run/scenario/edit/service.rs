@@ -110,6 +110,7 @@ pub(super) fn parse(service: &str, key: &str, value: &str) -> Result<ServiceEdit
             update_flags: ServiceFlags::can_update(&given[0].0)
                 .then(|| given.iter().map(typed).collect::<Vec<_>>().join(" ")),
             change: Arc::new(flags),
+            is_removal: given[0].0.name.ends_with("-rm"),
             effect: OverrideEffect::NoService,
         },
         flag: given[0].0.name,
