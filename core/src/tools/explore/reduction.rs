@@ -114,7 +114,10 @@ fn needed(mut choices: Vec<Choice>, fails: &mut dyn FnMut(&[Choice]) -> bool) ->
     for kind in kinds.into_iter().rev() {
         try_without(&mut choices, &|_, it| it.kind == kind);
     }
-    if choices.len() <= SINGLY_DROPPED_MAX {
+    // Dropping one choice can make a later one needless, so go on until none can be dropped.
+    let mut count = SINGLY_DROPPED_MAX + 1;
+    while choices.len() < count {
+        count = choices.len();
         for dropped in (0..choices.len()).rev() {
             try_without(&mut choices, &|index, _| index == dropped);
         }
