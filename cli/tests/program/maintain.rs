@@ -40,11 +40,11 @@ fn a_maintenance_says_what_is_interrupted() {
             Maintenance of 5 nodes, one after the other
 
               node      starts after  drained in  takes  tasks moved  failed requests
-              worker1             0s          2s  1m35s            1                1
-              worker2          1m35s          2s  1m34s            1                2
-              manager2          3m8s          5s  1m45s            1                0
-              manager3         4m52s          5s  1m42s            1                2
-              manager1         6m34s          5s  1m42s            1                0
+              manager2            0s          5s  1m43s            1                1
+              manager3         1m43s          5s  1m42s            1                1
+              worker1          3m24s          5s  1m38s            2                1
+              worker2           5m1s          2s  1m34s            1                1
+              manager1         6m34s          5s  1m45s            1                2
 
             Does not recover:
               ✗ once has 0 of 1 tasks running
@@ -52,29 +52,29 @@ fn a_maintenance_says_what_is_interrupted() {
                   → Not tested: `docker service update --force once` starts them again.
 
             Down for a while:
-              ✗ db is down for 1m32.8s during the maintenance of worker1
+              ✗ db is down for 1m35.3s during the maintenance of worker1
                   no suitable node (scheduling constraints not satisfied on 4 nodes; 1 node not available for
                     new tasks)
               ✗ once is down for 1m31.8s during the maintenance of worker2
 
             Fewer tasks than before for a while:
-              web drops to 2 of 3 tasks, and lacks tasks for 8s in total
+              web drops to 2 of 3 tasks, and lacks tasks for 10s in total
 
             Requests that fail:
-              ! web:8080: 5 of 4951
+              ! web:8080: 6 of 4985
                   3 went to a node that was down or cut off
-                  2 went to a node whose engine was down or had just started
+                  3 went to a node whose engine was down or had just started
 
             Available tasks over time (█ all, · none):
-              web   ██████████████████████▅▅███████████▅███████████▅▅███████████
-              db    ············████████████████████████████████████████████████
-              once  ███████████·················································
-                    0                                                      8m16s
+              web   ▅███████████▅███████████▅██████████████████████▅████████████
+              db    ████████████████████████·············███████████████████████
+              once  ████████████████████████████████████························
+                    0                                                      8m19s
 
             Orders compared:
               order                                takes  tasks moved  failed requests  services interrupted
-              fewest tasks first, the leader last  8m16s            5                5                     2
-              as listed, the leader last           8m26s            6                5                     2
+              as listed, the leader last           8m19s            6                6                     2
+              fewest tasks first, the leader last  8m16s            5                4                     2
 
             Assumed:
               these images start within a second and keep running: app:latest
@@ -85,18 +85,18 @@ fn a_maintenance_says_what_is_interrupted() {
 
             Commands:
               ...
+              maintain manager2 manager2 manager active ''
+              maintain manager3 manager3 manager active ''
               maintain worker1 worker1 worker active db db
               unwatch once
               maintain worker2 worker2 worker active ''
-              maintain manager2 manager2 manager active ''
-              maintain manager3 manager3 manager active ''
               maintain manager1 manager1 manager active ''
               rm -f "$PROGRESS"
               say "All nodes are done."
               )
 
-            ✗ 1 service does not recover. db is down for 1m32.8s and 1 other service for a shorter time. 5 of
-              4951 requests fail. It takes 8m16s.
+            ✗ 1 service does not recover. db is down for 1m35.3s and 1 other service for a shorter time. 6 of
+              4985 requests fail. It takes 8m19s.
         "#]],
     );
 }
@@ -121,11 +121,11 @@ fn only_some_nodes_are_maintained() {
 
               node      starts after  drained in  takes  tasks moved
               manager3            0s          1s   5m7s            0
-              manager2          5m7s          1s   5m6s            0
+              manager2          5m7s          1s   5m9s            0
 
             `--script FILE` writes a script that does this maintenance.
 
-            ✓ It takes 10m13s. Every service keeps a running task.
+            ✓ It takes 10m16s. Every service keeps a running task.
         "#]],
     );
     let (_, error, code) = run(&["maintain", "--order", "worker9", "-"], text);

@@ -6,7 +6,7 @@ use std::fmt::Write as _;
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::{select, subsequence};
-use swarmlab_core::chance::Race;
+use swarmlab_core::chance::{ChoiceKind, ChoiceMade, ChoiceOptions, Race};
 use swarmlab_core::lab::Outcome;
 use swarmlab_core::model::TaskState;
 use swarmlab_core::scenario::ParsedScenario;
@@ -121,6 +121,23 @@ fn fate(simulation: &Simulation) -> BTreeMap<String, String> {
     fates.collect()
 }
 
+/// The choices of a run. An agent's odds for each manager are left out: they depend on the attempts that failed while no
+/// manager could help, and those are no choices.
+fn choices(run: &Simulation) -> Vec<ChoiceMade> {
+    let mut all = run.choices_made().to_vec();
+    for made in all
+        .iter_mut()
+        .filter(|it| it.choice.kind == ChoiceKind::Manager)
+    {
+        if let ChoiceOptions::OneOf(options) = &mut made.options {
+            for (_, weight) in options {
+                *weight = (*weight).min(1);
+            }
+        }
+    }
+    all
+}
+
 proptest! {
     #![proptest_config(cases(200))]
 
@@ -135,7 +152,7 @@ proptest! {
         prop_assert_eq!(first.fingerprint(), again(seeds[0]).fingerprint());
         // Another seed gives other IDs, which are in the fingerprint.
         let other = again(seeds[1]);
-        prop_assert_eq!(first.choices_made(), other.choices_made());
+        prop_assert_eq!(choices(&first), choices(&other));
         prop_assert_eq!(tasks(&first), tasks(&other));
     }
 

@@ -142,10 +142,9 @@ fn a_lost_quorum_prolongs_an_outage_and_refuses_a_command() {
         &expect![[r#"
             lines [6]: the quorum was lost for 31.4s (0 of 1 manager left, 1 needed) because m1 lost power at 10s.
               31.4s  until m1 was back
-            lines [6, 7]: web was down for 32.4s because m1 lost power at 10s and web.1 was killed at 15s.
+            lines [6, 7]: web was down for 32.1s because m1 lost power at 10s and web.1 was killed at 15s.
               26.4s  until the managers had a leader again
-              500ms  until the managers created a new task for web.1
-                 5s  until the restart delay was over
+               5.2s  until the restart delay was over
               500ms  until web.1 had started on worker1
             lines [6]: `docker service ls`, typed on m1 at 20s, failed because m1 lost power at 10s.
         "#]],

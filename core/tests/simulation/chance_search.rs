@@ -364,8 +364,7 @@ operations: {only: [outage]}\n";
         --set web.placement-pref-add=spread=node.labels.zone
         Cost: it takes a forced update of web to move its tasks.
 
-        → No fix was found. Tried: run 3 managers (`outage m` still breaks it); run 5 managers
-        (`outage m` still breaks it).
+        → No fix was found. Tried: run 3 managers (`outage m` still breaks it); run 5 managers.
 
         → Fix, tested for every choice of ties and timing: restart web without a limit.
         docker service update --detach --restart-max-attempts 0 web

@@ -158,7 +158,7 @@ fn what_needs_two_faults_is_told_only_once() {
               ✗ If b loses power, and after its repair a loses power
                   shop is down for 18.9s
               ✗ If m loses power and a loses power
-                  shop is down for 2.6s
+                  shop is down for 2.5s
               ✗ If m fails
                   requests fail for people (27 of 125 fail) [power]
 

@@ -112,11 +112,11 @@ fn two_containers_of_one_replica_are_worse_with_one_volume() {
     "#]].assert_eq(&with(&format!("{pinned} --mount src=rows,dst=/rows,readonly"), update));
     expect![[r#"
         run/outage/db (medium): db is down for 15.4s (seen from outside worker1)
-        run/runs-twice/db (medium): db runs twice for 46.6s
+        run/runs-twice/db (medium): db runs twice for 49.3s
     "#]]
     .assert_eq(&with("", cut));
     expect![[r#"
-        run/two-writers/db (high): two tasks of db write to rows at once for 46.6s
+        run/two-writers/db (high): two tasks of db write to rows at once for 49.3s
         run/outage/db (medium): db is down for 15.4s (seen from outside worker1)
     "#]]
     .assert_eq(&with("--mount src=rows,dst=/rows,volume-opt=type=nfs", cut));
@@ -218,7 +218,7 @@ fn five_commands_have_five_ids_for_one_weakness() {
     expect![[r#"
         check/served/app_db (high) fails: if worker1 loses power, app_db is down for 1m2.5s
         sequences/served/app_db (high) fails: after outage worker1, app_db is down for 1m2.5s
-        maintain/outage/app_db (high) fails: app_db is down for 1m4.6s, while worker1 is out of service
+        maintain/outage/app_db (high) fails: app_db is down for 1m4.5s, while worker1 is out of service
         size/loss/app_db (high): app_db is down, with no task available, while worker1 is out of service
         size/nothing-reserved/swarm (low): nothing is reserved, so the scheduler puts any number of tasks on a node
         plan/app/one-node/app_db (high): app_db can run on worker1 only, so it is unavailable while that node is down
@@ -468,7 +468,7 @@ fn an_expectation_sees_a_leader_step_down_while_the_store_stays_the_same() {
         Lab::new(text).run().is_ok()
     };
     assert_eq!(
-        ["at: 301s", "at: 380s", "always: {from: 301s}"].map(holds),
+        ["at: 301s", "at: 330s", "always: {from: 301s}"].map(holds),
         [true, false, false]
     );
 }

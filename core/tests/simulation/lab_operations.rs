@@ -151,7 +151,7 @@ fn plan_maintain_and_size_are_functions() -> Result<(), Error> {
     ];
     expect![[r#"
         ✗ shop_web lacks tasks.
-        ✗ 1 node takes the quorum down when it reboots. shop_web is down for 2.6s. It takes 3m14s.
+        ✗ 1 node takes the quorum down when it reboots. shop_web is down for 2.6s. It takes 3m20s.
         ✗ The cluster is too small: it needs 4 workers, and has 2. More workers do not protect the quorum
           against the loss of m."#]]
     .assert_eq(

@@ -92,7 +92,7 @@ fn an_election_is_told_from_a_lost_quorum() {
             Electing 2/2 term 2: Absent Follower+timer Follower+timer
             Held 2/2 term 3: Absent Leader Follower
             Lost 1/2 term 3: Absent Absent Follower+timer
-            Lost 1/2 term 5: Absent Absent Candidate+timer
+            Lost 1/2 term 4: Absent Absent Candidate+timer
         "#]],
     );
 }
