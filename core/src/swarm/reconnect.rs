@@ -9,7 +9,7 @@
 
 use super::Swarm;
 use super::remotes::{self, Remotes};
-use super::retries::{CALL_TIMEOUT_NS, POLL_NS, Reception, Retries, SessionCall};
+use super::retries::{CALL_TIMEOUT_NS, CallReception, POLL_NS, Retries, SessionCall};
 use super::sessions::{AgentSession, LostSession};
 use crate::base::collections::CollectTree as _;
 use crate::base::ids::NodeId;
@@ -24,7 +24,7 @@ use crate::state::raft::{MemberId, ProcessState, Seat};
 const FAILURE_COUNT_MAX: u32 = 50;
 
 /// What an agent picks its next manager from.
-struct Candidates {
+struct KnownManagers {
     node: NodeId,
     /// The managers that can reach the leader.
     routes: Vec<NodeId>,
@@ -32,7 +32,7 @@ struct Candidates {
     remotes: Option<Remotes>,
 }
 
-impl Candidates {
+impl KnownManagers {
     fn odds(&self) -> Vec<(NodeId, u64)> {
         (self.remotes.as_ref()).map_or_else(|| vec![(self.node, 1)], Remotes::odds)
     }
@@ -69,17 +69,17 @@ impl Swarm {
         }
     }
 
-    fn reception(&self, id: MemberId, seat: &Seat) -> Reception {
+    fn reception(&self, id: MemberId, seat: &Seat) -> CallReception {
         let raft = &self.kernel.raft;
         let is_closed = |it: &Seat| it.process == ProcessState::Gone && self.has_power(it.host);
-        let refuses = Reception::Refuses(SimTime::ZERO);
+        let refuses = CallReception::Refuses(SimTime::ZERO);
         match seat.member.leader.and_then(|it| raft.seat_of(it)) {
             _ if is_closed(seat) => refuses,
-            _ if seat.process != ProcessState::Runs => Reception::Waits,
-            None => (raft.quorum_lost_at(id)).map_or(Reception::Waits, Reception::Refuses),
-            Some(leader) if self.is_silent(seat.host, leader.host) => Reception::Loses,
+            _ if seat.process != ProcessState::Runs => CallReception::Waits,
+            None => (raft.quorum_lost_at(id)).map_or(CallReception::Waits, CallReception::Refuses),
+            Some(leader) if self.is_silent(seat.host, leader.host) => CallReception::Loses,
             Some(leader) if is_closed(leader) => refuses,
-            Some(_) => Reception::Waits,
+            Some(_) => CallReception::Waits,
         }
     }
 
@@ -139,7 +139,7 @@ impl Swarm {
         is_remote: bool,
     ) -> SimTime {
         let now = self.kernel.now;
-        let mut candidates = Candidates {
+        let mut candidates = KnownManagers {
             node,
             routes: self.hosts_of(routes),
             remotes: is_remote.then(|| self.remotes(node)),
@@ -180,7 +180,7 @@ impl Swarm {
     fn replay_calls(
         &self,
         retries: &mut Retries,
-        candidates: &mut Candidates,
+        candidates: &mut KnownManagers,
         stream: &mut Stream,
     ) -> (SessionCall, u64) {
         let (now, is_explored) = (self.kernel.now, self.kernel.chance.is_explored());
@@ -191,7 +191,7 @@ impl Swarm {
         let receptions = &self.sessions.receptions;
         let backoff_max_ns = retries.backoff_bound_ns(now, receptions);
         let earliest_call = SimTime(now.0.saturating_sub(CALL_TIMEOUT_NS));
-        let may_time_out = receptions.any(earliest_call, |it| it == Reception::Loses)
+        let may_time_out = receptions.any(earliest_call, |it| it == CallReception::Loses)
             || (candidates.odds().iter()).any(|(it, _)| !candidates.routes.contains(it));
         retries.skip_old(now);
         let call = loop {
@@ -203,7 +203,7 @@ impl Swarm {
             }
             let reception = self.sessions.receptions.at(call.manager, call.at);
             let failed_at = reception.failure_of(call.at);
-            let waits = failed_at > now && reception != Reception::Loses;
+            let waits = failed_at > now && reception != CallReception::Loses;
             if waits && candidates.routes.contains(&call.manager) {
                 let at = now + stream.below(POLL_NS);
                 break SessionCall { at, ..call };
@@ -226,7 +226,7 @@ impl Swarm {
         }
         let (hosts, mut remotes) = (self.hosts_of(&routes), Remotes::default());
         remotes.update(&hosts.iter().copied().collect_tree());
-        let candidates = Candidates {
+        let candidates = KnownManagers {
             node,
             routes: hosts,
             remotes: Some(remotes),
@@ -249,7 +249,7 @@ impl Swarm {
     }
 
     /// Lets a search or a list of choices replace the manager that was drawn.
-    fn choose_manager(&mut self, candidates: &Candidates, drawn: NodeId) -> NodeId {
+    fn choose_manager(&mut self, candidates: &KnownManagers, drawn: NodeId) -> NodeId {
         let explored =
             (self.kernel.chance.is_explored()).then(|| self.explored_manager(candidates));
         let (manager, odds) = (explored.flatten().unwrap_or(drawn), candidates.odds());
@@ -262,7 +262,7 @@ impl Swarm {
 
     /// The manager that a search lets a node try.
     #[inline(never)]
-    fn explored_manager(&mut self, candidates: &Candidates) -> Option<NodeId> {
+    fn explored_manager(&mut self, candidates: &KnownManagers) -> Option<NodeId> {
         let node = candidates.node;
         if self.runs_manager(node) {
             return Some(node);
@@ -308,13 +308,13 @@ impl Swarm {
     }
 
     /// What becomes of a call that a node has made at a moment, and that has not succeeded so far.
-    fn reception_of(&self, node: NodeId, manager: NodeId, at: SimTime) -> Reception {
+    fn reception_of(&self, node: NodeId, manager: NodeId, at: SimTime) -> CallReception {
         if self.is_silent(node, manager) {
-            Reception::Waits
+            CallReception::Waits
         } else if self.runs_manager(manager) {
             self.sessions.receptions.at(manager, at)
         } else {
-            Reception::Refuses(SimTime::ZERO)
+            CallReception::Refuses(SimTime::ZERO)
         }
     }
 
@@ -340,7 +340,7 @@ impl Swarm {
         if let Some(SessionCall { manager, at }) = lost.retries.call {
             let (now, reception) = (self.kernel.now, self.reception_of(node, manager, at));
             let failed_at = reception.failure_of(at).max(now);
-            if now < failed_at && reception != Reception::Loses {
+            if now < failed_at && reception != CallReception::Loses {
                 let event = Event::AgentRegisters { node };
                 lost.timer = Some(self.kernel.queue.push(failed_at.min(now + POLL_NS), event));
                 return self.set_session(node, AgentSession::Lost(lost));

@@ -2,7 +2,7 @@
 //!
 //! Upstream: `agent/agent.go` (back-off), `agent/session.go` (timeout), `manager/state/raft/raft.go` LeaderConn. The agent
 //! picks a manager, pauses for a random part of its back-off, and calls. Each failure doubles the back-off. What becomes
-//! of a call depends on the [`Reception`] that its manager gave it when it began.
+//! of a call depends on the [`CallReception`] that its manager gave it when it began.
 
 use crate::base::ids::NodeId;
 use crate::base::time::{MILLISECOND, MINUTE, SECOND, SimTime};
@@ -100,7 +100,7 @@ fn doubled(backoff_ns: u64) -> u64 {
 
 /// What a manager does with a call for a session that does not succeed at once.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) enum Reception {
+pub(super) enum CallReception {
     /// The call succeeds if a way to the leader opens before its timeout.
     #[default]
     Waits,
@@ -110,7 +110,7 @@ pub(super) enum Reception {
     Refuses(SimTime),
 }
 
-impl Reception {
+impl CallReception {
     pub(super) fn refuses_at(self, at: SimTime) -> bool {
         matches!(self, Self::Refuses(from) if from <= at)
     }
@@ -128,13 +128,13 @@ impl Reception {
 /// How the managers have received calls lately.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Receptions {
-    /// Each manager's periods with another [`Reception`] than the default. The present one ends at [`SimTime::MAX`].
-    periods: Vec<(NodeId, std::ops::Range<SimTime>, Reception)>,
+    /// Each manager's periods with another [`CallReception`] than the default. The present one ends at [`SimTime::MAX`].
+    periods: Vec<(NodeId, std::ops::Range<SimTime>, CallReception)>,
 }
 
 impl Receptions {
     /// Takes how a manager receives calls from now on.
-    pub(super) fn note(&mut self, manager: NodeId, now: SimTime, reception: Reception) {
+    pub(super) fn note(&mut self, manager: NodeId, now: SimTime, reception: CallReception) {
         if self.at(manager, now) == reception {
             return;
         }
@@ -144,23 +144,23 @@ impl Receptions {
             }
             !time.is_empty() && now.since(time.end) <= HISTORY_NS
         });
-        if reception != Reception::default() {
+        if reception != CallReception::default() {
             self.periods.push((manager, now..SimTime::MAX, reception));
         }
     }
 
-    pub(super) fn at(&self, manager: NodeId, at: SimTime) -> Reception {
+    pub(super) fn at(&self, manager: NodeId, at: SimTime) -> CallReception {
         let mut periods = self.periods.iter();
         let own = periods.find(|(own, time, _)| *own == manager && time.contains(&at));
-        own.map_or_else(Reception::default, |it| it.2)
+        own.map_or_else(CallReception::default, |it| it.2)
     }
 
     /// Whether any manager has had such a reception since a moment.
-    pub(super) fn any(&self, since: SimTime, is_meant: impl Fn(Reception) -> bool) -> bool {
+    pub(super) fn any(&self, since: SimTime, is_meant: impl Fn(CallReception) -> bool) -> bool {
         let mut periods = self.periods.iter();
         periods.any(|(_, time, reception)| {
             // A manager that found a leader in time has never refused.
-            let is_void = matches!(reception, Reception::Refuses(from) if *from >= time.end);
+            let is_void = matches!(reception, CallReception::Refuses(from) if *from >= time.end);
             time.end > since && !is_void && is_meant(*reception)
         })
     }
@@ -184,12 +184,12 @@ mod tests {
     fn a_call_gets_the_reception_of_its_own_moment() {
         let (manager, at) = (NodeId(1), SimTime::from_secs);
         let mut receptions = Receptions::default();
-        receptions.note(manager, at(10), Reception::Loses);
-        receptions.note(manager, at(20), Reception::Refuses(at(30)));
-        receptions.note(manager, at(40), Reception::Waits);
+        receptions.note(manager, at(10), CallReception::Loses);
+        receptions.note(manager, at(20), CallReception::Refuses(at(30)));
+        receptions.note(manager, at(40), CallReception::Waits);
         let failures =
             [5, 12, 22, 32, 42].map(|it| receptions.at(manager, at(it)).failure_of(at(it)));
         assert_eq!(failures, [10, 17, 27, 32, 47].map(at));
-        assert_eq!(receptions.at(NodeId(2), at(12)), Reception::Waits);
+        assert_eq!(receptions.at(NodeId(2), at(12)), CallReception::Waits);
     }
 }

@@ -22,11 +22,11 @@ pub(super) use serving::ServingRule;
 
 use super::stage::Stage;
 use crate::base::collections::{CopyOnWrite, FlatMap, FlatSet, StableSort as _};
-use crate::base::ids::{NodeId, ServiceId};
+use crate::base::ids::ServiceId;
 use crate::base::time::SimTime;
 use crate::manager::dispatcher::REPORT_BATCH_INTERVAL_NS;
 use crate::run::scenario::{Claim, Expectation, When};
-use crate::state::context::RecordKind;
+use crate::state::context::{Event, RecordKind};
 use crate::state::message::{Message, expect as message};
 use crate::state::model::Version;
 use crate::state::store::{Stamp, Store};
@@ -407,11 +407,12 @@ impl Expectations {
         }
     }
 
-    /// Notes that a node, or else any, may have lost or regained power.
-    pub(super) fn doubt_power(&mut self, node: Option<NodeId>) {
-        match node {
-            Some(node) => self.follower.note_booted(node),
-            None => self.follower.doubts_power = true,
+    /// Notes the nodes that an event may have given power, or taken it from.
+    pub(super) fn doubt_power_after(&mut self, event: &Event) {
+        match *event {
+            Event::NodeBooted { node } => self.follower.note_booted(node),
+            Event::ScenarioStep { .. } => self.follower.doubts_power = true,
+            _ => {}
         }
     }
 
@@ -442,7 +443,7 @@ impl Expectations {
     /// Invalidates earlier evaluations, because something is changed from outside.
     pub(super) fn invalidate_all(&mut self) {
         self.watched.is_in_doubt = true;
-        self.doubt_power(None);
+        self.follower.doubts_power = true;
         // A tolerance runs out without any change.
         self.watched.open.extend(self.lapses.keys());
     }

@@ -465,11 +465,7 @@ impl Stage {
 
     /// Re-evaluates expectations that an event can affect without writing to the store.
     fn look_again_after(&mut self, event: &Event) {
-        match *event {
-            Event::NodeBooted { node } => self.expectations.doubt_power(Some(node)),
-            Event::ScenarioStep { .. } => self.expectations.doubt_power(None),
-            _ => {}
-        }
+        self.expectations.doubt_power_after(event);
         let store = &self.swarm.kernel.store;
         let services = match *event {
             Event::AgentStep { task, .. } => {
