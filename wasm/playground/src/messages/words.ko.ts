@@ -651,8 +651,7 @@ export const ko: Wording = {
   "finding.unmet": ({ claim, seen }) => `기대: ${say(claim)}; 실제: ${say(seen)}`,
   "finding.violated": ({ requirement, cost }) => `${say(requirement)}: ${say(cost)}`,
   "finding.after": ({ what, failure }) => `${say(failure)}. 그러면 ${say(what)}`,
-  "finding.with_slow_node": ({ what }) =>
-    `${say(what)} (정상인 워커가 새 리더에 너무 늦게 닿아 다운으로 표시될 때만)`,
+  "finding.with_slow_node": ({ what }) => `${say(what)} (정상인 워커가 새 리더에 너무 늦게 닿아 다운으로 표시될 때만)`,
   "finding.after_operations": ({ what, operations }) => `${operations} 뒤에 ${say(what)}`,
   "finding.outage": ({ service, lasting_ns }) => `${josa(service, "이/가")} ${duration(lasting_ns)} 동안 중단됩니다`,
   "finding.still_down": ({ service }) => `${josa(service, "이/가")} 중단되었습니다. 응답하는 태스크가 없습니다`,
