@@ -238,7 +238,10 @@ fn an_image_is_for_the_platform_of_every_node() {
 steps: [{run: docker pull nginx}]",
     );
     let manifest = played.prints(&format!("{REGISTRY}/nginx:latest/json"));
-    assert!(manifest.ends_with(r#""Platforms":[]}"#), "{manifest}");
+    for architecture in ["amd64", "arm64"] {
+        let platform = format!(r#"{{"architecture":"{architecture}","os":"linux"}}"#);
+        assert!(manifest.contains(&platform), "{manifest}");
+    }
     for line in [
         "docker image inspect -f '{{.Os}}/{{.Architecture}}' nginx",
         "docker version -f '{{.Server.Os}}/{{.Server.Arch}}'",

@@ -10,6 +10,7 @@ use crate::manager::control::GrpcCode;
 use crate::node::agent::{PullError, resolve};
 use crate::state::api;
 use crate::state::context::Context;
+use crate::state::model::GO_PLATFORMS;
 use crate::swarm::Swarm;
 
 /// Answers a read-only request.
@@ -154,11 +155,16 @@ fn distribution(
     } else {
         format!("{name}@{}", content.digest)
     };
-    let known = image::pin::known_platforms(context, &pinned).unwrap_or_default();
-    let platforms = known.iter().map(|it| ManifestPlatform {
-        architecture: &it.architecture,
-        os: &it.os,
-    });
+    let platforms = match image::pin::known_platforms(context, &pinned) {
+        Some(known) => known
+            .iter()
+            .map(|it| (&*it.os, &*it.architecture))
+            .collect(),
+        // Such an image runs on every node, and the client copies this list into the placement of a service.
+        None => GO_PLATFORMS.to_vec(),
+    };
+    let platforms =
+        (platforms.into_iter()).map(|(os, architecture)| ManifestPlatform { architecture, os });
     Ok(found(&Manifest {
         descriptor: api::Descriptor {
             media_type: "application/vnd.oci.image.index.v1+json",

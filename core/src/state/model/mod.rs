@@ -35,6 +35,7 @@ pub use network::{
     IpamConfig, Network, NetworkAttachment, NetworkAttachmentConfig, NetworkSpec, OVERLAY,
     PREDEFINED_LABEL, VirtualIp,
 };
+pub(crate) use node::GO_PLATFORMS;
 pub use node::{
     Availability, Certificate, Engine, Node, NodeCsiInfo, NodeDescription, NodeRole, NodeSpec,
     NodeState, NodeStatus, Platform, Plugin,

@@ -110,6 +110,18 @@ pub struct NodeDescription {
     pub csi_info: BTreeMap<String, NodeCsiInfo>,
 }
 
+/// The platforms that nodes commonly have, in the terms of [`NodeDescription::go_platform`].
+pub(crate) const GO_PLATFORMS: [(&str, &str); 8] = [
+    ("linux", "amd64"),
+    ("linux", "arm64"),
+    ("linux", "arm"),
+    ("linux", "386"),
+    ("linux", "ppc64le"),
+    ("linux", "riscv64"),
+    ("linux", "s390x"),
+    ("windows", "amd64"),
+];
+
 impl NodeDescription {
     /// Returns the operating system and the architecture by the names that Go and images use. A node reports those of
     /// its kernel. Anything unknown counts as `linux` and `amd64`.
