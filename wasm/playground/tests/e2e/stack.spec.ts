@@ -55,9 +55,13 @@ test("a mistake is marked at its line, and the findings follow the edit", async 
 
 test("a finding without a fix says what was tried, and keeps its advice", async ({ page }) => {
   await open(page);
-  await paste(page, 'services:\n  web:\n    image: nginx:1.27\n    ports: ["80:80"]\n    deploy:\n      replicas: 2\n');
+  await paste(
+    page,
+    "services:\n  db:\n    image: postgres:16\n    environment: {POSTGRES_PASSWORD: abc}\n" +
+      "    volumes: [./data:/var/lib/postgresql/data]\n    deploy:\n      replicas: 2\n",
+  );
   await checked(page);
-  await expect(page.locator(".findings > li", { hasText: "without a health check" })).toContainText(
-    /No fix was found\.\s+Tried: give app_web a health check.*Not tested:.*health/s,
+  await expect(page.locator(".findings > li", { hasText: "is a database" })).toContainText(
+    /No fix was found\.\s+Tried: scale app_db down to 1.*Not tested:.*one replica/s,
   );
 });
