@@ -15,7 +15,7 @@ use crate::base::collections::{BTreeSet, FlatSet};
 use crate::base::time::SimTime;
 use crate::run::report::finding::SwarmFinding;
 use crate::run::report::verdict::Certainty;
-use crate::run::scenario::{Claim, When};
+use crate::run::scenario::Claim;
 use crate::run::simulation::ToleranceDoubt;
 use crate::state::chance::{DrawScript, Explorer, Likeness, Tape};
 
@@ -241,7 +241,9 @@ impl Check {
         let from = self.requirements[requirement].from;
         let times = self.scenario.steps.iter().map(|it| it.at);
         times.filter(move |&at| {
-            self.search.fault_count_max > 0 && at > from && self.applies_at(requirement, at)
+            self.search.fault_count_max > 0
+                && at > from
+                && self.requirements[requirement].applies_at(at)
         })
     }
 
@@ -262,14 +264,8 @@ impl Check {
         };
         self.dropped_moments
             .iter()
-            .any(|&at| self.applies_at(requirement, at))
+            .any(|&at| self.requirements[requirement].applies_at(at))
             || self.later_steps(requirement).any(lacks_second)
-    }
-
-    fn applies_at(&self, requirement: usize, at: SimTime) -> bool {
-        let monitored = &self.requirements[requirement];
-        monitored.from <= at
-            && !matches!(monitored.when(), When::Always { to: Some(to), .. } if to < at)
     }
 
     /// For a requirement that no run violates, returns what the search has left untried that could still violate it.
