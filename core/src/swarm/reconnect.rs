@@ -368,7 +368,7 @@ impl Swarm {
         via.is_some() && self.writes_at_once() && self.take_up_session(node, via)
     }
 
-    /// Notes it as an incident if a new leader is about to mark a node down that works and could reach it.
+    /// Notes an incident if a new leader is about to mark a node down that works and could reach it.
     pub(super) fn note_slow_node(&mut self, node: NodeId) {
         let state = self.kernel.store.node(node).map(|it| it.status.state);
         if state != Some(NodeState::Unknown) || self.routes(node).is_empty() {

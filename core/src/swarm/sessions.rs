@@ -108,7 +108,7 @@ impl Sessions {
         let Self {
             of,
             remotes,
-            // They only decide how soon a node is back, and a search tries the earliest and the latest time.
+            // Receptions only decide how soon a node is back, and a search tries the earliest and the latest time.
             receptions: _,
             // At rest, nothing is.
             on_the_way: _,

@@ -294,7 +294,7 @@ impl OperationFilter {
         self.only.is_some()
     }
 
-    /// Whether it may leave out some of the usual operations.
+    /// Whether the scenario may leave out some of the usual operations.
     pub(crate) const fn is_narrowed(&self) -> bool {
         self.has_only() || !self.except.is_empty()
     }

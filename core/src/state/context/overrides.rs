@@ -102,7 +102,7 @@ pub(crate) struct SpecOverride {
     /// The same as flags of `docker service update`. None if only `create` has them.
     pub(crate) update_flags: Option<String>,
     pub(crate) change: Arc<dyn SpecChange>,
-    /// Whether it removes an item of a list, so that it only changes nothing if the service has no such item.
+    /// Whether the change removes an item of a list. If such a change has no effect, the service has no such item.
     pub(crate) is_removal: bool,
     pub(crate) effect: OverrideEffect,
 }

@@ -79,7 +79,7 @@ struct IndexedTerm {
     start: String,
     /// None if only `start` itself matches.
     pattern: Option<String>,
-    /// Its position in the selector.
+    /// The term's position in the selector.
     number: usize,
 }
 

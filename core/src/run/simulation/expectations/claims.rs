@@ -344,7 +344,7 @@ impl ClaimReport {
         message::seen(self.seen.unwrap_or_default())
     }
 
-    /// Whether it collects the observed values.
+    /// Whether this report collects the observed values.
     pub(super) const fn has_values(&self) -> bool {
         self.seen.is_some()
     }

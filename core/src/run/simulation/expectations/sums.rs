@@ -11,16 +11,16 @@ pub(super) enum TaskFact {
     Pending,
     Healthy,
     Available,
-    /// It runs elsewhere than the first task of its slot did.
+    /// The task runs elsewhere than the first task of its slot did.
     Moved,
-    /// It is healthy, and has to share its group with the service of `together_with`.
+    /// The task is healthy, and has to share its group with the service of `together_with`.
     NeedsCompany,
-    /// It is healthy, and must not share its group with the service of `apart_from`.
+    /// The task is healthy, and must not share its group with the service of `apart_from`.
     NeedsDistance,
-    /// It is a healthy task of the service of `together_with`. This and the next fact count on any node, and the
-    /// others only on the selected ones.
+    /// The task is healthy, and belongs to the service of `together_with`. This and the next fact count on any node,
+    /// and the others only on the selected ones.
     Companion,
-    /// It is a healthy task of the service of `apart_from`.
+    /// The task is healthy, and belongs to the service of `apart_from`.
     Rival,
 }
 

@@ -49,7 +49,7 @@ pub(super) struct NodeTally {
     /// None for a node without the label, and for one that was removed.
     group: Option<usize>,
     is_selected: bool,
-    /// Whether it is selected, and could take a task of a selected service.
+    /// Whether the node is selected, and could take a task of a selected service.
     is_eligible: bool,
 }
 
@@ -77,7 +77,7 @@ pub(super) struct GroupSummary {
 }
 
 impl GroupTally {
-    /// Whether it has a task or could take one.
+    /// Whether the group has a task or could take one.
     pub(super) const fn counts(&self) -> bool {
         self.sums.count(TaskFact::Healthy) > 0 || self.eligible_count > 0
     }

@@ -55,8 +55,8 @@ pub(in crate::run::simulation) struct DeferredResult {
 pub(in crate::run::simulation) enum JoinEnd {
     /// It gives up.
     GivesUp(Machine),
-    /// It becomes a node through a manager, with a role, an availability and a port. If that fails, the call returns the
-    /// error instead.
+    /// The machine becomes a node through a manager, with a role, an availability and a port. If that fails, the call
+    /// returns the error instead.
     Joins(
         Machine,
         NodeId,

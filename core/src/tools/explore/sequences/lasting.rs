@@ -119,8 +119,8 @@ fn allows(claim: &Claim, service: &str, tasks: u64, nodes: u64) -> bool {
 
 impl SearchSpace {
     /// Tries each `grow` and `drain`, and notes the user's expectations that are false once it has fully succeeded.
-    /// They describe the cluster that the operator has decided to change. A scenario that asks for these operations by
-    /// name keeps all its expectations.
+    /// Such expectations describe the cluster that the operator has decided to change. A scenario that asks for these
+    /// operations by name keeps all its expectations.
     pub(super) fn find_superseded(&mut self) {
         let own = (self.requirements.iter())
             .filter(|it| matches!(it.requirement, Requirement::Expected { .. }));
