@@ -10,9 +10,10 @@
 //! `volume`), and files are merged (`merge`). The table of keys (`tables`) drives these steps. `advice` has
 //! hints where docker only refuses, and `texts` tells which variables are used, and where.
 //! `outline` looks at a file before it is loaded, and `single_engine` is `docker compose`.
-//! `rewrite` types a change into the text of a file.
+//! `rewrite` types a change into the text of a file, around its `comments` and in its `style`.
 
 mod advice;
+mod comments;
 mod convert;
 mod error;
 mod input;
@@ -26,6 +27,7 @@ mod privileges;
 mod rewrite;
 mod schema;
 mod single_engine;
+mod style;
 mod tables;
 mod template;
 #[cfg(test)]
@@ -47,7 +49,7 @@ pub(crate) use load::{
 };
 pub use load::{Purpose, further_files};
 pub(crate) use outline::StackOutline;
-pub(crate) use rewrite::rewrite;
+pub(crate) use rewrite::{TreeEdit, comment_on, rewrite};
 pub(crate) use single_engine::{commands_for, files_for, shell_for};
 pub(crate) use texts::{
     StackText, env_file_values, stack_texts, stray_dollar_lines, unset_variables, variable_uses,

@@ -1,10 +1,12 @@
 //! What one file tells before it is loaded: whether it is a stack file, its services, and the lines of their keys.
 
+use super::comments::comments;
 use super::load::{minor_version, version};
 use super::parse::parse;
 use super::schema::validate;
 use super::tables::FILE;
 use super::value::{ComposeNode, ComposeValue};
+use crate::base::diagnostic::SourceText;
 
 /// The top-level keys that stack files have and scenarios do not.
 const SECTIONS: [&str; 5] = ["services", "networks", "volumes", "secrets", "configs"];
@@ -35,6 +37,17 @@ pub(crate) struct WrittenKey {
     pub(crate) is_map: bool,
     /// Its items as texts, or its entries as `KEY=VALUE`. A mount in the long syntax is `SOURCE:TARGET`.
     pub(crate) items: Vec<String>,
+    /// The line of each of `items`.
+    pub(crate) item_lines: Vec<u32>,
+}
+
+/// A comment of a file.
+pub(crate) struct WrittenComment<'t> {
+    pub(crate) line: u32,
+    /// Its text, with the `#`.
+    pub(crate) text: &'t str,
+    /// The services on whose lines it stands, or directly above whose key.
+    pub(crate) services: Vec<String>,
 }
 
 /// A file that may be a stack file. It need not be valid.
@@ -146,6 +159,7 @@ impl StackOutline {
             .clone()
             .map(|it| it.span.line)
             .chain(entries.clone().map(|it| it.key_span.line));
+        let item_lines: Vec<u32> = lines.collect();
         let items = items.map(|it| {
             it.text().map_or_else(
                 || format!("{}:{}", it.text_of("source"), it.text_of("target")),
@@ -159,12 +173,57 @@ impl StackOutline {
         });
         Some(WrittenKey {
             line: entry.key_span.line,
-            value_line: lines.max().unwrap_or(entry.key_span.line),
+            value_line: item_lines
+                .iter()
+                .copied()
+                .max()
+                .unwrap_or(entry.key_span.line),
+            item_lines,
             value_start: entry.value.span.range().start,
             is_list: matches!(entry.value.data, ComposeValue::List(_)),
             is_map: matches!(entry.value.data, ComposeValue::Map(_)),
             items: items.chain(entries).collect(),
         })
+    }
+
+    /// Returns the comments that contain a word. `text` is the one that the outline was made of.
+    pub(crate) fn comments_with<'t>(&self, text: &'t str, word: &str) -> Vec<WrittenComment<'t>> {
+        let Some(root) = self.root.as_ref().filter(|_| text.contains(word)) else {
+            return Vec::new();
+        };
+        let (services, source) = (root.at("services").entries(), SourceText::new(text));
+        let keys = || services.iter().chain(root.entries()).map(|it| it.key_span);
+        let found = comments(text, root)
+            .into_iter()
+            .filter(|it| text[it.clone()].contains(word));
+        let found = found.map(|range| {
+            let own = source.span(range.clone());
+            let is_alone = text[..range.start]
+                .trim_end_matches([' ', '\t'])
+                .chars()
+                .next_back()
+                .is_none_or(|it| it == '\n');
+            let comment_count = text[range.start..]
+                .lines()
+                .take_while(|it| it.trim_start().starts_with('#'))
+                .count();
+            let below = keys().find(|it| {
+                is_alone
+                    && own.column <= it.column
+                    && it.line as usize == own.line as usize + comment_count
+            });
+            let above = keys().map(|it| it.line).filter(|it| *it <= own.line).max();
+            let key_line = below.map(|it| it.line).or(above);
+            let owners = services
+                .iter()
+                .filter(|it| Some(it.key_span.line) == key_line);
+            WrittenComment {
+                line: own.line,
+                text: &text[range],
+                services: owners.map(|it| it.key.clone()).collect(),
+            }
+        });
+        found.collect()
     }
 
     /// How many keys of a path below `services` it has, and the line of the last of them.

@@ -28,7 +28,7 @@ pub(crate) struct StackText {
     /// Whether its list, read as a command, has a credential with one of its unset variables.
     is_in_credential: bool,
     /// Its line in the stack file.
-    line: u32,
+    pub(crate) line: u32,
     /// The variables that are not set and have no default, so that docker takes them as empty.
     unset: Vec<String>,
 }
@@ -59,6 +59,19 @@ impl StackText {
     /// Returns the unset variables that the user has to export.
     pub(crate) fn unset(&self) -> impl Iterator<Item = &String> {
         self.unset.iter().filter(|it| !self.is_stray(it))
+    }
+
+    /// Returns the variables that it takes as empty: those of [`Self::unset`], and the optional ones, as in `${NAME:-}`.
+    pub(crate) fn empty_variables(&self) -> impl Iterator<Item = &String> {
+        let optional = self
+            .variables
+            .iter()
+            .filter(|(name, place)| place.is_empty() && !self.unset.contains(name));
+        self.unset().chain(
+            optional
+                .map(|it| &it.0)
+                .filter(|it| self.written.contains(&format!("${{{it}"))),
+        )
     }
 
     /// Whether an unset variable is more likely the rest of a value with a `$` in it, as in `k9$plum`.

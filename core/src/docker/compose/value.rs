@@ -130,6 +130,36 @@ impl ComposeNode {
         }
     }
 
+    /// Whether another value means the same, wherever and however it is written. An empty mapping or list means the same
+    /// as null, and so as a key that is absent.
+    pub(super) fn means(&self, other: &Self) -> bool {
+        let covers =
+            |a: &Self, b: &Self| a.entries().iter().all(|it| it.value.means(b.at(&it.key)));
+        let mut added = other
+            .entries()
+            .iter()
+            .filter(|it| self.get(&it.key).is_none());
+        self.printed() == other.printed()
+            && self.text().is_some() == other.text().is_some()
+            && self.items().len() == other.items().len()
+            && self
+                .items()
+                .iter()
+                .zip(other.items())
+                .all(|(a, b)| a.means(b))
+            && covers(self, other)
+            && added.all(|it| it.value.means(NOTHING))
+    }
+
+    /// Returns a mapping or a list without its children, or else null.
+    pub(super) const fn emptied(&self) -> Self {
+        Self::new(match self.data {
+            ComposeValue::Map(_) => ComposeValue::Map(Vec::new()),
+            ComposeValue::List(_) => ComposeValue::List(Vec::new()),
+            _ => ComposeValue::Null,
+        })
+    }
+
     /// A key and its value.
     pub(super) fn entry(&self, key: &str) -> Option<&ComposeEntry> {
         self.entries().iter().find(|entry| entry.key == key)

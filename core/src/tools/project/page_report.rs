@@ -6,7 +6,7 @@ use super::{ProjectFile, StackProject, is_stack_file};
 use crate::base::collections::{BTreeMap, FlatMap};
 use crate::docker::compose::{self, Purpose};
 use crate::run::report::cause::CauseChain;
-use crate::run::report::finding::{Advice, RatedFinding};
+use crate::run::report::finding::RatedFinding;
 use crate::run::report::verdict::Verdict;
 use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::RunOptions;
@@ -177,7 +177,9 @@ impl CheckedInput {
                         requirement,
                         counterexample: all.reported_way(requirement),
                     }),
-                    fixed_files: fix.and_then(|it| self.fixed_files(it)).unwrap_or_default(),
+                    fixed_files: fix
+                        .and_then(|it| self.project.edited_files(&it.edits))
+                        .unwrap_or_default(),
                 }
             });
         let view = ReportView {
@@ -185,27 +187,5 @@ impl CheckedInput {
             verdict: all.verdict.clone(),
         };
         (all, view)
-    }
-
-    fn fixed_files(&self, fix: &Advice) -> Option<BTreeMap<String, String>> {
-        let mut files = BTreeMap::new();
-        for edit in &fix.edits {
-            let given = self
-                .project
-                .files
-                .get(&absolute(WORKING_DIRECTORY, &edit.file));
-            let text = files
-                .get(&edit.file)
-                .or(given)
-                .filter(|_| !edit.is_shared)?;
-            let text = compose::rewrite(
-                text,
-                &edit.path,
-                &edit.yaml,
-                edit.removed_item.map(|it| it - 1),
-            )?;
-            files.insert(edit.file.clone(), text);
-        }
-        Some(files)
     }
 }

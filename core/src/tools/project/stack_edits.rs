@@ -2,10 +2,40 @@
 
 use serde_json::{Map, Value, json};
 
-use super::StackReview;
-use crate::docker::compose::StackOutline;
+use super::{StackProject, StackReview};
+use crate::base::collections::{BTreeMap, FlatSet};
+use crate::docker::compose::{self, StackOutline, TreeEdit};
 use crate::run::report::finding::StackEdit;
+use crate::shell::absolute;
 use crate::state::model::{MountType, SpecEdit, SpecRepair};
+
+impl StackProject {
+    /// Returns the text of each file with its edits typed in, by the name that the edits give it. None if one of them
+    /// has to be typed by hand.
+    pub(super) fn edited_files(&self, edits: &[StackEdit]) -> Option<BTreeMap<String, String>> {
+        let mut files = BTreeMap::new();
+        for file in edits.iter().map(|it| &it.file).collect::<FlatSet<_>>() {
+            let own = edits
+                .iter()
+                .filter(|it| it.file == *file)
+                .map(|it| TreeEdit {
+                    path: &it.path,
+                    yaml: match (it.is_flow, it.is_list) {
+                        (true, true) => format!("[{}]", it.yaml),
+                        (true, false) => format!("{{{}}}", it.yaml),
+                        (false, _) => it.yaml.clone(),
+                    },
+                    removed: it.removed_item.map(|it| it - 1),
+                });
+            let text = self.files.get(&absolute(&self.folder, file))?;
+            files.insert(
+                file.clone(),
+                compose::rewrite(text, &own.collect::<Vec<_>>())?,
+            );
+        }
+        Some(files)
+    }
+}
 
 impl StackReview<'_> {
     /// Returns the stack file edits for a change to a service. `shown` is `edit` with sensitive values masked. None if
