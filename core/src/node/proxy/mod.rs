@@ -31,7 +31,7 @@ use crate::node::mesh::{MeshView, networks_of};
 use crate::node::proxy_config::{TraefikOptions, has_nginx_files};
 use crate::state::context::{Context, GapKind};
 use crate::state::message::Message;
-use crate::state::model::{Service, Task, TaskState, Version};
+use crate::state::model::{Service, Task, TaskSpec, TaskState, Version};
 use crate::state::store::Store;
 use health::ServerHealth;
 use labels::ServiceLabels;
@@ -89,9 +89,45 @@ pub(crate) struct ProxyView {
     pub(crate) service: ServiceId,
     pub(crate) table: Arc<RouteTable>,
     traefik: Option<Arc<Traefik>>,
+    task: Arc<Task>,
+}
+
+/// Whether a task runs a Traefik that asks the engine of its own node for the services, which only a manager has.
+pub(crate) fn needs_manager(spec: &TaskSpec) -> bool {
+    Traefik::of(spec).is_some_and(|it| it.uses_socket && it.reads_swarm)
 }
 
 impl ProxyView {
+    /// Returns it with the routes that it would have on a manager.
+    pub(crate) fn on_manager(mut self, context: &Context) -> Self {
+        if let Some(traefik) = self
+            .traefik
+            .as_ref()
+            .filter(|it| it.options.refusal.is_none())
+        {
+            let unplaced = Task {
+                node_id: None,
+                ..Task::clone(&self.task)
+            };
+            let labels = Arc::<ServiceLabels>::default().current(&context.store);
+            self.table = Arc::new(routers::table(traefik, &unplaced, context, Some(&labels)));
+        }
+        self
+    }
+
+    /// Whether it is on the network through which it calls a service. None if no route leads to that service.
+    pub(crate) fn reaches(&self, service: ServiceId) -> Option<bool> {
+        let calls = self.table.routes.iter().flat_map(|it| it.handling.calls());
+        let networks = calls.filter_map(|call| match &call.upstream {
+            Upstream::VirtualIp(id, network) if *id == service => Some(network),
+            Upstream::Tasks(ids, network, _) if ids.contains(&service) => Some(network),
+            _ => None,
+        });
+        networks
+            .map(|it| networks_of(&self.task).contains(it))
+            .max()
+    }
+
     pub(crate) fn runs_traefik(service: &Service) -> bool {
         TraefikOptions::of(&service.spec.task).is_some()
     }
@@ -303,6 +339,7 @@ impl Proxies {
                     service,
                     table,
                     traefik: proxy.traefik.clone(),
+                    task: Arc::clone(&proxy.task),
                 });
             }
         }

@@ -33,6 +33,15 @@ impl HttpTarget {
         request
     }
 
+    /// Returns the name of a route to a service that takes this request. It begins with the host, if there is one.
+    pub(crate) fn name_in(&self, service: &str) -> String {
+        self.name_at(if self.host.is_empty() {
+            service
+        } else {
+            &self.host
+        })
+    }
+
     /// What reports call its route at a host or a port: `shop.example.com/api`.
     pub(crate) fn name_at(&self, place: &str) -> String {
         [place, self.path.trim_end_matches('/')].concat()

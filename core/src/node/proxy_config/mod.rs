@@ -16,7 +16,8 @@ pub(super) use nginx_files::{DEFAULT_ROOT, NginxConfig, has_nginx_files};
 pub(super) use nginx_syntax::Directive;
 pub(super) use traefik_keys::{KeyStanding, TraefikKeys, TraefikVersion};
 pub(super) use traefik_options::TraefikOptions;
-pub(super) use values::{duration_ns, is_true, items};
+pub(crate) use values::is_true;
+pub(super) use values::{duration_ns, items};
 
 use crate::state::context::Context;
 use crate::state::message::Message;

@@ -154,6 +154,7 @@ assumptions! {
     Calls "calls",
         "calls are not followed, so these work while their `depends_on` is down",
         "a `calls` step";
+    Placeholder "placeholder", "these unset variables have ordinary values when you deploy", "export them";
 }
 
 impl AssumptionKind {

@@ -98,7 +98,39 @@ messages! {
     /// Few machines have what a task reserves.
     large_machine(service: &str, amount: &str) =
         "{service} needs an unusually large machine, because each of its tasks reserves {amount}";
+    /// A proxy may run where it cannot read the services.
+    needs_manager(service: &str) =
+        "{service} may run on a node that is not a manager. Traefik finds no routes through the socket of such a node";
+    /// A task may leave its volume behind.
+    leaves_volume(service: &str, volume: &str) = "{service} starts with an empty volume {volume} if it moves to another node";
+    /// The replicas of a service do not share their volume.
+    splits_volume(service: &str, volume: &str) =
+        "the tasks of {service} have another volume {volume} on each node, and one that moves leaves its data behind";
+    /// A task is rejected where a path is missing.
+    needs_path(service: &str, #[quoted] path: &str) = "{service} cannot start on a node that lacks {path}";
+    /// A finding that rests on a made-up value.
+    for_lack_of(what: Message, variables: &[String]) = "{what}. That may only be because {variables} {variables?is|are} not set";
+    /// A finding that rests on the nodes that have a label.
+    if_label_is_shared(what: Message) = "{what}. That depends on how many nodes have its label";
+    /// Docker's error for a stack file.
+    refused(error: &str) = "docker refuses the stack: {error}";
+    /// A stack could not be deployed, and may be right all the same.
+    not_checked(error: &str) = "the stack was not checked, because its simulated deployment failed: {error}";
+    /// Two stacks publish one port.
+    port_conflict(service: &str, port: u64, file: &str) =
+        "{service} publishes port {port}, as {file} does. The two stacks cannot run in one swarm, so each was checked alone";
+    /// Two stacks define one router of Traefik.
+    router_conflict(service: &str, #[quoted] router: &str, file: &str) =
+        "{service} defines the router {router}, as {file} does. The two stacks cannot share a Traefik, so each was checked alone";
+    /// A comment accepts a finding that is not there.
+    unused_ignore(kind: &str) = "this comment ignores {kind}, but there is no such finding for its line or its service";
 
+    /// A hint that the simulated docker client gives with an error.
+    hint(text: &str) = "{text}";
+    /// What helps against the missing file of a config.
+    create_config() = "create the file. If your deployment writes it, add `# swarmlab: ignore refused` to this line";
+    /// What helps a proxy that needs a manager.
+    run_on_managers() = "add the constraint `node.role==manager`";
     /// What helps against tasks that are not replaced.
     restart_always() = "use the restart condition `any`, unless the task is meant to end";
     /// What helps against the gap of an update.

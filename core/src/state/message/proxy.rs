@@ -33,6 +33,8 @@ messages! {
     not_read(service: &str) = "no Traefik reads the labels of {service}; see `traefik.enable`, and the provider with its constraints";
     /// Labels in a cluster without Traefik.
     no_traefik() = "no service runs Traefik";
+    /// A service and its proxy share no network, or a label names one that only the service has.
+    other_network(service: &str) = "Traefik is not on the network through which it calls {service}";
     /// Labels in the wrong place.
     container_labels(service: &str) = "the labels of {service} are on its containers, and Traefik reads those under `deploy`";
     /// A route that a deployment takes away.

@@ -101,6 +101,9 @@ messages! {
     no_health_check() =
         "publishes a port without a health check in the stack file, so a task gets requests as soon as \
          its process has started";
+    /// A service behind a proxy, without a health check.
+    routed_without_check() =
+        "has the labels of a proxy but no health check in the stack file, so a task gets requests as soon as its process has started";
     /// A swarm with one manager.
     single_manager() =
         "is the only manager. While it is down, nothing can be changed and no task is replaced";

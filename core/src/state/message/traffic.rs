@@ -33,7 +33,7 @@ messages! {
     /// A request for an unknown host or path.
     no_route() = "the proxy had no route for it";
     /// A service that Traefik skips.
-    no_port_label(service: &str) = "{service} had no label with its port";
+    no_port_label(service: &str) = "{service} had no label with its port (`loadbalancer.server.port`)";
     /// A request that comes back.
     cycle(service: &str) = "the calls formed a cycle through {service}";
     /// A service at the end of a chain, whose tasks warm up.

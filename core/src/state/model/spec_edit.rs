@@ -404,6 +404,7 @@ mod tests {
                 cpu_milli: 250,
             }),
             SpecEdit::Repair(SpecRepair::RestartOnFailure),
+            SpecEdit::Repair(SpecRepair::OnManagers),
         ] {
             let (mut applied, forms) = (spec("", None), edit.forms("web"));
             edit.apply(&mut applied);

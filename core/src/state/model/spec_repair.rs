@@ -33,9 +33,13 @@ pub(crate) enum SpecRepair {
         cpu_milli: i64,
     },
     RestartOnFailure,
+    /// Adds the constraint [`Self::MANAGERS`].
+    OnManagers,
 }
 
 impl SpecRepair {
+    pub(crate) const MANAGERS: &str = "node.role==manager";
+
     /// Hides the values in what it has copied from a spec. Afterwards it is only good for a report.
     pub(crate) fn hide_values(&mut self, mask: &ValueMask) {
         let texts = match self {
@@ -51,7 +55,8 @@ impl SpecRepair {
             Self::Variable(_)
             | Self::FewerReplicas(_)
             | Self::Reserve { .. }
-            | Self::RestartOnFailure => return,
+            | Self::RestartOnFailure
+            | Self::OnManagers => return,
         };
         for text in texts {
             mask.edit(text);
@@ -100,6 +105,7 @@ impl SpecRepair {
             Self::RestartOnFailure => {
                 task.restart.get_or_insert_default().condition = RestartCondition::OnFailure;
             }
+            Self::OnManagers => task.placement.constraints.push(Self::MANAGERS.to_owned()),
         }
     }
 
@@ -187,6 +193,14 @@ impl SpecRepair {
                 vec![option("restart-condition", "on-failure")],
                 "deploy: {restart_policy: {condition: on-failure}}".to_owned(),
             ),
+            Self::OnManagers => (
+                format!("run {service} only on managers"),
+                vec![option("constraint-add", Self::MANAGERS)],
+                format!(
+                    "deploy: {{placement: {{constraints: [{}]}}}}",
+                    Self::MANAGERS
+                ),
+            ),
         };
         let mut forms = EditForms::new(words, options, keys);
         if let Self::Variable(name) = self {
@@ -199,7 +213,8 @@ impl SpecRepair {
     /// What has to be true for it to be right, which the simulator cannot see.
     pub(crate) fn assumes(&self, service: &str) -> Option<String> {
         Some(match self {
-            Self::Variable(_) | Self::HealthCommand(_) => return None,
+            Self::Variable(_) | Self::HealthCommand(_) | Self::OnManagers => return None,
+            Self::Constraint { new: Some(new), .. } if new == Self::MANAGERS => return None,
             Self::Remount {
                 old_target, new, ..
             } if *old_target != new.target => {

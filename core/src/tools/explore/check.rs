@@ -123,6 +123,8 @@ pub struct Check {
     pub(super) baseline_verdict: verdict::Verdict,
     /// The findings of the run without faults. None if only the scenario's expectations count.
     pub(super) baseline_findings: Option<Vec<SwarmFinding>>,
+    /// The routes that would get a generated client, but fail without any fault.
+    dead_routes: Vec<RatedFinding>,
 }
 
 /// The indexes of the requirements that a run violates, each with the effect. For a run with several faults, only
@@ -274,6 +276,7 @@ impl Check {
             Unrelated::default()
         };
         let mut check = Self {
+            dead_routes: super::clients::dead_routes(written, search.only_expected, &run.ended),
             given,
             search: search.clone(),
             draws: None,
@@ -404,7 +407,11 @@ impl Check {
     pub(super) fn judge(&self, verdict: &mut verdict::Verdict, findings: Vec<RatedFinding>) {
         verdict.add_problems(self.problems.iter().filter(|it| it.is_mistake()));
         let unmet = self.problems.iter().filter_map(Problem::unmet);
-        verdict.find("check", findings.into_iter().chain(unmet));
+        let dead_routes = self.dead_routes.iter().cloned();
+        verdict.find(
+            "check",
+            findings.into_iter().chain(unmet).chain(dead_routes),
+        );
     }
 
     /// A warning if the limit of runs excludes seeds, or all combinations of faults, that `search` asks for.

@@ -10,16 +10,32 @@ use super::restart_loops::RestartLoops;
 use crate::base::diagnostic::{Diagnostics, Span};
 use crate::base::time::{MINUTE, SECOND};
 use crate::base::yaml::ScalarPlace;
+use crate::run::report::finding::RatedFinding;
 use crate::run::scenario::{
     CLIENT_COUNT_MAX, Claim, Expectation, ParsedScenario, TrafficClaim, Translated, When,
 };
 use crate::run::simulation::{RunOptions, Simulation};
-use crate::tools::rehearse::{ClientHabit, complete_entrances, open_entrances, proxy_wait_ns};
+use crate::tools::rehearse::{
+    ClientHabit, complete_entrances, dead_route_findings, open_entrances, proxy_wait_ns,
+};
 
 /// The maximum number of polls to find out when a published port or route starts to work.
 const LOOK_COUNT_MAX: u64 = 1_000;
 /// The maximum number of clients that version 0.2 generated.
 const CLIENT_COUNT_EARLIER: usize = 64;
+
+/// Returns a finding for each route that is dead at the end of a run without faults. A scenario with clients of its own
+/// says which routes matter, so it gets none.
+pub(super) fn dead_routes(
+    scenario: &ParsedScenario,
+    only_expected: bool,
+    ended: &Simulation,
+) -> Vec<RatedFinding> {
+    if !scenario.traffic.is_empty() || only_expected {
+        return Vec::new();
+    }
+    dead_route_findings(ended.swarm())
+}
 
 /// Adds generated clients, unless the scenario has its own or `only_expected` is set. Returns their groups, an
 /// open-ended [`Expectation`] that gets a fault tried while all clients run, and notes on the ports and routes that got

@@ -2,6 +2,7 @@
 
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::docker::compose::{self, Purpose};
+use crate::node::proxy::needs_manager;
 use crate::run::scenario::{NodeSetup, Scenario};
 use crate::shell::HostShells;
 use crate::state::constraint::{Constraint, Operator, strip_prefix_fold};
@@ -97,6 +98,8 @@ struct ServiceWish {
     avoided: Vec<NodeMark>,
     is_single: bool,
     has_data: bool,
+    /// Whether it only works on a manager and names no role, so that its owner has labelled managers for it.
+    selects_managers: bool,
 }
 
 impl ServiceWish {
@@ -141,6 +144,10 @@ impl ServiceWish {
                     .filter(|key| key.can_be(it.value()))
                     .map(|key| (key, it.value().to_owned())),
             );
+        }
+        let is_label = |it: &NodeMark| !matches!(it.0, NodeTrait::Os | NodeTrait::Architecture);
+        if wish.role.is_none() && wish.wanted.iter().any(is_label) && needs_manager(&spec.task) {
+            (wish.role, wish.selects_managers) = (Some(NodeRole::Manager), true);
         }
         wish
     }
@@ -275,7 +282,11 @@ impl NodeWishes {
                         .filter(|it| it.0.get(key) == Some(*value))
                         .count()
                 };
-                let rarest = values.iter().min_by_key(count).cloned().flatten();
+                let is_manager = all[index].1.role == NodeRole::Manager;
+                let allowed = values
+                    .iter()
+                    .filter(|it| is_manager || !self.is_for_managers(key, it.as_ref()));
+                let rarest = allowed.min_by_key(count).cloned().flatten();
                 all[index].0.entry(key.clone()).or_insert(rarest);
             }
         }
@@ -294,6 +305,15 @@ impl NodeWishes {
             assumed: assumed.into_iter().map(|it| it.1).collect(),
             pinned,
         }
+    }
+
+    /// Whether a proxy that needs a manager selects its nodes by this label, without a constraint on their role.
+    fn is_for_managers(&self, key: &NodeTrait, value: Option<&String>) -> bool {
+        let proxies = self.services.iter().filter(|it| it.selects_managers);
+        !matches!(key, NodeTrait::Os | NodeTrait::Architecture)
+            && proxies
+                .flat_map(|it| &it.wanted)
+                .any(|it| (&it.0, Some(&it.1)) == (key, value))
     }
 
     /// Returns the attributes that a node keeps: its labels, and its hostname if a constraint requires it.

@@ -318,9 +318,7 @@ const fn heading(kind: RiskKind) -> &'static str {
         }
         RiskKind::Quorum => "If one more manager fails, nothing can be changed",
         RiskKind::OneTask => "One task, so unavailable while it starts on another node",
-        RiskKind::NoHealthCheck => {
-            "Publishes a port without a health check, so it gets requests before it is ready"
-        }
+        RiskKind::NoHealthCheck => "Has no health check, so it gets requests before it is ready",
         RiskKind::BusyManagers => "Managers that run tasks",
     }
 }

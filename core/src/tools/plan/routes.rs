@@ -4,100 +4,13 @@
 use super::requests::CutRoute;
 use super::{DeploymentPlan, belongs};
 use crate::base::collections::StableSort as _;
-use crate::node::proxy::{Handling, ProxyView, named_routers};
+use crate::node::proxy::{Handling, ProxyView};
 use crate::run::report::routes::{RouteResult, route_assumptions};
 use crate::run::report::verdict::AssumptionKind;
 use crate::state::message::{Message, finding, proxy as message};
-use crate::state::model::{Network, Service};
+use crate::state::model::Service;
 use crate::swarm::{Entrance, Swarm};
-
-/// A route that labels ask for, and that no proxy serves.
-struct UnservedRoute<'s> {
-    name: String,
-    service: &'s Service,
-    /// Why the route is not served, or `None` if a proxy that is not simulated may serve it.
-    why: Option<Message>,
-}
-
-/// Returns whether the simulation has every service that can reach this one. That holds for an imported cluster, and
-/// for a service that is only on its stack's private networks.
-fn is_self_contained(swarm: &Swarm, service: &Service, stack: &str) -> bool {
-    let context = &swarm.kernel;
-    // A network whose name lacks the stack's prefix is meant to be shared with other stacks.
-    let is_private = |it: &Network| {
-        belongs(&it.spec.annotations.labels, stack) && it.name().starts_with(&format!("{stack}_"))
-    };
-    context.observed.taken.is_some()
-        || service.spec.task.networks.iter().all(|attached| {
-            (context.store.networks())
-                .any(|it| is_private(it) && context.ids.text(it.id) == attached.target)
-        })
-}
-
-/// Returns why no Traefik serves a router, or `None` if one may. A router that only some tasks of a Traefik serve
-/// counts as not served, because a part of its requests fails.
-fn refusal(traefiks: &[ProxyView], service: &Service, router: &str) -> Option<Message> {
-    let mut why = message::not_read(service.name());
-    for tasks in traefiks.chunk_by(|a, b| a.service == b.service) {
-        let fates = tasks.iter().flat_map(|it| &it.table.routers);
-        let mut fates = fates
-            .filter(|it| it.service == service.id && it.name == router)
-            .peekable();
-        if fates.peek().is_some() {
-            why = fates.find_map(|it| it.refusal.clone())?;
-        } else if tasks.iter().any(ProxyView::is_opaque) {
-            return None;
-        }
-    }
-    Some(why)
-}
-
-fn unserved<'s>(swarm: &'s Swarm, stack: &str) -> Vec<UnservedRoute<'s>> {
-    let (store, mut found) = (&swarm.kernel.store, Vec::new());
-    let mut traefiks = swarm.proxies.views(swarm.cluster(), usize::MAX);
-    traefiks.retain(ProxyView::is_traefik);
-    // Do not blame the labels if another proxy may serve them: a Traefik without a running task, which is reported
-    // separately, or, without any running Traefik, a program that mounts Docker's socket.
-    let has_other = store.services().any(|it| {
-        let container = &it.spec.task.container;
-        let has_socket = container
-            .mounts
-            .iter()
-            .any(|it| it.source.ends_with("docker.sock"));
-        (ProxyView::runs_traefik(it) || has_socket && traefiks.is_empty())
-            && traefiks.iter().all(|view| view.service != it.id)
-    });
-    let reads_containers = traefiks.iter().any(ProxyView::may_read_containers);
-    for service in store.services() {
-        let own = named_routers(service.spec.annotations.labels.iter());
-        let inner = named_routers(service.spec.task.container.labels.iter());
-        if reads_containers && !inner.is_empty() {
-            continue;
-        }
-        for (router, request) in if own.is_empty() { &inner } else { &own } {
-            let why = if traefiks.is_empty() {
-                is_self_contained(swarm, service, stack).then(message::no_traefik)
-            } else if own.is_empty() {
-                Some(message::container_labels(service.name()))
-            } else if let Some(why) = refusal(&traefiks, service, router) {
-                Some(why)
-            } else {
-                continue;
-            };
-            let place = if request.host.is_empty() {
-                service.name()
-            } else {
-                &request.host
-            };
-            found.push(UnservedRoute {
-                name: request.name_at(place),
-                service,
-                why: why.filter(|_| !has_other),
-            });
-        }
-    }
-    found
-}
+use crate::tools::rehearse::{running_traefiks, unserved};
 
 /// Returns whether a route that worked before the deployment is gone, so that its requests are no longer forwarded to
 /// its service.
@@ -154,8 +67,9 @@ pub(super) fn compare(plan: &mut DeploymentPlan, [before, after]: [&Swarm; 2]) {
         });
     };
     let is_own = |it: &Service| belongs(&it.spec.annotations.labels, stack);
-    let (known, mut unproxied) = (unserved(before, stack), Vec::new());
-    for route in unserved(after, stack) {
+    let [known, found] = [before, after].map(|it| unserved(it, &running_traefiks(it), Some(stack)));
+    let mut unproxied = Vec::new();
+    for route in found {
         let is_old = known
             .iter()
             .any(|it| it.name == route.name && it.why.is_some() == route.why.is_some());

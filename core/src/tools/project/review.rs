@@ -152,16 +152,7 @@ impl<'p> StackReview<'p> {
     /// Adds the findings that the service specs alone show to the result of `check` or `maintain`, and relates all
     /// findings to lines of the stack files.
     pub fn judge(&self, verdict: &mut Verdict, scenario: &ParsedScenario) {
-        let is_own = |it: &Service| self.services.contains_key(it.name());
-        verdict.add_findings(spec_findings(self.simulation.swarm(), scenario, &is_own));
-        verdict.add_findings(self.large_machines(&|_| true));
-        for stack in &self.project.stacks {
-            let config = compose::load_files(&self.project.client, &stack.files, Purpose::Deploy);
-            let risks = config
-                .iter()
-                .flat_map(|it| depends_on(&self.simulation.swarm().kernel, &stack.stack, it));
-            verdict.add_findings(risks.map(|it| it.finding(&it.subject).into()).collect());
-        }
+        verdict.add_findings(self.of_specs(scenario));
         self.mark(verdict);
         // Without stack files or imported services, do not play down findings that follow from a single replica. Such a
         // scenario was written to show that risk.
@@ -170,6 +161,23 @@ impl<'p> StackReview<'p> {
                 .reviews(&|_| true)
                 .for_each(|it| it.is_obvious = false);
         }
+    }
+
+    /// Returns the findings that the stack files show without any failure.
+    pub(super) fn of_specs(&self, scenario: &ParsedScenario) -> Vec<RatedFinding> {
+        let (swarm, is_own) = (self.simulation.swarm(), |it: &Service| {
+            self.services.contains_key(it.name())
+        });
+        let mut found = spec_findings(swarm, scenario, &is_own);
+        found.extend(self.large_machines(&|_| true));
+        for stack in &self.project.stacks {
+            let config = compose::load_files(&self.project.client, &stack.files, Purpose::Deploy);
+            let risks = config
+                .iter()
+                .flat_map(|it| depends_on(&swarm.kernel, &stack.stack, it));
+            found.extend(risks.map(|it| RatedFinding::from(it.finding(&it.subject))));
+        }
+        found
     }
 
     /// Finds the services of some stacks for which the generated nodes had to be unusually large.
@@ -233,6 +241,13 @@ impl<'p> StackReview<'p> {
                 if finding.kind == FindingKind::RestartsUsedUp && may_be_one_off(service) {
                     finding.remedy = Some(message::restart_always());
                 }
+                // A label with an unset variable is not what will be deployed. Only `plan` asks about this very shell.
+                if finding.kind == FindingKind::Route && !self.is_of_deployment {
+                    finding.fails &= !self
+                        .written_items(service, &["deploy", "labels"])
+                        .iter()
+                        .any(|it| self.is_incomplete(it));
+                }
                 self.excuse(finding, service);
                 self.restore_relative_paths(finding, service);
             }
@@ -258,7 +273,7 @@ impl<'p> StackReview<'p> {
     /// client.
     fn restore_relative_paths(&self, finding: &mut RatedFinding, service: &Service) {
         for item in self
-            .written_items(service, "volumes")
+            .written_items(service, &["volumes"])
             .iter()
             .filter(|it| it.starts_with(['.', '~']))
         {
@@ -280,16 +295,26 @@ impl<'p> StackReview<'p> {
     }
 
     /// Returns the items or entries under a key of a service, from all its files.
-    fn written_items(&self, service: &Service, key: &str) -> Vec<String> {
+    fn written_items(&self, service: &Service, keys: &[&str]) -> Vec<String> {
         let Some(WrittenService { name, stack }) = self.services.get(service.name()) else {
             return Vec::new();
         };
         let keys = stack.files.iter().filter_map(|it| {
             self.outlines
                 .get(it.as_str())?
-                .key(&["services", name, key])
+                .key(&[&["services", name], keys].concat())
         });
         keys.flat_map(|it| it.items).collect()
+    }
+
+    /// Whether a text of the stack files names a variable that is not set.
+    fn is_incomplete(&self, text: &str) -> bool {
+        let mut unset = self
+            .assumed
+            .iter()
+            .filter(|it| it.is_of_variables())
+            .flat_map(|it| &it.subjects);
+        unset.any(|it| text.contains(&format!("${it}")) || text.contains(&format!("${{{it}")))
     }
 
     /// Marks a finding as intended if the stack files ask for the behaviour, as with a one-off task.
@@ -334,7 +359,7 @@ impl<'p> StackReview<'p> {
         let container = &service.spec.task.container;
         let image = WellKnownImage::of(container.origin())?;
         image.lacking(container)?;
-        self.written_items(service, "environment")
+        self.written_items(service, &["environment"])
             .into_iter()
             .find_map(|entry| {
                 let (key, value) = entry.split_once('=').unwrap_or((&entry, "$"));
@@ -514,7 +539,8 @@ const fn keys_of(kind: FindingKind) -> &'static [&'static str] {
         Kind::HostPort | Kind::PortChange | Kind::NoHealthCheck => &["ports"],
         Kind::LateHealthCheck => &["healthcheck", "interval"],
         Kind::TwoInSlot => &["stop_grace_period"],
-        Kind::NoNode => &["deploy", "placement", "constraints"],
+        Kind::NoNode | Kind::NeedsManager => &["deploy", "placement", "constraints"],
+        Kind::Route => &["deploy", "labels"],
         Kind::LargeMachine => &["deploy", "resources", "reservations"],
         Kind::DependsOn => &["depends_on"],
         _ => &[],

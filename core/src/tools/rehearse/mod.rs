@@ -1,7 +1,8 @@
 //! What `check`, `check --depth`, `plan`, `maintain` and `size` have in common: one way to `settle` a cluster, to list
 //! its failure `domains`, to maintain a node as an `operator` does, to send `clients`, and to look at the `loss` of nodes.
 //!
-//! The findings of these commands come from one observer, [`finding`](crate::run::report::finding), and from `specs`.
+//! The findings of these commands come from one observer, [`finding`](crate::run::report::finding), and from `specs`
+//! and `routes`.
 
 mod clients;
 mod domains;
@@ -9,6 +10,7 @@ mod loss;
 mod operator;
 mod purpose;
 mod risk;
+mod routes;
 mod settle;
 mod spec_risks;
 mod specs;
@@ -20,12 +22,17 @@ pub(crate) use domains::{
 };
 pub(crate) use loss::{Aftermath, Majority, lose};
 pub(crate) use operator::{NodeTurn, PATIENCE_NS, Patience, SwarmOperator, next_second};
-pub(crate) use purpose::{is_one_off, may_be_one_off, may_run_twice};
+pub(crate) use purpose::{is_one_off, is_routed, is_stateful, may_be_one_off, may_run_twice};
 pub use risk::{Risk, RiskKind};
+pub(crate) use routes::{
+    UnservedRoute, dead_route_findings, dead_routes, is_self_contained, running_traefiks, unserved,
+};
 pub use settle::SettledCluster;
 pub(crate) use settle::without_reads;
 pub(crate) use spec_risks::{depends_on, is_possible_for, possible_nodes, replicas, spec_risks};
-pub(crate) use specs::{database_mount, late_check_ns, spec_findings};
+pub(crate) use specs::{
+    database_mount, is_database, late_check_ns, may_lack_manager, spec_findings,
+};
 pub use unplaced::Unplaced;
 pub(crate) use unplaced::{newly_unplaced, remedies, unplaced};
 

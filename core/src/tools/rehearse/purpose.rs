@@ -1,7 +1,8 @@
-//! Guesses what a service is for: whether its task is meant to end, and whether it may run twice.
+//! Guesses what a service is for: whether it gets requests, whether its task is meant to end, and whether it may run twice.
 
 use super::replicas;
 use crate::docker::cli::stack::LABEL_NAMESPACE;
+use crate::node::proxy_config::is_true;
 use crate::state::engine::{WellKnownImage, image_name};
 use crate::state::model::{RestartCondition, Service};
 
@@ -66,10 +67,25 @@ pub(crate) fn may_be_one_off(service: &Service) -> bool {
     is_one_off(service) || condition == RestartCondition::None && !is_server(service)
 }
 
+/// Whether a service has the labels by which Traefik or Caddy sends requests to it. That proxy may be in another stack.
+pub(crate) fn is_routed(service: &Service) -> bool {
+    let labels =
+        || (service.spec.annotations.labels.iter()).chain(&service.spec.task.container.labels);
+    labels().any(|(key, _)| matches!(key.split(['.', '_']).next(), Some("traefik" | "caddy")))
+        && !labels().any(|(key, value)| key == "traefik.enable" && !is_true(value))
+}
+
+/// Whether the name of a service's image says that each container keeps data of its own, as a database does.
+pub(crate) fn is_stateful(service: &Service) -> bool {
+    let mut words = image_name(service.spec.task.container.origin()).split(['-', '_']);
+    words.any(|word| STATEFUL_IMAGES.split(' ').any(|it| it == word))
+}
+
 fn is_server(service: &Service) -> bool {
     let container = &service.spec.task.container;
     let image = WellKnownImage::of(container.origin());
     service.spec.endpoint.iter().any(|it| !it.ports.is_empty())
+        || is_routed(service)
         || replicas(service).is_some_and(|count| count > 1)
         || image.is_some_and(|it| it.port.is_some() && it.starts_server(container))
 }
@@ -78,15 +94,14 @@ fn is_server(service: &Service) -> bool {
 /// scheduler is not, even without a volume.
 pub(crate) fn may_run_twice(service: &Service) -> bool {
     let container = &service.spec.task.container;
-    let words = || image_name(container.origin()).split(['-', '_']);
-    let is_database = words().any(|word| STATEFUL_IMAGES.split(' ').any(|it| it == word));
-    let has_timer = words()
+    let words = image_name(container.origin()).split(['-', '_']);
+    let has_timer = words
         .chain(name_words(service))
         .any(|it| TIMER_WORDS.contains(&it));
     match replicas(service) {
         Some(1) => {
             container.mounts.iter().all(|it| it.read_only)
-                && !is_database
+                && !is_stateful(service)
                 && !has_timer
                 && !may_be_one_off(service)
         }

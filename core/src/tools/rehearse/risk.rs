@@ -55,7 +55,7 @@ pub enum RiskKind {
     SingleManager,
     /// A service has one task.
     OneTask,
-    /// A service publishes a port but has no health check.
+    /// A service gets requests from outside but has no health check.
     NoHealthCheck,
     /// Managers that run tasks.
     BusyManagers,

@@ -1,5 +1,6 @@
 //! The risks that the spec of a service has, wherever its tasks run.
 
+use super::is_routed;
 use super::risk::{Risk, RiskKind};
 use crate::base::time::format_duration;
 use crate::base::units::Duration;
@@ -233,8 +234,12 @@ fn health(risks: &mut Vec<Risk>, service: &Service) {
     let is_checked = check
         .as_ref()
         .is_some_and(|check| check.test.first().is_some_and(|word| word != "NONE"));
-    if is_published && !is_checked {
-        let message = message::no_health_check();
+    if (is_published || is_routed(service)) && !is_checked {
+        let message = if is_published {
+            message::no_health_check()
+        } else {
+            message::routed_without_check()
+        };
         risks.push(Risk::new(
             RiskKind::NoHealthCheck,
             service.name(),

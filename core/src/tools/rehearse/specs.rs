@@ -1,10 +1,11 @@
 //! Finds the problems that the specs of services show by themselves, without simulating any failure.
 
-use super::{may_run_twice, replicas, spec_risks};
+use super::{is_routed, is_stateful, may_run_twice, replicas, spec_risks};
 use crate::base::collections::FlatMap;
 use crate::base::time::MINUTE;
 use crate::base::units::Duration;
 use crate::docker::cli::print::binary_size;
+use crate::node::proxy::needs_manager;
 use crate::run::report::finding::{FindingKind, RatedFinding, SwarmFinding};
 use crate::run::report::rooms::NodeCapacity;
 use crate::run::scenario::Scenario;
@@ -12,7 +13,7 @@ use crate::state::context::Context;
 use crate::state::engine::{Image, WellKnownImage, image_name};
 use crate::state::message::{finding as message, tip};
 use crate::state::model::{
-    Mount, MountType, RestartCondition, Service, ServiceMode, ServiceSpec, UpdateOrder,
+    Mount, MountType, NodeRole, RestartCondition, Service, ServiceMode, ServiceSpec, UpdateOrder,
 };
 use crate::state::registry::{declared_image, image_mistakes, lacked_program, uses_well_known};
 use crate::swarm::local_data::{host_path, is_local_volume};
@@ -56,6 +57,13 @@ pub(crate) fn spec_findings(
         found.extend(no_volume(service));
         found.extend(no_node(swarm, service));
         found.extend(ends_if_unhealthy(service));
+        found.extend(may_lack_manager(swarm, service).then(|| {
+            SwarmFinding::new(
+                FindingKind::NeedsManager,
+                name,
+                message::needs_manager(name),
+            )
+        }));
         found.extend(update_gap(service, &entrances));
         found.extend(spec_risks(context, service).into_iter().map(|mut risk| {
             risk.hide_values(&context.mask);
@@ -109,6 +117,12 @@ fn data_mount(service: &Service) -> Option<&Mount> {
     database_mount(service).or_else(|| service.spec.task.container.mounts.iter().find(is_of_data))
 }
 
+/// Whether a service keeps data that only one process may have open, as far as its image and its mounts show.
+pub(crate) fn is_database(service: &Service) -> bool {
+    let image = WellKnownImage::of(service.spec.task.container.origin());
+    data_mount(service).is_some() || image.is_none() && is_stateful(service)
+}
+
 /// Finds a database whose data is lost with each task.
 fn no_volume(service: &Service) -> Option<SwarmFinding> {
     let (name, container) = (service.name(), &service.spec.task.container);
@@ -149,6 +163,14 @@ fn no_node(swarm: &Swarm, service: &Service) -> Option<SwarmFinding> {
     })
 }
 
+/// Whether a service is a proxy that needs the socket of a manager, and may run on a worker.
+pub(crate) fn may_lack_manager(swarm: &Swarm, service: &Service) -> bool {
+    needs_manager(&service.spec.task)
+        && swarm
+            .eligible_nodes(service)
+            .any(|it| it.role == NodeRole::Worker)
+}
+
 /// Finds a service with a health check and the restart condition `on-failure`. The engine stops an unhealthy container,
 /// whose task is complete if it exits with 0 (moby, `container/controller.go`), and is then not replaced.
 fn ends_if_unhealthy(service: &Service) -> Option<SwarmFinding> {
@@ -171,9 +193,10 @@ fn update_gap(service: &Service, entrances: &[Entrance]) -> Option<SwarmFinding>
     let name = service.name();
     (replicas(service) == Some(1)
         && service.spec.update.unwrap_or_default().order == UpdateOrder::StopFirst
-        && entrances
-            .iter()
-            .any(|it| it.service == name || it.upstream.as_deref() == Some(name)))
+        && (is_routed(service)
+            || entrances
+                .iter()
+                .any(|it| it.service == name || it.upstream.as_deref() == Some(name))))
     .then(|| SwarmFinding {
         remedy: may_run_twice(service).then(message::start_first),
         ..SwarmFinding::new(FindingKind::UpdateGap, name, message::update_gap(name))

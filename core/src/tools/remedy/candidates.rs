@@ -260,6 +260,7 @@ impl TrialCluster<'_> {
                     .filter(|it| (1..count).contains(it));
                 each(counts.map(|it| SpecEdit::Repair(SpecRepair::FewerReplicas(it))))
             }
+            Kind::NeedsManager => each([repairs::on_managers(service)]),
             Kind::TwoInSlot => each([SpecEdit::StopGrace(MINUTE / 2)]),
             _ => Vec::new(),
         };

@@ -1,14 +1,15 @@
 //! A change that may remove a finding: how it is made, and how a report says it.
 
+use super::repairs::volume_users;
 use crate::base::time::SimTime;
 use crate::base::units::{Bytes, Duration};
 use crate::run::report::finding::Advice;
 use crate::run::scenario::{ParsedScenario, ScenarioEdit};
 use crate::shell::quoted;
 use crate::state::message::listed;
-use crate::state::model::{Service, SpecEdit, UpdateOrder};
+use crate::state::model::{SpecEdit, UpdateOrder};
 use crate::swarm::Swarm;
-use crate::swarm::local_data::{has_local_data, is_local_volume};
+use crate::swarm::local_data::has_local_data;
 use crate::tools::rehearse::replicas;
 
 /// A change to a service, the nodes or a client that is tested as a fix for a finding.
@@ -20,6 +21,8 @@ pub(crate) enum RemedyChange {
     Pin {
         service: String,
         label: String,
+        /// The service whose node has the data. It is another one if that writes to a volume that both mount.
+        owner: String,
         node: Option<String>,
     },
     /// Runs `docker service update --force` on a service after each node maintenance and outage.
@@ -152,16 +155,17 @@ impl RemedyChange {
     /// swarm may run the task on a different node than the simulation does.
     fn preparation(&self) -> Option<String> {
         let Self::Pin {
-            service,
+            owner,
             label,
             node: Some(_),
+            ..
         } = self
         else {
             return None;
         };
         let node = format!(
             "docker service ps -f desired-state=running --format '{{{{.Node}}}}' {}",
-            quoted(service)
+            quoted(owner)
         );
         Some(format!(
             "docker node update --label-add {label}=true \"$({node})\""
@@ -203,7 +207,8 @@ impl RemedyChange {
     pub(super) fn advice(&self, swarm: &Swarm) -> Advice {
         let edits = self.spec_edits();
         let forms = edits.iter().map(|(name, it)| it.forms(name));
-        let (words, keys): (Vec<_>, Vec<_>) = forms.map(|it| (it.words, it.keys)).unzip();
+        let (mut words, keys): (Vec<_>, Vec<_>) = forms.map(|it| (it.words, it.keys)).unzip();
+        words.dedup();
         let mut assumes: Vec<String> = edits
             .iter()
             .filter_map(|(name, it)| assumption(swarm, name, it))
@@ -283,17 +288,12 @@ fn is_single(swarm: &Swarm, service: &str) -> bool {
 /// Returns a note that the services which share a local volume with `service` must run on its node too, or `None` if no
 /// service shares one.
 fn other_users(swarm: &Swarm, service: &str) -> Option<String> {
-    let store = &swarm.kernel.store;
-    let volumes = |service: &Service| {
-        let mounts = service.spec.task.container.mounts.iter();
-        let local = mounts.filter(|it| is_local_volume(it));
-        local.map(|it| it.source.clone()).collect::<Vec<_>>()
-    };
-    let own = volumes(store.service_by_name(service)?);
-    let others = store
-        .services()
-        .filter(|it| it.name() != service && volumes(it).iter().any(|it| own.contains(it)));
-    let others: Vec<&str> = others.map(|it| it.name()).collect();
+    let users = volume_users(swarm, swarm.kernel.store.service_by_name(service)?);
+    let others: Vec<&str> = users
+        .iter()
+        .map(|it| it.name())
+        .filter(|it| *it != service)
+        .collect();
     (!others.is_empty()).then(|| {
         format!(
             "the other users of its volume ({}) run on that node too",

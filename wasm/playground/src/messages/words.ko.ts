@@ -530,6 +530,8 @@ export const ko: Wording = {
   "risk.never_restarts": () => "재시작 조건이 `none`입니다. 노드가 멈추거나 비워져도 태스크가 다시 시작되지 않습니다",
   "risk.depends_on": ({ services }) =>
     `${josa(list(services), "을/를")} 기다리지 않습니다. 스웜에서는 \`depends_on\`이 효과가 없습니다`,
+  "risk.routed_without_check": () =>
+    "프록시의 레이블이 있지만 스택 파일에 헬스 체크가 없습니다. 프로세스가 시작되자마자 요청을 받습니다",
   "risk.no_health_check": () =>
     "포트를 공개하지만 스택 파일에 헬스 체크가 없습니다. 프로세스가 시작되자마자 실행 중으로 여겨집니다",
   "risk.single_manager": () => "하나뿐인 매니저입니다. 없는 동안 아무것도 변경할 수 없고 태스크도 교체되지 않습니다",
@@ -686,6 +688,26 @@ export const ko: Wording = {
     `클러스터가 너무 작습니다. 워커 ${needed}대가 필요한데 ${present}대가 있습니다`,
   "finding.no_size": ({ added }) => `워커를 ${added}대까지 추가해도 충분하지 않습니다`,
   "finding.more_managers": () => "매니저가 3대면 1대, 5대면 2대를 잃어도 견딥니다. 매니저를 세 영역에 나누어 두세요",
+  "finding.needs_manager": ({ service }) =>
+    `${josa(service, "이/가")} 매니저가 아닌 노드에서 실행될 수 있습니다. Traefik은 그런 노드의 소켓에서 경로를 찾지 못합니다`,
+  "finding.leaves_volume": ({ service, volume }) =>
+    `${josa(service, "이/가")} 다른 노드로 옮겨 가면 빈 볼륨 ${volume}에서 시작합니다`,
+  "finding.splits_volume": ({ service, volume }) =>
+    `${service}의 태스크는 노드마다 다른 볼륨 ${josa(volume, "을/를")} 쓰고, 옮겨 간 태스크는 데이터를 두고 갑니다`,
+  "finding.needs_path": ({ service, path }) =>
+    `${josa(service, "은/는")} ${josa(path, "이/가")} 없는 노드에서 시작하지 못합니다`,
+  "finding.for_lack_of": ({ what, variables }) => `${what}. 변수 ${variables}에 값이 없기 때문일 수도 있습니다`,
+  "finding.if_label_is_shared": ({ what }) => `${what}. 그 레이블이 있는 노드가 몇 대인지에 달려 있습니다`,
+  "finding.refused": ({ error }) => `docker가 스택을 거부합니다: ${error}`,
+  "finding.not_checked": ({ error }) => `모의 배포가 실패해서 스택을 검사하지 못했습니다: ${error}`,
+  "finding.port_conflict": ({ service, port, file }) =>
+    `${service}의 포트 ${port}번은 ${file}에서도 공개합니다. 두 스택은 한 스웜에서 실행할 수 없어 따로 검사했습니다`,
+  "finding.router_conflict": ({ service, router, file }) =>
+    `${service}의 라우터 ${josa(router, "은/는")} ${file}에도 있습니다. 두 스택은 Traefik을 함께 쓸 수 없어 따로 검사했습니다`,
+  "finding.unused_ignore": ({ kind }) => `이 주석은 ${josa(kind, "을/를")} 무시하지만 그 줄이나 서비스에 그런 문제가 없습니다`,
+  "finding.hint": ({ text }) => text,
+  "finding.create_config": () => "파일을 만드세요. 배포할 때 만들어지는 파일이라면 이 줄에 `# swarmlab: ignore refused`를 적으세요",
+  "finding.run_on_managers": () => "제약 조건 `node.role==manager`를 추가하세요",
   "finding.keep_with_data": () =>
     "제약 조건으로 서비스를 데이터가 있는 노드에 고정하거나, 모든 노드가 접근할 수 있는 스토리지를 쓰세요",
   "finding.one_writer": () => `${code("order: stop-first")}로 업데이트하고, 스토리지가 두 번째 쓰기를 막게 하세요`,
@@ -760,6 +782,7 @@ export const ko: Wording = {
   "proxy.not_read": ({ service }) =>
     `${service}의 레이블을 읽는 Traefik이 없습니다. ${code("traefik.enable")}, 프로바이더와 그 제약 조건을 확인하세요`,
   "proxy.no_traefik": () => "Traefik을 실행하는 서비스가 없습니다",
+  "proxy.other_network": ({ service }) => `Traefik이 ${josa(service, "을/를")} 호출하는 네트워크에 연결되어 있지 않습니다`,
   "proxy.container_labels": ({ service }) =>
     `${service}의 레이블은 컨테이너에 있지만 Traefik은 ${code("deploy")} 아래의 레이블을 읽습니다`,
   "proxy.gone": ({ port, service }) => `${port}번 포트가 더 이상 ${service}에 연결되지 않습니다`,

@@ -106,7 +106,7 @@ findings! {
     Expected "expected", Expectation, High..=High;
     /// A node does not become ready after its reboot.
     NotBack "not-back", Node, High..=High;
-    /// Requests still fail when a deployment has settled.
+    /// Requests to a port or a route fail although its services run, as when Traefik drops a router.
     Route "route", Client, High..=High;
     /// The cluster needs more workers.
     TooSmall "too-small", Swarm, High..=High;
@@ -148,7 +148,7 @@ findings! {
     SingleManager "single-manager" or &["quorum"], Swarm, Low..=Low;
     /// A service has one task.
     OneTask "one-task" or DOWN, Service, Low..=Low;
-    /// A service with a published port has no health check.
+    /// A service with a published port or the labels of a proxy has no health check.
     NoHealthCheck "no-health-check", Service, Low..=Low, finding::add_health_check;
     /// A manager runs tasks.
     BusyManagers "busy-managers", Node, Low..=Low;
@@ -176,6 +176,16 @@ findings! {
     NoNode "no-node", Service, High..=High, finding::compare_constraints;
     /// A task reserves more than 64 GiB or 32 CPUs, and the cluster is a generated one. It never fails a command.
     LargeMachine "large-machine", Service, Medium..=Medium, finding::check_reservation;
+    /// A Traefik reads the services through the socket of its node, and may run on a worker, where it finds none.
+    NeedsManager "needs-manager", Service, High..=High, finding::run_on_managers;
+    /// Docker refuses a stack file. Only `lint` has this as a finding; for other commands it is an error.
+    Refused "refused", Swarm, Critical..=Critical;
+    /// `lint` could not deploy a stack, for lack of a variable or because a part of it is not simulated.
+    NotChecked "not-checked", Swarm, Medium..=Medium;
+    /// Two stacks that `lint` reads have the same published port or router, so they cannot run in one swarm.
+    Conflict "conflict", Service, Low..=Low;
+    /// A comment tells `lint` to ignore a finding that is not there.
+    UnusedIgnore "unused-ignore", Swarm, Low..=Low;
 }
 
 impl FindingKind {
@@ -186,6 +196,11 @@ impl FindingKind {
     /// Returns the stable name of this kind, such as `data-left-behind`.
     pub const fn as_str(self) -> &'static str {
         self.row().id
+    }
+
+    /// Returns the kind with this stable name.
+    pub fn named(name: &str) -> Option<Self> {
+        Self::ALL.iter().copied().find(|it| it.as_str() == name)
     }
 
     /// Returns a description of this kind in a sentence or two.
@@ -241,6 +256,7 @@ impl FindingKind {
                 | Self::EndsIfUnhealthy
                 | Self::UpdateGap
                 | Self::NoNode
+                | Self::NeedsManager
                 | Self::LargeMachine
                 | Self::SharedData
                 | Self::LateHealthCheck
@@ -273,8 +289,7 @@ impl Serialize for FindingKind {
 impl<'de> Deserialize<'de> for FindingKind {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let name = String::deserialize(deserializer)?;
-        let kind = Self::ALL.iter().find(|it| it.as_str() == name);
-        kind.copied().ok_or_else(|| {
+        Self::named(&name).ok_or_else(|| {
             let message = format!("`{name}` is no kind of finding: expected one such as `outage`");
             serde::de::Error::custom(message)
         })

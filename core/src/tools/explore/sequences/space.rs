@@ -26,7 +26,8 @@ use crate::tools::explore::requirement::{
 use crate::tools::explore::unrelated::Unrelated;
 use crate::tools::explore::{as_written, check, draws, likeness, listing, rating, slow_nodes};
 use crate::tools::rehearse::{
-    FailureDomain, PATIENCE_NS, Patience, is_zone_key, open_entrances, without_reads,
+    FailureDomain, PATIENCE_NS, Patience, dead_route_findings, is_zone_key, open_entrances,
+    without_reads,
 };
 
 /// How long clients keep sending requests. This is longer than any sequence.
@@ -174,6 +175,9 @@ impl SearchSpace {
         space.require_updates(&start);
         space.find_superseded();
         space.note_assumptions(&start, has_clients);
+        if !has_clients && !space.search.only_expected {
+            space.unmet.extend(dead_route_findings(start.run.swarm()));
+        }
         let baseline = space.baseline_findings.as_deref().unwrap_or_default();
         let findings = rating::rated(baseline, &[], &[]).into_iter();
         space
