@@ -143,6 +143,7 @@ fn dispatch(arguments: Arguments, typed: &[String]) -> io::Result<ExitCode> {
         Command::Check(check) => commands::check::run(&check, typed, arguments.color),
         Command::Sweep(sweep) => commands::sweep::run(&sweep, arguments.color),
         Command::Merge(merge) => commands::merge::run(&merge),
+        Command::Lint(lint) => commands::lint::run(&lint, arguments.color),
         Command::Plan(plan) => commands::plan::run(&plan, typed, arguments.color),
         Command::Maintain(maintain) => commands::maintain::run(&maintain, typed, arguments.color),
         Command::Learn(learn) => commands::learn::run(&learn, arguments.color),

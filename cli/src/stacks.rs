@@ -37,22 +37,9 @@ pub(crate) fn read(
     plain: PlainFiles,
     settings: &[Setting],
 ) -> io::Result<(Vec<ClusterText>, Option<StackProject>)> {
-    let own = std::env::vars_os().map(|(name, value)| {
-        [name, value]
-            .map(|it| file_text(it.as_encoded_bytes()))
-            .into()
-    });
-    let set = settings
-        .iter()
-        .map(|it| (variable_of(it).to_owned(), it.value.clone()));
-    let variables: Vec<(String, String)> = own.chain(set).collect();
-    let mut reader = StackReader {
-        project: StackProject::new(&std::env::current_dir()?.to_string_lossy(), &variables),
-        loader: input::loader(),
-        yaml_count: 0,
-    };
+    let mut reader = StackReader::new(settings)?;
     let scenarios = match (&inputs.compose_file[..], &inputs.files[..]) {
-        ([], _) => reader.arguments(inputs, plain)?,
+        ([], files) => reader.arguments(files, inputs.name.as_deref(), plain)?,
         (paths, [name]) => reader.stack(name.to_str(), paths).map(|()| Vec::new())?,
         _ => {
             return Err(io::Error::other(
@@ -60,19 +47,22 @@ pub(crate) fn read(
             ));
         }
     };
-    let StackReader {
-        mut project,
-        loader,
-        ..
-    } = reader;
-    let read = |name: &str| loader.read(name).map_err(|why| why.for_program());
-    project
-        .read_further(&read, &|name| Path::new(name).is_file())
-        .map_err(io::Error::other)?;
-    Ok((
-        scenarios,
-        Some(project).filter(|it| it.all_stacks().next().is_some()),
-    ))
+    Ok((scenarios, reader.finish()?))
+}
+
+/// The stacks among the arguments, for a command that takes no scenario and looks at each stack alone.
+pub(crate) fn read_stacks(paths: &[PathBuf]) -> io::Result<StackProject> {
+    let mut reader = StackReader::new(&[])?;
+    reader.project.take_all_versions();
+    if let Some(scenario) = reader.arguments(paths, None, PlainFiles::Stacks)?.first() {
+        return Err(io::Error::other(format!(
+            "{} is a scenario, not a stack file: `swarmlab run` and `swarmlab check` take it",
+            scenario.name().display()
+        )));
+    }
+    reader
+        .finish()?
+        .ok_or_else(|| io::Error::other("name a stack file or a folder"))
 }
 
 /// The variable that a setting names, if it names one.
@@ -81,9 +71,40 @@ pub(crate) fn variable_of(setting: &Setting) -> &str {
 }
 
 impl StackReader {
-    fn arguments(&mut self, inputs: &Inputs, plain: PlainFiles) -> io::Result<Vec<ClusterText>> {
+    fn new(settings: &[Setting]) -> io::Result<Self> {
+        let own = std::env::vars_os().map(|(name, value)| {
+            [name, value]
+                .map(|it| file_text(it.as_encoded_bytes()))
+                .into()
+        });
+        let set = settings
+            .iter()
+            .map(|it| (variable_of(it).to_owned(), it.value.clone()));
+        let variables: Vec<(String, String)> = own.chain(set).collect();
+        Ok(Self {
+            project: StackProject::new(&std::env::current_dir()?.to_string_lossy(), &variables),
+            loader: input::loader(),
+            yaml_count: 0,
+        })
+    }
+
+    /// Reads the files that the stack files name, and returns the stacks if there are any.
+    fn finish(mut self) -> io::Result<Option<StackProject>> {
+        let read = |name: &str| self.loader.read(name).map_err(|why| why.for_program());
+        self.project
+            .read_further(&read, &|name| Path::new(name).is_file())
+            .map_err(io::Error::other)?;
+        Ok(Some(self.project).filter(|it| it.all_stacks().next().is_some()))
+    }
+
+    fn arguments(
+        &mut self,
+        paths: &[PathBuf],
+        name: Option<&str>,
+        plain: PlainFiles,
+    ) -> io::Result<Vec<ClusterText>> {
         let (mut scenarios, mut loose) = (Vec::new(), Vec::new());
-        for path in &inputs.files {
+        for path in paths {
             if path.is_dir() {
                 self.folder(path)?;
             } else if let Some((name, paths)) = group(path) {
@@ -102,7 +123,7 @@ impl StackReader {
                 }
             }
         }
-        match inputs.name.as_deref() {
+        match name {
             Some(name) if loose.is_empty() => {
                 self.project.call_only_stack(name).map_err(|count| {
                     io::Error::other(format!(

@@ -26,7 +26,7 @@ fn reason(text: &str) -> Result<String, &'static str> {
     }
 }
 
-fn severity() -> impl TypedValueParser<Value = FindingSeverity> {
+pub(super) fn severity() -> impl TypedValueParser<Value = FindingSeverity> {
     PossibleValuesParser::new(FindingSeverity::ALL.iter().map(|it| it.as_str())).map(|name| {
         *FindingSeverity::ALL
             .iter()

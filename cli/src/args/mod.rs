@@ -12,6 +12,7 @@ mod gate;
 mod import;
 mod inputs;
 mod lesson;
+mod lint;
 mod listen;
 mod maintain;
 mod man;
@@ -48,6 +49,7 @@ pub(crate) use gate::Gate;
 pub(crate) use import::Import;
 pub(crate) use inputs::{Detail, Inputs, MadeUp};
 pub(crate) use lesson::{Learn, Lesson, LessonCommand, LessonTest, Mark, MarkFormat};
+pub(crate) use lint::Lint;
 pub(crate) use listen::Listen;
 pub(crate) use maintain::Maintain;
 pub(crate) use man::Man;
@@ -141,6 +143,9 @@ pub(crate) enum Command {
     /// Show where two runs diverge, and why
     #[command(after_long_help = compare::HELP)]
     Compare(Compare),
+    /// Find mistakes in stack files, and print tested fixes
+    #[command(after_long_help = lint::HELP)]
+    Lint(Lint),
     /// Preview what docker stack deploy would change in a cluster
     #[command(after_long_help = plan::HELP)]
     Plan(Plan),
@@ -164,7 +169,7 @@ pub(crate) enum Command {
     /// Print an example scenario
     #[command(after_long_help = example::HELP)]
     Example(Example),
-    /// Explain a diagnostic code such as E0013
+    /// Explain a diagnostic code such as E0013, or a kind of finding
     Diagnostic(Diagnostic),
     /// Print a JSON Schema
     #[command(after_long_help = schema::HELP)]

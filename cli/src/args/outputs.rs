@@ -38,6 +38,7 @@ impl Command {
                 let script = (it.script.as_ref(), Writing::File);
                 (&it.reports.report, Some(&it.gate), vec![script])
             }
+            Self::Lint(lint) => (&lint.reports.report, None, Vec::new()),
             Self::Size(size) => (&size.reports.report, Some(&size.gate), Vec::new()),
             Self::Import(it) => (&[], None, vec![(it.output.as_ref(), scenario(it.force))]),
             Self::Man(man) => (&[], None, vec![(man.out_dir.as_ref(), Writing::Folder)]),

@@ -22,7 +22,7 @@ const GROUPS: [(&str, &[&str]); 4] = [
     ("Test placement and updates", &["check", "merge"]),
     (
         "Rehearse on your own cluster",
-        &["import", "plan", "maintain", "size"],
+        &["lint", "import", "plan", "maintain", "size"],
     ),
     ("Reference", &["diagnostic", "schema", "completions", "man"]),
 ];

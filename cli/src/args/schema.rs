@@ -29,6 +29,8 @@ pub(crate) enum SchemaOf {
     Experiment,
     /// Output of `swarmlab plan --format json`.
     Plan,
+    /// Output of `swarmlab lint --format json`.
+    Lint,
     /// Output of `swarmlab maintain --format json`.
     Maintain,
     /// Output of `swarmlab size --format json`.

@@ -2,7 +2,9 @@
 
 use std::io::{self, Write as _};
 
-use swarmlab_core::diagnostic::Code;
+use swarmlab_core::diagnostic::{Code, nearest};
+use swarmlab_core::project::lint;
+use swarmlab_core::report::finding::FindingKind;
 
 use crate::args::{Color, Diagnostic};
 use crate::exit_code::ExitCode;
@@ -14,11 +16,23 @@ pub(crate) fn run(arguments: &Diagnostic) -> io::Result<ExitCode> {
         for &code in Code::ALL {
             writeln!(out, "{code}  {}", code.title())?;
         }
+        writeln!(out, "\nFindings of `swarmlab lint`:")?;
+        for kind in lint::reported_kinds() {
+            writeln!(out, "{:<17}  {}", kind.as_str(), kind.about())?;
+        }
         out.flush()?;
         return Ok(ExitCode::Ok);
     };
+    if let Some(kind) = FindingKind::named(text) {
+        write!(out, "{}", lint::explanation(kind))?;
+        out.flush()?;
+        return Ok(ExitCode::Ok);
+    }
     let Some(code) = Code::parse(text) else {
-        complain!("there is no code {text}; `swarmlab diagnostic` lists them all");
+        match nearest(text, FindingKind::ALL.iter().map(|it| it.as_str())) {
+            Some(meant) => complain!("there is no kind of finding {text}; did you mean {meant}?"),
+            None => complain!("there is no code {text}; `swarmlab diagnostic` lists them all"),
+        }
         return Ok(ExitCode::Input);
     };
     writeln!(out, "{code}: {}\n\n{}", code.title(), code.explanation())?;

@@ -10,6 +10,7 @@ pub(crate) mod explain;
 pub(crate) mod import;
 pub(crate) mod learn;
 pub(crate) mod lesson;
+pub(crate) mod lint;
 pub(crate) mod maintain;
 pub(crate) mod man;
 pub(crate) mod mark;

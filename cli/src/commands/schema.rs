@@ -14,6 +14,7 @@ pub(crate) fn run(arguments: &Schema) -> io::Result<ExitCode> {
         SchemaOf::Run => include_str!("../../schemas/run.json"),
         SchemaOf::Experiment => include_str!("../../schemas/experiment.json"),
         SchemaOf::Plan => include_str!("../../schemas/plan.json"),
+        SchemaOf::Lint => include_str!("../../schemas/lint.json"),
         SchemaOf::Maintain => include_str!("../../schemas/maintain.json"),
         SchemaOf::Size => include_str!("../../schemas/size.json"),
         SchemaOf::Check => include_str!("../../schemas/check.json"),
@@ -34,6 +35,7 @@ pub fn derive_schemas() -> Vec<(&'static str, serde_json::Value)> {
     use swarmlab_core::explore::findings::Findings;
     use swarmlab_core::explore::sequences::SequenceFindings;
     use swarmlab_core::maintenance::Maintenance;
+    use swarmlab_core::project::lint::LintReport;
     use swarmlab_core::report::schema;
     use swarmlab_core::report::why::WhyWithCauses;
     use swarmlab_core::sizing::Sizing;
@@ -49,6 +51,7 @@ pub fn derive_schemas() -> Vec<(&'static str, serde_json::Value)> {
             schema::of::<experiment::Record<'_>>("swarmlab run, with variants"),
         ),
         ("plan", plan::json_schema()),
+        ("lint", schema::of::<LintReport>("swarmlab lint")),
         ("maintain", schema::of::<Maintenance>("swarmlab maintain")),
         ("size", schema::of::<Sizing>("swarmlab size")),
         ("check", schema::of::<Findings>("swarmlab check")),

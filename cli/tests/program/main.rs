@@ -16,6 +16,8 @@ mod import;
 mod lessons;
 #[cfg(target_os = "linux")]
 mod limits;
+mod lint;
+mod lint_laws;
 mod maintain;
 mod merge;
 mod outputs;

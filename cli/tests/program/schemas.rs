@@ -35,6 +35,7 @@ fn outputs_follow_their_schemas() {
             &["run", "--vary", "web.replicas=1", "--seeds", "3", &world],
         ),
         ("plan", &["plan", &shop, "--against", &world]),
+        ("lint", &["lint", &shop]),
         ("maintain", &["maintain", &world]),
         ("size", &["size", &shop, "--against", &world]),
         ("explain", &["explain", &world, "web.1"]),

@@ -437,7 +437,7 @@ export type FactTopic = "data" | "quorum" | "outage" | "requests" | "command" | 
 export type Fate = "ok" | "refused" | "reset" | "open";
 
 /** A kind of thing that is wrong with a swarm. */
-export type FindingKind = "data-left-behind" | "short" | "restarts-used-up" | "loop" | "outage" | "quorum" | "two-writers" | "runs-twice" | "update-stuck" | "update-paused" | "rolled-back" | "requests" | "locked" | "pitfall" | "expected" | "not-back" | "route" | "too-small" | "loss" | "data-pruned" | "name-taken" | "port-change" | "network-kept" | "volume-kept" | "node-loss" | "never-restarts" | "same-node" | "local-volume" | "update" | "two-in-slot" | "host-port" | "quorum-at-risk" | "restart-window" | "bind-mount" | "depends-on" | "single-manager" | "one-task" | "no-health-check" | "busy-managers" | "exits" | "shared-data" | "late-health-check" | "no-restart-window" | "overcommitted" | "nothing-reserved" | "host-data" | "no-volume" | "ends-if-unhealthy" | "update-gap" | "no-node" | "large-machine";
+export type FindingKind = "data-left-behind" | "short" | "restarts-used-up" | "loop" | "outage" | "quorum" | "two-writers" | "runs-twice" | "update-stuck" | "update-paused" | "rolled-back" | "requests" | "locked" | "pitfall" | "expected" | "not-back" | "route" | "too-small" | "loss" | "data-pruned" | "name-taken" | "port-change" | "network-kept" | "volume-kept" | "node-loss" | "never-restarts" | "same-node" | "local-volume" | "update" | "two-in-slot" | "host-port" | "quorum-at-risk" | "restart-window" | "bind-mount" | "depends-on" | "single-manager" | "one-task" | "no-health-check" | "busy-managers" | "exits" | "shared-data" | "late-health-check" | "no-restart-window" | "overcommitted" | "nothing-reserved" | "host-data" | "no-volume" | "ends-if-unhealthy" | "update-gap" | "no-node" | "large-machine" | "needs-manager" | "refused" | "not-checked" | "conflict" | "unused-ignore";
 
 /** Details that help to act on a finding: its place in the stack files, whether it is obvious, intended or old, how often it occurs, and the fixes that were tested. */
 export interface FindingReview {
@@ -1845,6 +1845,45 @@ export interface MessageArgs {
   /** Few machines have what a task reserves.
    * @example {service} needs an unusually large machine, because each of its tasks reserves {amount} */
   "finding.large_machine": { service: string; amount: string };
+  /** A proxy may run where it cannot read the services.
+   * @example {service} may run on a node that is not a manager. Traefik finds no routes through the socket of such a node */
+  "finding.needs_manager": { service: string };
+  /** A task may leave its volume behind.
+   * @example {service} starts with an empty volume {volume} if it moves to another node */
+  "finding.leaves_volume": { service: string; volume: string };
+  /** The replicas of a service do not share their volume.
+   * @example the tasks of {service} have another volume {volume} on each node, and one that moves leaves its data behind */
+  "finding.splits_volume": { service: string; volume: string };
+  /** A task is rejected where a path is missing.
+   * @example {service} cannot start on a node that lacks {path} */
+  "finding.needs_path": { service: string; path: string };
+  /** A finding that rests on a made-up value.
+   * @example {what}. That may only be because {variables} {variables?is|are} not set */
+  "finding.for_lack_of": { what: Message; variables: string[] };
+  /** A finding that rests on the nodes that have a label.
+   * @example {what}. That depends on how many nodes have its label */
+  "finding.if_label_is_shared": { what: Message };
+  /** Docker's error for a stack file.
+   * @example docker refuses the stack: {error} */
+  "finding.refused": { error: string };
+  /** A stack could not be deployed, and may be right all the same.
+   * @example the stack was not checked, because its simulated deployment failed: {error} */
+  "finding.not_checked": { error: string };
+  /** Two stacks publish one port.
+   * @example {service} publishes port {port}, as {file} does. The two stacks cannot run in one swarm, so each was checked alone */
+  "finding.port_conflict": { service: string; port: number; file: string };
+  /** Two stacks define one router of Traefik.
+   * @example {service} defines the router {router}, as {file} does. The two stacks cannot share a Traefik, so each was checked alone */
+  "finding.router_conflict": { service: string; router: string; file: string };
+  /** A comment accepts a finding that is not there.
+   * @example this comment ignores {kind}, but its service has no such finding */
+  "finding.unused_ignore": { kind: string };
+  /** A hint that the simulated docker client gives with an error.
+   * @example {text} */
+  "finding.hint": { text: string };
+  /** What helps a proxy that needs a manager.
+   * @example add the constraint `node.role==manager` */
+  "finding.run_on_managers": Record<never, never>;
   /** What helps against tasks that are not replaced.
    * @example use the restart condition `any`, unless the task is meant to end */
   "finding.restart_always": Record<never, never>;
@@ -2589,6 +2628,9 @@ export interface MessageArgs {
   /** A service without a health check.
    * @example publishes a port without a health check in the stack file, so a task gets requests as soon as its process has started */
   "risk.no_health_check": Record<never, never>;
+  /** A service behind a proxy, without a health check.
+   * @example has the labels of a proxy but no health check in the stack file, so a task gets requests as soon as its process has started */
+  "risk.routed_without_check": Record<never, never>;
   /** A swarm with one manager.
    * @example is the only manager. While it is down, nothing can be changed and no task is replaced */
   "risk.single_manager": Record<never, never>;
@@ -2685,6 +2727,9 @@ export interface MessageArgs {
   /** Labels in a cluster without Traefik.
    * @example no service runs Traefik */
   "proxy.no_traefik": Record<never, never>;
+  /** A service and its proxy share no network, or a label names one that only the service has.
+   * @example Traefik is not on the network through which it calls {service} */
+  "proxy.other_network": { service: string };
   /** Labels in the wrong place.
    * @example the labels of {service} are on its containers, and Traefik reads those under `deploy` */
   "proxy.container_labels": { service: string };

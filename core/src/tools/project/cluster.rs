@@ -63,17 +63,7 @@ impl StackProject {
         for spec in &mut specs {
             SpecEdit::apply_all(edits, spec);
         }
-        let wishes = NodeWishes::of(&specs);
-        let mut nodes = plain(counts.unwrap_or((MANAGER_COUNT, worker_count(&specs, &wishes))))?
-            .scenario
-            .nodes;
-        let mut assumed = if counts.is_none() {
-            equip(&mut nodes, &specs)
-        } else {
-            Vec::new()
-        };
-        assumed.extend(wishes.grant(&mut nodes).assumed);
-        Ok((nodes, assumed))
+        cluster_for(&specs, counts).map(|(cluster, assumed)| (cluster.scenario.nodes, assumed))
     }
 
     /// Generates the nodes again for the services with `edits` applied. None unless `scenario` still has the generated
@@ -99,6 +89,22 @@ impl StackProject {
             .ok()
             .map(|(nodes, _)| nodes)
     }
+}
+
+/// Generates a cluster without services whose nodes suit `specs`. Also returns what is assumed of the nodes.
+pub(super) fn cluster_for(
+    specs: &[ServiceSpec],
+    counts: Option<(u32, u32)>,
+) -> Result<(ParsedScenario, Vec<String>), Diagnostics> {
+    let wishes = NodeWishes::of(specs);
+    let mut cluster = plain(counts.unwrap_or((MANAGER_COUNT, worker_count(specs, &wishes))))?;
+    let mut assumed = if counts.is_none() {
+        equip(&mut cluster.nodes, specs)
+    } else {
+        Vec::new()
+    };
+    assumed.extend(wishes.grant(&mut cluster.nodes).assumed);
+    Ok((cluster, assumed))
 }
 
 fn plain((managers, workers): (u32, u32)) -> Result<ParsedScenario, Diagnostics> {

@@ -127,6 +127,12 @@ impl StackProject {
         self.unsearched.push(absolute(&self.folder, path));
     }
 
+    /// Lets [`Self::add_folder`] also add the other versions of a stack. That suits a command which never deploys them
+    /// together.
+    pub const fn take_all_versions(&mut self) {
+        self.takes_versions = true;
+    }
+
     /// Adds the stack files among the YAML files of one folder. If a stack has several variants, the one that is named
     /// for a swarm is preferred, such as `compose.prod.yml`.
     pub fn add_folder(&mut self, mut files: Vec<ProjectFile>) {
@@ -169,12 +175,13 @@ impl StackProject {
                 }
                 None => vec![base.clone()],
             };
-            self.left_out.extend(
-                versions
-                    .iter()
-                    .filter(|it| !chosen.contains(it))
-                    .map(|it| it.0.clone()),
-            );
+            for other in versions.iter().filter(|it| !chosen.contains(it)) {
+                if self.takes_versions && stands_alone(other, &chosen) {
+                    self.add_stack(None, vec![other.clone()]);
+                } else {
+                    self.left_out.push(other.0.clone());
+                }
+            }
             self.found.extend(chosen.first().map(|it| it.0.clone()));
             self.add_stack(None, chosen);
         }
@@ -216,6 +223,21 @@ impl StackProject {
             taken.insert(stack.stack.clone());
         }
     }
+}
+
+/// Whether a file is a whole stack for a swarm, and not an override or a version for `docker compose`. It is if it has
+/// the keys of a swarm, or other services than the `chosen` version.
+fn stands_alone((_, text): &ProjectFile, chosen: &[ProjectFile]) -> bool {
+    let outline = StackOutline::of(text);
+    let shares = |other: &StackOutline| {
+        other
+            .services()
+            .any(|a| outline.services().any(|b| a.0 == b.0))
+    };
+    !outline.is_partial()
+        && (outline.has_swarm_keys()
+            || !outline.has_compose_keys()
+                && !chosen.iter().any(|it| shares(&StackOutline::of(&it.1))))
 }
 
 fn file_name(path: &str) -> &str {

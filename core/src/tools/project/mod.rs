@@ -1,14 +1,16 @@
-//! A user's stack files as the input of `plan`, `check`, `maintain`, `size` and `sweep`.
+//! A user's stack files as the input of `lint`, `plan`, `check`, `maintain`, `size` and `sweep`.
 //!
 //! `files` groups the files into stacks, `refusals` handles stacks that docker refuses, and `cluster` generates a
 //! swarm. `review` relates each finding to the files, `changes` repeats a command with a remedy, and `stack_edits`
 //! writes the remedy as YAML. `plans` plans several stacks. `conclusion` has [`conclude_reviewed`], which gives a
-//! library's search the same review. `page_report` has the report of a check for the playground.
+//! library's search the same review. `page_report` has the report of a check for the playground. [`lint`] looks for
+//! mistakes in the files alone.
 
 mod changes;
 mod cluster;
 mod conclusion;
 mod files;
+pub mod lint;
 mod page_report;
 mod plans;
 mod refusals;
@@ -35,7 +37,7 @@ use crate::shell::{HostShells, absolute, directory, quoted};
 use crate::state::message::listed;
 use crate::tools::plan::{self, Deployment, PlanOptions, SettledCluster};
 
-/// The placeholder content of a secret whose file is missing.
+/// The placeholder content of a secret or a config whose file is missing.
 const STAND_IN: &str = "stand-in-for-a-missing-file\n";
 
 /// Stacks with their files and the caller's variables. Add the files, call [`Self::read_further`], and then choose the
@@ -61,6 +63,8 @@ pub struct StackProject {
     /// The links and folders in which no stack files were looked for.
     unsearched: Vec<String>,
     makes_up_variables: bool,
+    /// Whether each version of a stack in a folder is taken as a stack of its own, if it can be deployed alone.
+    takes_versions: bool,
     made_up_variables: Vec<String>,
     /// The files that the stacks refer to but that do not exist.
     missing: Vec<(String, FileUse)>,
@@ -197,10 +201,10 @@ impl StackProject {
                 .files
                 .get(&path)
                 .or(cluster.files.get(&self.relative(&path)));
-            let text = if usage == FileUse::Secret {
-                STAND_IN
-            } else {
+            let text = if usage == FileUse::Variables {
                 ""
+            } else {
+                STAND_IN
             };
             self.give(&path, known.map_or(text, String::as_str).to_owned());
             self.stand_ins.push((path, usage));

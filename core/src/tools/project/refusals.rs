@@ -51,7 +51,7 @@ impl StackProject {
             for (index, name) in unset.iter().enumerate() {
                 client.set_variable(
                     name,
-                    stand_in(name, &texts, self.made_up_variables.len() + index),
+                    stand_in(name, "", &texts, self.made_up_variables.len() + index),
                 );
             }
             if self.refusal(&stack, &client).is_none() {
@@ -153,21 +153,36 @@ impl StackProject {
     }
 }
 
-/// Returns a placeholder for an unset variable that is valid where the stack files use it.
-fn stand_in(name: &str, texts: &[StackText], number: usize) -> String {
-    let word = name
-        .trim_matches('_')
-        .to_ascii_lowercase()
-        .replace('_', "-");
+/// Returns a placeholder for an unset variable that is valid where the stack files use it. Where any word will do, that
+/// is `prefix` and the variable's name. Placeholders with different numbers are different ports.
+pub(super) fn stand_in(name: &str, prefix: &str, texts: &[StackText], number: usize) -> String {
+    let word = prefix.to_owned()
+        + &name
+            .trim_matches('_')
+            .to_ascii_lowercase()
+            .replace('_', "-");
     let special = texts.iter().find_map(|text| {
         let (_, place) = text.variables.iter().find(|it| it.0 == name)?;
-        Some(match text.path.last()?.as_str() {
+        let (before, after) = text.expanded.split_at_checked(place.start)?;
+        let is_free = text
+            .path
+            .iter()
+            .any(|it| it == "environment" || it == "labels");
+        Some(match text.path.last().filter(|_| !is_free)?.as_str() {
+            "ports" if after.matches(':').count() > 1 => "0.0.0.0".to_owned(),
             "ports" | "published" => (FIRST_PORT + number).to_string(),
-            "replicas" | "cpus" | "parallelism" | "max_attempts" | "max_replicas_per_node" => {
-                "1".to_owned()
-            }
+            "replicas"
+            | "cpus"
+            | "parallelism"
+            | "max_attempts"
+            | "max_replicas_per_node"
+            | "retries" => "1".to_owned(),
+            "delay" | "interval" | "monitor" | "start_period" | "stop_grace_period" | "timeout"
+            | "window" => "30s".to_owned(),
             "memory" => "256M".to_owned(),
-            "volumes" | "device" if place.start == 0 => format!("/srv/{word}"),
+            "volumes" | "device" if before.is_empty() || before.ends_with(':') => {
+                format!("/srv/{word}")
+            }
             _ => return None,
         })
     });

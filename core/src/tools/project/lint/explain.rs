@@ -1,0 +1,66 @@
+//! `swarmlab diagnostic KIND`: what a kind of finding means, with a stack file that has it and a command that plays its
+//! harm. The tests of the program run each of these commands.
+
+use std::fmt::Write as _;
+
+use serde::Deserialize;
+
+use super::rating::{MISTAKES, WARNINGS};
+use crate::run::report::finding::FindingKind;
+
+#[derive(Deserialize)]
+struct KindExample {
+    kind: FindingKind,
+    /// When a finding of a kind that usually fails is only a warning.
+    unless: Option<String>,
+    stack: String,
+    /// A scenario with the nodes, if the generated ones do not show the harm.
+    cluster: Option<String>,
+    /// The arguments of `swarmlab`.
+    command: String,
+    /// Words of its output that show the harm.
+    shows: String,
+}
+
+/// Returns the kinds of findings that `lint` reports, the mistakes first.
+pub fn reported_kinds() -> impl Iterator<Item = FindingKind> {
+    MISTAKES.into_iter().chain(WARNINGS)
+}
+
+/// Returns the explanation of a kind of finding. Those that `lint` reports have an example.
+pub fn explanation(kind: FindingKind) -> String {
+    let examples: Vec<KindExample> =
+        serde_yaml::from_str(include_str!("examples.yaml")).unwrap_or_default();
+    let example = examples.into_iter().find(|it| it.kind == kind);
+    let mut text = format!("{}: {}\n\n", kind.as_str(), kind.about());
+    text += &match example.as_ref().and_then(|it| it.unless.as_ref()) {
+        Some(unless) => format!("`swarmlab lint` fails for it, but only warns if {unless}.\n"),
+        None if MISTAKES.contains(&kind) => "`swarmlab lint` fails for it.\n".to_owned(),
+        None if WARNINGS.contains(&kind) => "`swarmlab lint` reports it, and passes.\n".to_owned(),
+        None => "`swarmlab lint` does not report it; other commands do.\n".to_owned(),
+    };
+    if let Some(remedy) = kind.remedy() {
+        let _ = writeln!(text, "What helps: {remedy}.");
+    }
+    if let Some(KindExample {
+        stack,
+        cluster,
+        command,
+        shows,
+        ..
+    }) = example
+    {
+        for (name, file) in [("shop.yml", stack)]
+            .into_iter()
+            .chain(cluster.map(|it| ("cluster.yaml", it)))
+        {
+            let _ = writeln!(text, "\nSave this as {name}:\n");
+            text.extend(file.lines().flat_map(|it| ["    ", it, "\n"]));
+        }
+        let _ = writeln!(
+            text,
+            "\nThis command plays it, and says \"{shows}\":\n\n    swarmlab {command}"
+        );
+    }
+    text
+}

@@ -1,0 +1,210 @@
+//! Tests fixes as their user would: it types them into the files, and lints those again.
+//!
+//! A fix is kept if its mistake is gone, no other is new, and the changed service still gets through an update and a
+//! drain. Fixes of different services are tried together, and only apart if that fails.
+
+use super::deploy::DeployedStack;
+use super::neighbours::Neighbourhood;
+use super::{FixedFile, LintOptions, Weakness, weakness};
+use crate::base::collections::{FlatMap, FlatSet};
+use crate::docker::compose;
+use crate::run::report::finding::{Advice, FindingKind, RatedFinding, StackEdit};
+use crate::run::report::verdict::Verdict;
+use crate::shell::absolute;
+use crate::tools::remedy::{TrialCluster, updates_and_drains};
+
+/// A change, and the mistake that it is meant to remove.
+type FixAttempt = (Weakness, Advice);
+
+/// A version of a stack's files.
+struct StackVersion<'s> {
+    /// None for the files as they were given.
+    edited: Option<DeployedStack>,
+    given: &'s DeployedStack,
+    mistakes: Vec<RatedFinding>,
+    /// The changes that have led to it.
+    fixes: Vec<FixAttempt>,
+}
+
+/// Tests fixes for the mistakes among `findings`, and notes each on the findings that it removes. Returns the files
+/// with all of them.
+pub(super) fn test(
+    stack: &DeployedStack,
+    findings: &mut [RatedFinding],
+    options: &LintOptions,
+) -> Vec<FixedFile> {
+    if !findings.iter().any(|it| it.fails) {
+        return Vec::new();
+    }
+    let mut version = StackVersion {
+        edited: None,
+        given: stack,
+        mistakes: mistakes(stack),
+        fixes: Vec::new(),
+    };
+    let (mut rejected, mut has_changed) = (Vec::new(), false);
+    loop {
+        let attempts = version.attempts(&|_| true, &rejected);
+        // A success may have cleared the way for a change that has failed. Each removes a mistake, so this ends.
+        if attempts.is_empty() && has_changed && !rejected.is_empty() {
+            (rejected, has_changed) = (Vec::new(), false);
+        } else if attempts.is_empty() {
+            break;
+        }
+        let mut batches = vec![&attempts[..]];
+        while let Some(batch) = batches.pop().filter(|it| !it.is_empty()) {
+            match (version.fixed(batch, options), batch) {
+                (Some(fixed), _) => {
+                    (version, has_changed) = (fixed, true);
+                    // The other attempts were worked out for the files before this change.
+                    break;
+                }
+                (None, [one]) => rejected.push(one.clone()),
+                (None, _) => batches.extend(<[_; 2]>::from(batch.split_at(batch.len() / 2))),
+            }
+        }
+    }
+    for finding in findings
+        .iter_mut()
+        .filter(|it| it.fails && !version.has(&weakness(it)))
+    {
+        let own = weakness(finding);
+        let exact = version.fixes.iter().find(|it| it.0 == own);
+        let advice = exact.or(version.fixes.iter().find(|it| it.0.1 == own.1));
+        if let (Some(review), Some((_, advice))) = (
+            &mut finding.review,
+            advice.filter(|_| own.0 != FindingKind::Route),
+        ) {
+            review.change = Some(advice.clone());
+        }
+    }
+    let (old, new) = (&stack.lone.project, &version.stack().lone.project);
+    let files = stack.lone.deployment().files.iter().filter_map(|path| {
+        let texts = (old.files.get(path)?.clone(), new.files.get(path)?.clone());
+        (texts.0 != texts.1).then(|| FixedFile {
+            path: old.relative(path),
+            old: texts.0,
+            new: texts.1,
+        })
+    });
+    files.collect()
+}
+
+fn mistakes(stack: &DeployedStack) -> Vec<RatedFinding> {
+    let mut found = stack.findings(&mut Verdict::empty(), Neighbourhood::default());
+    found.retain(|it| it.fails);
+    found
+}
+
+impl StackVersion<'_> {
+    fn stack(&self) -> &DeployedStack {
+        self.edited.as_ref().unwrap_or(self.given)
+    }
+
+    fn has(&self, meant: &Weakness) -> bool {
+        self.mistakes.iter().any(|it| weakness(it) == *meant)
+    }
+
+    /// Returns the next change to try for each service that has one of the selected mistakes.
+    fn attempts(
+        &self,
+        is_meant: &dyn Fn(&Weakness) -> bool,
+        rejected: &[FixAttempt],
+    ) -> Vec<FixAttempt> {
+        let Ok(deployed) = &self.stack().swarm else {
+            return Vec::new();
+        };
+        let (review, verdict) = (self.stack().review(deployed), Verdict::empty());
+        let cluster = TrialCluster {
+            input: &review,
+            scenario: &deployed.cluster,
+            settled: &deployed.simulation,
+            before: deployed.simulation.swarm(),
+            verdict: &verdict,
+        };
+        let mut attempts: FlatMap<&str, FixAttempt> = FlatMap::new();
+        for finding in self.mistakes.iter().filter(|it| is_meant(&weakness(it))) {
+            // Of the databases that share their data, one can keep it.
+            let key = if finding.kind == FindingKind::SharedData {
+                ""
+            } else {
+                &finding.subject.name
+            };
+            if attempts.contains_key(key)
+                || attempts.values().any(|it| it.0.1 == finding.subject.name)
+            {
+                continue;
+            }
+            let mut all = cluster
+                .proposals(finding)
+                .into_iter()
+                .map(|it| (weakness(finding), it));
+            attempts.extend(all.find(|it| !rejected.contains(it)).map(|it| (key, it)));
+        }
+        attempts.into_values().collect()
+    }
+
+    /// Returns the version with these changes if they pass. A mistake that only shows with them has to go as well, as
+    /// when a service can run for the first time.
+    fn fixed(&self, attempts: &[FixAttempt], options: &LintOptions) -> Option<Self> {
+        let mut next = self.edited_by(attempts, options)?;
+        let is_new = |it: &Weakness| !self.has(it);
+        if next.mistakes.iter().any(|it| is_new(&weakness(it))) {
+            let more = Some(next.attempts(&is_new, &[])).filter(|it| !it.is_empty())?;
+            next = next.edited_by(&more, options)?;
+            next.fixes.truncate(self.fixes.len() + attempts.len());
+            for ((_, service), advice) in more {
+                let mut causes = next.fixes[self.fixes.len()..].iter_mut();
+                let (_, cause) = causes.find(|it| it.0.1 == service)?;
+                cause.what = format!("{}, and {}", cause.what, advice.what);
+                cause.preparation = cause.preparation.take().or(advice.preparation);
+                cause.edits.extend(advice.edits);
+            }
+        }
+        let [before, after] =
+            [self, &next].map(|it| it.stack().swarm.as_ref().ok().map(|it| &it.simulation));
+        let (before, after) = before.zip(after)?;
+        let is_cured = |((kind, service), _): &FixAttempt| {
+            !next.has(&(*kind, service.clone()))
+                && (updates_and_drains(after, service)
+                    || *kind != FindingKind::UpdateStuck && !updates_and_drains(before, service))
+        };
+        (next.mistakes.iter().all(|it| !is_new(&weakness(it))) && attempts.iter().all(is_cured))
+            .then_some(next)
+    }
+
+    fn edited_by(&self, attempts: &[FixAttempt], options: &LintOptions) -> Option<Self> {
+        let mut lone = self.stack().lone.clone();
+        let edits = attempts.iter().flat_map(|it| &it.1.edits);
+        let edits: Vec<_> = edits
+            .map(|it| StackEdit {
+                yaml: lone.with_variables(&it.yaml),
+                ..it.clone()
+            })
+            .collect();
+        let (mut files, mut commands) = (lone.project.edited_files(&edits)?, FlatSet::new());
+        for (_, advice) in attempts {
+            if let (Some(command), [edit, ..]) = (&advice.preparation, &advice.edits[..])
+                && commands.insert(command)
+            {
+                let lines = [
+                    "Label the node with the data before you deploy. Write its name for $(...) if no service has the name below.",
+                    command,
+                ];
+                let text = compose::comment_on(files.get(&edit.file)?, edit.path.get(1)?, &lines)?;
+                files.insert(edit.file.clone(), text);
+            }
+        }
+        for (file, text) in files {
+            lone.project
+                .give(&absolute(&lone.project.folder, &file), text);
+        }
+        let edited = DeployedStack::of(lone, options);
+        Some(Self {
+            mistakes: mistakes(&edited),
+            edited: Some(edited),
+            given: self.given,
+            fixes: [&self.fixes, attempts].concat(),
+        })
+    }
+}

@@ -1,0 +1,158 @@
+//! `swarmlab lint`: is there a mistake in these stack files?
+//!
+//! Each stack is deployed alone to a swarm that is generated for it (`deploy`), and nothing fails there. `rating` tells
+//! the mistakes among its findings from the warnings, and `ignores` reads the comments that accept one. `neighbours`
+//! finds what only several stacks show. `fixes` edits the files and lints them again. `report` and `explain` write
+//! the text.
+
+mod deploy;
+mod explain;
+mod fixes;
+mod ignores;
+mod neighbours;
+mod rating;
+mod report;
+
+use serde::Serialize;
+
+pub use explain::{explanation, reported_kinds};
+
+use super::StackProject;
+use super::cluster::cluster_for;
+use crate::base::collections::StableSort as _;
+use crate::base::mask::ValueMask;
+use crate::docker::compose::FileUse;
+use crate::run::report::finding::{FindingKind, FindingSeverity, RatedFinding};
+use crate::run::report::verdict::{AssumptionKind, Verdict};
+use crate::run::scenario::ParsedScenario;
+use deploy::{DeployedStack, LoneStack};
+
+/// The version of the JSON format of [`LintReport`].
+const SCHEMA_VERSION: u32 = 1;
+
+/// What [`StackProject::lint`] takes for granted, and what fails it.
+#[derive(Clone, Debug, Default)]
+#[non_exhaustive]
+pub struct LintOptions {
+    /// The numbers of managers and workers. By default, there are three managers and a worker to spare.
+    pub nodes: Option<(u32, u32)>,
+    /// The least severity that fails. By default, the mistakes do.
+    pub fail_on: Option<FindingSeverity>,
+    /// The values that the report hides.
+    pub mask: ValueMask,
+}
+
+/// The mistakes and warnings in stack files.
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct LintReport {
+    /// The version of this format.
+    pub schema_version: u32,
+    /// The files of each stack.
+    pub stacks: Vec<Vec<String>>,
+    /// Whether the files pass. The findings are in the order of files and lines.
+    pub verdict: Verdict,
+    /// The files that the tested fixes change.
+    #[serde(skip)]
+    pub fixed_files: Vec<FixedFile>,
+    /// The number of stacks that pass although they could not be deployed.
+    #[serde(skip)]
+    unchecked_count: usize,
+    #[serde(skip)]
+    options: LintOptions,
+}
+
+/// A stack file with the tested fixes of its mistakes.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct FixedFile {
+    /// The path, relative to the current directory if the file is below it.
+    pub path: String,
+    /// The text as it was read.
+    pub old: String,
+    /// The text with the fixes.
+    pub new: String,
+}
+
+impl StackProject {
+    /// Looks for mistakes in the stack files, and tests a fix for each. Fails if the options ask for an impossible
+    /// cluster, or if a comment ignores an unknown kind of finding.
+    pub fn lint(mut self, options: LintOptions) -> Result<LintReport, String> {
+        cluster_for(&[], options.nodes).map_err(|it| format!("--nodes: {it}"))?;
+        self.add_stand_ins(&ParsedScenario::default(), &deploy::FILE_USES);
+        self.skip_files_for_compose();
+        self.stacks.order_by(|a, b| a.files.cmp(&b.files));
+        let (mut stacks, mut placeholder_count) = (Vec::new(), 0);
+        for stack in &self.stacks {
+            let lone = LoneStack::of(&self, stack, &mut placeholder_count);
+            ignores::refuse_unknown_kinds(&lone)?;
+            stacks.push(DeployedStack::of(lone, &options));
+        }
+        // A missing config is a finding, and not an assumption.
+        self.stand_ins.retain(|it| it.1 != FileUse::Config);
+        let (mut verdict, mut unchecked_count) = (self.lint_assumptions(), 0);
+        let mut fixed_files: Vec<FixedFile> = Vec::new();
+        for (stack, neighbourhood) in stacks.iter().zip(neighbours::of(&stacks, &options)) {
+            let mut found = stack.findings(&mut verdict, neighbourhood);
+            // Stacks may share a base file. Its next fixes wait until the first are in, since they were tested without.
+            let is_free =
+                |path: &String| fixed_files.iter().all(|it| it.path != self.relative(path));
+            if stack.lone.deployment().files.iter().all(is_free) {
+                fixed_files.extend(fixes::test(stack, &mut found, &options));
+            }
+            unchecked_count +=
+                usize::from(stack.swarm.is_err() && !found.iter().any(|it| it.fails));
+            found.extend(ignores::unused(stack, &found));
+            found.order_by_key(|it| it.place.as_ref().map(|it| (it.file.clone(), it.line)));
+            verdict.findings.extend(
+                found
+                    .into_iter()
+                    .map(|it| report::published(it, &stack.lone)),
+            );
+        }
+        if let Some(least) = options.fail_on {
+            for finding in &mut verdict.findings {
+                finding.fails = finding.accepted.is_none()
+                    && !finding.kind.is_remark()
+                    && finding.severity >= least;
+            }
+        }
+        verdict.fail(self.refusals().map(str::to_owned));
+        verdict.count_findings();
+        let files = self
+            .stacks
+            .iter()
+            .map(|it| it.files.iter().map(|it| self.relative(it)).collect());
+        Ok(LintReport {
+            schema_version: SCHEMA_VERSION,
+            stacks: files.collect(),
+            verdict,
+            fixed_files,
+            unchecked_count,
+            options,
+        })
+    }
+
+    /// Returns a verdict with the project's assumptions. Its unset variables get placeholders, so they are not empty.
+    fn lint_assumptions(&self) -> Verdict {
+        let mut verdict = Verdict::empty();
+        verdict.assumed = self.assumed();
+        for unset in verdict.assumed.iter_mut().filter(|it| it.is_of_variables()) {
+            AssumptionKind::Placeholder
+                .as_str()
+                .clone_into(&mut unset.kind);
+            AssumptionKind::Placeholder
+                .what()
+                .clone_into(&mut unset.what);
+        }
+        verdict
+    }
+}
+
+/// What makes two findings of a stack the same weakness, also after the files have been edited.
+type Weakness = (FindingKind, String);
+
+fn weakness(finding: &RatedFinding) -> Weakness {
+    (finding.kind, finding.subject.name.clone())
+}

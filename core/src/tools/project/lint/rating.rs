@@ -1,0 +1,443 @@
+//! Decides which findings of a deployed stack are mistakes, which are warnings, and which `lint` leaves out.
+
+use super::deploy::{DeployedStack, LintSwarm, LoneStack};
+use super::ignores;
+use super::neighbours::Neighbourhood;
+use crate::base::collections::FlatSet;
+use crate::docker::compose::StackText;
+use crate::run::report::finding::{
+    FindingKind, FindingSubject, RatedFinding, ServiceTrouble, SubjectKind, SwarmFinding,
+    SwarmObserver,
+};
+use crate::run::report::verdict::{AssumptionKind, Verdict};
+use crate::state::constraint::{Constraint, Operator};
+use crate::state::context::GapKind;
+use crate::state::message::{Argument, Message, finding as message, risk};
+use crate::state::model::{Service, TaskState};
+use crate::swarm::Swarm;
+use crate::tools::project::{STAND_IN, StackReview};
+use crate::tools::rehearse::{
+    Risk, RiskKind, UnservedRoute, dead_routes, is_database, is_self_contained, may_be_one_off,
+    replicas, running_traefiks,
+};
+
+/// The kinds that fail, unless [`StackRating::doubt`] finds that the owner may want what they describe.
+pub(super) const MISTAKES: [FindingKind; 15] = {
+    use FindingKind as Kind;
+    [
+        Kind::Refused,
+        Kind::Short,
+        Kind::NoNode,
+        Kind::Loop,
+        Kind::RestartsUsedUp,
+        Kind::Exits,
+        Kind::NeverRestarts,
+        Kind::LocalVolume,
+        Kind::HostData,
+        Kind::NoVolume,
+        Kind::TwoWriters,
+        Kind::SharedData,
+        Kind::UpdateStuck,
+        Kind::Route,
+        Kind::NeedsManager,
+    ]
+};
+/// The kinds that only warn. All others are about a cluster or a failure, and so belong to other commands.
+pub(super) const WARNINGS: [FindingKind; 14] = {
+    use FindingKind as Kind;
+    [
+        Kind::UpdateGap,
+        Kind::UpdateStopsAll,
+        Kind::NoHealthCheck,
+        Kind::LateHealthCheck,
+        Kind::EndsIfUnhealthy,
+        Kind::NoRestartWindow,
+        Kind::BindMount,
+        Kind::TwoInSlot,
+        Kind::DependsOn,
+        Kind::LargeMachine,
+        Kind::OneTask,
+        Kind::Conflict,
+        Kind::NotChecked,
+        Kind::UnusedIgnore,
+    ]
+};
+/// Words in the path of a host which suggest that all nodes mount it from one server.
+const SHARED_PATH_WORDS: [&str; 8] = [
+    "ceph", "efs", "gluster", "mnt", "nas", "nfs", "share", "storage",
+];
+
+/// The folders of a container whose content an owner may well be willing to lose.
+const SCRATCH_FOLDERS: [&str; 5] = [".cache", "cache", "log", "logs", "tmp"];
+
+fn seems_shared(path: &str) -> bool {
+    let is_shared = |part: &str| {
+        SHARED_PATH_WORDS
+            .iter()
+            .any(|it| part.to_ascii_lowercase().starts_with(it))
+    };
+    path.starts_with('/') && path.split(['/', '-', '_']).any(is_shared)
+}
+
+/// Returns the routes of a swarm that fail wherever its proxies run. A proxy that may land on a worker has a finding of
+/// its own.
+pub(super) fn routes(swarm: &Swarm) -> Vec<UnservedRoute<'_>> {
+    let mut traefiks = running_traefiks(swarm);
+    traefiks.dedup_by_key(|it| it.service);
+    let traefiks: Vec<_> = traefiks
+        .into_iter()
+        .map(|it| it.on_manager(&swarm.kernel))
+        .collect();
+    dead_routes(swarm, &traefiks)
+}
+
+/// The routes of a stack's services that no simulated proxy serves.
+#[derive(Default)]
+pub(super) struct StackRoutes {
+    /// Each finding is about the service that has the labels.
+    dead: Vec<RatedFinding>,
+    /// The routes that a proxy outside of the files may serve.
+    unproxied: Vec<String>,
+}
+
+impl StackRoutes {
+    pub(super) fn add(&mut self, route: &UnservedRoute<'_>, swarm: &Swarm, stack: &LoneStack) {
+        // That Traefik lacks an entry point with a made-up name says nothing about the files.
+        if route
+            .why
+            .as_ref()
+            .is_some_and(|it| stack.made_up_in(&it.to_string()).next().is_some())
+        {
+            return;
+        }
+        match route.finding(swarm) {
+            Some(mut finding) => {
+                finding.subject = FindingSubject {
+                    kind: SubjectKind::Service,
+                    name: route.service.name().to_owned(),
+                };
+                self.dead.push(finding);
+            }
+            None => self
+                .unproxied
+                .push(swarm.kernel.mask.text(&route.name).into_owned()),
+        }
+    }
+}
+
+impl DeployedStack {
+    /// Returns the findings of the stack, with `fails` set for the mistakes. Adds what they assume to `verdict`.
+    pub(super) fn findings(
+        &self,
+        verdict: &mut Verdict,
+        neighbourhood: Neighbourhood,
+    ) -> Vec<RatedFinding> {
+        let deployed = match &self.swarm {
+            Ok(deployed) => deployed,
+            Err(refusal) => {
+                return ignores::accepted(&self.lone, vec![RatedFinding::clone(refusal)]);
+            }
+        };
+        let swarm = deployed.simulation.swarm();
+        let rating = StackRating {
+            stack: self,
+            review: self.review(deployed),
+        };
+        let StackRoutes { dead, unproxied } = neighbourhood.routes.unwrap_or_else(|| {
+            let mut alone = StackRoutes::default();
+            for route in routes(swarm) {
+                alone.add(&route, swarm, &self.lone);
+            }
+            alone
+        });
+        let mut own = Verdict::empty();
+        own.findings = [
+            rating.review.of_specs(&deployed.cluster),
+            rating.of_tasks(),
+            dead,
+            neighbourhood.conflicts,
+        ]
+        .concat();
+        own.findings
+            .retain(|it| MISTAKES.contains(&it.kind) || WARNINGS.contains(&it.kind));
+        rating.review.mark(&mut own);
+        let unintended = own
+            .findings
+            .iter()
+            .filter(|it| !it.is_intended() || it.fails);
+        let mut found: Vec<RatedFinding> = unintended
+            .filter_map(|it| rating.rated(it.clone()))
+            .collect();
+        let of_host_data = found.iter().filter(|it| it.kind == FindingKind::HostData);
+        let of_host_data: Vec<String> = of_host_data.map(|it| it.subject.name.clone()).collect();
+        found.retain(|it| {
+            it.kind != FindingKind::BindMount || !of_host_data.contains(&it.subject.name)
+        });
+        found.extend(self.lone.missing_configs());
+        let mut seen = FlatSet::new();
+        found.retain(|it| seen.insert((it.kind, it.subject.name.clone(), it.text.clone())));
+
+        let shown = |it: &String| {
+            self.lone
+                .with_variables(rating.review.services.get(it).map_or(it, |it| &it.name))
+        };
+        let one_offs = own
+            .assumed
+            .iter()
+            .filter(|it| it.is(AssumptionKind::OneOff))
+            .flat_map(|it| &it.subjects);
+        for (kind, subjects) in [
+            (AssumptionKind::OneOff, one_offs.collect()),
+            (AssumptionKind::Proxy, Vec::from_iter(&unproxied)),
+        ] {
+            let mut own = Verdict::empty();
+            own.assume(kind, subjects.into_iter().map(shown));
+            own.assumed
+                .into_iter()
+                .for_each(|it| it.merge_into(&mut verdict.assumed));
+        }
+        ignores::accepted(&self.lone, found)
+    }
+
+    pub(super) fn review<'s>(&'s self, deployed: &LintSwarm) -> StackReview<'s> {
+        StackReview::new(&self.lone.project, deployed.simulation.fork())
+    }
+}
+
+struct StackRating<'s> {
+    stack: &'s DeployedStack,
+    review: StackReview<'s>,
+}
+
+impl StackRating<'_> {
+    fn swarm(&self) -> &Swarm {
+        self.review.simulation.swarm()
+    }
+
+    /// Returns the findings about the tasks of each service: that some are missing, or that there is only one.
+    fn of_tasks(&self) -> Vec<RatedFinding> {
+        let (swarm, mut found) = (self.swarm(), Vec::new());
+        let observer = SwarmObserver::of(&self.review.simulation).after_waiting(true);
+        for service in swarm.kernel.store.services() {
+            let troubles = observer.troubles(service).into_iter();
+            let troubles = troubles.filter(|it| it.kind.is_shortage() && self.is_real(it, service));
+            found.extend(troubles.map(|it| {
+                // How many nodes there are for the other tasks is only known if the caller says it.
+                let is_certain = if it.is_unplaced {
+                    it.running == 0 || !self.stack.lone.project.is_sound
+                } else {
+                    // A process on a shared network may only fail for lack of another stack.
+                    let mut tasks = swarm.kernel.store.tasks_of_service(service.id);
+                    tasks.any(|it| it.status.state == TaskState::Rejected)
+                        || is_self_contained(swarm, service, None)
+                };
+                RatedFinding::from(self.shortage(&it, service)).failing(is_certain)
+            }));
+            if replicas(service) == Some(1) && swarm.kernel.store.nodes().nth(1).is_some() {
+                let risk = Risk::new(RiskKind::OneTask, service.name(), "", risk::one_task());
+                found.push(risk.finding(service.name()).into());
+            }
+        }
+        found
+    }
+
+    /// Returns the finding about missing tasks without what only holds in this run: its advice, and its number of nodes.
+    fn shortage(&self, trouble: &ServiceTrouble, service: &Service) -> SwarmFinding {
+        let mut finding = SwarmFinding {
+            remedy: None,
+            ..trouble.finding()
+        };
+        if self.swarm().eligible_nodes(service).next().is_none() {
+            let constraints = service.spec.task.placement.constraints.join(", ");
+            finding.message =
+                message::no_node(service.name(), &constraints).masked(&self.swarm().kernel.mask);
+            finding.remedy = Some(message::compare_constraints());
+        }
+        let count = self.swarm().kernel.store.nodes().count();
+        finding.message.edit_texts(&|text| {
+            *text = (2..=count).fold(text.replace(" on 1 node", ""), |text, it| {
+                text.replace(&format!(" on {it} nodes"), "")
+            });
+        });
+        finding
+    }
+
+    /// Whether the tasks that a service lacks here would be missing in a real swarm too, against the owner's wish.
+    fn is_real(&self, trouble: &ServiceTrouble, service: &Service) -> bool {
+        let context = &self.swarm().kernel;
+        let mut gaps = context.gaps.iter().filter(|it| it.0 != GapKind::Route);
+        let has_failed = context
+            .store
+            .tasks_of_service(service.id)
+            .any(|it| !it.status.err.is_empty());
+        // An external config is empty here, and a missing one has a stand-in.
+        let has_unknown_config = (service.spec.task.container.runtime.configs.iter()).any(|own| {
+            context.store.configs().any(|it| {
+                it.annotations.name == own.source
+                    && [&b""[..], STAND_IN.as_bytes()].contains(&&*it.data)
+            })
+        });
+        match trouble.kind {
+            _ if trouble.is_unplaced => !names_machine(service),
+            _ if trouble.awaits_health
+                || has_unknown_config
+                || gaps.any(|it| it.1 == service.name()) =>
+            {
+                false
+            }
+            kind => kind == FindingKind::Loop || has_failed,
+        }
+    }
+
+    /// Decides whether a finding fails. None for a path that all nodes seem to share, which is hardly missing on one.
+    fn rated(&self, mut finding: RatedFinding) -> Option<RatedFinding> {
+        use FindingKind as Kind;
+        let service = self
+            .swarm()
+            .kernel
+            .store
+            .service_by_name(&finding.subject.name)?;
+        if finding.kind == Kind::BindMount
+            && text_argument(&finding.message, "path").is_some_and(|it| seems_shared(&it))
+        {
+            return None;
+        }
+        // The run has rated the findings that come from it.
+        let is_of_run = finding.kind.is_shortage() || finding.kind == Kind::Route;
+        finding.fails = MISTAKES.contains(&finding.kind)
+            && (finding.fails || !is_of_run)
+            && !self.doubt(&finding, service);
+        self.restate(&mut finding, service);
+        let unset = self.unset_variables(&finding, service);
+        let is_of_data = matches!(finding.kind, Kind::LocalVolume | Kind::HostData);
+        if finding.fails && !unset.is_empty() {
+            (finding.message, finding.fails) =
+                (message::for_lack_of(finding.message, &unset), false);
+        } else if finding.fails
+            && is_of_data
+            && selects(service, &["node.labels.", "engine.labels."])
+        {
+            (finding.message, finding.fails) =
+                (message::if_label_is_shared(finding.message), false);
+        }
+        finding.text = finding.message.to_string().replace('\n', " / ");
+        Some(finding)
+    }
+
+    /// Gives a finding about a mount the line of that mount, and words without the size of the generated cluster.
+    fn restate(&self, finding: &mut RatedFinding, service: &Service) {
+        let [volume, path, target] =
+            ["volume", "path", "target"].map(|it| text_argument(&finding.message, it));
+        finding.message = match (finding.kind, volume, path) {
+            (FindingKind::LocalVolume, Some(it), _) if replicas(service) > Some(1) => {
+                message::splits_volume(service.name(), &it)
+            }
+            (FindingKind::LocalVolume, Some(it), _) => message::leaves_volume(service.name(), &it),
+            (FindingKind::BindMount, _, Some(it)) => message::needs_path(service.name(), &it),
+            _ => return,
+        };
+        let Some(written) = self.review.services.get(service.name()) else {
+            return;
+        };
+        let lines = written.stack.files.iter().rev().find_map(|file| {
+            let key = self.review.outlines.get(file.as_str())?.key(&[
+                "services",
+                &written.name,
+                "volumes",
+            ])?;
+            let index = key.items.iter().position(|it| {
+                it.split(':')
+                    .skip(1)
+                    .any(|it| Some(it) == target.as_deref())
+            })?;
+            Some(self.stack.lone.place(file, key.item_lines[index]))
+        });
+        finding.place = lines.or(finding.place.take());
+    }
+
+    /// Whether the owner may well want what a finding of one of the [`MISTAKES`] describes.
+    fn doubt(&self, finding: &RatedFinding, service: &Service) -> bool {
+        match finding.kind {
+            FindingKind::NeverRestarts => may_be_one_off(service),
+            FindingKind::NoNode => names_machine(service),
+            // Two tasks of an application may well share their uploads or their logs.
+            FindingKind::TwoWriters => !is_database(service),
+            FindingKind::LocalVolume => {
+                // The members of a cluster, such as etcd's, each have their own copy of the data.
+                replicas(service) > Some(1) && service.spec.task.placement.max_replicas == 1
+                    || text_argument(&finding.message, "target")
+                        .is_some_and(|it| it.split('/').any(|it| SCRATCH_FOLDERS.contains(&it)))
+            }
+            FindingKind::HostData => text_argument(&finding.message, "path").is_some_and(|path| {
+                seems_shared(&path) || self.stack.lone.made_up_in(&path).next().is_some()
+            }),
+            _ => false,
+        }
+    }
+
+    /// Returns the unset variables in the keys of a service from which a finding follows.
+    fn unset_variables(&self, finding: &RatedFinding, service: &Service) -> Vec<String> {
+        use FindingKind as Kind;
+        let keys: &[&str] = match finding.kind {
+            Kind::Short | Kind::NoNode | Kind::UpdateStuck | Kind::NeedsManager => {
+                &["placement", "reservations"]
+            }
+            Kind::Loop | Kind::RestartsUsedUp => {
+                &["command", "entrypoint", "environment", "healthcheck"]
+            }
+            Kind::Exits => &["command", "entrypoint"],
+            Kind::Route => &["labels", "networks"],
+            _ => &[],
+        };
+        let name = self.review.services.get(service.name()).map(|it| &it.name);
+        let is_meant = |text: &&StackText| match &text.path[..] {
+            // A host in a rule makes no difference to whether its route works.
+            [_, own, below @ ..] => {
+                Some(own) == name
+                    && below.iter().any(|it| keys.contains(&it.as_str()))
+                    && !text.written.contains('`')
+            }
+            _ => false,
+        };
+        let unset: FlatSet<&String> = self
+            .stack
+            .lone
+            .incomplete
+            .iter()
+            .filter(is_meant)
+            .flat_map(StackText::empty_variables)
+            .collect();
+        unset.into_iter().cloned().collect()
+    }
+}
+
+/// Whether a service has a constraint `KEY==VALUE` whose key begins with one of `keys`.
+fn selects(service: &Service, keys: &[&str]) -> bool {
+    let mut constraints = service
+        .spec
+        .task
+        .placement
+        .constraints
+        .iter()
+        .flat_map(|it| Constraint::parse(it));
+    constraints.any(|it| {
+        it.operator() == Operator::Equal
+            && keys
+                .iter()
+                .any(|key| it.key().to_ascii_lowercase().starts_with(key))
+    })
+}
+
+/// Whether a service asks for an ID or an address, which no generated node has.
+fn names_machine(service: &Service) -> bool {
+    selects(service, &["node.id", "node.ip"])
+}
+
+/// Returns an argument of a message, or of one of its parts.
+fn text_argument(message: &Message, name: &str) -> Option<String> {
+    message.args().find_map(|(own, value)| match value {
+        Argument::Text(text) if own == name => Some(text.clone()),
+        Argument::Message(part) => text_argument(part, name),
+        _ => None,
+    })
+}
