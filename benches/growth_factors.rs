@@ -542,6 +542,11 @@ fn main() {
             row.name, row.size
         );
     }
+    let [plan, lint] = &whole_commands::PLAN_AND_LINT;
+    if !writes && is_chosen(plan.name) {
+        let (factor, [first, second]) = median(|| [plan, lint].map(|it| it.time(it.size)));
+        println!("{:44}{first:>10}{second:>12}{factor:>9.2}", plan.name);
+    }
     for &(name, groups, options) in check_reports::ALL
         .iter()
         .filter(|it| !writes && is_chosen(it.0))

@@ -25,6 +25,12 @@ pub(crate) const ALL: &[WholeCommand] = &[
         write: stacks,
     },
     WholeCommand {
+        name: "lint: stacks of a folder",
+        size: 15,
+        command: "lint",
+        write: routed_stacks,
+    },
+    WholeCommand {
         name: "run: exported variables",
         size: 200,
         command: "run",
@@ -37,6 +43,19 @@ pub(crate) const ALL: &[WholeCommand] = &[
         write: lost_zone,
     },
 ];
+
+/// `plan` and `lint` for the same stack of five services, three of which have a mistake with a fix.
+pub(crate) const PLAN_AND_LINT: [WholeCommand; 2] =
+    [of_five_services("plan"), of_five_services("lint")];
+
+const fn of_five_services(command: &'static str) -> WholeCommand {
+    WholeCommand {
+        name: "plan and lint: five services",
+        size: 5,
+        command,
+        write: five_services,
+    }
+}
 
 impl WholeCommand {
     /// Returns the CPU time of the command on an input of this size.
@@ -58,7 +77,12 @@ impl WholeCommand {
 #[expect(clippy::print_stderr, reason = "the report is on standard output")]
 pub(crate) fn run_as_program() {
     let start = ProcessTime::now();
-    assert_eq!(swarmlab::run(std::env::args_os().skip(1)), 0);
+    let (arguments, is_lint) = (
+        std::env::args_os().skip(1),
+        std::env::args().any(|it| it == "lint"),
+    );
+    // The inputs of `lint` have mistakes, so that it tests their fixes.
+    assert_eq!(swarmlab::run(arguments), u8::from(is_lint));
     eprint!("{}", start.elapsed().as_nanos());
 }
 
@@ -78,6 +102,54 @@ fn stacks(folder: &Path, count: usize) {
         });
         write_lines(&own.join("compose.yml"), "services:", services);
     }
+}
+
+/// Writes a Traefik, and stacks that each have a route through it and a volume that may be left behind.
+fn routed_stacks(folder: &Path, count: usize) {
+    const HEAD: &str = "networks: {edge: {external: true}}\nvolumes: {data: {}}\nservices:";
+    std::fs::create_dir_all(folder).expect("a folder");
+    let proxy = "  proxy: {image: 'traefik:v3.6', command: [--providers.swarm], ports: ['80:80'], networks: [edge], \
+        volumes: ['/var/run/docker.sock:/var/run/docker.sock']}";
+    write_lines(
+        &folder.join("edge.yml"),
+        HEAD,
+        [proxy.to_owned()].into_iter(),
+    );
+    for number in 1..count {
+        let labels = format!(
+            "['traefik.http.routers.r{number}.rule=Host(`s{number}.example`)', traefik.http.services.r{number}.loadbalancer.server.port=80]"
+        );
+        let services = [
+            format!(
+                "  web: {{image: 'app{number}:1', networks: [edge, default], deploy: {{labels: {labels}}}}}"
+            ),
+            format!(
+                "  worker: {{image: 'app{number}:1', environment: [KEY=value{number}x], deploy: {{replicas: 2}}}}"
+            ),
+            "  db: {image: 'redis:7', volumes: ['data:/data']}".to_owned(),
+        ];
+        write_lines(
+            &folder.join(format!("s{number}.yml")),
+            HEAD,
+            services.into_iter(),
+        );
+    }
+}
+
+fn five_services(path: &Path, _: usize) {
+    let services = [
+        "  db: {image: 'postgres:17', environment: [POSTGRES_PASSWORD=k7Qw2zLp], volumes: ['db:/var/lib/postgresql/data']}",
+        "  queue: {image: 'redis:7', volumes: ['queue:/data']}",
+        "  proxy: {image: 'nginx:1.27', ports: [{target: 80, published: 80, mode: host}], \
+         deploy: {mode: global, update_config: {order: start-first}}}",
+        "  web: {image: 'web:1', ports: ['8080:80'], deploy: {replicas: 2}}",
+        "  worker: {image: 'worker:1', deploy: {replicas: 2}}",
+    ];
+    write_lines(
+        path,
+        "volumes: {db: {}, queue: {}}\nservices:",
+        services.into_iter().map(str::to_owned),
+    );
 }
 
 fn exports(path: &Path, count: usize) {
