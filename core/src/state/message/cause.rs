@@ -132,6 +132,9 @@ messages! {
     unhealthy(tasks: &[String]) = "{tasks} became unhealthy";
     /// Tasks have failed, with docker's error.
     failed(tasks: &[String], #[quoted] error: &str) = "{tasks} failed with \"{error}\"";
+    /// The constraint enforcer has counted the reservations of a job's completed tasks.
+    displaced(tasks: &[String], job: &str) =
+        "the engine bug `jobs-hold-reservations` rejected {tasks} to make room for completed tasks of {job}";
     /// The scheduler could not place tasks, with docker's error.
     unplaced(tasks: &[String], error: &str) = "the scheduler answered \"{error}\" for {tasks}";
 

@@ -34,7 +34,7 @@ messages! {
          one";
     /// What helps against `updated`.
     continue_update() =
-        "`docker service update` resumes it; --update-failure-action and \
+        "any update of the service resumes it; --update-failure-action and \
          --update-max-failure-ratio keep it from pausing";
     /// What helps against `answered`.
     retry_requests() =

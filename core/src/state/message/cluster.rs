@@ -47,6 +47,9 @@ messages! {
     /// A majority of managers has to reach each other.
     connect_majority(line: CommandLine) =
         "a majority of the managers has to reach each other; {line} repairs the network";
+    /// What keeps the quorum of a swarm that has three managers or more.
+    keep_majority(total: u64, spare: u64) =
+        "{total} managers survive the loss of only {spare} at a time. Spread them over three zones, and restart them one by one";
     /// What brings a node back, after its tasks were replaced.
     tasks_stay_away(remedy: Message) = "{remedy}; tasks do not move back on their own";
     /// What lets a node take tasks again.

@@ -34,7 +34,13 @@ messages! {
     /// Published ports that change while old tasks run.
     port_change(nodes: u64) =
         "its published ports change, and on {nodes} {nodes?node|nodes} with Docker before 29.7 the routing mesh \
-         misses the tasks that start beside old ones. Run `docker service update --force` afterwards to add them";
+         misses the tasks that start beside old ones. Update the service with `--force` afterwards to add them";
+    /// Ports that docker drops when it merges stack files.
+    ports_dropped(service: &str, ports: &[String]) =
+        "{service} does not publish {ports}, because docker keeps only one entry for each published port when it merges \
+         stack files, whatever the protocol";
+    /// What keeps those ports.
+    define_in_one_file() = "define that service in only one of the files";
     /// Tasks that cannot move.
     node_loss(tasks: &str, reason: &str) = "if it fails, {tasks} cannot run elsewhere: {reason}";
     /// A service that only one node can run.

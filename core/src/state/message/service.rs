@@ -170,6 +170,30 @@ messages! {
     data_never_changes(kind: &str) =
         "a {kind} cannot be changed once it exists: give the new one another name (`name: ...-v2` in \
          the stack file), so that services are updated to it";
+    /// What keeps the completed tasks of a job from displacing others.
+    release_reservations(job: &str) =
+        "upgrade the managers to Docker 29.6, or remove {job} once it has completed, or let it reserve nothing";
+    /// What has to come before any other advice while the quorum is lost.
+    restore_quorum() = "bring back a majority of the managers first, since docker refuses every change until then";
+    /// What takes back an update whose new version fails.
+    roll_back(line: CommandLine) = "{line} returns to the previous version";
+    /// What helps if the update of a task that runs once is paused.
+    ignore_early_end() =
+        "a task that ends within the `monitor` time of its update counts as failed, even with exit code 0. Set \
+         `failure_action: continue`, or use `mode: replicated-job`";
+    /// Where to see why an update was rolled back.
+    see_failed_tasks(line: CommandLine) = "{line} shows why the new tasks have failed";
+    /// What helps if a service that the stack files no longer have holds a port.
+    prune_port_holder(service: &str) =
+        "{service} is no longer in the stack files, and keeps its port: `--prune` removes it first";
+    /// What helps if another service holds a port.
+    free_port(service: &str) = "publish another port, or first remove this one from {service}";
+    /// What helps if a deployment changes the mode of a service.
+    recreate_for_mode(line: CommandLine) =
+        "a service keeps its mode: give it another name, or first remove it and its tasks with {line}";
+    /// What helps if a service outside of a stack has the name of one of its services.
+    free_name(line: CommandLine) =
+        "a service outside of this stack has that name: choose another, or first remove it and its tasks with {line}";
     /// How to leave a line that waits.
     interrupt() = "Ctrl-C stops waiting; what the command has started continues";
 }

@@ -84,7 +84,7 @@ messages! {
     port_change(requests: u64) = "{requests} missed tasks that the routing mesh lost when the ports changed";
 
     /// What helps against `port_change`.
-    update_again() = "`docker service update --force` brings them back; Docker 29.7 does not lose them";
+    update_again() = "an update of the service with `--force` brings them back; Docker 29.7 does not lose them";
     /// What helps against `idle`.
     send_keepalives() = "set TCP keepalive below 900s, or use `--endpoint-mode dnsrr`";
     /// What helps against `data_path`.

@@ -156,6 +156,8 @@ export const ko: Wording = {
   "cluster.connect_majority": ({ line }) =>
     `매니저의 과반수가 서로 연결되어야 합니다. ${code(line)} 명령으로 네트워크를 복구합니다`,
   "cluster.tasks_stay_away": ({ remedy }) => `${say(remedy)}. 태스크가 저절로 돌아오지는 않습니다`,
+  "cluster.keep_majority": ({ total, spare }) =>
+    `매니저 ${total}대는 한 번에 ${spare}대까지만 잃어도 견딥니다. 세 영역에 나누어 두고 하나씩 재시작하세요`,
   "cluster.activate_node": ({ line }) => `${code(line)} 명령으로 새 태스크를 받게 합니다`,
 
   "event.tasks": ({ tasks, what }) => `${list(tasks)} ${say(what)}`,
@@ -375,6 +377,20 @@ export const ko: Wording = {
   "service.force_update": ({ line }) => `${code(line)} 명령으로 다시 시작합니다`,
   "service.list_attempts": ({ line }) =>
     `언제 다시 시도할지는 재시작 정책이 정합니다. ${code(line)} 명령이 시도를 모두 보여 줍니다`,
+  "service.release_reservations": ({ job }) =>
+    `매니저를 Docker 29.6으로 업그레이드하거나, 완료된 ${josa(job, "을/를")} 삭제하거나, 그 예약을 없애세요`,
+  "service.restore_quorum": () => "먼저 매니저의 과반을 복구하세요. 그때까지 docker는 모든 변경을 거부합니다",
+  "service.roll_back": ({ line }) => `${code(line)} 명령으로 이전 버전으로 돌아갑니다`,
+  "service.ignore_early_end": () =>
+    "업데이트의 `monitor` 시간 안에 끝난 태스크는 종료 코드가 0이어도 실패로 셉니다. `failure_action: continue`를 설정하거나 `mode: replicated-job`을 쓰세요",
+  "service.see_failed_tasks": ({ line }) => `${code(line)} 명령으로 새 태스크가 실패한 이유를 볼 수 있습니다`,
+  "service.prune_port_holder": ({ service }) =>
+    `${josa(service, "은/는")} 스택 파일에 더 이상 없지만 포트를 차지하고 있습니다. ${code("--prune")} 옵션이 먼저 삭제합니다`,
+  "service.free_port": ({ service }) => `다른 포트를 공개하거나, 먼저 ${service}에서 이 포트를 빼세요`,
+  "service.recreate_for_mode": ({ line }) =>
+    `서비스의 모드는 바꿀 수 없습니다. 다른 이름을 주거나, 먼저 ${code(line)} 명령으로 서비스와 태스크를 삭제하세요`,
+  "service.free_name": ({ line }) =>
+    `스택 밖의 서비스가 그 이름을 쓰고 있습니다. 다른 이름을 고르거나, 먼저 ${code(line)} 명령으로 그 서비스와 태스크를 삭제하세요`,
   "service.interrupt": () => "Ctrl-C로 기다림을 멈춥니다. 시작된 작업은 계속됩니다",
   "service.stopped_before_ready": ({ tasks, stopped_ns, ready_ns }) =>
     `${josa(list(tasks), "은/는")} 시작하고 ${duration(stopped_ns)} 뒤에 매번 헬스 체크로 중지됩니다. 프로세스가 준비되는 데 ${duration(ready_ns)}가 걸립니다`,
@@ -436,7 +452,7 @@ export const ko: Wording = {
   "traffic.gossip": ({ requests }) => `gossip이 끊겨 요청 ${requests}건이 태스크를 찾지 못했습니다`,
   "traffic.port_change": ({ requests }) =>
     `요청 ${requests}건이 포트 변경 때 라우팅 메시에서 빠진 태스크에 닿지 못했습니다`,
-  "traffic.update_again": () => "`docker service update --force` 또는 Docker 29.7",
+  "traffic.update_again": () => "`--force`로 서비스 업데이트 또는 Docker 29.7",
   "traffic.errors": ({ count }) => `HTTP 오류 ${count}건`,
   "traffic.route_fails": ({ route, status, lasting_ns, why }) =>
     `${route}: ${duration(lasting_ns)} 동안 ${status}. ${say(why)}`,
@@ -500,7 +516,10 @@ export const ko: Wording = {
   "risk.name_taken": ({ name, network, other }) =>
     `${network}에서 ${other}와(과) 같은 이름 ${name}을(를) 씁니다. 요청이 어느 쪽으로든 갑니다`,
   "risk.port_change": ({ nodes }) =>
-    `공개 포트가 바뀌면 Docker 29.7 이전 노드 ${nodes}개의 라우팅 메시가 새 태스크를 놓칩니다. 이후 \`docker service update --force\`를 실행하세요`,
+    `공개 포트가 바뀌면 Docker 29.7 이전 노드 ${nodes}개의 라우팅 메시가 새 태스크를 놓칩니다. 이후 \`--force\`로 서비스를 업데이트하세요`,
+  "risk.ports_dropped": ({ service, ports }) =>
+    `${josa(service, "은/는")} ${list(ports)} 포트를 공개하지 않습니다. docker는 스택 파일을 합칠 때 프로토콜과 상관없이 공개 포트마다 항목을 하나만 남깁니다`,
+  "risk.define_in_one_file": () => "그 서비스를 파일 하나에서만 정의하세요",
   "risk.network_kept": ({ keys }) =>
     `이미 있는 네트워크이고 파일의 설명이 다릅니다 (${list(keys)}). docker는 변경하지 않습니다. 먼저 삭제하거나 다른 이름을 쓰세요`,
   "risk.node_loss": ({ tasks, reason }) =>
@@ -649,7 +668,7 @@ export const ko: Wording = {
     `${service}의 태스크마다 ${amount}을(를) 예약하므로 매우 큰 머신이 필요합니다`,
   "finding.restart_always": () => "끝나야 하는 태스크가 아니라면 재시작 조건을 `any`로 하세요",
   "finding.start_first": () => "태스크 둘이 동시에 실행되어도 된다면 `order: start-first`로 업데이트하세요",
-  "finding.compare_constraints": () => "제약 조건을 `docker node inspect`의 출력과 비교하세요",
+  "finding.compare_constraints": () => "제약 조건을 `docker node inspect $(docker node ls -q)`의 출력과 비교하세요",
   "finding.check_reservation": () => "예약의 단위를 확인하거나 `--against`로 클러스터를 지정하세요",
   "finding.create_path": () => "각 노드에 그 경로를 만들거나, 읽기만 하는 파일은 `configs`에 넣으세요",
   "finding.add_health_check": () =>
@@ -747,7 +766,7 @@ export const ko: Wording = {
   "check.refuse_second": () =>
     "스웜은 닿지 않는 태스크를 멈추지 못합니다. 데이터를 보관하는 쪽에서 두 번째 태스크를 거부해야 합니다",
   "check.continue_update": () =>
-    "`docker service update` 명령으로 계속합니다. --update-failure-action과 --update-max-failure-ratio를 쓰면 저절로 계속됩니다",
+    "서비스를 업데이트하면 계속됩니다. --update-failure-action과 --update-max-failure-ratio를 쓰면 저절로 계속됩니다",
   "check.retry_requests": () => "클라이언트가 다시 시도하거나, 로드 밸런서가 노드의 상태를 확인하게 하세요",
   "check.running_and_serving": () =>
     "`running`은 docker처럼 연결이 끊긴 노드의 태스크도 세고, `serving`은 실제로 실행 중인 컨테이너만 셉니다",
@@ -1163,6 +1182,8 @@ export const ko: Wording = {
   "cause.exited": ({ tasks, code: status }) => `${list(tasks)} 종료 (코드 ${status})`,
   "cause.unhealthy": ({ tasks }) => `${list(tasks)} unhealthy 판정`,
   "cause.failed": ({ tasks, error }) => `${list(tasks)} 실패 ("${error}")`,
+  "cause.displaced": ({ tasks, job }) =>
+    `엔진 버그 ${code("jobs-hold-reservations")}로 ${job}의 완료된 태스크에 밀려 ${list(tasks)} 거부`,
   "cause.unplaced": ({ tasks, error }) => `${list(tasks)} 배치 실패 ("${error}")`,
   "cause.until_marked_down": ({ node }) => `매니저가 ${josa(node, "을/를")} 다운으로 표시할 때까지`,
   "cause.until_leader": () => "리더가 다시 생길 때까지",
