@@ -136,7 +136,7 @@ messages! {
     /// What helps against the gap of an update.
     start_first() = "update it with `order: start-first`, if two of its tasks may run at once";
     /// What helps against constraints that no node meets.
-    compare_constraints() = "compare the constraints with the output of `docker node inspect`";
+    compare_constraints() = "compare the constraints with the output of `docker node inspect $(docker node ls -q)`";
     /// What helps against a reservation that is too large.
     check_reservation() = "check the unit of the reservation, or name your cluster with `--against`";
     /// What helps against a path that a node lacks.
