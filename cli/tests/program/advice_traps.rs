@@ -158,6 +158,7 @@ steps: [{at: 1s, run: docker service create -d --name web --replicas 2 nginx}]";
     ] {
         assert!(report.contains(said), "{report}");
     }
+    assert!(!report.contains("Not tested"), "{report}");
 }
 
 #[test]

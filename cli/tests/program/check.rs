@@ -29,8 +29,6 @@ fn everything_goes_wrong_once() {
                   1.1s until web.1 had started on worker1
                   → No fix was found. Tried: run 2 replicas of web; add a worker like worker1.
               ✗ if worker1 is cut off, web runs twice for 250ms.
-                  → Not tested: swarm cannot stop a task on an unreachable node, so the storage has to lock out
-                    the second one.
               ! if manager1 loses power, the quorum is lost for 1m1.4s, with manager1 unreachable (0 of 1 left),
                 so nothing can be changed and no task is replaced.
                   because manager1 lost power at 12.1s

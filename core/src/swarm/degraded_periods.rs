@@ -24,7 +24,10 @@ use crate::state::store::{Change, Commit};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Degradation {
     /// The one replica of a service has two containers.
-    Twice,
+    Twice {
+        /// Whether the managers cannot reach the node of the old container, and so cannot stop it.
+        is_unreachable: bool,
+    },
     /// The same, because an update starts the new one first.
     Overlap,
     /// The same, and both write to this volume or path.
@@ -240,7 +243,9 @@ fn duplicate_task(
     Some(match shared_storage(old, new) {
         Some(storage) => Degradation::TwoWriters(storage.to_owned()),
         None if starts_first && old.spec_version != new.spec_version => Degradation::Overlap,
-        None => Degradation::Twice,
+        None => Degradation::Twice {
+            is_unreachable: old.node_id.is_some_and(|it| !swarm.has_session(it)),
+        },
     })
 }
 

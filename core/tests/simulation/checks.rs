@@ -64,8 +64,8 @@ fn one_thing_at_a_time() {
             What helps:
               Not tested, against an outage: if its tasks gather on one node, allow more nodes and set
                 `max_replicas_per_node`
-              Not tested, against an update that does not complete: `docker service update` resumes it;
-                --update-failure-action and --update-max-failure-ratio keep it from pausing
+              Not tested, against an update that does not complete: `docker service update shop` resumes it, and
+                `docker service rollback shop` returns to the previous version
               Not tested, against failed requests: let clients retry, or use a load balancer that checks the
                 health of the nodes
 
@@ -169,10 +169,8 @@ fn what_needs_two_faults_is_told_only_once() {
                     over three zones.
 
             What helps:
-              Not tested, against an outage: if its tasks gather on one node, allow more nodes and set
-                `max_replicas_per_node`
-              Not tested, against an update that does not complete: `docker service update` resumes it;
-                --update-failure-action and --update-max-failure-ratio keep it from pausing
+              Not tested, against an update that does not complete: `docker service update shop` resumes it, and
+                `docker service rollback shop` returns to the previous version
               Not tested, against failed requests: let clients retry, or use a load balancer that checks the
                 health of the nodes
 

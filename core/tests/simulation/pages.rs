@@ -140,9 +140,9 @@ fn notices_name_the_problem_and_a_fix() {
           m1, the only manager, is unreachable. Running tasks keep running, but nothing can be changed and tasks that end are not replaced
             `thaw m1` lets its engine continue
           big: big.1 waits for a node: no suitable node (2 nodes not available for new tasks; insufficient resources on 1 node)
-            add a node that fits; `explain big.1` shows what is missing
+            bring back a majority of the managers first, since docker refuses every change until then
           w2 is drained, so its tasks are replaced on other nodes, and it gets no new ones
-            `docker node update --availability active w2` lets it take new tasks; tasks do not move back on their own
+            bring back a majority of the managers first, since docker refuses every change until then
         160.001s
           big: big.1 waits for a node: no suitable node (2 nodes not available for new tasks; insufficient resources on 1 node)
             add a node that fits; `explain big.1` shows what is missing
@@ -152,9 +152,9 @@ fn notices_name_the_problem_and_a_fix() {
           m1, the only manager, is unreachable. Running tasks keep running, but nothing can be changed and tasks that end are not replaced
             `recover m1` starts that node again
           big: big.1 waits for a node: no suitable node (2 nodes not available for new tasks; insufficient resources on 1 node)
-            add a node that fits; `explain big.1` shows what is missing
+            bring back a majority of the managers first, since docker refuses every change until then
           w2 is drained, so its tasks are replaced on other nodes, and it gets no new ones
-            `docker node update --availability active w2` lets it take new tasks; tasks do not move back on their own
+            bring back a majority of the managers first, since docker refuses every change until then
     "#]].assert_eq(&told);
 }
 
@@ -185,12 +185,12 @@ steps:
           web.1 failed: No such image: app:typo
             the restart policy decides when it is tried again; `docker service ps web` lists every attempt
           web: its update is paused, and 2 of 3 tasks are not replaced yet
-            `docker service update web` resumes it, and `docker service rollback web` returns to the previous version
+            `docker service rollback web` returns to the previous version
         30s
           web.1 failed: No such image: app:typo
             the restart policy decides when it is tried again; `docker service ps web` lists every attempt
           web: its update is paused, and 2 of 3 tasks are not replaced yet
-            `docker service update web` resumes it, and `docker service rollback web` returns to the previous version
+            `docker service rollback web` returns to the previous version
         59s
         80s
           loop.1 failed: task: non-zero exit (1)

@@ -121,7 +121,7 @@ fn a_rollback_that_leads_back_to_the_broken_version() {
         steps,
         &expect![[r#"
             ! web: its update is paused, though no old task is left
-              → `docker service update web` resumes it
+              → update the service to the settings that worked
             ! web: a rollback would lead to fails:latest again, which fails. An update without changes, such as the one that resumes a paused update, makes the present version the previous one
               → update the service to the settings that worked
         "#]],

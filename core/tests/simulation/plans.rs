@@ -106,8 +106,7 @@ steps:
                 x_updated` lists every attempt.
           ✗ x_updated: 1 of 3 run: a task failed with "task: non-zero exit (1)"; its update is paused, and 1
             of 3 tasks is not replaced yet
-              → Not tested: `docker service update x_updated` resumes it, and `docker service rollback
-                x_updated` returns to the previous version.
+              → Not tested: `docker service rollback x_updated` returns to the previous version.
           ✗ x_crashing: 0 of 1 run: its tasks keep exiting and restarting; a task failed with "task:
             non-zero exit (1)"
               → Not tested: the restart policy decides when it is tried again; `docker service ps --no-trunc

@@ -131,7 +131,7 @@ fn an_update_that_is_paused() {
 - {at: 10s, run: docker service update -d --image bad web}",
         &expect![[r#"
             ! web: its update is paused, and 1 of 3 tasks is not replaced yet
-              → `docker service update web` resumes it, and `docker service rollback web` returns to the previous version
+              → `docker service rollback web` returns to the previous version
             ! web: web.1, web.2 are not replaced, because the restart condition is any, with at most 1 attempt
               → `docker service update --force web` starts them again
         "#]],

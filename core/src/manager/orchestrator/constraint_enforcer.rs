@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use super::task::{new_task, node_meets, parse_constraints, restart_policy};
 use crate::base::collections::StableSort as _;
-use crate::base::ids::NodeId;
+use crate::base::ids::{NodeId, ServiceId};
 use crate::base::time::SimTime;
 use crate::manager::scheduler::generic;
 use crate::state::chance::{Alike, ChoiceKind, ChoiceSubject, race};
@@ -17,7 +17,7 @@ use crate::state::context::Context;
 use crate::state::engine::bugs::EngineBug;
 use crate::state::facts::digest;
 use crate::state::model::{
-    Availability, GenericResource, Node, NodeStatus, ResourceAmounts, RestartCondition,
+    Availability, GenericResource, Node, NodeStatus, ResourceAmounts, Resources, RestartCondition,
     ServiceMode, Task, TaskState, Text,
 };
 use crate::state::store::{Change, Delta};
@@ -238,20 +238,26 @@ fn noncompliant(context: &mut Context, node: &Node) -> Vec<Arc<Task>> {
     let mut available = description
         .and_then(|description| description.resources.clone())
         .unwrap_or_default();
-    let mut rejected = Vec::new();
+    let (mut rejected, mut completed) = (Vec::new(), Vec::new());
     for task in &tasks {
         // Upstream uses the current constraints of the service, not those of the task.
         let service = task.service_id.and_then(|service| store.service(service));
         let spec = service.map_or(&task.spec, |service| &service.spec.task);
         let constraints = parse_constraints(&spec.placement.constraints);
         let reserved = &task.spec.resources.reservations;
-        if !node_meets(&constraints, node, &context.ids)
+        let suits = node_meets(&constraints, node, &context.ids);
+        if !suits
             || reserved.memory_bytes > available.memory_bytes
             || reserved.cpu_nano > available.cpu_nano
         {
+            let job = displacing_job(task, &available, &completed).filter(|_| suits);
+            if let Some(job) = job.and_then(|it| store.service(it)) {
+                (context.incidents).note_displaced(context.now, task.id, job.name());
+            }
             rejected.push(Arc::clone(task));
             continue;
         }
+        completed.extend((task.status.state == TaskState::Complete).then_some(&**task));
         available.memory_bytes -= reserved.memory_bytes;
         available.cpu_nano -= reserved.cpu_nano;
         let held = &task.assigned_generic_resources;
@@ -263,6 +269,28 @@ fn noncompliant(context: &mut Context, node: &Node) -> Vec<Arc<Task>> {
         generic::consume(&mut available.generic, held);
     }
     rejected
+}
+
+/// Returns the job whose completed tasks hold the most of what a task lacks, if the task would fit without all of
+/// `completed`.
+fn displacing_job(task: &Task, available: &Resources, completed: &[&Task]) -> Option<ServiceId> {
+    let memory = |it: &Task| it.spec.resources.reservations.memory_bytes;
+    let cpu = |it: &Task| it.spec.resources.reservations.cpu_nano;
+    let held = |amount: fn(&Task) -> i64, job: Option<ServiceId>| {
+        let tasks = completed.iter();
+        let tasks = tasks.filter(|it| job.is_none() || it.service_id == job);
+        tasks.fold(0, |sum: i64, it| sum.saturating_add(amount(it)))
+    };
+    let would_fit = memory(task) <= available.memory_bytes.saturating_add(held(memory, None))
+        && cpu(task) <= available.cpu_nano.saturating_add(held(cpu, None));
+    let lacking: fn(&Task) -> i64 = if memory(task) > available.memory_bytes {
+        memory
+    } else {
+        cpu
+    };
+    let jobs = completed.iter().filter_map(|it| it.service_id);
+    jobs.max_by_key(|&it| held(lacking, Some(it)))
+        .filter(|_| would_fit && task.status.state < TaskState::Complete)
 }
 
 /// Whether the node still offers a generic resource that a task holds.

@@ -3,7 +3,7 @@
 
 use super::cause::CauseChain;
 use super::document::{Document, DocumentPart, ListItem, Rating, code_of, text};
-use super::finding::{FindingKind, FindingSeverity, RatedFinding, trial_lines, untested};
+use super::finding::{FindingKind, FindingSeverity, RatedFinding, untested};
 use super::ranking::WORST_COUNT;
 use super::verdict::{Assumption, AssumptionKind, Certainty, CertaintyKind, Verdict};
 use crate::base::collections::FlatSet;
@@ -42,6 +42,7 @@ impl Verdict {
     pub(crate) fn with_worst_first(&self, mut document: Document) -> Document {
         let (items, _) = self.items(WORST_COUNT, true);
         self.conclude(&mut document, &items);
+        self.drop_repetitions(&mut document);
         document.parts.splice(..0, self.opening(items));
         // If the command passes, turn failing test cases into warnings. That includes those of a requirement whose
         // violation is intended.
@@ -49,6 +50,38 @@ impl Verdict {
             case.verdict = case.verdict.min(Rating::Warning);
         }
         document
+    }
+
+    /// Removes from a document the findings and the tested fixes that its opening explains, and each section that has
+    /// nothing else.
+    fn drop_repetitions(&self, document: &mut Document) {
+        let explained = self.ranked().into_iter().map(|it| it[0]);
+        let explained: Vec<_> = explained
+            .filter(|it| it.is_explained_in_full())
+            .map(|it| (it.item(), it.trial_lines()))
+            .collect();
+        let is_new = |item: &mut ListItem| {
+            if explained.iter().any(|(own, _)| own == item) {
+                return false;
+            }
+            let had_details = !item.details.is_empty();
+            for (_, fix) in explained.iter().filter(|(_, fix)| !fix.is_empty()) {
+                if let Some(at) = item.details.windows(fix.len()).position(|it| it == fix) {
+                    item.details.drain(at..at + fix.len());
+                }
+            }
+            !had_details || !item.details.is_empty()
+        };
+        for mut part in std::mem::take(&mut document.parts) {
+            if let DocumentPart::List(items) = &mut part {
+                items.retain_mut(is_new);
+                if items.is_empty() {
+                    (document.parts).pop_if(|it| matches!(it, DocumentPart::Heading(_)));
+                    continue;
+                }
+            }
+            document.parts.push(part);
+        }
     }
 
     /// Returns the short form of a document that has been through [`Self::append_to`]. `own` returns the
@@ -173,7 +206,7 @@ impl Verdict {
         for (index, group) in self.ranked().iter().enumerate() {
             let first = group[0];
             let is_explained = if shows_all {
-                first.is_notable() || first.place.is_some()
+                first.is_explained_in_full()
             } else {
                 index < explained_count && first.is_notable()
             };
@@ -377,6 +410,11 @@ impl Verdict {
 }
 
 impl RatedFinding {
+    /// Whether the whole report on stack files explains this finding in its opening.
+    fn is_explained_in_full(&self) -> bool {
+        self.is_notable() || self.place.is_some()
+    }
+
     /// Returns the text of the finding, prefixed with `file:line: ` if its position in a stack file is known.
     pub(crate) fn placed_text(&self) -> String {
         let place = self
@@ -480,7 +518,7 @@ fn item_of(group: &[&RatedFinding], is_explained: bool, is_fix_shown: bool) -> L
             .with(lines)
             .with([format!("→ The fix above ({}) removes this too.", fix.what)]);
     }
-    lines.extend(trial_lines(review.change.as_ref(), &review.rejected, &[]));
+    lines.extend(one.trial_lines());
     lines.extend(one.untested_remedy().map(untested));
     item.with(lines)
 }

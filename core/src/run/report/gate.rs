@@ -270,8 +270,9 @@ impl RatedFinding {
 
     /// Returns a list item with the finding, its causes and its remedy.
     pub(super) fn item(&self) -> ListItem {
-        let remedy = self.fitting_remedy().map(untested);
         ListItem::judged(self.rating(), &self.text)
-            .with(self.cause_lines().into_iter().chain(remedy))
+            .with(self.cause_lines())
+            .with(self.trial_lines())
+            .with(self.untested_remedy().map(untested))
     }
 }

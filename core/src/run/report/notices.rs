@@ -144,7 +144,7 @@ fn of_failures(swarm: &Swarm, service: &Service) -> Vec<Notice> {
     }
     let notices = names.into_iter().map(|(error, names)| {
         let attempts = CommandLine::with("docker service ps", service.name());
-        let remedy = message::service::list_attempts(attempts);
+        let remedy = stalls::possible_remedy(swarm, message::service::list_attempts(attempts));
         Notice::new(message::service::tasks_fail(&names, error), Some(remedy))
     });
     notices.collect()
@@ -168,7 +168,8 @@ fn of_worker(swarm: &Swarm, node: &Node) -> Option<Notice> {
     let name = node.hostname();
     let is_silent = !swarm.is_up(node.id) || swarm.is_frozen(node.id);
     let activate = || {
-        let line = CommandLine::with("docker node update --availability active", name);
+        let node = stalls::node_reference(swarm, node);
+        let line = CommandLine::with("docker node update --availability active", &node);
         cluster::activate_node(line)
     };
     let (message, remedy) = match (node.status.state, node.spec.availability) {
@@ -179,9 +180,12 @@ fn of_worker(swarm: &Swarm, node: &Node) -> Option<Notice> {
         (NodeState::Ready, _) if is_silent => (cluster::node_silent(name), revival(swarm, node.id)),
         (_, Availability::Drain) => (
             cluster::node_drained(name),
-            cluster::tasks_stay_away(activate()),
+            stalls::possible_remedy(swarm, cluster::tasks_stay_away(activate())),
         ),
-        (_, Availability::Pause) => (cluster::node_paused(name), activate()),
+        (_, Availability::Pause) => (
+            cluster::node_paused(name),
+            stalls::possible_remedy(swarm, activate()),
+        ),
         _ => return None,
     };
     Some(Notice {

@@ -6,16 +6,17 @@
 //!
 //! Left out: what docker itself explains, such as a refused update of a config.
 
-use super::stalls::{Stall, StallKind, restart_supervisor};
+use super::stalls::{Stall, StallKind, node_reference, restart_supervisor};
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::base::time::SECOND;
 use crate::base::units::Duration;
 use crate::manager::orchestrator::restart::OLD_TASK_TIMEOUT_NS;
 use crate::node::agent::{Container, EarlyStop, HealthState};
+use crate::shell::quoted;
 use crate::state::message::{CommandLine, Message, service as message};
 use crate::state::model::{
-    NodeState, RestartPolicy, Service, ServiceMode, Task, TaskSpec, TaskState, UpdateOrder,
-    UpdateState,
+    NodeRole, NodeState, RestartPolicy, Service, ServiceMode, Task, TaskSpec, TaskState,
+    UpdateOrder, UpdateState,
 };
 use crate::swarm::Swarm;
 
@@ -39,6 +40,23 @@ pub(super) fn of_service(swarm: &Swarm, service: &Service) -> Vec<Stall> {
 /// an update causes this.
 pub(super) fn is_own_predecessor(service: &Service) -> bool {
     service.previous_spec.as_ref() == Some(&service.spec)
+}
+
+/// Whether the tasks of a service's current spec fail. That is not so if each slot has failed at most once and runs
+/// again, as after a loss of power.
+pub(super) fn keeps_failing(swarm: &Swarm, service: &Service) -> bool {
+    let tasks = || swarm.kernel.store.tasks_of_service(service.id);
+    let running = tasks().filter(|it| it.status.state == TaskState::Running);
+    let mut recovered: FlatSet<_> = running.map(|it| it.slot_key()).collect();
+    let is_meant_to_end = service.spec.mode.is_job() || swarm.runs_now_and_then(service);
+    let mut failed = tasks().filter(|it| {
+        it.spec == service.spec.task
+            && match it.status.state {
+                TaskState::Complete => !is_meant_to_end,
+                state => state > TaskState::Complete && !it.status.err.is_empty(),
+            }
+    });
+    failed.any(|it| !recovered.remove(&it.slot_key()))
 }
 
 /// Whether the window of a restart policy is too short for the attempts that it allows, so that their
@@ -202,19 +220,7 @@ impl<'s> PitfallFinder<'s> {
                     | UpdateState::RollbackCompleted
             )
         );
-        let own = self
-            .tasks()
-            .filter(|task| task.spec == self.service.spec.task);
-        let has_failed =
-            |task: &&Task| task.status.state > TaskState::Complete && !task.status.err.is_empty();
-        let failed: Vec<&Task> = own.filter(has_failed).collect();
-        // Unless a rollback has happened, report nothing if each slot failed at most once and runs again. Such a
-        // failure, as after a loss of power, does not show that the service's version is broken.
-        let running = self
-            .tasks()
-            .filter(|it| it.status.state == TaskState::Running);
-        let mut recovered: FlatSet<_> = running.map(Task::slot_key).collect();
-        if !is_rolled_back && failed.iter().all(|it| recovered.remove(&it.slot_key())) {
+        if !is_rolled_back && !keeps_failing(self.swarm, self.service) {
             return None;
         }
         let image = &self.service.spec.task.container.image;
@@ -248,7 +254,13 @@ impl<'s> PitfallFinder<'s> {
         };
         let lost: Vec<&Task> = running().filter(|task| down(task).is_some()).collect();
         let node = lost.first().and_then(down)?;
-        let remove = CommandLine::with("docker node rm --force", node.hostname());
+        let name = node_reference(self.swarm, node);
+        // Docker removes no manager until it is demoted.
+        let demote = match node.spec.desired_role {
+            NodeRole::Manager => format!("docker node demote {} && ", quoted(&name)),
+            NodeRole::Worker => String::new(),
+        };
+        let remove = CommandLine::with(&format!("{demote}docker node rm --force"), &name);
         let own_count = lost.iter().filter(|it| it.node_id == Some(node.id)).count();
         let counted =
             message::lost_tasks_counted(running_count, replicas, own_count as u64, node.hostname());

@@ -550,7 +550,7 @@ impl<'s> ProblemFinder<'s> {
                     state,
                     error: error.to_owned(),
                     every_ns: every_ns / MILLISECOND * MILLISECOND,
-                    remedy: self.remedy(last),
+                    remedy: stalls::possible_remedy(self.swarm, self.remedy(last)),
                     is_expected: self.is_expected,
                 }),
             }

@@ -27,10 +27,12 @@ use crate::state::model::{
     Availability, Network, Node, NodeState, Service, ServiceMode, SlotKey, Task, TaskState,
     UpdateState,
 };
-use crate::swarm::Swarm;
+use crate::swarm::{Quorum, Swarm};
 
 /// The subnet to suggest when the ingress network is full. Older versions of docker gave it to that network by default.
 const LARGE_SUBNET: &str = "10.255.0.0/16";
+/// The subnet to suggest when another network is full. Docker hands out its own subnets from the other end of 10.0.0.0/8.
+const OTHER_LARGE_SUBNET: &str = "10.254.0.0/16";
 
 /// An update, a task or a command that is stuck until an operator acts.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -153,7 +155,26 @@ pub fn of_service(swarm: &Swarm, service: &Service) -> Vec<Stall> {
         look.find_given_up();
     }
     look.found.extend(pitfalls::of_service(swarm, service));
-    look.found
+    let stalls = look.found.into_iter().map(|it| {
+        let remedy = possible_remedy(swarm, it.remedy);
+        Stall::new(it.kind, &it.subject, it.message, remedy)
+    });
+    stalls.collect()
+}
+
+/// Returns a remedy that needs the managers, or else what has to come first if they have lost their quorum.
+pub(super) fn possible_remedy(swarm: &Swarm, remedy: Message) -> Message {
+    Quorum::lost(swarm).map_or(remedy, |_| service::restore_quorum())
+}
+
+/// Returns the word by which a docker command finds a node: its hostname, or its ID if another node has that name too.
+pub(super) fn node_reference(swarm: &Swarm, node: &Node) -> String {
+    let mut nodes = swarm.kernel.store.nodes();
+    if nodes.any(|it| it.id != node.id && it.hostname() == node.hostname()) {
+        swarm.kernel.ids.text(node.id)
+    } else {
+        node.hostname().to_owned()
+    }
 }
 
 /// Why the scheduler no longer tries to place a task.
@@ -334,21 +355,14 @@ impl<'s> StallFinder<'s> {
         let (left, total) = (old.len() as u64, self.last_tasks().len() as u64);
         let update = self.update_kind();
         let next = self.line("docker service update");
-        let resume = service::resume_update(next.clone());
         let paused = match left {
             0 => service::update_paused_at_end(update),
             _ => service::update_paused(update, left, total),
         };
         match own.update_status.as_ref().map(|status| status.state) {
-            Some(UpdateState::Paused)
-                if own.previous_spec.is_some() && !pitfalls::is_own_predecessor(own) =>
-            {
-                let roll_back = self.line("docker service rollback");
-                let remedy = service::resume_or_roll_back(next, roll_back);
+            Some(state @ (UpdateState::Paused | UpdateState::RollbackPaused)) => {
+                let remedy = self.against_pause(state);
                 self.say(StallKind::Stopped, paused, remedy);
-            }
-            Some(UpdateState::Paused | UpdateState::RollbackPaused) => {
-                self.say(StallKind::Stopped, paused, resume);
             }
             Some(UpdateState::Updating | UpdateState::RollbackStarted) if old.is_empty() => {
                 let message = service::update_never_complete(update);
@@ -356,7 +370,7 @@ impl<'s> StallFinder<'s> {
             }
             _ if !old.is_empty() => {
                 let message = service::outdated_tasks(left, total);
-                self.say(StallKind::Stopped, message, resume);
+                self.say(StallKind::Stopped, message, service::resume_update(next));
             }
             _ => {}
         }
@@ -373,12 +387,29 @@ impl<'s> StallFinder<'s> {
         }
         if let Some(node) = kept.first().and_then(|task| self.node(task)) {
             let activate = "docker node update --availability active";
-            let activate = CommandLine::with(activate, node.hostname());
+            let activate = CommandLine::with(activate, &node_reference(self.swarm, node));
             self.say(
                 StallKind::Stopped,
                 service::outdated_tasks_on_paused_node(&self.names(&kept)),
                 service::activate_for_update(activate),
             );
+        }
+    }
+
+    /// Returns what to do about a paused update or rollback. Resuming is no advice while the new version fails: the
+    /// update would pause again, and docker would forget the version that worked.
+    fn against_pause(&self, state: UpdateState) -> Message {
+        let (own, resume) = (self.service, self.line("docker service update"));
+        let roll_back = (state == UpdateState::Paused
+            && own.previous_spec.is_some()
+            && !pitfalls::is_own_predecessor(own))
+        .then(|| self.line("docker service rollback"));
+        match (pitfalls::keeps_failing(self.swarm, own), roll_back) {
+            _ if self.swarm.runs_now_and_then(own) => service::ignore_early_end(),
+            (true, Some(roll_back)) => service::roll_back(roll_back),
+            (true, None) => service::set_working_version(),
+            (false, Some(roll_back)) => service::resume_or_roll_back(resume, roll_back),
+            (false, None) => service::resume_update(resume),
         }
     }
 
@@ -406,7 +437,8 @@ impl<'s> StallFinder<'s> {
                 service::enlarge_ingress(remove, CommandLine::with(&create, name)),
             )
         } else {
-            let create = CommandLine::typed("docker network create -d overlay --subnet ...");
+            let create = format!("docker network create -d overlay --subnet {OTHER_LARGE_SUBNET}");
+            let create = CommandLine::with(&create, &format!("{name}-large"));
             (
                 service::network_full(&names, name, &subnets),
                 service::enlarge_network(create),

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use crate::base::collections::{FlatMap, FlatSet};
-use crate::base::ids::{ObjectId, ServiceId};
+use crate::base::ids::{ObjectId, ServiceId, TaskId};
 use crate::base::time::SimTime;
 use crate::state::engine::bugs::EngineBug;
 use crate::state::message::{Message, cause, fault, finding};
@@ -56,6 +56,8 @@ pub(crate) struct Incidents {
     triggers: Arc<FlatMap<(EngineBug, ObjectId), String>>,
     /// The services that had a task on a working node which a new leader marked down, by name.
     on_slow_nodes: Arc<FlatSet<String>>,
+    /// The tasks that were rejected only because completed tasks of a job hold reservations, with the name of that job.
+    displaced: Arc<FlatMap<TaskId, (SimTime, String)>>,
 }
 
 impl Incidents {
@@ -89,6 +91,17 @@ impl Incidents {
     /// Whether a service has lost a task in that way.
     pub(crate) fn has_slow_node(&self, service: &str) -> bool {
         self.on_slow_nodes.iter().any(|it| it == service)
+    }
+
+    /// Notes that [`EngineBug::JobsHoldReservations`] rejects a task to make room for the completed tasks of a job.
+    pub(crate) fn note_displaced(&mut self, now: SimTime, task: TaskId, job: &str) {
+        Arc::make_mut(&mut self.displaced).insert(task, (now, job.to_owned()));
+    }
+
+    /// Returns when a task was rejected in that way, and the name of the job.
+    pub(crate) fn displacement(&self, task: TaskId) -> Option<(SimTime, &str)> {
+        let (at, job) = self.displaced.get(&task)?;
+        Some((*at, job))
     }
 
     /// The bugs whose conditions were met, each with the name of its subject.

@@ -11,6 +11,7 @@ use super::sequences::{Advice, GoOn};
 use crate::run::report::finding::{FindingKind, RatedFinding, trial_lines};
 use crate::run::report::verdict::{Certainty, Verdict};
 use crate::run::scenario::ParsedScenario;
+use crate::state::message::Message;
 use crate::tools::remedy::{
     RemedyChange, RemedyInput, RemedyNeed, ScenarioInput, TrialFailure, Trials,
 };
@@ -133,6 +134,21 @@ impl Findings {
             retries,
             yaml: careful.to_yaml(),
         })
+    }
+
+    /// Returns the untested advice for the requirement with this index. It is that of the requirement's finding, which
+    /// follows from the recorded cause.
+    pub(super) fn untested_remedy(&self, index: usize) -> Option<Message> {
+        let own = &self.promises[index];
+        let tested = self.remedies.iter().find(|it| it.promise == index);
+        let found = tested.and_then(|it| it.found.as_ref());
+        if let Requirement::Expected { .. } = own.promise {
+            return own.remedy().filter(|_| found.is_none());
+        }
+        let mut findings = self.verdict.findings.iter();
+        let finding = findings.find(|it| own.promise.is_reported_as(it))?;
+        let rejected = tested.map_or(&[][..], |it| &it.rejected);
+        finding.remedy_after_trials(found, rejected).cloned()
     }
 
     /// Returns the index of the broken requirement that a finding violates.

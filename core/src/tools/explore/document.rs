@@ -354,10 +354,7 @@ fn remedies(findings: &Findings) -> Vec<ListItem> {
         if let Some(tested) = tested {
             items.push(ListItem::new(finding.promise.violation()).with(tested.lines()));
         }
-        if let Some(remedy) = finding
-            .remedy()
-            .filter(|_| tested.is_none_or(|it| it.found.is_none()))
-        {
+        if let Some(remedy) = findings.untested_remedy(index) {
             let item = ListItem::new(match &finding.promise {
                 Requirement::Expected { .. } => remedy.to_string(),
                 requirement => format!("Not tested, against {}: {remedy}", heading(requirement)),

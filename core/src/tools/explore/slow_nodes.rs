@@ -43,6 +43,12 @@ pub(super) fn marked(mut findings: Vec<SwarmFinding>, run: &Simulation) -> Vec<S
     for finding in &mut findings {
         finding.needs_slow_node = incidents.has_slow_node(&finding.subject.name)
             && requirement_word(finding.kind).is_some();
+        // The advice against these guards against a node that has failed, and the slow node has not.
+        if finding.needs_slow_node
+            && matches!(finding.kind, FindingKind::Outage | FindingKind::RunsTwice)
+        {
+            finding.remedy = None;
+        }
     }
     findings
 }

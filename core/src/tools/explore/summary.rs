@@ -48,17 +48,21 @@ pub struct PromiseView {
 impl Sheet {
     /// The findings as the playground shows them.
     pub fn of(findings: &Findings) -> Self {
-        let requirements = findings.promises.iter().map(|finding| {
-            let (message, remedy) = (finding.promise.title(), finding.remedy());
-            PromiseView {
-                promise: message.to_string(),
-                message,
-                rows: finding.rows(),
-                is_tested: finding.is_tested,
-                way_out: remedy.as_ref().map(ToString::to_string),
-                remedy,
-            }
-        });
+        let requirements = findings
+            .promises
+            .iter()
+            .enumerate()
+            .map(|(index, finding)| {
+                let (message, remedy) = (finding.promise.title(), findings.untested_remedy(index));
+                PromiseView {
+                    promise: message.to_string(),
+                    message,
+                    rows: finding.rows(),
+                    is_tested: finding.is_tested,
+                    way_out: remedy.as_ref().map(ToString::to_string),
+                    remedy,
+                }
+            });
         let tried = findings.tried();
         let problems = findings.problems.iter();
         Self {

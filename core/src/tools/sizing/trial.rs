@@ -8,6 +8,7 @@ use crate::base::ids::NodeId;
 use crate::base::time::{SECOND, SimTime};
 use crate::run::report::finding::{
     FindingKind, FindingSeverity, RatedFinding, SwarmFinding, SwarmObserver, outage_remedy,
+    quorum_remedy,
 };
 use crate::run::report::rooms::NodeCapacity;
 use crate::run::report::stalls::{self, StallKind};
@@ -206,14 +207,16 @@ impl<'t> SizeTrial<'t> {
                         why: format!(
                             "{alive} of {all} managers are left and {quorum} must agree, so no task is replaced"
                         ),
-                        remedy: quorum_remedy(simulation, &group.nodes, all),
+                        remedy: keep_quorum(simulation, &group.nodes, all),
                     };
                     let message = finding::while_away(
                         finding::no_majority(alive as u64, all as u64),
                         &group.name,
                     );
-                    let lost =
-                        RatedFinding::from(SwarmFinding::new(FindingKind::Quorum, "", message));
+                    let lost = RatedFinding::from(SwarmFinding {
+                        remedy: Some(quorum_remedy(all as u64)),
+                        ..SwarmFinding::new(FindingKind::Quorum, "", message)
+                    });
                     found.push((
                         obstacle,
                         lost.with_id("loss", QUORUM)
@@ -304,7 +307,7 @@ fn without_address(simulation: &Simulation) -> Vec<Obstacle> {
 }
 
 /// Returns advice on how to keep the quorum of `all` managers when the `lost` nodes fail.
-fn quorum_remedy(simulation: &Simulation, lost: &[NodeId], all: usize) -> Option<String> {
+fn keep_quorum(simulation: &Simulation, lost: &[NodeId], all: usize) -> Option<String> {
     let context = &simulation.swarm().kernel;
     let managers = context
         .store

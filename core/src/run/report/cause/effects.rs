@@ -5,7 +5,7 @@ use std::cmp::Reverse;
 
 use super::past::{LeaderGap, SwarmPast, TaskPast};
 use super::replicas::LackingPeriod;
-use super::triggers::{Trigger, TriggerKind, merged};
+use super::triggers::{Trigger, TriggerKind, blames_one_node, merged};
 use super::waits::WaitList;
 use super::{CauseChain, CausePart, CauseTrigger, DataFate, EffectKind, reason, rounded};
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
@@ -14,7 +14,9 @@ use crate::base::time::SimTime;
 use crate::run::report::command_name::within_sentence;
 use crate::run::report::finding::{FindingKind, RatedFinding, SWARM};
 use crate::run::report::uptime::ServiceUptime;
-use crate::state::message::{CommandLine, Message, cause as message, experiment};
+use crate::state::message::{
+    CommandLine, Message, cause as message, experiment, service as advice,
+};
 use crate::state::model::Service;
 use crate::swarm::cause_log::{CauseEntry, NodeSetback, ShutdownReason, SpecEvent};
 use crate::swarm::local_data::has_local_data;
@@ -471,6 +473,11 @@ impl<'s> CauseFinder<'s> {
         let blames_update = triggers
             .iter()
             .any(|it| matches!(it.kind, TriggerKind::Spec(_)));
+        let blames_one_node = blames_one_node(&triggers);
+        let remedy = triggers.iter().find_map(|it| match it.kind {
+            TriggerKind::Displaced(job) => Some(advice::release_reservations(job)),
+            _ => None,
+        });
         let triggers = self.shown(triggers);
         let reason = reason(&triggers);
         CauseChain {
@@ -487,6 +494,8 @@ impl<'s> CauseFinder<'s> {
             final_effect: None,
             blames_node,
             blames_update,
+            blames_one_node,
+            remedy,
             triggers,
             parts: Vec::new(),
         }

@@ -107,6 +107,12 @@ pub struct CauseChain {
     /// Whether a change of a service is among the triggers.
     #[serde(skip)]
     pub(crate) blames_update: bool,
+    /// Whether one node alone has caused the problem, so that replicas on other nodes would have been spared.
+    #[serde(skip)]
+    pub(crate) blames_one_node: bool,
+    /// What helps against a cause that has its own remedy, such as an engine bug.
+    #[serde(skip)]
+    pub(crate) remedy: Option<Message>,
     /// The events that have led to the effect, in order of time. Empty if none is known.
     pub triggers: Vec<CauseTrigger>,
     /// What the swarm waited for during the effect, in order. Unless the list is empty, it adds up to `lasting_ns`.

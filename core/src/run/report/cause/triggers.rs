@@ -28,6 +28,8 @@ pub(super) enum TriggerKind<'s> {
     /// A task has failed with this error because its node had no login for the registry.
     LacksLogin(&'s str),
     Unplaced(&'s str),
+    /// An engine bug has rejected a task to make room for the completed tasks of this job.
+    Displaced(&'s str),
     /// The managers have missed the heartbeats of a node that had not failed.
     MarkedDown,
 }
@@ -163,6 +165,11 @@ impl<'s> SwarmPast<'s> {
             .into_iter()
             .chain(self.last_strike(life, by, false))
             .max();
+        let displacement = self.swarm.kernel.incidents.displacement(life.task.id);
+        let displacement = displacement.filter(|(at, _)| *at <= by);
+        let direct = direct.or_else(|| {
+            displacement.map(|(at, job)| self.of_task(life, at, TriggerKind::Displaced(job)))
+        });
         match (life.unwanted().filter(|(at, _)| *at <= by), direct) {
             (_, Some(direct)) => Some(vec![direct]),
             (unwanted, None) => unwanted.map(|(at, reason)| self.why_unwanted(life, at, reason)),
@@ -184,9 +191,14 @@ impl<'s> SwarmPast<'s> {
             },
             ShutdownReason::NodeDrained => self.setback_at(life.node, at, &[NodeSetback::Drained]),
             ShutdownReason::Updated | ShutdownReason::Unsuited => {
+                // The update that has created a task is not why its node no longer suits it.
+                let is_later = |it: &PastSpecChange<'s>| {
+                    it.at > life.created_at
+                        || it.at == life.created_at && reason == ShutdownReason::Updated
+                };
                 match self.disqualification(life.node, &life.task.spec, at) {
                     Some(change) => Some(change.into()),
-                    None if self.updates(life, at).any(|it| it.at >= life.created_at) => {
+                    None if self.updates(life, at).any(is_later) => {
                         return self.last_update(life, at);
                     }
                     None => None,
@@ -460,6 +472,16 @@ impl<'s> SwarmPast<'s> {
     }
 }
 
+/// Whether all causing events are failures of one node, or commands about it. An earlier event that only moved a
+/// replica to that node does not count.
+pub(super) fn blames_one_node(triggers: &[Trigger<'_>]) -> bool {
+    let mut direct = triggers.iter().filter(|it| it.moved.is_none());
+    let first = direct.clone().next();
+    first.is_some_and(|first| {
+        direct.all(|it| matches!(it.kind, TriggerKind::Node(_)) && it.subject == first.subject)
+    })
+}
+
 /// Sorts the causing events by time, and merges those of the same kind and time. Task failures and heartbeat timeouts
 /// are merged even if their times differ.
 pub(super) fn merged(mut triggers: Vec<Trigger<'_>>) -> Vec<CauseTrigger> {
@@ -549,6 +571,7 @@ impl TriggerKind<'_> {
                 return message::failed(subjects, error);
             }
             Self::Unplaced(error) => return message::unplaced(subjects, error),
+            Self::Displaced(job) => return message::displaced(subjects, job),
         };
         say(subjects)
     }

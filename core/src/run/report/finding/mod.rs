@@ -19,7 +19,7 @@ use serde::{Deserialize, Serialize};
 pub(crate) use advice::trial_lines;
 pub use advice::{Advice, StackEdit, untested};
 pub use kind::{FindingKind, SubjectKind};
-pub(crate) use observer::{SwarmObserver, outage_remedy, worst_first};
+pub(crate) use observer::{SwarmObserver, outage_remedy, quorum_remedy, worst_first};
 pub use observer::{of, since};
 pub(crate) use review::FindingReview;
 pub use severity::FindingSeverity;
@@ -272,21 +272,55 @@ impl RatedFinding {
         Self { place, ..self }
     }
 
-    /// Returns the remedy, or `None` for an outage whose known cause is not a node. The remedy for outages guards
-    /// against losing a node, and need not help against an update or a failing process.
+    /// Returns the remedy that follows from the recorded cause. An engine bug has its own. The remedy for outages guards
+    /// against losing one node, so an outage with another known cause, such as an update or a slow worker, has none.
     pub fn fitting_remedy(&self) -> Option<&Message> {
-        let fits =
-            self.kind != FindingKind::Outage || self.cause.as_ref().is_none_or(|it| it.blames_node);
-        self.remedy.as_ref().filter(|_| fits)
+        match self.cause.as_deref() {
+            Some(chain) if chain.remedy.is_some() => chain.remedy.as_ref(),
+            Some(chain) if self.kind == FindingKind::Outage && !chain.blames_one_node => None,
+            _ => self.remedy.as_ref(),
+        }
     }
 
-    /// Returns the generic advice for this finding, or `None` if a tested fix was found. Also returns `None` for an
-    /// outage whose tested changes were rejected, because the generic advice was one of them.
+    /// Returns the advice for this finding, or `None` if tested changes have settled the matter.
     pub(crate) fn untested_remedy(&self) -> Option<&Message> {
-        let is_settled = self.review.as_ref().is_some_and(|it| {
-            it.change.is_some() || self.kind == FindingKind::Outage && !it.rejected.is_empty()
-        });
-        self.fitting_remedy().filter(|_| !is_settled)
+        let review = self.review.as_deref();
+        self.remedy_after_trials(
+            review.and_then(|it| it.change.as_ref()),
+            review.map_or(&[], |it| &it.rejected),
+        )
+    }
+
+    /// Returns the advice that is left once changes were tested. A fix takes its place. If all changes were rejected,
+    /// the advice was one of them, unless it is about the user's program or about what to do after the harm.
+    pub(crate) fn remedy_after_trials(
+        &self,
+        found: Option<&Advice>,
+        rejected: &[String],
+    ) -> Option<&Message> {
+        use FindingKind as Kind;
+        let is_never_tried = self.cause.as_ref().is_some_and(|it| it.remedy.is_some())
+            || matches!(
+                self.kind,
+                Kind::Requests
+                    | Kind::RunsTwice
+                    | Kind::Expected
+                    | Kind::Loop
+                    | Kind::RestartsUsedUp
+                    | Kind::UpdateStuck
+                    | Kind::UpdatePaused
+                    | Kind::RolledBack
+            );
+        self.fitting_remedy()
+            .filter(|_| found.is_none() && (rejected.is_empty() || is_never_tried))
+    }
+
+    /// Returns the report lines for the changes that were tested against this finding.
+    pub(crate) fn trial_lines(&self) -> Vec<String> {
+        let review = self.review.as_deref();
+        review.map_or_else(Vec::new, |it| {
+            trial_lines(it.change.as_ref(), &it.rejected, &[])
+        })
     }
 
     /// Returns the lines that follow the finding in a report: what caused it, and what the swarm waited for meanwhile.

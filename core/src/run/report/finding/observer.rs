@@ -7,7 +7,7 @@ use crate::base::time::{SimTime, briefly};
 use crate::base::units::Duration;
 use crate::run::report::uptime::ServiceOutage;
 use crate::run::simulation::Simulation;
-use crate::state::message::{Message, cause, check, finding as message};
+use crate::state::message::{Message, cause, check, cluster, finding as message};
 use crate::state::model::{Service, UpdateOrder};
 use crate::swarm::local_data::has_local_data;
 use crate::swarm::{Degradation, DegradedPeriod, ServiceHistory, Swarm};
@@ -201,10 +201,13 @@ impl<'s> SwarmObserver<'s> {
         let lasting = Duration(briefly(lasting_ns));
         let finding = |kind, message| SwarmFinding::new(kind, service, message);
         let finding = match &period.kind {
-            Degradation::Twice => finding(
-                FindingKind::RunsTwice,
-                message::runs_twice(service, lasting),
-            ),
+            Degradation::Twice { is_unreachable } => SwarmFinding {
+                remedy: is_unreachable.then(check::refuse_second),
+                ..finding(
+                    FindingKind::RunsTwice,
+                    message::runs_twice(service, lasting),
+                )
+            },
             Degradation::Overlap => SwarmFinding {
                 remedy: None,
                 ..finding(FindingKind::RunsTwice, message::overlap(service, lasting))
@@ -226,7 +229,10 @@ impl<'s> SwarmObserver<'s> {
             Degradation::NoQuorum(quorum, down) => {
                 let (left, total) = (quorum.left() as u64, quorum.total as u64);
                 let message = message::quorum_lost(lasting, down, left, total);
-                finding(FindingKind::Quorum, message)
+                SwarmFinding {
+                    remedy: Some(quorum_remedy(total)),
+                    ..finding(FindingKind::Quorum, message)
+                }
             }
         };
         Some(SwarmFinding {
@@ -288,5 +294,13 @@ pub(crate) fn outage_remedy(swarm: &Swarm, service: &Service) -> Option<Message>
         node.map(|_| check::allow_more_nodes())
     } else {
         Some(check::spread_replicas())
+    }
+}
+
+/// Returns advice against a lost quorum for a swarm with `total` managers.
+pub(crate) fn quorum_remedy(total: u64) -> Message {
+    match total.saturating_sub(1) / 2 {
+        0 => message::more_managers(),
+        spare => cluster::keep_majority(total, spare),
     }
 }

@@ -5,7 +5,9 @@ use crate::base::units::Duration;
 use crate::node::proxy_config;
 use crate::run::report::stalls::{self, Stall, StallKind};
 use crate::run::report::{pitfalls, problems};
-use crate::state::message::{Message, finding, joined, placement, problem, service as message};
+use crate::state::message::{
+    CommandLine, Message, finding, joined, placement, problem, service as message,
+};
 use crate::state::model::{Service, ServiceMode, TaskState, UpdateState};
 use crate::state::registry::{image_mistakes, uses_well_known};
 use crate::swarm::{Quorum, ServiceStatus, Swarm};
@@ -27,6 +29,29 @@ pub(crate) struct ServiceTrouble {
 }
 
 impl ServiceTrouble {
+    /// Describes a trouble by the reasons in `first`, followed by those of the stalls whose kinds are in `causes`. The
+    /// caller fills in the numbers of tasks.
+    fn of_stalls(
+        kind: FindingKind,
+        service: &Service,
+        stalls: &[Stall],
+        causes: &[StallKind],
+        first: Vec<Message>,
+    ) -> Self {
+        let own = || stalls.iter().filter(|it| causes.contains(&it.kind));
+        let reasons = first.into_iter().chain(own().map(|it| it.message.clone()));
+        Self {
+            kind,
+            service: service.name().to_owned(),
+            running: 0,
+            wanted: 0,
+            why: joined(reasons, placement::reasons),
+            remedy: own().next_back().map(|it| it.remedy.clone()),
+            is_unplaced: false,
+            awaits_health: false,
+        }
+    }
+
     pub(crate) fn finding(&self) -> SwarmFinding {
         let (service, why) = (&self.service, self.why.clone());
         let counts = || problem::tasks_missing(service, self.running, self.wanted);
@@ -70,19 +95,10 @@ impl SwarmObserver<'_> {
         let stalls = stalls::of_service(swarm, service);
         let loops = problems::loops_of(self.simulation, service);
         let has = |kind| stalls.iter().any(|it| it.kind == kind);
-        let trouble = |kind, causes: &[StallKind], first: Vec<Message>| {
-            let own = || stalls.iter().filter(|it| causes.contains(&it.kind));
-            let reasons = first.into_iter().chain(own().map(|it| it.message.clone()));
-            ServiceTrouble {
-                kind,
-                service: service.name().to_owned(),
-                running: status.started(),
-                wanted: status.wanted,
-                why: joined(reasons, placement::reasons),
-                remedy: own().next_back().map(|it: &Stall| it.remedy.clone()),
-                is_unplaced: false,
-                awaits_health: false,
-            }
+        let trouble = |kind, causes: &[StallKind], first: Vec<Message>| ServiceTrouble {
+            running: status.started(),
+            wanted: status.wanted,
+            ..ServiceTrouble::of_stalls(kind, service, &stalls, causes, first)
         };
         let error = || self.last_error(service).into_iter();
         let mut found = Vec::new();
@@ -125,27 +141,70 @@ impl SwarmObserver<'_> {
             found.push(ServiceTrouble { is_unplaced, ..one });
         }
 
-        let state = service.update_status.as_ref().map(|it| it.state);
-        let incidents = &swarm.kernel.incidents;
-        if has(StallKind::Update) {
-            found.push(trouble(FindingKind::UpdateStuck, UPDATE, Vec::new()));
-        } else if has(StallKind::Stopped) {
-            let reasons = error().filter(|_| state == Some(UpdateState::Paused));
-            found.push(trouble(
-                FindingKind::UpdatePaused,
-                UPDATE,
-                reasons.collect(),
-            ));
-        } else if incidents.has_rollback(service.id, self.since) {
-            let reasons = error().chain([message::deployment_rolled_back()]);
-            found.push(trouble(FindingKind::RolledBack, &[], reasons.collect()));
-        }
+        found.extend(
+            self.update_trouble(service, &stalls)
+                .map(|it| ServiceTrouble {
+                    running: status.started(),
+                    wanted: status.wanted,
+                    ..it
+                }),
+        );
 
         if has(StallKind::Pitfall) && !found.iter().any(|it| it.kind.is_shortage()) {
             let pitfalls = &[StallKind::Pitfall];
             found.push(trouble(FindingKind::Pitfall, pitfalls, Vec::new()));
         }
         found
+    }
+
+    /// Returns the failed update of a service whose tasks run only now and then. [`Self::troubles`] reports nothing about
+    /// such a service, but the command that deploys it fails.
+    pub(crate) fn failed_one_off_update(&self, service: &Service) -> Option<ServiceTrouble> {
+        use UpdateState::{Completed, Updating};
+        let swarm = self.simulation.swarm();
+        let state = service.update_status.as_ref()?.state;
+        if !swarm.runs_now_and_then(service) || matches!(state, Updating | Completed) {
+            return None;
+        }
+        // Its tasks are meant to end, so none is missing.
+        let wanted = ServiceStatus::of(swarm, service).wanted;
+        Some(ServiceTrouble {
+            running: wanted,
+            wanted,
+            remedy: Some(message::ignore_early_end()),
+            ..self.update_trouble(service, &stalls::of_service(swarm, service))?
+        })
+    }
+
+    /// Returns the update of a service that is stuck, paused or rolled back, without the numbers of tasks.
+    fn update_trouble(&self, service: &Service, stalls: &[Stall]) -> Option<ServiceTrouble> {
+        let swarm = self.simulation.swarm();
+        let has = |kind| stalls.iter().any(|it| it.kind == kind);
+        let trouble = |kind, causes: &[StallKind], first| {
+            ServiceTrouble::of_stalls(kind, service, stalls, causes, first)
+        };
+        let error = || self.last_error(service).into_iter();
+        let state = service.update_status.as_ref().map(|it| it.state);
+        if has(StallKind::Update) {
+            Some(trouble(FindingKind::UpdateStuck, UPDATE, Vec::new()))
+        } else if has(StallKind::Stopped) {
+            let reasons = error().filter(|_| state == Some(UpdateState::Paused));
+            Some(trouble(
+                FindingKind::UpdatePaused,
+                UPDATE,
+                reasons.collect(),
+            ))
+        } else if swarm.kernel.incidents.has_rollback(service.id, self.since) {
+            let reasons = error().chain([message::deployment_rolled_back()]);
+            let list = CommandLine::with("docker service ps --no-trunc", service.name());
+            let remedy = stalls::possible_remedy(swarm, message::see_failed_tasks(list));
+            Some(ServiceTrouble {
+                remedy: Some(remedy),
+                ..trouble(FindingKind::RolledBack, &[], reasons.collect())
+            })
+        } else {
+            None
+        }
     }
 
     /// Returns the delay before the first health check, if a task of the service is still waiting for that check.
