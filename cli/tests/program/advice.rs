@@ -153,7 +153,7 @@ fn findings_in(project: &Project, printed: &str) -> FindingsById {
         .collect()
 }
 
-/// Asserts that the findings of a printed fix are gone, and that it names each new one. Returns the first of its findings.
+/// Asserts that the findings of a printed fix are gone, and that it names each new one that it causes. Returns the first of its findings.
 fn assert_cured<'f>(
     report: &str,
     fix: &str,
@@ -176,7 +176,20 @@ fn assert_cured<'f>(
         let mut known = before.values().filter(|it| is_like(it));
         known.any(|it| it["id"] == new["id"] || new["fails"] == false)
     };
-    for (id, new) in after.iter().filter(|(_, it)| !is_known(it)) {
+    // The services of these tests can get in each other's way only through a volume, so any other finding of another
+    // service is not the doing of a change to this one.
+    let service = &cured[0].1["review"]["service"];
+    let is_apart = |new: &Value| {
+        let other = &new["review"]["service"];
+        service.is_string()
+            && other.is_string()
+            && other != service
+            && !["shared-data", "two-writers"].contains(&new["kind"].as_str().unwrap_or_default())
+    };
+    for (id, new) in after
+        .iter()
+        .filter(|(_, it)| !is_known(it) && !is_apart(it))
+    {
         let text = new["text"].as_str().expect("a text");
         assert!(
             fix.contains(&format!("Cost: {text}")),

@@ -3,10 +3,14 @@
 
 use super::probe::{self, ServiceProbe};
 use super::{RemedyChange, RemedyNeed};
-use crate::run::report::finding::{Advice, FindingKind, FindingSeverity, RatedFinding, StackEdit};
+use crate::base::collections::FlatSet;
+use crate::run::report::finding::{
+    Advice, FindingKind, FindingSeverity, RatedFinding, StackEdit, SubjectKind,
+};
 use crate::run::report::verdict::{CertaintyKind, Verdict};
 use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::Simulation;
+use crate::state::model::{PublishMode, Service};
 use crate::swarm::Swarm;
 
 /// The input of a command, to which remedies are applied. The default methods suit a scenario file.
@@ -90,18 +94,28 @@ impl TrialCluster<'_> {
         for change in self.candidates(need) {
             let shown = change.masked(self.swarm());
             let mut advice = shown.advice(self.swarm());
+            let mut adds_nodes = false;
             let answer = ask(&change, &mut |settled| {
+                adds_nodes = node_count(settled.swarm()) > node_count(self.swarm());
                 advice
                     .costs
                     .extend(self.probe(need.finding, &change, settled)?);
                 Ok(())
             });
-            let answer = answer.and_then(|after| {
+            let answer = answer.and_then(|mut after| {
                 // Reject the change if its test was aborted, because the test may have stopped before the finding could
                 // appear.
                 if after.is_aborted() {
                     let why = "its test did not reach an answer";
                     return Err(TrialFailure::RejectedFor(why.to_owned()));
+                }
+                // A new node can take tasks of any service.
+                if !adds_nodes {
+                    after.findings.retain(|it| {
+                        it.id == need.finding.id
+                            || it.weakness() == need.finding.weakness()
+                            || self.may_cause(&change, it)
+                    });
                 }
                 for added in self.added(need.finding, &change, &after)? {
                     let note = self.note_on(added, &change);
@@ -112,7 +126,8 @@ impl TrialCluster<'_> {
             });
             match answer {
                 Ok(certainty) => {
-                    advice.costs.dedup();
+                    let mut seen = FlatSet::new();
+                    advice.costs.retain(|it| seen.insert(it.clone()));
                     advice.edits = self.input.stack_edits(&change, &shown);
                     if self.input.takes_settings() {
                         advice.settings = shown.settings();
@@ -193,7 +208,6 @@ impl TrialCluster<'_> {
                     }
                 },
             ));
-        let node_count = |swarm: &Swarm| swarm.kernel.store.nodes().count();
         if node_count(settled.swarm()) > node_count(self.swarm()) {
             let count = node_count(settled.swarm());
             costs.push(format!(
@@ -216,14 +230,47 @@ impl TrialCluster<'_> {
         Ok(costs)
     }
 
+    /// Whether a change can lead to a finding. A change of one service also shifts the ties and timings of all others,
+    /// so its test can come upon findings that the first run or sample has only missed.
+    fn may_cause(&self, change: &RemedyChange, finding: &RatedFinding) -> bool {
+        let swarm = self.swarm();
+        let store = &swarm.kernel.store;
+        let name = match change {
+            RemedyChange::ForcedUpdate(service) => Some(service.as_str()),
+            _ => change.service(),
+        };
+        let Some(changed) = name.and_then(|it| store.service_by_name(it)) else {
+            return true;
+        };
+        // A search that has tried every choice has missed nothing about the services.
+        let is_exhaustive =
+            (self.verdict.certainty).is_some_and(|it| it.kind == CertaintyKind::EveryChoice);
+        let subject = &finding.subject.name;
+        match finding.subject.kind {
+            _ if finding.kind == FindingKind::Quorum => false,
+            _ if is_exhaustive => true,
+            SubjectKind::Service => store.service_by_name(subject).is_none_or(|other| {
+                // A program can exit for lack of a service that it calls.
+                competes(changed, other) || finding.kind.is_shortage() && may_call(other, changed)
+            }),
+            SubjectKind::Client => {
+                let entrances = swarm.entrances(true);
+                let own = entrances.iter().find(|it| it.name == *subject);
+                own.is_none_or(|entrance| {
+                    let behind = swarm.services_behind(entrance).into_iter();
+                    let mut behind = behind.filter_map(|it| store.service(it));
+                    behind.any(|other| competes(changed, other))
+                })
+            }
+            _ => true,
+        }
+    }
+
     /// Returns an explanation to append to a finding that a change adds. It starts with a period, and is empty for most
     /// findings.
     fn note_on(&self, added: &RatedFinding, change: &RemedyChange) -> &'static str {
-        // The first search may have missed this finding if it was only a sample. It may also have missed a lost quorum,
-        // since a `--depth` search ends early if the set-up already breaks every requirement.
-        let may_be_old = self.verdict.certainty.is_some_and(|it| {
-            it.kind == CertaintyKind::Sample || added.kind == FindingKind::Quorum
-        });
+        let may_be_old =
+            (self.verdict.certainty).is_some_and(|it| it.kind == CertaintyKind::Sample);
         let is_of_other = change.service().is_some() && added.service() != change.service();
         match added.kind {
             _ if may_be_old && is_of_other => ". The first search may only have missed that",
@@ -293,4 +340,36 @@ impl TrialCluster<'_> {
             None => Ok(added),
         }
     }
+}
+
+fn node_count(swarm: &Swarm) -> usize {
+    swarm.kernel.store.nodes().count()
+}
+
+/// Whether two services are the same, or their tasks can get in each other's way: both reserve resources, or they share
+/// a host port, a volume or a path that one of them writes to.
+fn competes(one: &Service, other: &Service) -> bool {
+    let host_ports = |service: &Service| -> Vec<u32> {
+        let ports = service.spec.endpoint.iter().flat_map(|it| &it.ports);
+        let on_host = ports.filter(|it| it.publish_mode == PublishMode::Host);
+        on_host.map(|it| it.published_port).collect()
+    };
+    let (own, others) = (&one.spec.task, &other.spec.task);
+    let shares_storage = own.container.mounts.iter().any(|mount| {
+        others.container.mounts.iter().any(|it| {
+            !it.source.is_empty() && it.source == mount.source && !(it.read_only && mount.read_only)
+        })
+    });
+    let taken = host_ports(one);
+    one.id == other.id
+        || !own.resources.reservations.is_empty() && !others.resources.reservations.is_empty()
+        || host_ports(other).iter().any(|it| taken.contains(it))
+        || shares_storage
+}
+
+/// Whether two services share a network.
+fn may_call(caller: &Service, called: &Service) -> bool {
+    let networks = &called.spec.task.networks;
+    let mut own = caller.spec.task.networks.iter();
+    own.any(|own| networks.iter().any(|it| it.target == own.target))
 }
