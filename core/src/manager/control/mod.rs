@@ -23,6 +23,7 @@ pub use network::{create_network, remove_network};
 pub use node::{check_demotion, remove_node, update_node};
 pub use service::{create_service, remove_service, rollback_service, update_service};
 pub(crate) use service::{create_service_as, roll_back, update_service_as};
+pub(crate) use validate::port_conflict;
 pub use volume::{create_volume, remove_volume, update_volume};
 
 pub use crate::compat::in_manager_control::*;

@@ -185,14 +185,18 @@ pub(super) fn ports(
     spec: &ServiceSpec,
     own: Option<&Service>,
 ) -> Result<(), ControlError> {
-    let Some(endpoint) = &spec.endpoint else {
-        return Ok(());
-    };
-    let wanted = endpoint
-        .ports
-        .iter()
-        .filter(|port| port.published_port != 0);
-    for port in wanted {
+    port_conflict(store, ids, spec, own).map_or(Ok(()), |(_, error)| Err(error))
+}
+
+/// Returns the first other service that has published a port of `spec`, with the error for it.
+pub(crate) fn port_conflict<'s>(
+    store: &'s Store,
+    ids: &IdTexts,
+    spec: &ServiceSpec,
+    own: Option<&Service>,
+) -> Option<(&'s Service, ControlError)> {
+    let ports = spec.endpoint.as_ref()?.ports.iter();
+    for port in ports.filter(|port| port.published_port != 0) {
         let others = store
             .services_by_port(port.published_port)
             .filter(|other| own.is_none_or(|own| own.id != other.id));
@@ -209,15 +213,16 @@ pub(super) fn ports(
                 Some(PublishMode::Host) if port.publish_mode == PublishMode::Host => continue,
                 Some(PublishMode::Host) => "a host-published port",
             };
-            return Err(ControlError::invalid(format!(
+            let error = ControlError::invalid(format!(
                 "port '{}' is already in use by service '{}' ({}) as {kind}",
                 port.published_port,
                 other.name(),
                 ids.text(other.id),
-            )));
+            ));
+            return Some((other, error));
         }
     }
-    Ok(())
+    None
 }
 
 #[cfg(test)]

@@ -4,6 +4,7 @@
 //! earlier ones remain. Where the client iterates over a Go map, this is sorted by name, except for the
 //! `order` of the services.
 
+use std::mem::discriminant;
 use std::sync::Arc;
 
 use super::super::data_object::look_up_references;
@@ -22,11 +23,11 @@ use crate::docker::compose::{
     StackNetwork, scoped,
 };
 use crate::manager::control::Refusal;
-use crate::manager::control::{self, DataObject, GrpcCode};
+use crate::manager::control::{self, ControlError, DataObject, GrpcCode};
 use crate::state::context::{Context, GapKind};
 use crate::state::engine::bugs::EngineVersion;
-use crate::state::message::service as message;
-use crate::state::model::{Config, IpamConfig, NetworkSpec, Secret};
+use crate::state::message::{CommandLine, Message, service as message};
+use crate::state::model::{Config, IpamConfig, NetworkSpec, Secret, Service, ServiceSpec};
 use crate::swarm::Swarm;
 
 const NO_MANAGER: &str = "this node is not a swarm manager. Use \"docker swarm init\" or \"docker \
@@ -176,7 +177,7 @@ impl StackDeployer<'_> {
         );
         services
             .into_iter()
-            .map(|service| self.service(service))
+            .map(|service| self.service(service, config))
             .collect()
     }
 
@@ -315,7 +316,11 @@ impl StackDeployer<'_> {
         Ok(())
     }
 
-    fn service(&mut self, service: ConvertedService) -> Result<ServiceId, CommandOutput> {
+    fn service(
+        &mut self,
+        service: ConvertedService,
+        config: &StackConfig,
+    ) -> Result<ServiceId, CommandOutput> {
         let ConvertedService {
             mut spec,
             form,
@@ -386,7 +391,10 @@ impl StackDeployer<'_> {
             context.override_spec(&mut spec);
             control::update_service_as(context, id, seen, spec, form).map(|()| id)
         });
-        let done = done.map_err(|error| failed(Refusal::from(error).classified()))?;
+        let done = done.map_err(|refusal| {
+            let hint = self.way_out(&refusal.error, &spec, known.as_deref(), config);
+            failed(Refusal::from(refusal).classified()).with_hint(hint.map(|it| it.to_string()))
+        })?;
         if known
             .as_ref()
             .is_some_and(|it| it.spec.endpoint != spec.endpoint)
@@ -398,6 +406,38 @@ impl StackDeployer<'_> {
             self.printed.stderr += &notice;
         }
         Ok(done)
+    }
+
+    /// Returns how to get past a service that stands in the way of `spec`. `known` is the service that it updates.
+    fn way_out(
+        &self,
+        error: &ControlError,
+        spec: &ServiceSpec,
+        known: Option<&Service>,
+        config: &StackConfig,
+    ) -> Option<Message> {
+        let context = &self.swarm.kernel;
+        let conflict = control::port_conflict(&context.store, &context.ids, spec, known);
+        if let Some((holder, _)) = conflict.filter(|(_, own)| own == error) {
+            let mut listed = config.services.iter();
+            let is_unlisted = super::belongs(&holder.spec.annotations.labels, self.stack)
+                && listed.all(|it| scoped(self.stack, &it.name) != holder.name());
+            return Some(if is_unlisted {
+                message::prune_port_holder(holder.name())
+            } else {
+                message::free_port(holder.name())
+            });
+        }
+        let remove = CommandLine::with("docker service rm", &spec.annotations.name);
+        match (error.code, known) {
+            (GrpcCode::AlreadyExists, None) => Some(message::free_name(remove)),
+            (GrpcCode::Unimplemented, Some(old))
+                if discriminant(&old.spec.mode) != discriminant(&spec.mode) =>
+            {
+                Some(message::recreate_for_mode(remove))
+            }
+            _ => None,
+        }
     }
 }
 
