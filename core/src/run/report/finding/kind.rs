@@ -3,7 +3,7 @@
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use super::FindingSeverity::{self, Critical, High, Low, Medium};
-use crate::state::message::{Message, check, finding};
+use crate::state::message::{Message, check, finding, risk};
 
 /// What a finding is about.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -186,6 +186,8 @@ findings! {
     Conflict "conflict", Service, Low..=Low;
     /// A comment tells `lint` to ignore a finding that is not there.
     UnusedIgnore "unused-ignore", Swarm, Low..=Low;
+    /// Docker drops a published port when it merges stack files.
+    PortDropped "port-dropped", Service, Medium..=Medium, risk::define_in_one_file;
 }
 
 impl FindingKind {
@@ -251,6 +253,7 @@ impl FindingKind {
         matches!(
             self,
             Self::Exits
+                | Self::PortDropped
                 | Self::HostData
                 | Self::NoVolume
                 | Self::EndsIfUnhealthy
