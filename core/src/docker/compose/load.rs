@@ -277,6 +277,7 @@ fn one(
             span: entry.value.span,
             body: service(&entry.value, &context, notices)?,
             unset_in_image,
+            dropped_ports: Vec::new(),
         });
     }
     config.services.order_by(|a, b| a.name.cmp(&b.name));

@@ -6,10 +6,11 @@
 use super::error::ComposeError;
 use super::normal::{Form, order};
 use super::schema::{Map, Others, Schema};
-use super::types::StackConfig;
+use super::types::{ServiceConfig, StackConfig, WrittenPort};
 use super::value::{ComposeEntry, ComposeNode, ComposeValue};
 use super::yaml::order_names;
 use crate::base::collections::{FlatMap, StableSort as _};
+use crate::state::model::PortProtocol;
 
 /// Merges a file over those before it.
 pub(super) fn merge(base: &mut StackConfig, over: StackConfig) -> Result<(), ComposeError> {
@@ -35,7 +36,9 @@ pub(super) fn merge(base: &mut StackConfig, over: StackConfig) -> Result<(), Com
                 if service.body.get("image").is_some() {
                     known.unset_in_image = service.unset_in_image;
                 }
+                let written = [ports(&known.body), ports(&service.body)].concat();
                 map(&mut known.body, service.body, &super::tables::SERVICE);
+                note_dropped_ports(known, written);
                 known.file = service.file;
                 known.span = service.span;
             }
@@ -49,6 +52,32 @@ pub(super) fn merge(base: &mut StackConfig, over: StackConfig) -> Result<(), Com
     base.secrets.extend(over.secrets);
     base.configs.extend(over.configs);
     Ok(())
+}
+
+fn ports(service: &ComposeNode) -> Vec<WrittenPort> {
+    let ports = service.at("ports").items().iter().map(|port| WrittenPort {
+        published: port.count_of("published").unwrap_or_default(),
+        target: port.count_of("target").unwrap_or_default(),
+        protocol: PortProtocol::parse(&port.text_of("protocol").to_lowercase()).unwrap_or_default(),
+    });
+    ports.collect()
+}
+
+/// Notes the ports that a merged service no longer publishes. Docker keeps one entry for each published number,
+/// whatever its protocol. A later file that only gives a port another target means to replace it.
+fn note_dropped_ports(service: &mut ServiceConfig, written: Vec<WrittenPort>) {
+    let kept = ports(&service.body);
+    for port in written {
+        if !service.dropped_ports.contains(&port) {
+            service.dropped_ports.push(port);
+        }
+    }
+    service.dropped_ports.retain(|port| {
+        !kept.iter().any(|it| {
+            (it.published, it.protocol) == (port.published, port.protocol)
+                && (it.published > 0 || it.target == port.target)
+        })
+    });
 }
 
 fn map(base: &mut ComposeNode, over: ComposeNode, schema: &Map) {

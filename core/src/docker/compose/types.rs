@@ -3,6 +3,7 @@
 use super::value::{ComposeEntry, ComposeNode};
 use crate::base::collections::BTreeMap;
 use crate::base::diagnostic::Span;
+use crate::state::model::PortProtocol;
 
 /// One or several stack files, loaded and merged.
 #[derive(Clone, Debug, Default)]
@@ -38,6 +39,27 @@ pub struct ServiceConfig {
     pub(super) body: ComposeNode,
     /// The variables in its image that have no value, and the location of the image.
     pub(super) unset_in_image: Option<(String, Span)>,
+    /// The ports that the files publish, and that merging the files has dropped.
+    pub(crate) dropped_ports: Vec<WrittenPort>,
+}
+
+/// A port that a stack file publishes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct WrittenPort {
+    /// 0 if the swarm picks the number.
+    pub(super) published: u64,
+    pub(super) target: u64,
+    pub(super) protocol: PortProtocol,
+}
+
+impl std::fmt::Display for WrittenPort {
+    /// Writes the port in the short syntax, such as `443:443/tcp`.
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        if self.published > 0 {
+            write!(f, "{}:", self.published)?;
+        }
+        write!(f, "{}/{}", self.target, self.protocol)
+    }
 }
 
 impl ServiceConfig {

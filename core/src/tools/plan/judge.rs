@@ -10,7 +10,7 @@ use crate::run::report::verdict::AssumptionKind;
 use crate::run::scenario::Scenario;
 use crate::run::simulation::Simulation;
 use crate::state::context::Context;
-use crate::state::message::finding;
+use crate::state::message::{finding, risk};
 use crate::state::model::{ServiceSpec, SpecPart, TaskName};
 use crate::swarm::local_data::is_local_volume;
 use crate::tools::rehearse::spec_findings;
@@ -166,15 +166,31 @@ pub(super) fn add_spec_findings(
     plan: &mut DeploymentPlan,
     after: &Simulation,
     scenario: &Scenario,
+    config: Option<&StackConfig>,
 ) {
-    let found = spec_findings(after.swarm(), scenario, &|it| {
+    let mut found = spec_findings(after.swarm(), scenario, &|it| {
         plan.places.contains_key(it.name())
     });
+    found.extend(config.iter().flat_map(|it| dropped_ports(&plan.stack, it)));
     let placed = found.into_iter().map(|it| {
         let place = plan.places.get(&it.subject.name).cloned();
         it.at(place)
     });
     plan.verdict.add_findings(placed.collect());
+}
+
+/// Returns a finding for each service that loses published ports when docker merges the stack files.
+fn dropped_ports(stack: &str, config: &StackConfig) -> Vec<RatedFinding> {
+    let services = config.services.iter();
+    let found = services
+        .filter(|it| !it.dropped_ports.is_empty())
+        .map(|it| {
+            let name = compose::scoped(stack, &it.name);
+            let ports: Vec<String> = it.dropped_ports.iter().map(ToString::to_string).collect();
+            let message = risk::ports_dropped(&name, &ports);
+            SwarmFinding::new(FindingKind::PortDropped, &name, message).into()
+        });
+    found.collect()
 }
 
 /// Returns a finding for each problem that the stack's services still have after the deployment. These fail the plan,

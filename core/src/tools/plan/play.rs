@@ -138,14 +138,7 @@ fn play(
             .map(|service| service.name().to_owned())
             .collect()
     };
-    let observer = SwarmObserver::of(fork)
-        .since(run.begun_at)
-        .after_waiting(true);
-    let troubles = own().flat_map(|it| observer.troubles(it));
-    // A pitfall, such as a task that docker still counts on a lost node, does not keep the stack from running.
-    let troubles: Vec<ServiceTrouble> = troubles
-        .filter(|it| it.kind != FindingKind::Pitfall)
-        .collect();
+    let troubles = run.troubles(stack);
     let short: Vec<Shortfall> = troubles.iter().filter_map(Shortfall::of).collect();
     if settled_at.is_none() && short.is_empty() {
         unknown.push(format!(
@@ -196,7 +189,7 @@ fn play(
     routes::compare(&mut plan, [simulation.swarm(), fork.swarm()]);
     judge::judge(&mut plan, &troubles, run.findings(simulation), fork.mask());
     plan.verdict.note_causes(fork.swarm(), run.begun_at, uptime);
-    judge::add_spec_findings(&mut plan, fork, scenario);
+    judge::add_spec_findings(&mut plan, fork, scenario, config.as_ref().ok());
     (plan, run.fork)
 }
 
@@ -261,6 +254,19 @@ impl DeploymentRun {
     fn ignores(&self, service: &str) -> bool {
         let service = self.fork.swarm().kernel.store.service_by_name(service);
         service.is_some_and(|it| self.ignored.contains(&it.id))
+    }
+
+    /// Returns what is wrong with the services of a stack.
+    fn troubles(&self, stack: &str) -> Vec<ServiceTrouble> {
+        let observer = SwarmObserver::of(&self.fork)
+            .since(self.begun_at)
+            .after_waiting(true);
+        let all = services_of(&self.fork.swarm().kernel, stack).flat_map(|it| {
+            let update = observer.failed_one_off_update(it);
+            observer.troubles(it).into_iter().chain(update)
+        });
+        // A pitfall, such as a task that docker still counts on a lost node, does not keep the stack from running.
+        all.filter(|it| it.kind != FindingKind::Pitfall).collect()
     }
 
     /// Returns the findings that did not exist before the deployment.

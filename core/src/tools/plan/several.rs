@@ -35,6 +35,7 @@ impl DeploymentPlan {
         self.risks.append(&mut next.risks);
         super::risks::sort(&mut self.risks);
         self.verdict.join(next.verdict);
+        next.warnings.retain(|it| !self.warnings.contains(it));
         Self {
             schema_version: self.schema_version,
             stack: format!("{}, {}", self.stack, next.stack),

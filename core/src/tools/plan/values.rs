@@ -59,6 +59,13 @@ pub(super) fn change(field: &Field) -> String {
         if !parts.is_empty() {
             return parts.join(", ");
         }
+        if is_reordered(before, after) {
+            let [before, after] = [before, after].map(|all| {
+                let items: Vec<String> = all.iter().map(item).collect();
+                items.join(", ")
+            });
+            return format!("only the order changes, from {before} to {after}");
+        }
     }
     let last = field.path.rsplit('.').next().unwrap_or_default();
     let (before, after) = (
@@ -66,6 +73,16 @@ pub(super) fn change(field: &Field) -> String {
         shown(last, field.after.as_ref()),
     );
     format!("{before} → {after}")
+}
+
+/// Whether two lists have the same items, each as often, in another order.
+fn is_reordered(before: &[Value], after: &[Value]) -> bool {
+    let count = |all: &[Value], one: &Value| all.iter().filter(|it| *it == one).count();
+    before != after
+        && before.len() == after.len()
+        && before
+            .iter()
+            .all(|it| count(before, it) == count(after, it))
 }
 
 fn as_list(value: &Value) -> Option<&[Value]> {

@@ -237,9 +237,11 @@ impl TrialCluster<'_> {
                     .map(|check| [check].into_iter().chain(restart_always).collect()),
             ),
             Kind::Loss | Kind::NoNode => each(repairs::loosened(swarm, service)),
-            // Propose `failure_action: continue` only if a node or task failure stopped the update, not the new version
-            // itself.
-            Kind::RolledBack | Kind::UpdatePaused if need.has_failure => {
+            // Propose `failure_action: continue` only if a node or task failure stopped the update, or a task that is
+            // meant to end, and not the new version itself.
+            Kind::RolledBack | Kind::UpdatePaused
+                if need.has_failure || swarm.runs_now_and_then(service) =>
+            {
                 each([SpecEdit::ContinueOnFailure])
             }
             Kind::Exits | Kind::RolledBack | Kind::UpdatePaused => of_image(),
