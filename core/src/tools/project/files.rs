@@ -59,13 +59,35 @@ impl StackProject {
         }
     }
 
-    /// Names the project's only stack. If there is not exactly one, the error is the number of stacks.
+    /// Names the project's only stack or, of several, the one that would be named after the checkout. If there is no
+    /// such stack, the error is the number of stacks.
     pub fn call_only_stack(&mut self, name: &str) -> Result<(), usize> {
-        let [stack] = &mut self.stacks[..] else {
-            return Err(self.stacks.len());
+        let index = match self.stacks.len() {
+            1 => 0,
+            count => self.stack_of_checkout().ok_or(count)?,
         };
-        name.clone_into(&mut stack.stack);
+        name.clone_into(&mut self.stacks[index].stack);
         Ok(())
+    }
+
+    /// Returns the name of the stack that is named after the current directory, or after one above it. Another checkout
+    /// of the same files can give that stack, and so its findings, another name.
+    pub fn name_from_checkout(&self) -> Option<&str> {
+        Some(&self.stacks[self.stack_of_checkout()?].stack)
+    }
+
+    /// Returns the index of that stack. None if files were named beside folders, because a name is then for those files.
+    fn stack_of_checkout(&self) -> Option<usize> {
+        let here = format!("{}/", self.folder);
+        let index = self.stacks.iter().position(|it| {
+            let path = &it.files[0];
+            family(path).is_empty() && here.starts_with(&format!("{}/", directory(path)))
+        });
+        index.filter(|_| {
+            self.stacks
+                .iter()
+                .all(|it| self.found.contains(&it.files[0]))
+        })
     }
 
     fn keep(&mut self, (path, text): ProjectFile) -> String {
