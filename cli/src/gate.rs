@@ -4,6 +4,7 @@ use std::io;
 use std::path::Path;
 use std::time::{SystemTime, UNIX_EPOCH};
 
+use swarmlab_core::project::StackProject;
 use swarmlab_core::report::accepted::AcceptedFindings;
 use swarmlab_core::report::verdict::Verdict;
 use swarmlab_core::shell::quoted;
@@ -74,7 +75,16 @@ impl<'a> Gate<'a> {
     }
 
     /// Returns the caller's own command with the options that accept its findings, if only trade-offs fail a verdict.
-    pub(crate) fn accepting_command(&self, verdict: &Verdict) -> Option<String> {
+    /// The IDs of findings hold the stack's name, so the command fixes a name that depends on the checkout.
+    pub(crate) fn accepting_command(
+        &self,
+        verdict: &Verdict,
+        inputs: &args::Inputs,
+        project: Option<&StackProject>,
+    ) -> Option<String> {
+        let name = project.and_then(StackProject::name_from_checkout);
+        let name = name.filter(|_| inputs.name.is_none());
+        let name = name.map_or_else(String::new, |it| format!(" --name {}", quoted(it)));
         (verdict.fails_only_for_trade_offs() && self.arguments.write_accepted.is_none()).then(
             || {
                 let words = self.typed.iter().map(|word| match word.split_once('=') {
@@ -89,7 +99,7 @@ impl<'a> Gate<'a> {
                     " --accepted accepted.yml"
                 };
                 format!(
-                    "{}{file} --write-accepted 'a known trade-off'",
+                    "{}{name}{file} --write-accepted 'a known trade-off'",
                     words.collect::<Vec<_>>().join(" ")
                 )
             },

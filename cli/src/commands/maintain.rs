@@ -100,7 +100,7 @@ pub(crate) fn run(
         ReportSubject::Other(&best.verdict, ""),
         arguments.detail,
     )
-    .offering(gate.accepting_command(&best.verdict))
+    .offering(gate.accepting_command(&best.verdict, &arguments.inputs, subject.project.as_ref()))
     .or_folded(shorter);
     report::write("Maintenance", &report, &best, &arguments.reports, color)?;
     Ok(if best.succeeds() {

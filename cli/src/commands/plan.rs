@@ -64,7 +64,7 @@ pub(crate) fn run(arguments: &args::Plan, typed: &[String], color: Color) -> io:
         ReportSubject::Plan(&plan),
         arguments.detail,
     )
-    .offering(gate.accepting_command(&plan.verdict));
+    .offering(gate.accepting_command(&plan.verdict, &arguments.inputs, Some(&project)));
     report::write(
         &format!("Stack {}", plan.stack),
         &report,

@@ -262,7 +262,11 @@ impl CheckReport<'_> {
             ReportSubject::Other(verdict, &findings.scope()),
             arguments.detail,
         )
-        .offering(self.gate.accepting_command(verdict));
+        .offering(self.gate.accepting_command(
+            verdict,
+            &arguments.inputs,
+            self.subject.project.as_ref(),
+        ));
         report::write_files(&report.whole, findings, &arguments.report)?;
         let mut out = output::stdout(self.color);
         match arguments.format {
