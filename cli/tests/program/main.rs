@@ -2,6 +2,8 @@
 
 mod accepted;
 mod advice;
+mod advice_causes;
+mod advice_commands;
 mod advice_traps;
 mod certificates;
 mod check;
