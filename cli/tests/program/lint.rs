@@ -71,9 +71,9 @@ fn each_finding_is_a_line_and_the_last_line_counts_them() {
         docker-stack.yml:13: update-stuck: in proxy, with `order: start-first` a new task waits for host port 80, which the old task still holds, so an update never ends.
           Fix: update proxy in the order stop-first.
         docker-stack.yml:15: warning: update-gap: each update of result drops requests, because its only task stops before the new one starts.
-          Try: update it with `order: start-first`, if two of its tasks may run at once.
+          Hint: update it with `order: start-first`, if two of its tasks may run at once.
         docker-stack.yml:15: warning: no-health-check: result publishes a port without a health check in the stack file, so a task gets requests as soon as its process has started.
-          Try: write a health check that fails until the server answers on its own port, with a program that the image has.
+          Hint: write a health check that fails until the server answers on its own port, with a program that the image has.
 
         cache, result have one replica each, so they are down while their node is.
         result has `depends_on`, which has no effect in a swarm.
@@ -85,8 +85,8 @@ fn each_finding_is_a_line_and_the_last_line_counts_them() {
         ::error title=Mistakes in stack files::2 mistakes and 2 warnings in 1 stack. `--diff` prints the fixes, which were tested in a simulated swarm.
         ::error file=docker-stack.yml,line=6,title=lint/docker-stack.yml/local-volume/docker-stack_cache::cache starts with an empty volume cache if it moves to another node.%0AFix: pin cache to the node that has its data.
         ::error file=docker-stack.yml,line=13,title=lint/docker-stack.yml/update-stuck/docker-stack_proxy::in proxy, with `order: start-first` a new task waits for host port 80, which the old task still holds, so an update never ends.%0AFix: update proxy in the order stop-first.
-        ::warning file=docker-stack.yml,line=15,title=lint/docker-stack.yml/update-gap/docker-stack_result::each update of result drops requests, because its only task stops before the new one starts.%0ATry: update it with `order: start-first`, if two of its tasks may run at once.
-        ::warning file=docker-stack.yml,line=15,title=lint/docker-stack.yml/no-health-check/docker-stack_result::result publishes a port without a health check in the stack file, so a task gets requests as soon as its process has started.%0ATry: write a health check that fails until the server answers on its own port, with a program that the image has.
+        ::warning file=docker-stack.yml,line=15,title=lint/docker-stack.yml/update-gap/docker-stack_result::each update of result drops requests, because its only task stops before the new one starts.%0AHint: update it with `order: start-first`, if two of its tasks may run at once.
+        ::warning file=docker-stack.yml,line=15,title=lint/docker-stack.yml/no-health-check/docker-stack_result::result publishes a port without a health check in the stack file, so a task gets requests as soon as its process has started.%0AHint: write a health check that fails until the server answers on its own port, with a program that the image has.
     "#]].assert_eq(&project.run("lint --format github").0);
     let junit = project.run("lint --format junit").0;
     assert_eq!(junit.matches("<failure").count(), 2, "{junit}");
@@ -101,7 +101,7 @@ fn the_patch_keeps_the_comments_and_says_what_comes_first() {
         @@ -1,9 +1,15 @@
          services:
            # Sessions may be lost.
-        +  # Before you deploy, label the node that has the data. You can write its name in place of $(...).
+        +  # Label the node with the data before you deploy. If the service is not running under the name below, write the node for $(...).
         +  # docker node update --label-add shop_cache=true "$(docker service ps -f desired-state=running --format '{{.Node}}' shop_cache)"
            cache:
              image: redis:7
@@ -159,7 +159,7 @@ volumes: {data: {}}
         +            placement:
         +                constraints:
         +                    - node.labels.shop_data==true
-        +    # Before you deploy, label the node that has the data. You can write its name in place of $(...).
+        +    # Label the node with the data before you deploy. If the service is not running under the name below, write the node for $(...).
         +    # docker node update --label-add shop_data=true "$(docker service ps -f desired-state=running --format '{{.Node}}' shop_db)"
              backup:
                  image: example/backup:1
@@ -324,13 +324,14 @@ fn a_refusal_has_its_line_and_an_unset_variable_is_named() {
     ]);
     expect![[r#"
         a.yml:4: refused: docker refuses the stack: service web: undefined volume "dat".
-          Try: did you mean `data`?
-        b.yml:1: refused: docker refuses the stack: open site.conf: no such file or directory.
+          Hint: did you mean `data`?
+        b.yml:4: refused: docker refuses the stack: open site.conf: no such file or directory.
+          Hint: create the file. If your deployment writes it, add `# swarmlab: ignore refused` to this line.
         c.yml:3: warning: not-checked: the stack was not checked, because its simulated deployment failed: service web: Unknown mode: ${MODE}. That may only be because MODE is not set.
-        d.yml:2: warning: short: web has 0 of 1 task running; web.1 waits for a node: no suitable node (scheduling constraints not satisfied on 5 nodes). That may only be because ROLE is not set.
-          Try: add a node that fits; `explain web.1` shows what is missing.
+        d.yml:2: warning: short: web has no task, because no active node meets its constraints (node.role==${ROLE}). That may only be because ROLE is not set.
+          Hint: compare the constraints with the output of `docker node inspect $(docker node ls -q)`.
 
-        1 service has one replica, so it is down while its node is.
+        2 services have one replica each, so they are down while their node is.
         Assumed: these unset variables have ordinary values when you deploy: CAP, MODE, ROLE → export them
         2 mistakes and 2 warnings in 4 stacks, of which 1 could not be checked. `swarmlab diagnostic KIND` explains a finding.
     "#]].assert_eq(&project.run("lint").0);
@@ -383,7 +384,7 @@ fn a_comment_accepts_one_kind_for_its_service() {
     );
     let unused = of(" # swarmlab: ignore update-gap", "").run("lint --nodes 1+0");
     expect![[r#"
-        s.yml:3: warning: unused-ignore: this comment ignores update-gap, but its service has no such finding.
+        s.yml:3: warning: unused-ignore: this comment ignores update-gap, but there is no such finding for its line or its service.
 
         No mistakes and 1 warning in 1 stack.
     "#]].assert_eq(&unused.0);
@@ -623,9 +624,9 @@ fn each_explanation_has_a_stack_with_its_finding_and_a_command_that_plays_the_ha
                 .split(", ")
                 .any(|it| it.split(' ').next() == Some(kind))
         };
-        assert!(has(kinds_of(&project, "lint shop.yml", |_| true)), "{text}");
+        assert!(has(kinds_of(&project, "lint", |_| true)), "{text}");
         assert_eq!(
-            has(mistakes(&project, "lint shop.yml")),
+            has(mistakes(&project, "lint")),
             text.contains("fails for it"),
             "{text}"
         );

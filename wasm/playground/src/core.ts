@@ -437,7 +437,7 @@ export type FactTopic = "data" | "quorum" | "outage" | "requests" | "command" | 
 export type Fate = "ok" | "refused" | "reset" | "open";
 
 /** A kind of thing that is wrong with a swarm. */
-export type FindingKind = "data-left-behind" | "short" | "restarts-used-up" | "loop" | "outage" | "quorum" | "two-writers" | "runs-twice" | "update-stuck" | "update-paused" | "rolled-back" | "requests" | "locked" | "pitfall" | "expected" | "not-back" | "route" | "too-small" | "loss" | "data-pruned" | "name-taken" | "port-change" | "network-kept" | "volume-kept" | "node-loss" | "never-restarts" | "same-node" | "local-volume" | "update" | "two-in-slot" | "host-port" | "quorum-at-risk" | "restart-window" | "bind-mount" | "depends-on" | "single-manager" | "one-task" | "no-health-check" | "busy-managers" | "exits" | "shared-data" | "late-health-check" | "no-restart-window" | "overcommitted" | "nothing-reserved" | "host-data" | "no-volume" | "ends-if-unhealthy" | "update-gap" | "no-node" | "large-machine" | "needs-manager" | "refused" | "not-checked" | "conflict" | "unused-ignore";
+export type FindingKind = "data-left-behind" | "short" | "restarts-used-up" | "loop" | "outage" | "quorum" | "two-writers" | "runs-twice" | "update-stuck" | "update-paused" | "rolled-back" | "requests" | "locked" | "pitfall" | "expected" | "not-back" | "route" | "too-small" | "loss" | "data-pruned" | "name-taken" | "port-change" | "network-kept" | "volume-kept" | "node-loss" | "never-restarts" | "same-node" | "local-volume" | "update" | "two-in-slot" | "host-port" | "quorum-at-risk" | "restart-window" | "bind-mount" | "depends-on" | "single-manager" | "one-task" | "no-health-check" | "busy-managers" | "exits" | "shared-data" | "late-health-check" | "no-restart-window" | "overcommitted" | "nothing-reserved" | "host-data" | "no-volume" | "ends-if-unhealthy" | "update-gap" | "no-node" | "large-machine" | "needs-manager" | "refused" | "not-checked" | "conflict" | "unused-ignore" | "port-dropped";
 
 /** Details that help to act on a finding: its place in the stack files, whether it is obvious, intended or old, how often it occurs, and the fixes that were tested. */
 export interface FindingReview {
@@ -723,7 +723,7 @@ export interface MessageArgs {
    * @example swarm cannot stop a task on an unreachable node, so the storage has to lock out the second one */
   "check.refuse_second": Record<never, never>;
   /** What helps against `updated`.
-   * @example `docker service update` resumes it; --update-failure-action and --update-max-failure-ratio keep it from pausing */
+   * @example any update of the service resumes it; --update-failure-action and --update-max-failure-ratio keep it from pausing */
   "check.continue_update": Record<never, never>;
   /** What helps against `answered`.
    * @example let clients retry, or use a load balancer that checks the health of the nodes */
@@ -845,6 +845,9 @@ export interface MessageArgs {
   /** A majority of managers has to reach each other.
    * @example a majority of the managers has to reach each other; {line} repairs the network */
   "cluster.connect_majority": { line: string };
+  /** What keeps the quorum of a swarm that has three managers or more.
+   * @example {total} managers survive the loss of only {spare} at a time. Spread them over three zones, and restart them one by one */
+  "cluster.keep_majority": { total: number; spare: number };
   /** What brings a node back, after its tasks were replaced.
    * @example {remedy}; tasks do not move back on their own */
   "cluster.tasks_stay_away": { remedy: Message };
@@ -1876,11 +1879,14 @@ export interface MessageArgs {
    * @example {service} defines the router {router}, as {file} does. The two stacks cannot share a Traefik, so each was checked alone */
   "finding.router_conflict": { service: string; router: string; file: string };
   /** A comment accepts a finding that is not there.
-   * @example this comment ignores {kind}, but its service has no such finding */
+   * @example this comment ignores {kind}, but there is no such finding for its line or its service */
   "finding.unused_ignore": { kind: string };
   /** A hint that the simulated docker client gives with an error.
    * @example {text} */
   "finding.hint": { text: string };
+  /** What helps against the missing file of a config.
+   * @example create the file. If your deployment writes it, add `# swarmlab: ignore refused` to this line */
+  "finding.create_config": Record<never, never>;
   /** What helps a proxy that needs a manager.
    * @example add the constraint `node.role==manager` */
   "finding.run_on_managers": Record<never, never>;
@@ -1891,7 +1897,7 @@ export interface MessageArgs {
    * @example update it with `order: start-first`, if two of its tasks may run at once */
   "finding.start_first": Record<never, never>;
   /** What helps against constraints that no node meets.
-   * @example compare the constraints with the output of `docker node inspect` */
+   * @example compare the constraints with the output of `docker node inspect $(docker node ls -q)` */
   "finding.compare_constraints": Record<never, never>;
   /** What helps against a reservation that is too large.
    * @example check the unit of the reservation, or name your cluster with `--against` */
@@ -2337,6 +2343,33 @@ export interface MessageArgs {
   /** Why a config or a secret cannot be changed, and what to do.
    * @example a {kind} cannot be changed once it exists: give the new one another name (`name: ...-v2` in the stack file), so that services are updated to it */
   "service.data_never_changes": { kind: string };
+  /** What keeps the completed tasks of a job from displacing others.
+   * @example upgrade the managers to Docker 29.6, or remove {job} once it has completed, or let it reserve nothing */
+  "service.release_reservations": { job: string };
+  /** What has to come before any other advice while the quorum is lost.
+   * @example bring back a majority of the managers first, since docker refuses every change until then */
+  "service.restore_quorum": Record<never, never>;
+  /** What takes back an update whose new version fails.
+   * @example {line} returns to the previous version */
+  "service.roll_back": { line: string };
+  /** What helps if the update of a task that runs once is paused.
+   * @example a task that ends within the `monitor` time of its update counts as failed, even with exit code 0. Set `failure_action: continue`, or use `mode: replicated-job` */
+  "service.ignore_early_end": Record<never, never>;
+  /** Where to see why an update was rolled back.
+   * @example {line} shows why the new tasks have failed */
+  "service.see_failed_tasks": { line: string };
+  /** What helps if a service that the stack files no longer have holds a port.
+   * @example {service} is no longer in the stack files, and keeps its port: `--prune` removes it first */
+  "service.prune_port_holder": { service: string };
+  /** What helps if another service holds a port.
+   * @example publish another port, or first remove this one from {service} */
+  "service.free_port": { service: string };
+  /** What helps if a deployment changes the mode of a service.
+   * @example a service keeps its mode: give it another name, or first remove it and its tasks with {line} */
+  "service.recreate_for_mode": { line: string };
+  /** What helps if a service outside of a stack has the name of one of its services.
+   * @example a service outside of this stack has that name: choose another, or first remove it and its tasks with {line} */
+  "service.free_name": { line: string };
   /** How to leave a line that waits.
    * @example Ctrl-C stops waiting; what the command has started continues */
   "service.interrupt": Record<never, never>;
@@ -2443,7 +2476,7 @@ export interface MessageArgs {
    * @example the proxy had no route for it */
   "traffic.no_route": Record<never, never>;
   /** A service that Traefik skips.
-   * @example {service} had no label with its port */
+   * @example {service} had no label with its port (`loadbalancer.server.port`) */
   "traffic.no_port_label": { service: string };
   /** A request that comes back.
    * @example the calls formed a cycle through {service} */
@@ -2515,7 +2548,7 @@ export interface MessageArgs {
    * @example {requests} missed tasks that the routing mesh lost when the ports changed */
   "traffic.port_change": { requests: number };
   /** What helps against `port_change`.
-   * @example `docker service update --force` brings them back; Docker 29.7 does not lose them */
+   * @example an update of the service with `--force` brings them back; Docker 29.7 does not lose them */
   "traffic.update_again": Record<never, never>;
   /** What helps against `idle`.
    * @example set TCP keepalive below 900s, or use `--endpoint-mode dnsrr` */
@@ -2572,8 +2605,14 @@ export interface MessageArgs {
    * @example exists already, and the file describes it differently ({keys}), but docker does not change it. Remove it first, or choose another name */
   "risk.network_kept": { keys: string[] };
   /** Published ports that change while old tasks run.
-   * @example its published ports change, and on {nodes} {nodes?node|nodes} with Docker before 29.7 the routing mesh misses the tasks that start beside old ones. Run `docker service update --force` afterwards to add them */
+   * @example its published ports change, and on {nodes} {nodes?node|nodes} with Docker before 29.7 the routing mesh misses the tasks that start beside old ones. Update the service with `--force` afterwards to add them */
   "risk.port_change": { nodes: number };
+  /** Ports that docker drops when it merges stack files.
+   * @example {service} does not publish {ports}, because docker keeps only one entry for each published port when it merges stack files, whatever the protocol */
+  "risk.ports_dropped": { service: string; ports: string[] };
+  /** What keeps those ports.
+   * @example define that service in only one of the files */
+  "risk.define_in_one_file": Record<never, never>;
   /** Tasks that cannot move.
    * @example if it fails, {tasks} cannot run elsewhere: {reason} */
   "risk.node_loss": { tasks: string; reason: string };
@@ -2922,6 +2961,9 @@ export interface MessageArgs {
   /** Tasks have failed, with docker's error.
    * @example {tasks} failed with "{error}" */
   "cause.failed": { tasks: string[]; error: string };
+  /** The constraint enforcer has counted the reservations of a job's completed tasks.
+   * @example the engine bug `jobs-hold-reservations` rejected {tasks} to make room for completed tasks of {job} */
+  "cause.displaced": { tasks: string[]; job: string };
   /** The scheduler could not place tasks, with docker's error.
    * @example the scheduler answered "{error}" for {tasks} */
   "cause.unplaced": { tasks: string[]; error: string };

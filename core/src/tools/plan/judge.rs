@@ -10,10 +10,10 @@ use crate::run::report::verdict::AssumptionKind;
 use crate::run::scenario::Scenario;
 use crate::run::simulation::Simulation;
 use crate::state::context::Context;
-use crate::state::message::{finding, risk};
+use crate::state::message::finding;
 use crate::state::model::{ServiceSpec, SpecPart, TaskName};
 use crate::swarm::local_data::is_local_volume;
-use crate::tools::rehearse::spec_findings;
+use crate::tools::rehearse::{dropped_ports, spec_findings};
 
 /// The changes that a snapshot of a real cluster cannot reveal, and that may update a service which looks unchanged.
 /// Each entry has the kind of assumption and its wording in the headline.
@@ -177,20 +177,6 @@ pub(super) fn add_spec_findings(
         it.at(place)
     });
     plan.verdict.add_findings(placed.collect());
-}
-
-/// Returns a finding for each service that loses published ports when docker merges the stack files.
-fn dropped_ports(stack: &str, config: &StackConfig) -> Vec<RatedFinding> {
-    let services = config.services.iter();
-    let found = services
-        .filter(|it| !it.dropped_ports.is_empty())
-        .map(|it| {
-            let name = compose::scoped(stack, &it.name);
-            let ports: Vec<String> = it.dropped_ports.iter().map(ToString::to_string).collect();
-            let message = risk::ports_dropped(&name, &ports);
-            SwarmFinding::new(FindingKind::PortDropped, &name, message).into()
-        });
-    found.collect()
 }
 
 /// Returns a finding for each problem that the stack's services still have after the deployment. These fail the plan,

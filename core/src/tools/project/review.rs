@@ -21,7 +21,8 @@ use crate::swarm::Entrance;
 use crate::swarm::local_data::has_local_data;
 use crate::tools::plan::{self, DeploymentPlan};
 use crate::tools::rehearse::{
-    SettledCluster, depends_on, is_one_off, may_be_one_off, may_run_twice, replicas, spec_findings,
+    SettledCluster, depends_on, dropped_ports, is_one_off, may_be_one_off, may_run_twice, replicas,
+    spec_findings,
 };
 use crate::tools::sizing::{self, Lose, ResizableCluster, Sizing};
 
@@ -176,6 +177,7 @@ impl<'p> StackReview<'p> {
                 .iter()
                 .flat_map(|it| depends_on(&swarm.kernel, &stack.stack, it));
             found.extend(risks.map(|it| RatedFinding::from(it.finding(&it.subject))));
+            found.extend(config.iter().flat_map(|it| dropped_ports(&stack.stack, it)));
         }
         found
     }
@@ -536,7 +538,7 @@ const fn keys_of(kind: FindingKind) -> &'static [&'static str] {
         Kind::UpdateStuck | Kind::UpdatePaused | Kind::UpdateStopsAll => {
             &["deploy", "update_config"]
         }
-        Kind::HostPort | Kind::PortChange | Kind::NoHealthCheck => &["ports"],
+        Kind::HostPort | Kind::PortChange | Kind::PortDropped | Kind::NoHealthCheck => &["ports"],
         Kind::LateHealthCheck => &["healthcheck", "interval"],
         Kind::TwoInSlot => &["stop_grace_period"],
         Kind::NoNode | Kind::NeedsManager => &["deploy", "placement", "constraints"],

@@ -31,7 +31,7 @@ pub use settle::SettledCluster;
 pub(crate) use settle::without_reads;
 pub(crate) use spec_risks::{depends_on, is_possible_for, possible_nodes, replicas, spec_risks};
 pub(crate) use specs::{
-    database_mount, is_database, late_check_ns, may_lack_manager, spec_findings,
+    database_mount, dropped_ports, is_database, late_check_ns, may_lack_manager, spec_findings,
 };
 pub use unplaced::Unplaced;
 pub(crate) use unplaced::{newly_unplaced, remedies, unplaced};

@@ -5,13 +5,14 @@ use crate::base::collections::FlatMap;
 use crate::base::time::MINUTE;
 use crate::base::units::Duration;
 use crate::docker::cli::print::binary_size;
+use crate::docker::compose::{self, StackConfig};
 use crate::node::proxy::needs_manager;
 use crate::run::report::finding::{FindingKind, RatedFinding, SwarmFinding};
 use crate::run::report::rooms::NodeCapacity;
 use crate::run::scenario::Scenario;
 use crate::state::context::Context;
 use crate::state::engine::{Image, WellKnownImage, image_name};
-use crate::state::message::{finding as message, tip};
+use crate::state::message::{finding as message, risk, tip};
 use crate::state::model::{
     Mount, MountType, NodeRole, RestartCondition, Service, ServiceMode, ServiceSpec, UpdateOrder,
 };
@@ -102,6 +103,20 @@ pub(crate) fn spec_findings(
         .map(RatedFinding::from)
         .chain(ending)
         .collect()
+}
+
+/// Returns a finding for each service that loses published ports when docker merges the stack files.
+pub(crate) fn dropped_ports(stack: &str, config: &StackConfig) -> Vec<RatedFinding> {
+    let services = config.services.iter();
+    let found = services
+        .filter(|it| !it.dropped_ports.is_empty())
+        .map(|it| {
+            let name = compose::scoped(stack, &it.name);
+            let ports: Vec<String> = it.dropped_ports.iter().map(ToString::to_string).collect();
+            let message = risk::ports_dropped(&name, &ports);
+            SwarmFinding::new(FindingKind::PortDropped, &name, message).into()
+        });
+    found.collect()
 }
 
 /// Returns the mount with the data of a database, also of one whose image is not known.

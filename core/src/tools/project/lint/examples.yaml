@@ -195,10 +195,16 @@
   stack: |
     services:
       web: {image: "nginx:1.27", volumes: ["/srv/site:/usr/share/nginx/html:ro"]}
-  cluster: |
-    cluster: {managers: [{name: manager1, paths: [/srv/site]}], workers: 1}
+  beside: [cluster.yaml, "cluster: {managers: [{name: manager1, paths: [/srv/site]}], workers: 1}"]
   command: run shop.yml --against cluster.yaml --set drain=manager1 --until 1m
   shows: bind source path does not exist
+- kind: port-dropped
+  stack: |
+    services:
+      web: {image: "caddy:2", ports: ["443:443", "443:443/udp"]}
+  beside: [shop.prod.yml, "services: {web: {environment: [MODE=live]}}"]
+  command: run shop.yml,shop.prod.yml
+  shows: "caddy:2 *:443->443/udp"
 - kind: two-in-slot
   stack: |
     services:

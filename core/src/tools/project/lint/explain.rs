@@ -14,8 +14,8 @@ struct KindExample {
     /// When a finding of a kind that usually fails is only a warning.
     unless: Option<String>,
     stack: String,
-    /// A scenario with the nodes, if the generated ones do not show the harm.
-    cluster: Option<String>,
+    /// The name and the text of a second file, if the harm needs one.
+    beside: Option<(String, String)>,
     /// The arguments of `swarmlab`.
     command: String,
     /// Words of its output that show the harm.
@@ -44,16 +44,13 @@ pub fn explanation(kind: FindingKind) -> String {
     }
     if let Some(KindExample {
         stack,
-        cluster,
+        beside,
         command,
         shows,
         ..
     }) = example
     {
-        for (name, file) in [("shop.yml", stack)]
-            .into_iter()
-            .chain(cluster.map(|it| ("cluster.yaml", it)))
-        {
+        for (name, file) in [("shop.yml".to_owned(), stack)].into_iter().chain(beside) {
             let _ = writeln!(text, "\nSave this as {name}:\n");
             text.extend(file.lines().flat_map(|it| ["    ", it, "\n"]));
         }

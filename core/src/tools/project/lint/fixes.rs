@@ -188,7 +188,7 @@ impl StackVersion<'_> {
                 && commands.insert(command)
             {
                 let lines = [
-                    "Label the node with the data before you deploy. Write its name for $(...) if no service has the name below.",
+                    "Label the node with the data before you deploy. If the service is not running under the name below, write the node for $(...).",
                     command,
                 ];
                 let text = compose::comment_on(files.get(&edit.file)?, edit.path.get(1)?, &lines)?;

@@ -43,7 +43,7 @@ pub(super) const MISTAKES: [FindingKind; 15] = {
     ]
 };
 /// The kinds that only warn. All others are about a cluster or a failure, and so belong to other commands.
-pub(super) const WARNINGS: [FindingKind; 14] = {
+pub(super) const WARNINGS: [FindingKind; 15] = {
     use FindingKind as Kind;
     [
         Kind::UpdateGap,
@@ -53,6 +53,7 @@ pub(super) const WARNINGS: [FindingKind; 14] = {
         Kind::EndsIfUnhealthy,
         Kind::NoRestartWindow,
         Kind::BindMount,
+        Kind::PortDropped,
         Kind::TwoInSlot,
         Kind::DependsOn,
         Kind::LargeMachine,
