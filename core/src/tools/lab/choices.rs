@@ -81,7 +81,7 @@ impl Lab {
     /// `seed` or `ties`.
     pub fn open_choices(&self) -> Result<Vec<OpenChoice>, Error> {
         let mut session = self.start()?;
-        if self.sets_chance || has_seed_or_ties(session.script()) {
+        if self.fixes_chance() {
             return Ok(Vec::new());
         }
         session.finish_setup()?;
@@ -93,6 +93,11 @@ impl Lab {
                 && !own.any(|it| it.kind == open.kind && (it.of.is_none() || it.of == open.of))
         });
         Ok(all)
+    }
+
+    /// Returns whether the lab sets `seed` or `ties`, so that strategies must not vary them.
+    pub(crate) fn fixes_chance(&self) -> bool {
+        self.sets_chance || self.scenario.as_ref().is_ok_and(has_seed_or_ties)
     }
 }
 

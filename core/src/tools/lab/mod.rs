@@ -4,6 +4,7 @@
 //! a test should: on a missing file, a failed command, or an expectation that does not hold. [`Lab::start`]
 //! returns a [`Session`] instead, in which a test runs commands, advances the time, injects faults and
 //! inspects the cluster. [`Lab::check`] searches for faults that the scenario does not survive.
+//! [`Lab::service`] creates a service from a [`ServiceBuilder`], and [`Session::placement`] says where its tasks are.
 //!
 //! ```
 //! use std::time::Duration;
@@ -25,11 +26,14 @@ mod apply;
 mod choices;
 mod error;
 mod fault;
+mod placement;
 mod property;
 mod questions;
 mod reports;
 mod rivals;
+mod service;
 mod session;
+mod transcript;
 mod view;
 
 use std::fmt;
@@ -38,7 +42,9 @@ use std::sync::Arc;
 pub use choices::OpenChoice;
 pub use error::Error;
 pub use fault::Fault;
+pub use placement::{ServicePlacement, TaskPlacement};
 pub use property::Property;
+pub use service::{DeployMode, ServiceBuilder};
 pub use session::{Output, Session, Task};
 pub use view::{ClusterSnapshot, NodeSnapshot};
 
@@ -59,9 +65,10 @@ pub use crate::tools::sizing::Lose;
 use crate::run::report::document::Document;
 use crate::run::report::outcome_document::{self, Story};
 use crate::run::report::{availability, traffic};
-use crate::run::scenario::{Action, OperationFilter, Step, When};
+use crate::run::scenario::{Action, NodeSetup, OperationFilter, Step, When};
 use crate::run::simulation;
 use crate::run::simulation::{Budget, RunOptions};
+use crate::shell::Line;
 use crate::tools::explore::batch::BatchInput;
 use crate::tools::explore::check::Check;
 use crate::tools::project::conclude_reviewed;
@@ -74,7 +81,8 @@ type ReadFile = Arc<dyn Fn(&str) -> Option<String> + Send + Sync>;
 #[derive(Clone)]
 pub struct Lab {
     scenario: Result<ParsedScenario, Error>,
-    files: ReadFile,
+    /// Without a source of files, the commands need no dry run to find the files that they read.
+    files: Option<ReadFile>,
 
     /// The properties that must hold at every moment, once the cluster has settled after the last step.
     always: Vec<Property>,
@@ -191,7 +199,7 @@ impl Lab {
             sets_chance,
             always: Vec::new(),
             budget: Budget::RUN,
-            files: Arc::new(|_| None),
+            files: None,
         }
     }
 
@@ -211,7 +219,7 @@ impl Lab {
     /// ```
     #[must_use]
     pub fn files(mut self, read: impl Fn(&str) -> Option<String> + Send + Sync + 'static) -> Self {
-        self.files = Arc::new(read);
+        self.files = Some(Arc::new(read));
         self
     }
 
@@ -225,10 +233,22 @@ impl Lab {
     /// `shop.yml` is `shop_web`. [`file`](Self::file) or [`files`](Self::files) provides its text.
     #[must_use]
     pub fn stack(self, file: &str) -> Self {
+        self.with_command(|it| questions::deployment(file).line(it, &PlanOptions::default()))
+    }
+
+    /// Creates a service after the other steps. If docker refuses it, [`run`](Self::run) and [`play`](Self::play)
+    /// return docker's error.
+    #[must_use]
+    pub fn service(self, service: &ServiceBuilder) -> Self {
+        self.with_command(|_| service.to_string())
+    }
+
+    /// Adds a step that runs a command on the first manager, at the time of the last step.
+    fn with_command(self, line: impl FnOnce(&ParsedScenario) -> String) -> Self {
         self.edited(|it| {
             let action = Action::Run {
                 on: it.first_manager().to_owned(),
-                line: questions::deployment(file).line(it, &PlanOptions::default()),
+                line: line(it),
             };
             let at = it.steps.last().map(|last| last.at).unwrap_or_default();
             it.steps.push(Step::new(at, action));
@@ -312,7 +332,7 @@ impl Lab {
 
     /// Starts a session at the beginning of the scenario.
     pub fn start(&self) -> Result<Session, Error> {
-        Session::new(self.scenario()?, Arc::clone(&self.files), self.budget)
+        Session::new(self.scenario()?, self.files.clone(), self.budget)
     }
 
     /// Runs the scenario many times, with one or more faults at each moment that matters, and returns the
@@ -335,14 +355,19 @@ impl Lab {
         nodes.map(|it| it.name.clone()).collect()
     }
 
+    /// Returns the machines that are in the swarm from the start, or nothing if the scenario has errors.
+    pub(crate) fn joined_machines(&self) -> Vec<NodeSetup> {
+        let nodes = self.scenario.iter().flat_map(|it| &it.nodes);
+        nodes.filter(|it| it.joined).cloned().collect()
+    }
+
     /// The scenario with the files that its commands read.
     fn scenario(&self) -> Result<ParsedScenario, Error> {
         let mut scenario = self.scenario.clone()?;
-        simulation::bring_files(&mut scenario, |name| (self.files)(name));
         let commands: Vec<_> = scenario.operations.commands().map(Into::into).collect();
-        simulation::bring_files_of(&mut scenario, &commands, |name| (self.files)(name));
+        self.bring_files(&mut scenario, &commands);
         if !self.always.is_empty() {
-            let mut setup = Session::new(scenario.clone(), Arc::clone(&self.files), self.budget)?;
+            let mut setup = Session::new(scenario.clone(), self.files.clone(), self.budget)?;
             setup.finish_setup()?;
             let when = When::Always {
                 from: next_second(setup.simulation()),
@@ -353,6 +378,13 @@ impl Lab {
                 .extend(self.always.iter().map(|it| it.expectation(when)));
         }
         Ok(scenario)
+    }
+
+    /// Gives a scenario the files that its steps and some further lines read.
+    fn bring_files(&self, scenario: &mut Scenario, more: &[Line]) {
+        if let Some(read) = &self.files {
+            simulation::bring_files_of(scenario, more, |name| read(name));
+        }
     }
 }
 

@@ -7,8 +7,6 @@ use super::{Error, Lab, Operation, ParsedScenario, SequenceFindings, SequenceSea
 use crate::run::report::rooms::NodeCapacity;
 use crate::run::scenario::Percent;
 use crate::run::scenario::ScenarioVariant;
-use crate::run::simulation::bring_files;
-use crate::run::simulation::bring_files_of;
 use crate::state::model::{Availability, TaskState};
 use crate::tools::experiment::{Experiment, ExperimentResult};
 use crate::tools::explore::sequences::{SequenceBatch, operations};
@@ -81,7 +79,7 @@ impl Lab {
     /// Runs the variants of the scenario and compares them, as `swarmlab run` does.
     pub fn experiment(&self) -> Result<ExperimentResult, Error> {
         let mut scenario = self.scenario()?;
-        scenario.bring_to_variants(&|it| bring_files(it, |name| (self.files)(name)));
+        scenario.bring_to_variants(&|it| self.bring_files(it, &[]));
         Ok(Experiment::of(&scenario, &self.budget.into())?.run())
     }
 
@@ -150,7 +148,7 @@ impl Lab {
                     .into()
             })
             .collect();
-        bring_files_of(&mut scenario, &lines, |name| (self.files)(name));
+        self.bring_files(&mut scenario, &lines);
         Ok(scenario)
     }
 }

@@ -27,7 +27,7 @@ use crate::tools::explore::sequences::StoryStep;
 #[derive(Clone)]
 pub struct Session {
     pub(super) console: Console,
-    files: ReadFile,
+    files: Option<ReadFile>,
     /// The state of the cluster before the first operation, such as a drain or an update, and after each one.
     pub(super) story: Vec<StoryStep>,
     /// A note for each operation, such as a drain, after which the cluster stayed busy or a node did not come back.
@@ -61,7 +61,7 @@ pub struct Task {
 impl Session {
     pub(super) fn new(
         scenario: ParsedScenario,
-        files: ReadFile,
+        files: Option<ReadFile>,
         budget: Budget,
     ) -> Result<Self, Error> {
         let console = Console::start(scenario, budget)?;
@@ -271,6 +271,9 @@ impl Session {
 
     /// Gives the machines the files that a command reads.
     pub(super) fn bring_files(&mut self, line: &str) -> Result<(), Error> {
+        let Some(read) = &self.files else {
+            return Ok(());
+        };
         let mut asked = BTreeSet::new();
         // List the needed files again after each one, because a stack file's references are known only once it is read.
         while let Some(name) = self
@@ -279,7 +282,7 @@ impl Session {
             .into_iter()
             .find(|name| asked.insert(name.clone()))
         {
-            if let Some(text) = (self.files)(&name) {
+            if let Some(text) = read(&name) {
                 self.console
                     .try_bring(line, &name, &text)
                     .map_err(Error::Limit)?;

@@ -59,6 +59,12 @@ impl NodeBuilder {
         self
     }
 
+    /// Pauses it, so that it keeps its tasks but takes no new ones.
+    pub const fn paused(mut self) -> Self {
+        self.0.availability = Some(Availability::Pause);
+        self
+    }
+
     /// Leaves it outside of the swarm until [`Operation::join`](crate::lab::Operation::join).
     pub const fn outside(mut self) -> Self {
         self.0.joined = Some(false);

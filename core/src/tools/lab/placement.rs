@@ -1,0 +1,176 @@
+//! Where the tasks of each service are, as plain data for the properties of a test.
+
+use std::fmt;
+use std::sync::Arc;
+
+use serde::Serialize;
+
+use super::service::ServiceBuilder;
+use super::session::Session;
+use super::view::{ClusterSnapshot, NodeSnapshot};
+use crate::base::collections::{BTreeMap, StableSort as _};
+use crate::docker::cli::print::natural;
+use crate::manager::orchestrator::task::{node_meets, parse_constraints};
+use crate::state::constraint::NODE_LABEL_PREFIX;
+use crate::state::model::{Availability, Node, NodeState, Service, TaskState};
+use crate::state::store::Store;
+
+/// A service with its spec and the node of each of its tasks. It prints as `web on w1×2 w2`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct ServicePlacement {
+    /// The name of the service.
+    pub name: String,
+    /// The current settings of the service, however it was created.
+    pub spec: ServiceBuilder,
+    /// The tasks that should run and have not ended, sorted by name.
+    pub tasks: Vec<TaskPlacement>,
+    /// The names of the nodes that meet the constraints of the service, in whatever state they are.
+    pub matching_nodes: Vec<String>,
+    /// The nodes that meet the constraints, and are ready and active. They need not have room for a task.
+    pub eligible_nodes: Vec<Arc<NodeSnapshot>>,
+}
+
+/// A task with its node, or with the reason why it has none.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct TaskPlacement {
+    /// The name of the task: `web.1`, or `web.worker1` for a global service.
+    pub name: String,
+    /// The state of the task, as the managers see it.
+    pub state: TaskState,
+    /// The node that the scheduler has given the task. It is `None` while the task is pending.
+    pub node: Option<Arc<NodeSnapshot>>,
+    /// Docker's text for a task that no node can take, such as `no suitable node (insufficient resources on 2
+    /// nodes)`. [`Session::explain`] has the reason for each node.
+    pub pending_reason: Option<String>,
+}
+
+impl ServicePlacement {
+    /// Returns the node of each task that has one. A node with two tasks comes twice.
+    pub fn nodes(&self) -> impl Iterator<Item = &NodeSnapshot> {
+        self.tasks.iter().filter_map(|it| it.node.as_deref())
+    }
+
+    /// Returns the tasks that have no node.
+    pub fn pending(&self) -> impl Iterator<Item = &TaskPlacement> {
+        self.tasks.iter().filter(|it| it.node.is_none())
+    }
+
+    /// Returns whether a node meets the constraints of the service.
+    pub fn allows(&self, node: &NodeSnapshot) -> bool {
+        self.matching_nodes.contains(&node.name)
+    }
+
+    /// Counts the tasks on each node that has one or is eligible. `per` is `"node"`, or a node label such as `"zone"`
+    /// to count by its values instead. As in the scheduler, the nodes without the label are one group, named `""`.
+    pub fn tasks_per(&self, per: &str) -> BTreeMap<String, usize> {
+        let key = per.strip_prefix(NODE_LABEL_PREFIX).unwrap_or(per);
+        let group = |node: &NodeSnapshot| match per {
+            "node" => node.name.clone(),
+            _ => node.labels.get(key).cloned().unwrap_or_default(),
+        };
+        let mut counts = BTreeMap::new();
+        for node in &self.eligible_nodes {
+            counts.insert(group(node), 0);
+        }
+        for node in self.nodes() {
+            *counts.entry(group(node)).or_default() += 1;
+        }
+        counts
+    }
+
+    /// Returns how many more tasks the fullest group of [`tasks_per`](Self::tasks_per) has than the emptiest. A spread
+    /// is even if that is 0 or 1.
+    pub fn skew(&self, per: &str) -> usize {
+        let counts = self.tasks_per(per);
+        let ends = counts.values().max().zip(counts.values().min());
+        ends.map_or(0, |(most, fewest)| most - fewest)
+    }
+}
+
+impl fmt::Display for ServicePlacement {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let mut nodes: Vec<&str> = self.nodes().map(|it| it.name.as_str()).collect();
+        nodes.order_by(|a, b| natural(a, b));
+        let verb = if nodes.is_empty() { "on no node" } else { "on" };
+        write!(f, "{} {verb}", self.name)?;
+        for same in nodes.chunk_by(|a, b| a == b) {
+            write!(f, " {}", same[0])?;
+            if same.len() > 1 {
+                write!(f, "×{}", same.len())?;
+            }
+        }
+        if self.pending().next().is_some() {
+            write!(f, ", {} pending", self.pending().count())?;
+        }
+        match self.pending().find_map(|it| it.pending_reason.as_ref()) {
+            Some(reason) => write!(f, ": {reason}"),
+            None => Ok(()),
+        }
+    }
+}
+
+impl ClusterSnapshot<'_> {
+    /// Returns where the tasks of each service are, with the services sorted by name.
+    pub fn placement(&self) -> Vec<ServicePlacement> {
+        let (store, ids) = (&self.swarm.kernel.store, &self.swarm.kernel.ids);
+        let snapshots = self.nodes().into_iter().map(Arc::new);
+        let nodes: Vec<_> = store.nodes().map(|it| &**it).zip(snapshots).collect();
+        let services = store.services().map(|service| {
+            let constraints = parse_constraints(&service.spec.task.placement.constraints);
+            let matching: Vec<&Arc<NodeSnapshot>> = (nodes.iter())
+                .filter(|(node, _)| node_meets(&constraints, node, ids))
+                .map(|(_, snapshot)| snapshot)
+                .collect();
+            ServicePlacement {
+                name: service.name().to_owned(),
+                spec: ServiceBuilder::of(&service.spec),
+                tasks: tasks_of(store, service, &nodes),
+                matching_nodes: matching.iter().map(|it| it.name.clone()).collect(),
+                eligible_nodes: (matching.into_iter())
+                    .filter(|it| {
+                        it.state == NodeState::Ready && it.availability == Availability::Active
+                    })
+                    .cloned()
+                    .collect(),
+            }
+        });
+        let mut services: Vec<ServicePlacement> = services.collect();
+        services.order_by(|a, b| natural(&a.name, &b.name));
+        services
+    }
+}
+
+fn tasks_of(
+    store: &Store,
+    service: &Service,
+    nodes: &[(&Node, Arc<NodeSnapshot>)],
+) -> Vec<TaskPlacement> {
+    let tasks = store
+        .tasks_of_service(service.id)
+        .filter(|it| it.is_wanted() && it.status.state <= TaskState::Running);
+    let tasks = tasks.map(|task| {
+        // The task of a global service names its node before the scheduler has found room there.
+        let is_placed = task.status.state >= TaskState::Assigned;
+        let node = nodes.iter().find(|(it, _)| Some(it.id) == task.node_id);
+        TaskPlacement {
+            name: store.task_name(task),
+            state: task.status.state,
+            node: node.filter(|_| is_placed).map(|(_, it)| Arc::clone(it)),
+            pending_reason: (!is_placed && !task.status.err.is_empty())
+                .then(|| task.status.err.to_string()),
+        }
+    });
+    let mut tasks: Vec<TaskPlacement> = tasks.collect();
+    tasks.order_by(|a, b| natural(&a.name, &b.name));
+    tasks
+}
+
+impl Session {
+    /// Returns where the tasks of each service are, with the services sorted by name.
+    pub fn placement(&self) -> Vec<ServicePlacement> {
+        let swarm = self.simulation().swarm();
+        ClusterSnapshot { swarm }.placement()
+    }
+}

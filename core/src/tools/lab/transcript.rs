@@ -1,0 +1,73 @@
+//! Shows what a lab does with some operations: as text for a failing test, and as a scenario file.
+
+use super::{Error, Lab, Operation, Session};
+use crate::base::units::{Bytes, Cpus};
+use crate::run::scenario::NodeSetup;
+use crate::state::context::Ties;
+use crate::state::model::Availability;
+
+impl Lab {
+    /// Plays these operations, and returns the cluster, the docker commands and faults, and the placement after the
+    /// steps and after each operation. If the run fails, the text ends with the error.
+    pub fn transcript(&self, operations: &[Operation]) -> String {
+        let mut lines = Vec::new();
+        if let Err(error) = self.transcribe(operations, &mut lines) {
+            lines.push(error.to_string());
+        }
+        lines.join("\n")
+    }
+
+    /// Plays these operations, and returns the run as a scenario file for `swarmlab run` and the playground. If a
+    /// property of the lab breaks, the file ends there.
+    pub fn replay(&self, operations: &[Operation]) -> Result<String, Error> {
+        match self.play(operations) {
+            Ok(session) => Ok(session.saved().to_yaml()),
+            Err(error) => error.replay().ok_or(error),
+        }
+    }
+
+    fn transcribe(&self, operations: &[Operation], lines: &mut Vec<String>) -> Result<(), Error> {
+        let mut session = self.start()?;
+        let scenario = session.script();
+        lines.extend(scenario.nodes.iter().map(machine_line));
+        if scenario.ties == Ties::Seeded {
+            lines.push(format!("seed {}", scenario.seed));
+        }
+        let mut shown_count = 0;
+        let mut show = |session: &Session| {
+            let steps = session.saved().scenario.steps;
+            let new = steps.iter().skip(shown_count);
+            lines.extend(new.map(|step| format!("$ {}", step.action.line())));
+            lines.extend(session.placement().iter().map(|it| format!("  {it}")));
+            shown_count = steps.len();
+        };
+        let begun = session.begin_story();
+        show(&session);
+        begun?;
+        for operation in operations {
+            let applied = session.apply(operation);
+            show(&session);
+            applied?;
+        }
+        Ok(())
+    }
+}
+
+/// Describes a machine, as in `worker w1: zone=a, 4 CPUs, 8GiB, drained`.
+fn machine_line(machine: &NodeSetup) -> String {
+    let labels = machine.labels.iter();
+    let mut facts: Vec<String> = labels
+        .map(|(key, value)| format!("{key}={value}"))
+        .collect();
+    facts.push(format!("{} CPUs", Cpus(machine.cpu_nano)));
+    facts.push(Bytes(machine.memory_bytes.unsigned_abs()).to_string());
+    match machine.availability {
+        Availability::Active => {}
+        Availability::Pause => facts.push("paused".to_owned()),
+        Availability::Drain => facts.push("drained".to_owned()),
+    }
+    if !machine.joined {
+        facts.push("not joined".to_owned());
+    }
+    format!("{} {}: {}", machine.role, machine.name, facts.join(", "))
+}
