@@ -49,6 +49,7 @@ pub use {
     node::{agent, mesh, traffic},
     run::console,
     state::{api, ca, constraint, engine, network, raft, request_stats},
+    tools::cases,
 };
 
 pub use compat::modules::*;

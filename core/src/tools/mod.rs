@@ -3,8 +3,9 @@
 //!
 //! May use: `base`, `shell`, `state`, `manager`, `node`, `swarm`, `docker`, `run`.
 //! Modules, each using only those before it: `rehearse`, `remedy`, `explore`, `experiment`, `plan`, `import`,
-//! `maintenance`, `sizing`, `project`, `lab`, `course`, `pages`, `playground_schema`, `strategies`.
+//! `maintenance`, `sizing`, `project`, `lab`, `cases`, `course`, `pages`, `playground_schema`, `strategies`.
 
+pub mod cases;
 pub mod course;
 pub mod experiment;
 pub mod explore;
