@@ -76,6 +76,9 @@ enum RowEdit {
     Lower { row: usize, column: usize },
     /// Clears a row and lowers another number by one. A case with one node fewer often needs one replica fewer too.
     ClearAndLower { row: usize },
+    /// Clears a row and raises a number in another of its kind by one, so that one service can take the place of two.
+    /// Shrinking still ends, because fewer rows are left.
+    ClearAndRaise { row: usize },
 }
 
 /// Tries the edits in a circle, until a whole round has not made the case smaller. It goes on after a success instead of
@@ -94,7 +97,8 @@ impl CandidateSource<CaseRows> for RowShrinker {
             let rows = (0..best.len()).rev();
             (self.edits).extend(rows.clone().map(|row| RowEdit::Clear { row }));
             (self.edits).extend(cells(best).map(|(row, column)| RowEdit::Lower { row, column }));
-            (self.edits).extend(rows.map(|row| RowEdit::ClearAndLower { row }));
+            (self.edits).extend(rows.clone().map(|row| RowEdit::ClearAndLower { row }));
+            (self.edits).extend(rows.map(|row| RowEdit::ClearAndRaise { row }));
         }
         self.fruitless_count = if is_new { 0 } else { self.fruitless_count + 1 };
         if self.fruitless_count >= self.edits.len() {
@@ -135,6 +139,17 @@ impl RowEdit {
                     ))
                 });
                 lowered.collect()
+            }
+            Self::ClearAndRaise { row } => {
+                let Some(rows) = cleared(row) else {
+                    return Vec::new();
+                };
+                // Rows of one kind have the same length, and begin with 1 if they are in use.
+                let is_heir = |other: &[usize]| other.len() == rows[row].len() && other[0] > 0;
+                let raised = cells(&rows)
+                    .filter(|&(other, column)| column > 0 && is_heir(&rows[other]))
+                    .map(|(row, column)| with(&rows, (row, column), rows[row][column] + 1));
+                raised.collect()
             }
         }
     }
