@@ -9,6 +9,7 @@ from ._lab import Lab, Report
 from ._property import Property
 from ._questions import Answer, maintain, plan, size
 from ._search import SequenceFindings, SequenceSearch, search
+from ._service import Service, ServicePlacement, TaskPlacement
 from ._session import Session
 from ._sweep import Sweep, sweep
 from .errors import (
@@ -44,9 +45,12 @@ __all__ = [
     "Search",
     "SequenceFindings",
     "SequenceSearch",
+    "Service",
+    "ServicePlacement",
     "Session",
     "SwarmlabError",
     "Sweep",
+    "TaskPlacement",
     "ViolationError",
     "check",
     "experiment",

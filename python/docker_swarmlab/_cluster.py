@@ -20,6 +20,8 @@ class Node:
     drained: bool = field(default=False, kw_only=True)
     outside: bool = field(default=False, kw_only=True)
     """It is not in the swarm until the operation `join NAME`."""
+    paused: bool = field(default=False, kw_only=True)
+    """It keeps its tasks, but takes no new ones. `drained` wins over it."""
 
     def _keys(self) -> dict[str, object]:
         keys = {
@@ -28,7 +30,7 @@ class Node:
             "labels": dict(self.labels) or None,
             "cpus": self.cpus,
             "memory": self.memory,
-            "availability": "drain" if self.drained else None,
+            "availability": "drain" if self.drained else "pause" if self.paused else None,
             "joined": False if self.outside else None,
         }
         return {key: value for key, value in keys.items() if value is not None}
@@ -64,7 +66,7 @@ def describe(cluster: Machines) -> list[str]:
                 *(f"{key}={value}" for key, value in node.labels.items()),
                 f"{node.cpus:g} CPUs" if node.cpus else None,
                 node.memory,
-                "drained" if node.drained else None,
+                "drained" if node.drained else "paused" if node.paused else None,
                 "not joined" if node.outside else None,
             ]
             lines.append(f"{role} {name}: {', '.join(filter(None, facts))}".removesuffix(": "))

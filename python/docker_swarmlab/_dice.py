@@ -36,6 +36,12 @@ class Dice:
         number = self.random.choice(likely or range(limit))
         return self._draw(st.integers(number, number))
 
+    def row(self, limits: Sequence[int], likely: Sequence[int]) -> tuple[int, ...]:
+        """A number below each limit, which can shrink to 0 together. A seed dictates `likely`."""
+        if self.dictates:
+            return self._draw(st.tuples(*(st.integers(number, number) for number in likely)))
+        return self._draw(st.tuples(*(st.integers(0, limit - 1) for limit in limits)))
+
     def several(self, most: int, length: int, item: Callable[[], T]) -> list[T]:
         """Up to `most` items. A seed dictates `length` of them."""
         items: list[T] = []

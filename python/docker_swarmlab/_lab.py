@@ -13,6 +13,7 @@ from ._cluster import Nodes, cluster_text
 from ._document import Document
 from ._frames import decode
 from ._property import Property
+from ._service import Service
 from ._session import Session
 from ._source import Duration, Source, StrPath, Value, read, written
 from .errors import RunError
@@ -145,10 +146,17 @@ class Lab:
 
         Entries that the lab has for the same subject win. One that a run never meets has no effect.
         """
-        if not choices:
+        return self._amended(choices, ())
+
+    def service(self, *services: Service) -> Self:
+        """A lab that also creates these services, after its other steps."""
+        return self._amended((), [service._json() for service in services])
+
+    def _amended(self, choices: Sequence[str], services: Sequence[str]) -> Self:
+        if not choices and not services:
             return self
         text, count = (
-            self._core.chosen(choices, self._source.settling),
+            self._core.amended(choices, services, self._source.settling),
             self._core.expectation_count(),
         )
         return self._with_text(text, tuple(range(count - len(self._source.settling), count)))
@@ -156,8 +164,11 @@ class Lab:
     def _with_text(self, text: str, settling: tuple[int, ...] | None = None) -> Self:
         if settling is None:
             settling = self._source.settling
+        return self._with_source(replace(self._source, text=text, settings=[], settling=settling))
+
+    def _with_source(self, source: Source) -> Self:
         lab = object.__new__(type(self))
-        lab.__setstate__(replace(self._source, text=text, settings=[], settling=settling))
+        lab.__setstate__(source)
         return lab
 
     def operations(self) -> list[str]:
@@ -166,9 +177,15 @@ class Lab:
 
     def play(self, operations: Iterable[str] = ()) -> Session:
         """Run the steps, and then these operations. Raises `ViolationError`."""
-        if isinstance(operations, str):
-            raise TypeError("play takes a list of operations")
-        return Session(self._core.play(list(operations)))
+        return Session(self._core.play(_listed(operations, "play")))
+
+    def transcript(self, operations: Iterable[str] = ()) -> str:
+        """The cluster, the commands and the placements of `play`, and its error if it fails."""
+        return self._core.transcript(_listed(operations, "transcript"))
+
+    def replay(self, operations: Iterable[str] = ()) -> str:
+        """The run of `play` as a scenario file, for `swarmlab run` and the playground."""
+        return self._core.replay(_listed(operations, "replay"))
 
     def run(self, *, check: bool = True) -> Report:
         """Run to the end. With `check`, raise `RunError` if a command or an expectation fails.
@@ -195,3 +212,9 @@ class Lab:
 
     def __repr__(self) -> str:
         return f"<Lab {self._source.name}>"
+
+
+def _listed(operations: Iterable[str], method: str) -> list[str]:
+    if isinstance(operations, str):
+        raise TypeError(f"{method} takes a list of operations")
+    return list(operations)

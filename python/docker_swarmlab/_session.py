@@ -7,6 +7,7 @@ from datetime import timedelta
 
 from . import _native
 from ._frames import Rows, decode, decode_rows
+from ._service import ServicePlacement
 from ._source import Duration, written
 from .errors import ViolationError
 from .results import ClusterSnapshot, Event, NodeSnapshot, Output, Task, Verdict
@@ -63,6 +64,10 @@ class Session:
     def nodes(self) -> Rows[NodeSnapshot]:
         """The nodes with their labels, free resources and serving tasks."""
         return decode_rows(NodeSnapshot, json.loads(self._core.nodes()))
+
+    def placement(self) -> Rows[ServicePlacement]:
+        """Where the tasks of each service are, with the services sorted by name."""
+        return decode_rows(ServicePlacement, json.loads(self._core.placement()))
 
     def apply(self, operation: str) -> None:
         """Do an operation such as `maintain w1` from beginning to end.

@@ -1,4 +1,4 @@
-"""Hypothesis strategies and a state machine: clusters, operations and choices for your own lab."""
+"""Hypothesis strategies and a state machine: clusters, services, operations and choices."""
 
 from collections.abc import Callable
 from contextlib import suppress
@@ -28,8 +28,32 @@ from ._draws import (  # noqa: E402
     places_of,
     valid,
 )
+from ._placements import (  # noqa: E402
+    DrawnOperation,
+    PlacementCase,
+    ServiceFeature,
+    any_clusters,
+    placements,
+    placements_on,
+    services_on,
+)
 
-__all__ = ["LabMachine", "Story", "choices", "clusters", "sequences", "stories", "stories_on"]
+__all__ = [
+    "DrawnOperation",
+    "LabMachine",
+    "PlacementCase",
+    "ServiceFeature",
+    "Story",
+    "any_clusters",
+    "choices",
+    "clusters",
+    "placements",
+    "placements_on",
+    "sequences",
+    "services_on",
+    "stories",
+    "stories_on",
+]
 
 # A nearly full cluster is the fullest of this many.
 _CANDIDATE_COUNT = 4

@@ -42,6 +42,9 @@ impl OpenChoice {
 
 /// Reads entries, and checks them against the machines of a scenario.
 pub(crate) fn parse(entries: &[String], scenario: &ParsedScenario) -> PyResult<Vec<Choice>> {
+    if entries.is_empty() {
+        return Ok(Vec::new());
+    }
     let bare = scenario.edited(|it| it.choices = ChoiceList::default());
     let text = format!("choices:\n- {}\n{}", entries.join("\n- "), bare.to_yaml());
     let (parsed, _warnings) = ParsedScenario::parse(&text)

@@ -21,7 +21,7 @@ use crate::choices::{self, OpenChoice};
 use crate::property::{self, PropertyFields};
 use crate::report::{Masked, render};
 use crate::session::Session;
-use crate::{error, files};
+use crate::{cases, error, files};
 
 /// `docker_swarmlab._source.Source`.
 #[derive(FromPyObject)]
@@ -134,12 +134,14 @@ impl Lab {
         py.detach(|| lab.to_yaml().map_err(error::of_lab))
     }
 
-    /// The text of a scenario with these choices. The expectations with the indices `settling` begin when the steps
-    /// have settled, which the choices may delay: they get a new beginning, and come last.
-    fn chosen(
+    /// The text of a scenario with these choices, and with these services, which are given as JSON. The expectations
+    /// with the indices `settling` begin when the steps have settled, which both may delay: they get a new beginning,
+    /// and come last.
+    fn amended(
         &self,
         py: Python<'_>,
         entries: Vec<String>,
+        services: Vec<String>,
         settling: Vec<usize>,
     ) -> PyResult<String> {
         py.detach(move || {
@@ -157,7 +159,10 @@ impl Lab {
                     scenario.expectations.push(expectation);
                 }
             }
-            let lab = self.lab_of(scenario).choose(chosen);
+            let mut lab = self.lab_of(scenario).choose(chosen);
+            for service in &services {
+                lab = lab.service(&cases::service(service)?);
+            }
             let lab = always.into_iter().fold(lab, lab::Lab::always);
             lab.to_yaml().map_err(error::of_lab)
         })
@@ -208,6 +213,16 @@ impl Lab {
                 .map(Session::new)
                 .map_err(error::of_lab)
         })
+    }
+
+    fn transcript(&self, py: Python<'_>, operations: Vec<String>) -> PyResult<String> {
+        let operations = property::operations(operations)?;
+        Ok(py.detach(|| self.lab().transcript(&operations)))
+    }
+
+    fn replay(&self, py: Python<'_>, operations: Vec<String>) -> PyResult<String> {
+        let operations = property::operations(operations)?;
+        py.detach(|| self.lab().replay(&operations).map_err(error::of_lab))
     }
 
     /// The report, and why the run has failed if it has.

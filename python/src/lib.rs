@@ -7,6 +7,7 @@
 #![cfg(not(test))]
 
 mod batch;
+mod cases;
 mod choices;
 
 mod error;
@@ -28,6 +29,8 @@ mod _native {
 
     #[pymodule_export]
     use crate::batch::{Batch, Findings, Results};
+    #[pymodule_export]
+    use crate::cases::{PlacementCases, service_command};
     #[pymodule_export]
     use crate::choices::OpenChoice;
     #[pymodule_export]

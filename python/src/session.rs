@@ -98,6 +98,10 @@ impl Session {
         self.with(py, |session| Ok(json!(session.nodes()).to_string()))
     }
 
+    fn placement(&self, py: Python<'_>) -> PyResult<String> {
+        self.with(py, |session| Ok(json!(session.placement()).to_string()))
+    }
+
     fn apply(&self, py: Python<'_>, operation: &str) -> PyResult<()> {
         let operation = crate::property::operation(operation)?;
         self.with(py, |session| session.apply(&operation))
