@@ -7,6 +7,7 @@
 
 mod answers;
 mod availability;
+mod beliefs;
 mod broken;
 mod choices;
 mod comparisons;
@@ -21,6 +22,8 @@ mod operations;
 mod oracle;
 mod pages;
 mod placement;
+mod placement_cases;
+mod placement_guide;
 mod proofs;
 mod proved_clusters;
 mod proxies;
