@@ -2,7 +2,7 @@
 //!
 //! `rustdoc` turns rustdoc's JSON into a `listing`, `signature` writes the types in it, and `compare`
 //! has the rules. The first listing has the hidden items too, because programs could use them. Later
-//! listings have only what is documented.
+//! listings have only what is documented. Hiding an item later does not release it from a listing.
 //!
 //! cargo-semver-checks skips hidden items and does not compare types. cargo-public-api prints a type by
 //! the place of its definition, so it reports every move as a change.
@@ -25,6 +25,8 @@ use listing::Listing;
 const RELEASES: &str = "xtask/released-api";
 /// The listing that has hidden items too, and so tells which types are new.
 const COMPLETE: &str = "de91349.txt";
+/// The most items that the documentation may show, so that a reader can survey them.
+const DOCUMENTED_COUNT_MAX: usize = 350;
 
 /// Write the listing of the core's public API, which later versions must keep
 #[derive(clap::Args, Debug)]
@@ -47,7 +49,7 @@ pub fn main(arguments: &Arguments) -> anyhow::Result<ExitCode> {
     Ok(ExitCode::SUCCESS)
 }
 
-/// Fails if the core breaks a program that was written for a release.
+/// Fails if the core breaks a program that was written for a release, or documents too many items.
 pub fn check() -> anyhow::Result<String> {
     let core = document_core()?;
 
@@ -76,6 +78,13 @@ pub fn check() -> anyhow::Result<String> {
         );
         notes.push(format!("{} items of {release}", released.items.len()));
     }
+    let current = rustdoc::listing(&core, &Listing::default())?;
+    let count = current.items.values().filter(|it| !it.is_hidden).count();
+    anyhow::ensure!(
+        count <= DOCUMENTED_COUNT_MAX,
+        "the core documents {count} items, and {DOCUMENTED_COUNT_MAX} are enough. Hide what users do not need in core/src/lib.rs."
+    );
+    notes.push(format!("{count} documented"));
     Ok(notes.join(", "))
 }
 

@@ -87,6 +87,19 @@ fn compatible_changes_pass() {
 }
 
 #[test]
+fn a_released_item_stays_guarded_once_it_is_hidden() {
+    let released = listing(RELEASED, &Listing::default()).documented();
+    let hidden = format!("#[doc(hidden)] {RELEASED}");
+    let breaks = |source: &str| compare::breaks(&released, &listing(source, &released), &[]);
+    assert_eq!(breaks(&hidden), [""; 0]);
+    let changed = (hidden.replace("pub count", "pub notes: u8, pub count"))
+        .replace("pub fn finish", "fn finish");
+    let found = breaks(&changed).join("\n");
+    assert!(found.contains("`simulation::Report` has grown"), "{found}");
+    assert!(found.contains("no longer has `fn finish("), "{found}");
+}
+
+#[test]
 fn a_later_release_freezes_only_what_is_documented() {
     let source = "
         #[doc(hidden)] pub use run::start as begin;

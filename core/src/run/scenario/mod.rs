@@ -5,6 +5,17 @@
 //! docker command is valid is only known during a run, and [`Step::place`] lets later errors point
 //! into the file.
 //!
+//! ```
+//! use swarmlab_core::scenario::ParsedScenario;
+//!
+//! let text = "{cluster: {managers: 1, workers: 2}, steps: [{at: 10s, crash: worker1}]}";
+//! let (mut scenario, _warnings) = ParsedScenario::parse(text)?;
+//! assert_eq!((scenario.nodes.len(), scenario.steps.len()), (3, 1));
+//! scenario.seed = 7;
+//! assert!(scenario.to_yaml().contains("seed: 7"));
+//! # Ok::<(), swarmlab_core::values::Diagnostics>(())
+//! ```
+//!
 //! There are two sets of types. The private ones (`ClusterFile`, `StepFile`, ...) mirror the file
 //! key by key; serde reads and writes them, the JSON Schema is generated from them, and editors
 //! show their doc comments. The public ones ([`NodeSetup`], [`Step`], ...) are used by the rest of
