@@ -176,15 +176,13 @@ fn assert_cured<'f>(
         let mut known = before.values().filter(|it| is_like(it));
         known.any(|it| it["id"] == new["id"] || new["fails"] == false)
     };
-    // The services of these tests can get in each other's way only through a volume, so any other finding of another
-    // service is not the doing of a change to this one.
+    // A change to a service cannot lose the quorum. It can reach the other service of these tests only through a volume.
     let service = &cured[0].1["review"]["service"];
     let is_apart = |new: &Value| {
-        let other = &new["review"]["service"];
+        let (other, kind) = (&new["review"]["service"], &new["kind"]);
+        let is_of_other = other.is_string() && other != service;
         service.is_string()
-            && other.is_string()
-            && other != service
-            && !["shared-data", "two-writers"].contains(&new["kind"].as_str().unwrap_or_default())
+            && (kind == "quorum" || is_of_other && kind != "shared-data" && kind != "two-writers")
     };
     for (id, new) in after
         .iter()
