@@ -21,7 +21,7 @@ pub(crate) struct Inputs {
         value_delimiter = ','
     )]
     pub(crate) compose_file: Vec<PathBuf>,
-    /// Take the files as one stack with this name; default: the name of its first file
+    /// Take the files as one stack with this name, or name the stack at the top of the checkout; default: the name of its first file
     #[arg(long, value_name = "STACK")]
     pub(crate) name: Option<String>,
     /// Scenario with the cluster to deploy to, after its steps have run; default: a made-up cluster
