@@ -82,6 +82,7 @@ impl EffectKind {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub struct CauseChain {
     /// The kind of problem that the chain explains.
     pub effect: EffectKind,

@@ -33,11 +33,20 @@ pub fn explanation(kind: FindingKind) -> String {
         serde_yaml::from_str(include_str!("examples.yaml")).unwrap_or_default();
     let example = examples.into_iter().find(|it| it.kind == kind);
     let mut text = format!("{}: {}\n\n", kind.as_str(), kind.about());
-    text += &match example.as_ref().and_then(|it| it.unless.as_ref()) {
-        Some(unless) => format!("`swarmlab lint` fails for it, but only warns if {unless}.\n"),
-        None if MISTAKES.contains(&kind) => "`swarmlab lint` fails for it.\n".to_owned(),
-        None if WARNINGS.contains(&kind) => "`swarmlab lint` reports it, and passes.\n".to_owned(),
-        None => "`swarmlab lint` does not report it; other commands do.\n".to_owned(),
+    let unless = example.as_ref().and_then(|it| it.unless.as_ref());
+    let _ = match unless {
+        Some(unless) => writeln!(
+            text,
+            "`swarmlab lint` fails for it, but only warns if {unless}."
+        ),
+        None if MISTAKES.contains(&kind) => writeln!(text, "`swarmlab lint` fails for it."),
+        None if WARNINGS.contains(&kind) => {
+            writeln!(text, "`swarmlab lint` reports it, and passes.")
+        }
+        None => writeln!(
+            text,
+            "`swarmlab lint` does not report it; other commands do."
+        ),
     };
     if let Some(remedy) = kind.remedy() {
         let _ = writeln!(text, "What helps: {remedy}.");

@@ -9,6 +9,7 @@ use crate::node::proxy::{ProxyView, named_routers};
 use crate::run::report::finding::{FindingKind, RatedFinding, SwarmFinding};
 use crate::state::message::finding as message;
 use crate::state::model::{PortProtocol, PublishMode, Service};
+use crate::state::store::Store;
 use crate::tools::rehearse::is_routed;
 
 /// What the other stacks add to the findings of one.
@@ -49,7 +50,7 @@ fn services(stack: &DeployedStack) -> impl Iterator<Item = &Service> {
         .swarm
         .iter()
         .map(|it| &it.simulation.swarm().kernel.store);
-    stores.flat_map(|it| it.services()).map(|it| &**it)
+    stores.flat_map(Store::services).map(|it| &**it)
 }
 
 /// Returns the neighbourhood of each stack.
