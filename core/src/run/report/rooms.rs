@@ -34,7 +34,11 @@ impl NodeCapacity {
         let takes_room = |task: &&Arc<Task>| task.status.state <= TaskState::Running;
         let tasks: Vec<&Arc<Task>> = store.tasks_of_node(node.id).filter(takes_room).collect();
         let sum = |amount: fn(&Task) -> i64| {
-            let amounts = tasks.iter().map(|task| amount(task));
+            // The pending task of a global service names its node, but the scheduler reserves nothing for it.
+            let placed = tasks
+                .iter()
+                .filter(|task| task.status.state >= TaskState::Assigned);
+            let amounts = placed.map(|task| amount(task));
             amounts.fold(0, i64::saturating_add)
         };
         Self {

@@ -4,7 +4,8 @@ use serde::Serialize;
 
 use super::error::Error;
 use super::session::{Session, unknown};
-use crate::state::model::{Availability, Labels, NodeRole, NodeState, Service, Task, TaskState};
+use crate::run::report::rooms::NodeCapacity;
+use crate::state::model::{Availability, Labels, NodeRole, NodeState, Service, Task};
 use crate::swarm::Swarm;
 
 /// The cluster at one moment, as an invariant sees it.
@@ -69,22 +70,7 @@ impl ClusterSnapshot<'_> {
     pub fn nodes(&self) -> Vec<NodeSnapshot> {
         let store = &self.swarm.kernel.store;
         let nodes = store.nodes().map(|node| {
-            let has = node
-                .description
-                .as_ref()
-                .and_then(|it| it.resources.as_ref());
-            let (mut cpu_free_nano, mut memory_free_bytes) =
-                has.map_or((0, 0), |it| (it.cpu_nano, it.memory_bytes));
-            // The pending task of a global service names its node, but the scheduler reserves nothing for it.
-            let is_placed = |state| (TaskState::Assigned..=TaskState::Running).contains(&state);
-            for task in store
-                .tasks_of_node(node.id)
-                .filter(|it| is_placed(it.status.state))
-            {
-                let reserved = &task.spec.resources.reservations;
-                cpu_free_nano = cpu_free_nano.saturating_sub(reserved.cpu_nano);
-                memory_free_bytes = memory_free_bytes.saturating_sub(reserved.memory_bytes);
-            }
+            let room = NodeCapacity::of(store, node);
             let services = |counts: fn(&Swarm, &Task) -> bool| {
                 let tasks = store
                     .tasks_of_node(node.id)
@@ -98,9 +84,9 @@ impl ClusterSnapshot<'_> {
                 state: node.status.state,
                 availability: node.spec.availability,
                 labels: node.spec.annotations.labels.clone(),
-                cpu_free_nano,
-                memory_free_bytes,
-                name: node.hostname().to_owned(),
+                cpu_free_nano: room.cpu_free_nano(),
+                memory_free_bytes: room.memory_free_bytes(),
+                name: room.node,
                 serving: services(Swarm::is_healthy),
                 available: services(Swarm::is_available),
             }
