@@ -36,7 +36,7 @@ pub(crate) struct Lint {
     /// Print the tested fixes as a patch for git apply; no file is changed
     #[arg(long, conflicts_with = "format")]
     pub(crate) diff: bool,
-    /// Print only what fails, and the last line
+    /// Leave out the warnings
     #[arg(long, short)]
     pub(crate) quiet: bool,
     /// Number of managers and workers, such as 1+3; default: 3 managers and enough workers

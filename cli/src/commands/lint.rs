@@ -42,7 +42,7 @@ fn write_text(out: &mut impl io::Write, lint: &LintReport, is_quiet: bool) -> io
     let (mut items, mut notes) = (lint.items(), lint.notes());
     if is_quiet {
         items.retain(|it| it.verdict == Some(Rating::Bad));
-        notes.clear();
+        notes = Vec::from_iter(lint.note_on_nodes());
     }
     for item in &items {
         let style = if item.verdict == Some(Rating::Bad) {
@@ -85,7 +85,13 @@ fn write_patch(lint: &LintReport) -> io::Result<()> {
             );
         }
     }
-    complain!("{}", lint.patch_summary());
+    for line in lint
+        .note_on_nodes()
+        .into_iter()
+        .chain([lint.patch_summary()])
+    {
+        complain!("{line}");
+    }
     Ok(())
 }
 

@@ -411,6 +411,11 @@ fn the_traefik_of_one_stack_serves_the_routes_of_another() {
         ("edge", entry_point("${ENTRY}"), ""),
         ("edge", entry_point("websecure"), "route web"),
         ("edge", RULE.to_owned(), "route web"),
+        (
+            "edge",
+            format!("{RULE}, 'traefik.http.middlewares.a.basicauth.users=${{USERS}}'"),
+            "route web",
+        ),
         ("default", entry_point("web"), "route web"),
     ] {
         let project = Project::of(&[
@@ -437,6 +442,11 @@ fn a_label_that_selects_a_proxy_is_on_managers() {
         );
         let project = Project::of(&[("s.yml", &format!("{PROXY}{deploy}{web}"))]);
         assert_eq!(mistakes(&project, "lint"), "");
+        assert!(
+            project
+                .words("lint")
+                .contains("only managers have the labels")
+        );
         assert!(!project.words("plan s.yml --all").contains("not a manager"));
     }
 }
@@ -542,6 +552,24 @@ fn a_missing_config_hides_no_other_finding_and_can_be_accepted() {
     );
     let accepted = Project::of(&[("s.yml", &format!("{text} # swarmlab: ignore refused"))]);
     assert_eq!(mistakes(&accepted, "lint"), "needs-manager proxy");
+}
+
+#[test]
+fn a_comment_accepts_a_snippet_that_is_no_yaml() {
+    for (comment, expected) in [("", "refused -"), (" # swarmlab: ignore refused", "")] {
+        let snippet =
+            format!("  services:\n    web: {{image: app}}\n    ]{comment}\nversion: '3'\n");
+        let project = Project::of(&[
+            ("s.yml", "services: {web: {image: app}}"),
+            ("snippet.yml", &snippet),
+        ]);
+        assert_eq!(
+            mistakes(&project, "lint"),
+            expected,
+            "{}",
+            project.run("lint").0
+        );
+    }
 }
 
 #[test]

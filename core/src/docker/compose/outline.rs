@@ -188,9 +188,8 @@ impl StackOutline {
 
     /// Returns the comments that contain a word. `text` is the one that the outline was made of.
     pub(crate) fn comments_with<'t>(&self, text: &'t str, word: &str) -> Vec<WrittenComment<'t>> {
-        let Some(root) = self.root.as_ref().filter(|_| text.contains(word)) else {
-            return Vec::new();
-        };
+        let unparsed = ComposeNode::new(ComposeValue::Null);
+        let root = self.root.as_ref().unwrap_or(&unparsed);
         let (services, source) = (root.at("services").entries(), SourceText::new(text));
         let keys = || services.iter().chain(root.entries()).map(|it| it.key_span);
         let found = comments(text, root)

@@ -155,6 +155,9 @@ assumptions! {
         "calls are not followed, so these work while their `depends_on` is down",
         "a `calls` step";
     Placeholder "placeholder", "these unset variables have ordinary values when you deploy", "export them";
+    ManagerLabel "manager-label",
+        "these proxies need a manager's socket, so only managers have the labels and names that they ask for",
+        "the constraint `node.role==manager`";
 }
 
 impl AssumptionKind {

@@ -149,8 +149,8 @@ impl StackProject {
         self.unsearched.push(absolute(&self.folder, path));
     }
 
-    /// Lets [`Self::add_folder`] also add the other versions of a stack. That suits a command which never deploys them
-    /// together.
+    /// Lets [`Self::add_folder`] also add the other versions of a stack, and those with a syntax error. That suits a
+    /// command which never deploys them together.
     pub const fn take_all_versions(&mut self) {
         self.takes_versions = true;
     }
@@ -168,6 +168,10 @@ impl StackProject {
                 // program's template may have a `version` too, and need not be valid YAML.
                 let is_meant = plain_rank(path).is_some() || text.contains("services");
                 match StackOutline::syntax_error(text).filter(|_| is_meant) {
+                    // As a stack, the file gets docker's error at its line, where a comment can accept it.
+                    Some(_) if self.takes_versions => {
+                        self.add_stack(None, vec![(path.clone(), text.clone())])
+                    }
                     Some(why) => self.add_unreadable(path, &why),
                     None => self.left_out.push(path.clone()),
                 }

@@ -47,7 +47,20 @@ impl StackReview<'_> {
         shown: &SpecEdit,
     ) -> Option<Vec<StackEdit>> {
         let written = self.services.get(service)?;
-        let keys: Value = serde_yaml::from_str(&shown.forms(service).keys).ok()?;
+        let mut keys: Value = serde_yaml::from_str(&shown.forms(service).keys).ok()?;
+        let spec = self
+            .simulation
+            .swarm()
+            .kernel
+            .store
+            .service_by_name(service)
+            .map(|it| &it.spec);
+        // A file need not spell out the order that its rollbacks have already.
+        if spec.is_some_and(|it| *edit == SpecEdit::Order(it.rollback.unwrap_or_default().order)) {
+            keys.get_mut("deploy")?
+                .as_object_mut()?
+                .remove("rollback_config");
+        }
         let mut path = vec!["services", written.name.as_str()];
         let mut leaf = &keys;
         while let Some((key, value)) = leaf.as_object().and_then(|it| it.iter().next_back()) {

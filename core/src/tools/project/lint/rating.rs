@@ -5,6 +5,8 @@ use super::ignores;
 use super::neighbours::Neighbourhood;
 use crate::base::collections::FlatSet;
 use crate::docker::compose::StackText;
+use crate::node::proxy::needs_manager;
+use crate::run::report::document::FileLocation;
 use crate::run::report::finding::{
     FindingKind, FindingSubject, RatedFinding, ServiceTrouble, SubjectKind, SwarmFinding,
     SwarmObserver,
@@ -18,7 +20,7 @@ use crate::swarm::Swarm;
 use crate::tools::project::{STAND_IN, StackReview};
 use crate::tools::rehearse::{
     Risk, RiskKind, UnservedRoute, dead_routes, is_database, is_self_contained, may_be_one_off,
-    replicas, running_traefiks,
+    may_lack_manager, replicas, running_traefiks,
 };
 
 /// The kinds that fail, unless [`StackRating::doubt`] finds that the owner may want what they describe.
@@ -186,13 +188,23 @@ impl DeployedStack {
             .assumed
             .iter()
             .filter(|it| it.is(AssumptionKind::OneOff))
-            .flat_map(|it| &it.subjects);
+            .flat_map(|it| it.subjects.clone());
+        let proxies = swarm.kernel.store.services().filter(|it| {
+            needs_manager(&it.spec.task)
+                && !may_lack_manager(swarm, it)
+                && selects(it, &["node.labels.", "engine.labels.", "node.hostname"])
+                && !selects(it, &["node.role"])
+        });
         for (kind, subjects) in [
             (AssumptionKind::OneOff, one_offs.collect()),
-            (AssumptionKind::Proxy, Vec::from_iter(&unproxied)),
+            (
+                AssumptionKind::ManagerLabel,
+                proxies.map(|it| it.name().to_owned()).collect(),
+            ),
+            (AssumptionKind::Proxy, unproxied),
         ] {
             let mut own = Verdict::empty();
-            own.assume(kind, subjects.into_iter().map(shown));
+            own.assume(kind, subjects.iter().map(shown));
             own.assumed
                 .into_iter()
                 .for_each(|it| it.merge_into(&mut verdict.assumed));
@@ -325,35 +337,53 @@ impl StackRating<'_> {
         Some(finding)
     }
 
-    /// Gives a finding about a mount the line of that mount, and words without the size of the generated cluster.
+    /// Gives a finding about a mount or a route the line of that item, and words that name its service but not the size
+    /// of the generated cluster.
     fn restate(&self, finding: &mut RatedFinding, service: &Service) {
-        let [volume, path, target] =
-            ["volume", "path", "target"].map(|it| text_argument(&finding.message, it));
+        use FindingKind as Kind;
+        let (name, old) = (service.name(), &finding.message);
+        let [volume, path, target] = ["volume", "path", "target"].map(|it| text_argument(old, it));
+        let label = ["label", "name", "router"]
+            .iter()
+            .find_map(|it| text_argument(old, it));
+        let is_mount = |item: &str| {
+            item.split(':')
+                .skip(1)
+                .any(|it| Some(it) == target.as_deref())
+        };
+        let is_label = |item: &str| label.as_ref().is_some_and(|it| item.contains(it));
         finding.message = match (finding.kind, volume, path) {
-            (FindingKind::LocalVolume, Some(it), _) if replicas(service) > Some(1) => {
-                message::splits_volume(service.name(), &it)
+            (Kind::LocalVolume, Some(it), _) if replicas(service) > Some(1) => {
+                message::splits_volume(name, &it)
             }
-            (FindingKind::LocalVolume, Some(it), _) => message::leaves_volume(service.name(), &it),
-            (FindingKind::BindMount, _, Some(it)) => message::needs_path(service.name(), &it),
+            (Kind::LocalVolume, Some(it), _) => message::leaves_volume(name, &it),
+            (Kind::BindMount, _, Some(it)) => message::needs_path(name, &it),
+            (Kind::Route, ..) => message::within(name, old.clone()),
             _ => return,
         };
-        let Some(written) = self.review.services.get(service.name()) else {
-            return;
+        let place = match finding.kind {
+            Kind::Route => self.place_of_item(service, &["deploy", "labels"], &is_label),
+            _ => self.place_of_item(service, &["volumes"], &is_mount),
         };
-        let lines = written.stack.files.iter().rev().find_map(|file| {
-            let key = self.review.outlines.get(file.as_str())?.key(&[
-                "services",
-                &written.name,
-                "volumes",
-            ])?;
-            let index = key.items.iter().position(|it| {
-                it.split(':')
-                    .skip(1)
-                    .any(|it| Some(it) == target.as_deref())
-            })?;
+        finding.place = place.or(finding.place.take());
+    }
+
+    fn place_of_item(
+        &self,
+        service: &Service,
+        keys: &[&str],
+        is_meant: &dyn Fn(&str) -> bool,
+    ) -> Option<FileLocation> {
+        let written = self.review.services.get(service.name())?;
+        written.stack.files.iter().rev().find_map(|file| {
+            let key = self
+                .review
+                .outlines
+                .get(file.as_str())?
+                .key(&[&["services", &written.name], keys].concat())?;
+            let index = key.items.iter().position(|it| is_meant(it))?;
             Some(self.stack.lone.place(file, key.item_lines[index]))
-        });
-        finding.place = lines.or(finding.place.take());
+        })
     }
 
     /// Whether the owner may well want what a finding of one of the [`MISTAKES`] describes.
@@ -392,11 +422,10 @@ impl StackRating<'_> {
         };
         let name = self.review.services.get(service.name()).map(|it| &it.name);
         let is_meant = |text: &&StackText| match &text.path[..] {
-            // A host in a rule makes no difference to whether its route works.
             [_, own, below @ ..] => {
                 Some(own) == name
                     && below.iter().any(|it| keys.contains(&it.as_str()))
-                    && !text.written.contains('`')
+                    && !is_harmless_label(text)
             }
             _ => false,
         };
@@ -410,6 +439,17 @@ impl StackRating<'_> {
             .collect();
         unset.into_iter().cloned().collect()
     }
+}
+
+/// Whether a text is a label whose variables cannot decide if a route works: they are in a name, in a host of a rule, or
+/// in the settings of a middleware.
+fn is_harmless_label(text: &StackText) -> bool {
+    let (key, value) = match &text.path[..] {
+        [.., labels] if labels == "labels" => text.written.split_once('=').unwrap_or_default(),
+        [.., labels, key] if labels == "labels" => (key.as_str(), text.written.as_str()),
+        _ => return false,
+    };
+    key.contains(".middlewares.") || !key.is_empty() && !value.starts_with('$')
 }
 
 /// Whether a service has a constraint `KEY==VALUE` whose key begins with one of `keys`.

@@ -172,16 +172,7 @@ impl LintReport {
                 )
             }));
         }
-        let needs_nodes = |it: &RatedFinding| {
-            it.fails
-                && matches!(
-                    it.kind,
-                    Kind::LocalVolume | Kind::HostData | Kind::NeedsManager
-                )
-        };
-        if self.options.nodes.is_none() && open().any(needs_nodes) {
-            notes.push("Assumed: the swarm has three managers and several workers → `--nodes 1+0` for a single node, or your own numbers".to_owned());
-        }
+        notes.extend(self.note_on_nodes());
         notes.extend(
             self.verdict
                 .assumed
@@ -189,6 +180,20 @@ impl LintReport {
                 .map(|it| format!("Assumed: {it} → {}", it.remedy)),
         );
         notes
+    }
+
+    /// Returns what was assumed about the nodes, if a mistake would be none with fewer of them.
+    pub fn note_on_nodes(&self) -> Option<String> {
+        use FindingKind as Kind;
+        let mut failing = self.verdict.findings.iter().filter(|it| it.fails);
+        let matters = failing.any(|it| {
+            matches!(
+                it.kind,
+                Kind::LocalVolume | Kind::HostData | Kind::NeedsManager
+            )
+        });
+        let text = "Assumed: the swarm has three managers and several workers → `--nodes 1+2` for one manager, `--nodes 1+0` for one node";
+        (matters && self.options.nodes.is_none()).then(|| text.to_owned())
     }
 
     /// Returns the last line, which counts the findings and the fixes.
