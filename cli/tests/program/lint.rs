@@ -77,7 +77,7 @@ fn each_finding_is_a_line_and_the_last_line_counts_them() {
 
         cache, result have one replica each, so they are down while their node is.
         result has `depends_on`, which has no effect in a swarm.
-        Assumed: the swarm has three managers and several workers → `--nodes 1+0` for a single node, or your own numbers
+        Assumed: the swarm has three managers and several workers → `--nodes 1+2` for one manager, `--nodes 1+0` for one node
         2 mistakes and 2 warnings in 1 stack. `--diff` prints the fixes, which were tested in a simulated swarm.
     "#]].assert_eq(&text);
     assert_eq!(code, Some(1));
@@ -114,16 +114,15 @@ fn the_patch_keeps_the_comments_and_says_what_comes_first() {
            proxy:
              image: nginx:1.27
              ports: [{target: 80, published: 80, mode: host}]
-        @@ -11,6 +17,8 @@
+        @@ -11,6 +17,6 @@
              deploy:
                mode: global
                update_config:
         -        order: start-first  # no gap
         +        order: stop-first  # no gap
-        +      rollback_config:
-        +        order: stop-first
            result: {image: 'example/result:1', ports: ['81:80'], depends_on: [cache]}
          volumes: {cache: {}}
+        Assumed: the swarm has three managers and several workers → `--nodes 1+2` for one manager, `--nodes 1+0` for one node
         The patch fixes 2 mistakes. Label the nodes before you deploy, as its comments say; until then, the pinned services cannot start.
     "#]].assert_eq(&project.run("lint --diff").0);
 }
@@ -171,6 +170,7 @@ volumes: {data: {}}
         +                    - node.labels.shop_data==true
              web: {image: 'example/web:1', deploy: *deploy}
          volumes: {data: {}}
+        Assumed: the swarm has three managers and several workers → `--nodes 1+2` for one manager, `--nodes 1+0` for one node
         The patch fixes 2 mistakes. Label the nodes before you deploy, as its comments say; until then, the pinned services cannot start.
     "#]].assert_eq(&Project::of(&[("shop.yml", text)]).run("lint --diff").0);
 }
