@@ -231,7 +231,7 @@ fn mistakes(findings: &[Value]) -> BTreeSet<String> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(law_case_count(24)))]
+    #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(law_case_count(24)) })]
 
     #[test]
     fn the_findings_of_a_service_depend_on_nothing_else(

@@ -217,16 +217,17 @@ impl TextEditor<'_> {
         if self.is_flow(map) {
             return Some((start..end, format!(" {}", new.flow(true))));
         }
-        // A comment behind the old value stays on the line of the key.
-        let (value, line_end) = (
-            self.style.after_key(&new, self.depth(map)?),
-            self.line_end(end),
-        );
+        let (depth, line_end) = (self.depth(map)?, self.line_end(end));
+        let value = self.style.after_key(&new, depth);
         let (first, rest) = value.split_at(value.find(['\r', '\n']).unwrap_or(value.len()));
-        Some((
-            start..line_end,
-            [first, &self.text[end..line_end], rest].concat(),
-        ))
+        // The comments in and behind the old value stay: the first on the line of the key, and the others below it.
+        let inside = (self.comments.iter()).filter(|it| (start..end).contains(&it.start));
+        let kept: Vec<String> = inside
+            .map(|it| format!(" {}", &self.text[it.clone()]))
+            .chain((end < line_end).then(|| self.text[end..line_end].to_owned()))
+            .collect();
+        let kept = kept.join(&format!("{}{:depth$}", self.style.line_end, ""));
+        Some((start..line_end, [first, &kept, rest].concat()))
     }
 
     /// Returns where a value begins, behind its anchor and the comments that follow that.
