@@ -82,13 +82,14 @@ def placements(
     min_services: int = 1,
     max_services: int = 3,
     features: Sequence[ServiceFeature] | None = None,
-    max_operations: int = 0,
+    max_operations: int | None = None,
     operations: Sequence[DrawnOperation] | None = None,
 ) -> st.SearchStrategy[PlacementCase]:
     """Clusters of any shape with services that fit them, and operations. All shrink together.
 
     The services have only the given `features`, and the operations are of the given kinds. `None`
-    allows all. The counts go up to 100.
+    allows all. `max_operations` is 3 if `operations` is given, and 0 otherwise. The counts go up
+    to 100.
     """
     workers, services = (min_workers, max_workers), (min_services, max_services)
     return _cases(None, workers, services, features, max_operations, operations)
@@ -100,10 +101,13 @@ def placements_on(
     min_services: int = 1,
     max_services: int = 3,
     features: Sequence[ServiceFeature] | None = None,
-    max_operations: int = 0,
+    max_operations: int | None = None,
     operations: Sequence[DrawnOperation] | None = None,
 ) -> st.SearchStrategy[PlacementCase]:
-    """Like `placements`, for a lab with its own cluster. The services come after its steps."""
+    """Like `placements`, for a lab with its own cluster. The services come after its steps.
+
+    The operations also scale and update the lab's own services, except jobs.
+    """
     return _cases(lab, (0, 0), (min_services, max_services), features, max_operations, operations)
 
 
@@ -127,9 +131,11 @@ def _cases(
     workers: tuple[int, int],
     services: tuple[int, int],
     features: Sequence[str] | None,
-    max_operations: int,
+    max_operations: int | None,
     operations: Sequence[str] | None,
 ) -> st.SearchStrategy[PlacementCase]:
+    if max_operations is None:
+        max_operations = 0 if operations is None else 3
     if (least := min(*workers, *services, max_operations)) < 0:
         raise ValueError(f"a number of workers, services or operations is negative: {least}")
     if isinstance(features, str) or isinstance(operations, str):

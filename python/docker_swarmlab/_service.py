@@ -101,13 +101,14 @@ class ServicePlacement:
     def tasks_per(self, per: str) -> dict[str, int]:
         """Count the tasks on each node that has one or is eligible.
 
-        `per` is `"node"`, or a node label such as `"zone"` to count by its values instead. The
-        nodes without the label are one group, named `""`.
+        `per` is `"node"` or `"node.hostname"`, or a node label such as `"zone"` to count by its
+        values instead. The nodes without the label are one group, named `""`. So a label that no
+        node has gives one group, and a skew of 0.
         """
         key = per.removeprefix("node.labels.")
 
         def group(node: NodeSnapshot) -> str:
-            return node.name if per == "node" else node.labels.get(key, "")
+            return node.name if per in {"node", "node.hostname"} else node.labels.get(key, "")
 
         counts = dict.fromkeys(map(group, self.eligible_nodes), 0)
         for name in map(group, self.nodes()):

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any, get_args
 
 import pytest
-from hypothesis import HealthCheck, Phase, given, seed, settings
+from hypothesis import HealthCheck, Phase, find, given, seed, settings
 from hypothesis import strategies as st
 
 from docker_swarmlab import CommandError, Lab, Node, Property, Service, ServicePlacement
@@ -93,6 +93,13 @@ def test_the_file_of_a_case_repeats_it(case: PlacementCase) -> None:
 def test_services_fit_a_lab_of_the_caller(case: PlacementCase, service: Service) -> None:
     assert [one.name for one in case.play().placement()] == ["own", "svc1"]
     assert not any("zone" in constraint for constraint in service.constraints)
+
+
+def test_kinds_of_operations_alone_draw_some() -> None:
+    lab = OWN.service(Service("own"))
+    cases = placements_on(lab, min_services=0, max_services=0, operations=["scale-up"])
+    (own,) = find(cases, lambda case: bool(case.operations), settings=FEW).play().placement()
+    assert own.tasks_per("node.hostname") == {"w1": 1, "w2": 1}
 
 
 @FEW

@@ -264,6 +264,20 @@ fn services_fit_a_lab_of_the_caller() -> Result<(), Error> {
 }
 
 #[test]
+fn operations_reach_the_services_of_the_lab() -> Result<(), Error> {
+    let lab = Lab::cluster(1, 2).service(&ServiceBuilder::new("own").replicas(2));
+    let cases = placements_on(&lab).services(0..=0);
+    let cases = samples(&cases.operations(1, &[DrawnOperation::ScaleUp]), 12);
+    assert!(cases.iter().any(|it| !it.operations.is_empty()));
+    for case in cases {
+        let own = case.play()?.placement().remove(0);
+        assert_eq!(own.tasks.len() > 2, !case.operations.is_empty());
+        assert_eq!(own.tasks_per("node.hostname"), own.tasks_per("node"));
+    }
+    Ok(())
+}
+
+#[test]
 fn a_pending_global_task_reserves_nothing() -> Result<(), Error> {
     let agent = ServiceBuilder::new("agent").mode(DeployMode::Global);
     let lab = Lab::cluster(1, 0).service(&agent.memory_reserved_mib(9 << 10));

@@ -24,7 +24,7 @@ use self::operation::{OperationTargets, SlotOperation};
 use self::service::DrawnService;
 use crate::base::collections::StableSort as _;
 use crate::run::scenario::{NodeSetup, is_zone_name};
-use crate::tools::lab::Lab;
+use crate::tools::lab::{DeployMode, Lab, ServiceBuilder};
 
 /// The most workers, services or operations of a case. Each that it could have costs a row, even if it is absent.
 const COUNT_MAX: usize = 100;
@@ -38,6 +38,8 @@ pub struct PlacementCases {
     own_lab: Option<Arc<Lab>>,
     /// The machines of `own_lab`, each in a slot of its own.
     own_machines: Vec<Option<NodeSetup>>,
+    /// The services that the steps of `own_lab` create. They take the slots before the drawn ones.
+    own_services: Vec<Option<ServiceBuilder>>,
     /// The keys of the node labels, with those that name zones first.
     label_keys: Vec<String>,
     workers: RangeInclusive<usize>,
@@ -63,6 +65,7 @@ pub fn placements() -> PlacementCases {
     PlacementCases {
         own_lab: None,
         own_machines: Vec::new(),
+        own_services: Vec::new(),
         label_keys: cluster::LABEL_KEYS.map(str::to_owned).into(),
         workers: 1..=6,
         services: 1..=3,
@@ -73,16 +76,23 @@ pub fn placements() -> PlacementCases {
 }
 
 /// Like [`placements`], for a lab with its own cluster. The drawn services fit the machines that are in the swarm from
-/// the start, and are created after the lab's steps. A lab that sets `seed` or `ties` keeps them.
+/// the start, and are created after the lab's steps. The operations also scale and update the lab's own services,
+/// except jobs. A lab that sets `seed` or `ties` keeps them.
 pub fn placements_on(lab: &Lab) -> PlacementCases {
     let machines = lab.joined_machines();
     let keys = machines.iter().flat_map(|it| it.labels.keys());
     let mut label_keys: Vec<String> = keys.cloned().collect();
     label_keys.order_by(|a, b| (!is_zone_name(a), a).cmp(&(!is_zone_name(b), b)));
     label_keys.dedup();
+    // The error of a lab that cannot be played comes again when a case is played.
+    let services = lab.play(&[]).into_iter().flat_map(|it| it.placement());
+    let own_services = services
+        .filter(|it| matches!(it.spec.mode, DeployMode::Replicated | DeployMode::Global))
+        .map(|it| Some(it.spec));
     PlacementCases {
         own_lab: Some(Arc::new(lab.clone())),
         own_machines: machines.into_iter().map(Some).collect(),
+        own_services: own_services.collect(),
         label_keys,
         ..placements()
     }
@@ -157,7 +167,7 @@ impl PlacementCases {
         case.services = services.iter().flatten().cloned().collect();
         let mut targets = OperationTargets {
             machines,
-            services,
+            services: [self.own_services.clone(), services].concat(),
             zone_key: self.label_keys.first().map(String::as_str),
         };
         let operations = slots.operations.iter().flatten();
@@ -183,10 +193,13 @@ impl PlacementCases {
         let services = dice.slots(&self.services, count, |dice| {
             service::roll(dice, &self.features, &self.label_keys, &filled)
         });
+        let own = self.own_services.iter().map(|_| Some(()));
+        let drawn = services.iter().map(|it| it.as_ref().map(drop));
+        let targets: Vec<_> = own.chain(drawn).collect();
         // Long sequences are likelier, because most of what they can break needs an earlier operation.
         let count = (dice.count(&operation_counts)).max(dice.count(&operation_counts));
         let operations = dice.slots(&operation_counts, count, |dice| {
-            operation::roll(dice, &self.operation_kinds, &filled, &services)
+            operation::roll(dice, &self.operation_kinds, &filled, &targets)
         });
         Ok(CaseSlots {
             seed,

@@ -1,4 +1,4 @@
-//! Draws operations on the nodes and the drawn services of a case.
+//! Draws operations on the nodes and the services of a case.
 
 use serde::Deserialize;
 

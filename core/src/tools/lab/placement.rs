@@ -62,12 +62,13 @@ impl ServicePlacement {
         self.matching_nodes.contains(&node.name)
     }
 
-    /// Counts the tasks on each node that has one or is eligible. `per` is `"node"`, or a node label such as `"zone"`
-    /// to count by its values instead. As in the scheduler, the nodes without the label are one group, named `""`.
+    /// Counts the tasks on each node that has one or is eligible. `per` is `"node"` or `"node.hostname"`, or a node
+    /// label such as `"zone"` to count by its values instead. As in the scheduler, the nodes without the label are one
+    /// group, named `""`. So a label that no node has gives one group, and a skew of 0.
     pub fn tasks_per(&self, per: &str) -> BTreeMap<String, usize> {
         let key = per.strip_prefix(NODE_LABEL_PREFIX).unwrap_or(per);
         let group = |node: &NodeSnapshot| match per {
-            "node" => node.name.clone(),
+            "node" | "node.hostname" => node.name.clone(),
             _ => node.labels.get(key).cloned().unwrap_or_default(),
         };
         let mut counts = BTreeMap::new();
