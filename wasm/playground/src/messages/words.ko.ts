@@ -723,9 +723,11 @@ export const ko: Wording = {
     `${service}의 포트 ${port}번은 ${file}에서도 공개합니다. 두 스택은 한 스웜에서 실행할 수 없어 따로 검사했습니다`,
   "finding.router_conflict": ({ service, router, file }) =>
     `${service}의 라우터 ${josa(router, "은/는")} ${file}에도 있습니다. 두 스택은 Traefik을 함께 쓸 수 없어 따로 검사했습니다`,
-  "finding.unused_ignore": ({ kind }) => `이 주석은 ${josa(kind, "을/를")} 무시하지만 그 줄이나 서비스에 그런 문제가 없습니다`,
+  "finding.unused_ignore": ({ kind }) =>
+    `이 주석은 ${josa(kind, "을/를")} 무시하지만 그 줄이나 서비스에 그런 문제가 없습니다`,
   "finding.hint": ({ text }) => text,
-  "finding.create_config": () => "파일을 만드세요. 배포할 때 만들어지는 파일이라면 이 줄에 `# swarmlab: ignore refused`를 적으세요",
+  "finding.create_config": () =>
+    "파일을 만드세요. 배포할 때 만들어지는 파일이라면 이 줄에 `# swarmlab: ignore refused`를 적으세요",
   "finding.run_on_managers": () => "제약 조건 `node.role==manager`를 추가하세요",
   "finding.keep_with_data": () =>
     "제약 조건으로 서비스를 데이터가 있는 노드에 고정하거나, 모든 노드가 접근할 수 있는 스토리지를 쓰세요",
@@ -801,7 +803,8 @@ export const ko: Wording = {
   "proxy.not_read": ({ service }) =>
     `${service}의 레이블을 읽는 Traefik이 없습니다. ${code("traefik.enable")}, 프로바이더와 그 제약 조건을 확인하세요`,
   "proxy.no_traefik": () => "Traefik을 실행하는 서비스가 없습니다",
-  "proxy.other_network": ({ service }) => `Traefik이 ${josa(service, "을/를")} 호출하는 네트워크에 연결되어 있지 않습니다`,
+  "proxy.other_network": ({ service }) =>
+    `Traefik이 ${josa(service, "을/를")} 호출하는 네트워크에 연결되어 있지 않습니다`,
   "proxy.container_labels": ({ service }) =>
     `${service}의 레이블은 컨테이너에 있지만 Traefik은 ${code("deploy")} 아래의 레이블을 읽습니다`,
   "proxy.gone": ({ port, service }) => `${port}번 포트가 더 이상 ${service}에 연결되지 않습니다`,
