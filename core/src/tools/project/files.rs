@@ -170,7 +170,7 @@ impl StackProject {
                 match StackOutline::syntax_error(text).filter(|_| is_meant) {
                     // As a stack, the file gets docker's error at its line, where a comment can accept it.
                     Some(_) if self.takes_versions => {
-                        self.add_stack(None, vec![(path.clone(), text.clone())])
+                        self.add_stack(None, vec![(path.clone(), text.clone())]);
                     }
                     Some(why) => self.add_unreadable(path, &why),
                     None => self.left_out.push(path.clone()),
