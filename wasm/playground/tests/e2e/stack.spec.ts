@@ -53,7 +53,7 @@ test("a mistake is marked at its line, and the findings follow the edit", async 
   await expect(page.locator(".findings")).toContainText("app_web");
 });
 
-test("a finding without a fix says what was tried, and keeps its advice", async ({ page }) => {
+test("a finding without a fix says what was tried, and does not advise it", async ({ page }) => {
   await open(page);
   await paste(
     page,
@@ -61,7 +61,7 @@ test("a finding without a fix says what was tried, and keeps its advice", async 
       "    volumes: [./data:/var/lib/postgresql/data]\n    deploy:\n      replicas: 2\n",
   );
   await checked(page);
-  await expect(page.locator(".findings > li", { hasText: "is a database" })).toContainText(
-    /No fix was found\.\s+Tried: scale app_db down to 1.*Not tested:.*one replica/s,
-  );
+  const finding = page.locator(".findings > li", { hasText: "is a database" });
+  await expect(finding).toContainText(/No fix was found\.\s+Tried: scale app_db down to 1/);
+  await expect(finding).not.toContainText("Not tested:");
 });
