@@ -44,9 +44,9 @@ pub(crate) struct WrittenKey {
 /// A comment of a file.
 pub(crate) struct WrittenComment<'t> {
     pub(crate) line: u32,
-    /// Its text, with the `#`.
+    /// The text of the comment, with the `#`.
     pub(crate) text: &'t str,
-    /// The services on whose lines it stands, or directly above whose key.
+    /// The services on whose lines the comment stands, or directly above whose key.
     pub(crate) services: Vec<String>,
 }
 

@@ -115,7 +115,7 @@ impl ProxyView {
         self
     }
 
-    /// Whether it is on the network through which it calls a service. None if no route leads to that service.
+    /// Returns whether the proxy is on the network through which it calls a service, or `None` if no route leads there.
     pub(crate) fn reaches(&self, service: ServiceId) -> Option<bool> {
         let calls = self.table.routes.iter().flat_map(|it| it.handling.calls());
         let networks = calls.filter_map(|call| match &call.upstream {

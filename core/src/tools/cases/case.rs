@@ -8,7 +8,7 @@ use crate::tools::lab::{ClusterBuilder, Error, Lab, Operation, ServiceBuilder, S
 
 /// A generated test case: a cluster, services that fit it, and operations.
 ///
-/// Its `Debug` form, which proptest prints for a failure, plays the case and shows the cluster, the docker commands and
+/// For a failure, proptest prints the `Debug` form, which plays the case and shows the cluster, the docker commands and
 /// the placement. A test may change the fields, for example in `prop_map` to give each service a constraint.
 #[derive(Clone)]
 #[non_exhaustive]

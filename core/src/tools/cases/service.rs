@@ -62,11 +62,11 @@ pub(super) struct DrawnService<'k> {
 /// How a constraint relates to the anchor.
 #[derive(Clone, Copy)]
 enum AnchorRelation {
-    /// It asks for the anchor's value.
+    /// The constraint asks for the anchor's value.
     Same,
-    /// It excludes a value that another node has.
+    /// The constraint excludes a value that another node has.
     NotOther,
-    /// It asks for a value that no node has.
+    /// The constraint asks for a value that no node has.
     Unmatched,
 }
 

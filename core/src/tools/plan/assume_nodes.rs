@@ -98,7 +98,7 @@ struct ServiceWish {
     avoided: Vec<NodeMark>,
     is_single: bool,
     has_data: bool,
-    /// Whether it only works on a manager and names no role, so that its owner has labelled managers for it.
+    /// Whether the service only works on a manager and names no role, so that its owner has labelled managers for it.
     selects_managers: bool,
 }
 

@@ -16,7 +16,7 @@ use crate::tools::rehearse::is_routed;
 #[derive(Default)]
 pub(super) struct Neighbourhood {
     pub(super) conflicts: Vec<RatedFinding>,
-    /// Its routes beside the other stacks. None if it is only judged alone.
+    /// The routes of the stack beside the other stacks, or `None` if the stack is only judged alone.
     pub(super) routes: Option<StackRoutes>,
 }
 
