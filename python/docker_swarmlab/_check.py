@@ -26,14 +26,16 @@ class Search:
     """The maximum number of moments at which each fault is tried."""
     seeds: int = 1
     runs: int = 1000
-    """Beyond this many runs, choices and then cases are sampled.
+    """The limit on all runs, random ones included. Beyond it, choices and cases are sampled.
 
-    With the default, a small cluster may take more runs to get a proof.
+    With the default, a check may take more runs, as `swarmlab check` does without `--runs`.
     """
     only_expected: bool = False
     """Check only the scenario's own expectations."""
     remedies: bool = True
     """Test changes against the worst findings."""
+    random_runs: int | None = None
+    """The number of random runs in all, on top of `runs`. By default, each failure gets 20."""
 
     def __post_init__(self) -> None:
         if not 0 <= self.faults <= 3:
@@ -42,6 +44,8 @@ class Search:
             raise ValueError(f"kinds must be a list such as ['power'], found {self.kinds!r}")
         for name in ("moments", "seeds", "runs"):
             check_count(name, getattr(self, name))
+        if self.random_runs:
+            check_count("random_runs", self.random_runs)
 
 
 class Findings(Document, Table):
@@ -57,7 +61,7 @@ class Findings(Document, Table):
         self.runs: list[int] = data["runs"]
         """The numbers of runs without faults, with one, with two, and so on."""
         self.certainty = decode(Certainty, data["verdict"]["certainty"])
-        """Whether what holds does so for every choice of ties and timing, or in a sample."""
+        """How many directed and random runs were played, and what the directed ones cover."""
         self.requirements = native.requirements()
         self.problems = decode_rows(Problem, data["problems"])
         """What goes wrong without any fault."""

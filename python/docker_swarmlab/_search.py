@@ -25,7 +25,7 @@ class SequenceSearch:
     seeds: int = field(default=1, kw_only=True)
     runs: int = field(default=100_000, kw_only=True)
     """Beyond this many runs, choices and then sequences are sampled. With the default, a search
-    that cannot become a proof ends after about 5,000 runs."""
+    that cannot try every choice ends after about 5,000 directed runs."""
     only_expected: bool = field(default=False, kw_only=True)
     """Check only the lab's own expectations and properties."""
     remedies: bool = field(default=True, kw_only=True)
@@ -33,6 +33,9 @@ class SequenceSearch:
     """The maximum number of failures during and between the operations."""
     kinds: Sequence[str] | None = field(default=None, kw_only=True)
     """Of these failures, such as `["power", "network"]`."""
+    random_runs: int | None = field(default=None, kw_only=True)
+    """The number of random runs in all, on top of `runs`. By default, each operation and each
+    failure gets 20."""
 
     def __post_init__(self) -> None:
         if not 1 <= self.depth <= 8:
@@ -45,6 +48,8 @@ class SequenceSearch:
             raise ValueError("kinds chooses among the failures: add faults=1")
         check_count("seeds", self.seeds)
         check_count("runs", self.runs)
+        if self.random_runs:
+            check_count("random_runs", self.random_runs)
 
 
 class SequenceFindings(Answer):

@@ -240,10 +240,12 @@ class Race:
 @stored
 @dataclass(frozen=True, slots=True)
 class Certainty:
-    """For which choices of ties and timing a search knows that its requirements hold."""
+    """What a search has tried against the requirements that did not break."""
 
     kind: Literal["every-choice", "sample", "not-decided"]
     runs: int
+    """The number of directed runs."""
+    random_runs: int = 0
 
 
 @stored

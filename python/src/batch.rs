@@ -55,7 +55,7 @@ impl<B: batch::Batch> Pool<B> {
 #[derive(Clone)]
 enum Runs {
     Sweep(Arc<Pool<SweepBatch>>),
-    Check(Arc<Pool<CaseBatch>>, Search),
+    Check(Arc<Pool<CaseBatch>>, (Search, Option<usize>)),
     Sequences(Arc<Pool<SequenceBatch>>, SequenceSearch),
 }
 
@@ -75,6 +75,7 @@ struct Wanted {
     moments: usize,
     seeds: u32,
     runs: usize,
+    random_runs: Option<usize>,
     only_expected: bool,
 }
 
@@ -85,6 +86,7 @@ struct WantedSequences {
     lasting: String,
     seeds: u64,
     runs: usize,
+    random_runs: Option<usize>,
     only_expected: bool,
     remedies: bool,
     faults: usize,
@@ -149,6 +151,7 @@ impl Batch {
 
     #[staticmethod]
     fn check(py: Python<'_>, lab: Py<Lab>, search: Wanted) -> PyResult<Self> {
+        let random_runs = search.random_runs;
         let search = Search {
             kinds: match search.kinds {
                 Some(names) => names
@@ -164,11 +167,12 @@ impl Batch {
             seed_count: search.seeds.into(),
             only_expected: search.only_expected,
         };
+        let search = (search, random_runs);
         let batch = prepare_check(py, lab.get(), &lab.get().scenario, &search)?;
         Ok(Self {
             lab,
             run_count: batch.run_count(),
-            warning: batch.check().shortfall(&search),
+            warning: batch.check().shortfall(&search.0),
             runs: Runs::Check(Pool::new(batch), search),
         })
     }
@@ -180,6 +184,7 @@ impl Batch {
             lasting,
             seeds,
             runs,
+            random_runs,
             only_expected,
             remedies,
             faults,
@@ -187,14 +192,14 @@ impl Batch {
         } = wanted;
         let mut search = SequenceSearch::new(depth);
         search.budget = lab.get().budget;
-        search.fault_count_max = faults;
+        (search.fault_count_max, search.random_run_count) = (faults, random_runs);
         search.kinds = kinds
             .iter()
             .flatten()
             .map(|name| kind(name))
             .collect::<PyResult<_>>()?;
         search.lasting_ns = error::duration_ns(&lasting)?;
-        // The default stands for no `--runs`, with which a sample ends sooner than a proof.
+        // The default stands for no `--runs`, with which a sample ends sooner than a search of every choice.
         search.sample_count_max = (runs != search.run_count_max).then_some(runs);
         (search.seed_count, search.run_count_max) = (seeds, runs);
         (search.only_expected, search.tries_remedies) = (only_expected, remedies);
@@ -226,15 +231,16 @@ fn prepare_check(
     py: Python<'_>,
     lab: &Lab,
     scenario: &ParsedScenario,
-    search: &Search,
+    (search, random_runs): &(Search, Option<usize>),
 ) -> PyResult<CaseBatch> {
     let Lab { name, input, .. } = lab;
     let mut batch = py
-        .detach(|| CaseBatch::prepare(input, scenario, search, "", lab.budget))
+        .detach(|| CaseBatch::begin(input, scenario, (search, *random_runs), "", lab.budget))
         .map_err(|errors| error::of_scenario(&errors, &input.text, name, &input.settings))?;
     if search.run_count_max == Search::default().run_count_max {
         batch.allow_proof();
     }
+    interruptible(py, |go_on| batch.list(go_on))?;
     Ok(batch)
 }
 

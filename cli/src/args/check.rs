@@ -16,8 +16,9 @@ injected.
 
 With --depth, it tries operations in a row instead, the shortest sequences first; --faults adds failures to them.
 
-Both try each placement, timing and race that a real swarm leaves to chance, or a sample of them if that exceeds \
---runs. The last line says which. --ties, the key `ties` and --seeds fix the draws instead. Both test their remedies.
+Both direct their runs through each placement and race with the earliest and latest timings, or through a sample of \
+them if that exceeds --runs. Both also play ordinary runs with random seeds and moments. The last line says what was \
+tried. --ties, the key `ties` and --seeds fix the draws instead, and get no random runs. Both test their remedies.
 
 Examples:
   swarmlab check docker-compose.yml
@@ -35,6 +36,8 @@ Examples:
       failures that only matter in pairs
   swarmlab check --faults 0 scenario.yaml
       no failures: do the expectations hold for every placement?
+  swarmlab check --random-runs 20000 scenario.yaml
+      look for failures that need rare timings
   swarmlab check --only-expected --keep broken scenario.yaml
       for CI; replay the failing cases with `swarmlab run broken/*.yaml`
   swarmlab check --from-docker --accepted accepted.yml --fail-on high
@@ -43,7 +46,7 @@ Examples:
       after Ctrl-C or a crash, the same command continues
 
 Exit codes:
-  0  nothing breaks, for every choice or in a sample
+  0  nothing broke in any run
   1  at least one failure breaks something, or it is not decided
   2  invalid arguments or an unreadable file";
 
@@ -80,9 +83,12 @@ pub(crate) struct Check {
     /// Repeat everything with N random seeds, instead of searching the choices
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u32).range(1..=100_000_000), help_heading = SEARCH)]
     pub(crate) seeds: u32,
-    /// Number of runs to spend; beyond it, choices and then cases are sampled. Default: 1000, or what a proof takes on a small cluster; with --depth, up to 100000 for a proof and about 5000 for a sample, or 10000 and 1000 on a generated cluster
+    /// Number of runs to spend, random ones included. Default: about 1000, or 5000 with --depth; up to 20 times as many if that covers every placement
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..), help_heading = SEARCH)]
     pub(crate) runs: Option<u32>,
+    /// Number of random runs in all, on top of --runs. Default: 20 for each failure and operation, as far as --runs allows
+    #[arg(long, value_name = "N", help_heading = SEARCH)]
+    pub(crate) random_runs: Option<u32>,
     /// Check only the scenario's own expectations
     #[arg(long, help_heading = SEARCH)]
     pub(crate) only_expected: bool,

@@ -8,7 +8,7 @@ use crate::state::model::TaskState;
 use crate::state::raft::ProcessState;
 
 impl Swarm {
-    /// Tells the search, if there is one, which nodes cannot reach a manager that runs.
+    /// Tells the search, if there is one, which nodes cannot reach a manager that runs, and which have just started.
     pub(super) fn note_lost_nodes(&mut self) {
         if self.kernel.chance.is_explored() {
             self.find_lost_nodes();
@@ -47,6 +47,7 @@ impl Swarm {
             explorer
                 .pace
                 .set_lost(lost, self.kernel.now, explorer.likeness.lasting_ns);
+            explorer.pace.starting = self.kernel.absences.starting(self.kernel.now).collect();
             explorer.pace.has_waiting_task = has_waiting_task;
             explorer.pace.counts_replacements =
                 has_restart_limit || explorer.likeness.has_time_limit;

@@ -1,14 +1,32 @@
 //! What the program needs of either search while it runs.
 
+use std::ops::Range;
+
 use swarmlab_core::explore::batch::Batch;
-use swarmlab_core::explore::check::CaseResult;
+use swarmlab_core::explore::check::{CaseProgress, CaseResult};
 use swarmlab_core::explore::check_batch::CaseBatch;
 use swarmlab_core::explore::conclusion::PlayedSearch;
-use swarmlab_core::explore::sequences::{SequenceBatch, SequenceResult};
+use swarmlab_core::explore::sequences::{LevelRun, SequenceBatch, SequenceResult};
 use swarmlab_core::report::verdict::Verdict;
 
 /// A search whose runs are numbered.
 pub(super) trait ListedSearch: Batch + PlayedSearch<Run = <Self as Batch>::Summary> {
+    /// The result of a turn, which the search needs to list its runs.
+    type Turn: Send;
+
+    /// Returns the numbers of the turns that have to be played next. None once the runs are listed.
+    fn level(&self) -> Option<Range<usize>>;
+
+    fn play_level(&self, player: &mut Self::Player, number: usize) -> Self::Turn;
+
+    /// Takes the results of the turns. Returns the size of the search and a line about it, once these are known.
+    fn add_level(&mut self, played: Vec<Self::Turn>) -> Option<(usize, String)>;
+
+    /// Like [`Self::violations`], for a turn.
+    fn turn_violations(&self, _number: usize, _turn: &Self::Turn) -> Vec<(usize, String)> {
+        Vec::new()
+    }
+
     /// Whether a run has met every requirement.
     fn holds(result: &Self::Run) -> bool;
 
@@ -34,6 +52,21 @@ pub(super) trait ListedSearch: Batch + PlayedSearch<Run = <Self as Batch>::Summa
 }
 
 impl ListedSearch for CaseBatch {
+    type Turn = CaseProgress;
+
+    fn level(&self) -> Option<Range<usize>> {
+        Self::level(self)
+    }
+
+    fn play_level(&self, player: &mut Self::Player, number: usize) -> CaseProgress {
+        Self::play_level(self, player, number)
+    }
+
+    fn add_level(&mut self, played: Vec<CaseProgress>) -> Option<(usize, String)> {
+        Self::add_level(self, played);
+        None
+    }
+
     fn holds(result: &CaseResult) -> bool {
         result.broken.is_empty()
     }
@@ -52,6 +85,26 @@ impl ListedSearch for CaseBatch {
 }
 
 impl ListedSearch for SequenceBatch {
+    type Turn = LevelRun;
+
+    fn level(&self) -> Option<Range<usize>> {
+        Self::level(self)
+    }
+
+    fn play_level(&self, player: &mut Self::Player, number: usize) -> LevelRun {
+        Self::play_level(self, player, number)
+    }
+
+    fn add_level(&mut self, played: Vec<LevelRun>) -> Option<(usize, String)> {
+        let depth = self.depth();
+        Self::add_level(self, played);
+        (depth == 0 && self.depth() > 0).then(|| (self.size(), self.outlook()))
+    }
+
+    fn turn_violations(&self, number: usize, turn: &LevelRun) -> Vec<(usize, String)> {
+        self.news(number, turn.result()).collect()
+    }
+
     fn holds(result: &SequenceResult) -> bool {
         result.broken.is_empty()
     }

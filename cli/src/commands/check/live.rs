@@ -1,12 +1,12 @@
-//! What a check says while it runs, and the levels of a search for sequences on all processors.
+//! What a check says while it runs, and the turns that list its runs on all processors.
 
 use std::collections::BTreeSet;
 use std::io::{self, IsTerminal as _};
 use std::ops::Range;
 
 use swarmlab_core::explore::batch::{Batch, Invalid};
-use swarmlab_core::explore::sequences::{LevelRun, SequenceBatch, SequencePlayer};
 
+use super::listed::ListedSearch;
 use crate::batch::Reaction;
 use crate::output::complain;
 use crate::{args, batch};
@@ -50,11 +50,11 @@ impl Live {
 }
 
 /// The runs of a search that have to be played before more can be listed.
-struct Level<'b>(&'b SequenceBatch, Range<usize>);
+struct Level<'b, S>(&'b S, Range<usize>);
 
-impl Batch for Level<'_> {
-    type Player = SequencePlayer;
-    type Summary = LevelRun;
+impl<S: ListedSearch> Batch for Level<'_, S> {
+    type Player = S::Player;
+    type Summary = S::Turn;
 
     fn id(&self) -> &str {
         self.0.id()
@@ -66,34 +66,35 @@ impl Batch for Level<'_> {
 
     fn play(
         &self,
-        player: &mut SequencePlayer,
+        player: &mut S::Player,
         number: usize,
         _: Option<&mut String>,
-    ) -> Result<LevelRun, Invalid> {
+    ) -> Result<S::Turn, Invalid> {
         Ok(self.0.play_level(player, self.1.start + number))
     }
 
-    fn read(&self, _: &str) -> Result<LevelRun, String> {
+    fn read(&self, _: &str) -> Result<S::Turn, String> {
         Err("the states of a search are not stored".to_owned())
     }
 }
 
 /// Plays the runs that the search needs to list the others.
 pub(super) fn list(
-    search: &mut SequenceBatch,
+    search: &mut impl ListedSearch,
     arguments: &args::Check,
     live: &mut Live,
 ) -> io::Result<()> {
     batch::catch_ctrl_c()?;
     while let Some(level) = search.level() {
-        let (mut played, depth) = (Vec::new(), search.depth());
+        let mut played = Vec::new();
         let unit = format!("runs, after {} earlier ones", level.start);
         batch::run_plain(
             &Level(search, level.clone()),
             &arguments.parts,
             unit,
             |run| {
-                let lines = live.lines(search.news(level.start + played.len(), run.result()));
+                let news = search.turn_violations(level.start + played.len(), &run);
+                let lines = live.lines(news.into_iter());
                 played.push(run);
                 Reaction {
                     lines,
@@ -101,9 +102,8 @@ pub(super) fn list(
                 }
             },
         )?;
-        search.add_level(played);
-        if depth == 0 && search.depth() > 0 {
-            live.begin(search.size(), &search.outlook());
+        if let Some((count, outlook)) = search.add_level(played) {
+            live.begin(count, &outlook);
         }
     }
     Ok(())

@@ -103,13 +103,15 @@ pub(crate) fn run(arguments: &args::Check, typed: &[String], color: Color) -> io
         // Nodes that share a made-up label do not fail together.
         search.kinds.retain(|it| *it != Kind::Zone);
     }
-    let mut batch = match CaseBatch::prepare(input, scenario, &search, &first_record, budget) {
+    let wanted = (&search, arguments.random_runs.map(|it| it as usize));
+    let mut batch = match CaseBatch::begin(input, scenario, wanted, &first_record, budget) {
         Ok(batch) => batch,
         Err(mistakes) => return refuse(mistakes),
     };
     if arguments.runs.is_none() {
         batch.allow_proof();
     }
+    live::list(&mut batch, arguments, &mut live)?;
     if let Some(shortfall) = batch.check().shortfall(&search) {
         complain!("swarmlab: warning: {shortfall} with --runs");
     }
@@ -125,6 +127,7 @@ fn sequence_search(arguments: &args::Check, depth: u8, is_made_up: bool) -> Sequ
         .runs
         .unwrap_or(if is_made_up { 10_000 } else { 100_000 }) as usize;
     search.sample_count_max = arguments.runs.map(|it| it as usize);
+    search.random_run_count = arguments.random_runs.map(|it| it as usize);
     search.seed_count = arguments.seeds.into();
     search.only_expected = arguments.only_expected;
     search.fault_count_max = arguments.faults.into();
@@ -221,6 +224,12 @@ impl CheckReport<'_> {
             shard_holds && verdict.passes
         } else {
             let findings = conclude(search, &results, self)?;
+            let is_fixed = (findings.verdict().certainty).is_some_and(|it| it.seeds.is_some());
+            if is_fixed && self.arguments.random_runs.is_some_and(|it| it > 0) {
+                complain!(
+                    "swarmlab: warning: --random-runs has no effect, because --ties, the key `ties` or --seeds fixes the draws"
+                );
+            }
             if self.is_written {
                 self.write(&findings)?;
             } else {
@@ -296,7 +305,7 @@ fn complain_of(verdict: &Verdict) {
     }
     output::complain_of_doubts(verdict);
     if let Some(certainty) = verdict.certainty.filter(|_| verdict.passes) {
-        complain!("swarmlab: the check passes {certainty}");
+        complain!("swarmlab: no requirement broke {certainty}");
     }
 }
 

@@ -101,7 +101,7 @@ impl<O> PlacementState<'_, O> {
         let Some(task) = members.first() else {
             let kinds: Vec<u64> = ranked
                 .iter()
-                .map(|&it| explorer.node_kind(store, it))
+                .map(|&it| explorer.node_kind(store, it, self.now))
                 .collect();
             let mut kinds = kinds.into_iter();
             return arrange_some(explorer, ranked, |_| kinds.next());
@@ -132,8 +132,12 @@ impl<O> PlacementState<'_, O> {
             for tie in leaf.chunk_by(|a, b| a.0 == b.0 || is_revisited) {
                 let alike = |&(_, node): &(OrderKey, NodeId)| {
                     let is_open = left > 0 && tie.len() > 1;
-                    let kind =
-                        is_open.then(|| (explorer.node_kind(store, node), keys.failures_on(node)));
+                    let kind = is_open.then(|| {
+                        (
+                            explorer.node_kind(store, node, self.now),
+                            keys.failures_on(node),
+                        )
+                    });
                     (
                         Alike {
                             kind: digest(kind),

@@ -145,12 +145,9 @@ impl Verdict {
                     _ => format!(", and {warnings} are warnings"),
                 };
                 document.headline = match failing {
-                    0 => format!("{start}{with}, {certainty}."),
+                    0 => format!("{start}{with}. No requirement broke {certainty}."),
                     _ if self.error_count() > 0 => format!("{start}{with}."),
-                    _ if certainty.kind == CertaintyKind::Sample => {
-                        format!("{start}{with}. The search was a sample, so there may be more.")
-                    }
-                    _ => format!("{start}{with}. The rest was tested {certainty}."),
+                    _ => format!("{start}{with}. Nothing else was found {certainty}."),
                 };
                 if warnings > 0 {
                     document.verdict = document.verdict.max(Rating::Warning);
@@ -367,14 +364,14 @@ impl Verdict {
             .assumed
             .iter()
             .filter(|it| !it.is(AssumptionKind::Cluster));
-        // An exhaustive search still assumes that at most one worker keeps picking a lost manager. That limits
-        // what the result covers, so the assumption is spelled out.
-        let is_proof = self
+        // The directed runs assume that at most one worker keeps picking a lost manager. That limits what
+        // "every placement" covers, so the assumption is spelled out.
+        let is_whole = self
             .certainty
             .is_some_and(|it| it.kind == CertaintyKind::EveryChoice);
-        let bounds_proof = |it: &Assumption| is_proof && it.is(AssumptionKind::Straggler);
+        let bounds_claim = |it: &Assumption| is_whole && it.is(AssumptionKind::Straggler);
         let (unusual, routine): (Vec<_>, Vec<_>) =
-            assumed.partition(|one| bounds_proof(one) || NEVER_FOLDED.iter().any(|&it| one.is(it)));
+            assumed.partition(|one| bounds_claim(one) || NEVER_FOLDED.iter().any(|&it| one.is(it)));
         lines.extend(
             unusual
                 .iter()

@@ -9,10 +9,12 @@ use serde::Serialize;
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct Certainty {
-    /// Whether the search was exhaustive, a sample, or undecided.
+    /// Whether the directed runs have tried every choice or a sample, or whether the search is undecided.
     pub kind: CertaintyKind,
-    /// The number of runs that the result is based on.
+    /// The number of directed runs, in which the search chose ties and timing.
     pub runs: u64,
+    /// The number of random runs: ordinary seeded runs, with the odds of a real swarm.
+    pub random_runs: u64,
     /// The number of seeds tried, if the `ties` setting or `--seeds` let seeds decide ties and timing instead of the
     /// search.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -56,9 +58,13 @@ impl CertaintyKind {
 }
 
 impl Certainty {
-    /// Describes how thorough a search was. `is_whole` says that it tried every tie and timing. `seeds` is the number
+    /// Describes how thorough a search was. `is_whole` says that it tried every choice. `seeds` is the number
     /// of seeds if seeds decided those instead, and the result is then always a sample.
-    pub(crate) fn new(is_whole: bool, runs: usize, seeds: Option<usize>) -> Self {
+    pub(crate) fn new(
+        is_whole: bool,
+        [runs, random_runs]: [usize; 2],
+        seeds: Option<usize>,
+    ) -> Self {
         Self {
             kind: if is_whole && seeds.is_none() {
                 CertaintyKind::EveryChoice
@@ -66,6 +72,7 @@ impl Certainty {
                 CertaintyKind::Sample
             },
             runs: runs as u64,
+            random_runs: random_runs as u64,
             seeds: seeds.map(|it| it as u64),
         }
     }
@@ -76,6 +83,21 @@ impl Certainty {
             self.kind = CertaintyKind::NotDecided;
         }
         self
+    }
+
+    /// Says in a few words how a fix was tested.
+    pub(crate) fn brief(self) -> String {
+        match (self.kind, self.seeds) {
+            (CertaintyKind::EveryChoice, _) => format!(
+                "with every placement and {}",
+                counted(self.random_runs, "random run")
+            ),
+            (CertaintyKind::Sample, None) => format!(
+                "in a sample of {}",
+                counted(self.runs + self.random_runs, "run")
+            ),
+            _ => self.to_string(),
+        }
     }
 
     /// Returns a note on what was not tested, if the search was a sample.
@@ -94,18 +116,27 @@ impl Certainty {
 
 impl fmt::Display for Certainty {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match (self.kind, self.seeds) {
-            (CertaintyKind::EveryChoice, _) => f.write_str("for every choice of ties and timing"),
-            (CertaintyKind::NotDecided, _) => f.write_str("not decided"),
-            (CertaintyKind::Sample, Some(1)) => f.write_str("in a sample of 1 seed"),
-            (CertaintyKind::Sample, Some(seeds)) => {
-                write!(f, "in a sample of {} seeds", grouped(seeds))
-            }
-            (CertaintyKind::Sample, None) => {
-                write!(f, "in a sample of {} runs", grouped(self.runs))
-            }
-        }
+        let covered = match (self.kind, self.seeds) {
+            (CertaintyKind::NotDecided, _) => return f.write_str("not decided"),
+            (_, Some(seeds)) => return write!(f, "in a sample of {}", counted(seeds, "seed")),
+            (CertaintyKind::EveryChoice, None) => "every placement, earliest and latest timings",
+            (CertaintyKind::Sample, None) => "a sample of placements and timings",
+        };
+        let (directed, random) = (
+            counted(self.runs, "directed run"),
+            counted(self.random_runs, "random run"),
+        );
+        write!(f, "in {directed} ({covered}) and {random}")
     }
+}
+
+/// Returns a number with its noun, as in `1,240 runs`.
+fn counted(count: u64, noun: &str) -> String {
+    format!(
+        "{} {noun}{}",
+        grouped(count),
+        if count == 1 { "" } else { "s" }
+    )
 }
 
 impl fmt::Display for Odds {

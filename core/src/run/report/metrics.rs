@@ -69,9 +69,16 @@ pub fn prometheus(verdict: &Verdict) -> String {
     let certainty = verdict.certainty.iter();
     gauge(
         "runs",
-        "The number of runs, and whether they cover every choice or a sample, or decide nothing.",
-        certainty
+        "The number of directed runs, and whether they cover every choice or a sample, or decide nothing.",
+        (certainty.clone())
             .map(|it| (format!("{{covers=\"{}\"}}", it.kind.as_str()), it.runs))
+            .collect(),
+    );
+    gauge(
+        "random_runs",
+        "The number of ordinary seeded runs.",
+        certainty
+            .map(|it| (String::new(), it.random_runs))
             .collect(),
     );
     let taken = verdict.snapshot.iter().map(|it| (String::new(), it.unix_s));

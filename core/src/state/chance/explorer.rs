@@ -10,6 +10,7 @@ use super::pace::{Pace, SilentManager};
 use super::tape::{DrawPriority, Tape};
 use crate::base::collections::{FlatMap, FlatSet};
 use crate::base::ids::NodeId;
+use crate::base::time::SimTime;
 use crate::state::facts::{digest, digest_all};
 use crate::state::model::{NodeRole, PublishMode, Task, TaskState};
 use crate::state::store::Store;
@@ -200,7 +201,7 @@ impl Explorer {
 
     /// Equal for nodes that can be exchanged at this moment.
     #[inline(never)]
-    pub(crate) fn node_kind(&self, store: &Store, id: NodeId) -> u64 {
+    pub(crate) fn node_kind(&self, store: &Store, id: NodeId, now: SimTime) -> u64 {
         let known = store.node(id).filter(|it| it.role != NodeRole::Manager);
         let known = known.and_then(|it| Some((it, self.likeness.kinds.get(it.hostname())?)));
         let Some((node, kind)) = known else {
@@ -222,7 +223,8 @@ impl Explorer {
         });
         let tasks = digest_all(tasks.map(|it| (self.task_kind(store, it), it.status.state)));
         let spec = (&node.spec.annotations.labels, node.spec.availability as u8);
-        let state = (node.status.state as u8, self.pace.is_lost(id));
+        let starting = self.pace.starting.get(&id).filter(|&&until| now < until);
+        let state = (node.status.state as u8, self.pace.is_lost(id), starting);
         digest((kind, spec, state, tasks, past))
     }
 

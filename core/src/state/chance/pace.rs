@@ -24,7 +24,9 @@ const LEAD_NS: u64 = 100 * MILLISECOND;
 pub(crate) struct Pace {
     /// The nodes that cannot reach a manager, and when each is to be repaired.
     lost: FlatMap<NodeId, SimTime>,
-    /// When the swarm has last told them, which it does before it asks for a delay.
+    /// The nodes whose engines have just started, and until when a task on them can wait for its network.
+    pub(crate) starting: FlatMap<NodeId, SimTime>,
+    /// When the swarm has last told these nodes, which it does before it asks for a delay.
     now: SimTime,
     /// Whether a task that is to run does not. The swarm keeps it up to date.
     pub(crate) has_waiting_task: bool,
@@ -59,6 +61,7 @@ impl Pace {
     pub(super) fn begin(&mut self) {
         *self = Self {
             lost: std::mem::take(&mut self.lost),
+            starting: std::mem::take(&mut self.starting),
             route: self.route,
             ..Self::default()
         };
@@ -137,7 +140,29 @@ impl Pace {
                 self.has_bystander |= kind == ChoiceKind::LossNoticed;
                 *self.is_slow.get_or_insert_with(|| tape.decide(2) == 0)
             }
-            _ => true,
+            ChoiceKind::UnknownDown | ChoiceKind::Reconnect | ChoiceKind::ElectionTimeout => true,
+            // These choices are no delays. They are listed so that a new kind of delay does not compile until it has a rule.
+            ChoiceKind::Node
+            | ChoiceKind::NodeOrder
+            | ChoiceKind::BranchOrder
+            | ChoiceKind::TaskOrder
+            | ChoiceKind::ServiceOrder
+            | ChoiceKind::ConfirmOrder
+            | ChoiceKind::SlotOrder
+            | ChoiceKind::EnforcerOrder
+            | ChoiceKind::Manager
+            | ChoiceKind::Successor
+            | ChoiceKind::Crash
+            | ChoiceKind::ExitAtOnce
+            | ChoiceKind::NextSlot
+            | ChoiceKind::FailureOrder
+            | ChoiceKind::JoiningNode
+            | ChoiceKind::NewTask
+            | ChoiceKind::EngineStop
+            | ChoiceKind::GossipSync
+            | ChoiceKind::SecondOrchestrator
+            | ChoiceKind::StackOrder
+            | ChoiceKind::ThawedLeader => return most_ns,
         };
         if is_late { most_ns } else { least_ns }
     }

@@ -39,8 +39,8 @@ impl HasFuture for Context {
             client: _,
             // They follow from the containers that run.
             ports: _,
+            absences,
             // Only requests see these.
-            absences: _,
             endpoints: _,
             // These are about the past, or about the present event.
             trace: _,
@@ -57,6 +57,10 @@ impl HasFuture for Context {
         facts.require(
             queue.is_quiet() && followed.is_none() && network.partitions().next().is_none(),
         );
+        // A task can wait for its network on an engine that has just started. Only requests see the other absences.
+        for (node, _) in absences.starting(self.now) {
+            facts.of_node(node, "starting", ());
+        }
         // Cluster volumes are published and taken back in steps of their own.
         facts.require(store.volumes().next().is_none());
         if facts.is_one_draw {

@@ -159,6 +159,15 @@ impl Absences {
         at.is_some_and(|at| now.since(*at) < STARTING_NS)
     }
 
+    /// Returns the engines that may still be at that, each with the time until which.
+    pub(crate) fn starting(&self, now: SimTime) -> impl Iterator<Item = (NodeId, SimTime)> {
+        let all = self
+            .started_at
+            .iter()
+            .map(|(&node, &at)| (node, at + STARTING_NS));
+        all.filter(move |it| now < it.1)
+    }
+
     /// An engine has a session, which gives it the keys and the addresses of the managers to gossip with.
     pub(crate) fn join(&mut self, node: NodeId, now: SimTime, has_peer: bool) {
         let awaits = |it: &Absence| it.back_at <= now && it.synced_at == SimTime::MAX;

@@ -5,6 +5,7 @@ use super::batch::from_line;
 use super::check::{Case, Search};
 use super::draws::scattered;
 use super::fault::{Mishap, Target, TimedFault};
+use super::random::pick;
 use super::unrelated::Unrelated;
 use crate::base::collections::{BTreeSet, FlatMap, FlatSet, StableSort as _};
 use crate::base::rng::Stream;
@@ -153,7 +154,7 @@ pub(super) fn counts(singles: &[TimedFault], search: &Search) -> (u64, u64) {
     (seeds.saturating_mul(each).min(most), alone)
 }
 
-/// Lists the seed and the faults of each run: first no fault, then every single fault with every seed, then random
+/// Lists the runs of a check whose seeds decide ties and timing: first no fault, then every single fault with every seed, then random
 /// combinations. If the single faults exceed the run limit, they are sampled and there are no combinations.
 pub(super) fn cases(
     singles: &[TimedFault],
@@ -192,7 +193,11 @@ pub(super) fn cases(
     let left = search.run_count_max - cases.len();
     cases.extend(match list {
         _ if search.fault_count_max == 1 => Vec::new(),
-        CaseList::Current => combinations(singles, seeds, search.fault_count_max, left),
+        CaseList::Current => {
+            let mut several = combinations(singles, seeds, search.fault_count_max, left);
+            several.order_by(Case::report_order);
+            several
+        }
         _ => stored_combinations(singles, seeds, search, (list, left), &mut lots),
     });
     cases
@@ -200,12 +205,15 @@ pub(super) fn cases(
 
 /// Returns up to `most` cases with several faults. Each number of faults at once and pairs in a row take turns, so that a
 /// longer list contains a shorter one.
-fn combinations(
+pub(super) fn combinations(
     singles: &[TimedFault],
     seeds: &[u64],
     fault_count_max: usize,
     most: usize,
 ) -> Vec<Case> {
+    if fault_count_max < 2 {
+        return Vec::new();
+    }
     let (by_subject, last) = (&by_subject(singles), latest(singles));
     let lots = |count: usize| Stream::new(seeds[0], &format!("{count} faults"));
     let pair_count = pair_count(last, seeds);
@@ -231,9 +239,6 @@ fn combinations(
         sources.retain_mut(|it| it.next().map(|case| cases.push(case)).is_some());
     }
     cases.truncate(most);
-    // Of two cases with equal effects, the report shows the first. That should be the one whose faults do not overlap.
-    let kind = |it: &Case| (it.faults.len(), it.faults[1].at_ns <= it.faults[0].until_ns);
-    cases.order_by(|a, b| (kind(a), a).cmp(&(kind(b), b)));
     cases
 }
 
@@ -368,8 +373,4 @@ fn together(
     }
     faults.order();
     Some(faults)
-}
-
-fn pick(lots: &mut Stream, count: usize) -> usize {
-    usize::try_from(lots.below(count as u64)).expect("an index below the length")
 }

@@ -1,7 +1,9 @@
 //! Explains the worst findings of a search. Searches keep no log of causes, so the runs with those findings are
 //! repeated with a log.
 
+use super::document::Extent;
 use super::rating;
+use super::recipe::{RecipeRunner, RunRecipe};
 use super::requirement::{MonitoredRequirement, Requirement};
 use crate::base::collections::FlatMap;
 use crate::run::report::cause::{self, CauseChain, EffectKind, explain_findings};
@@ -12,9 +14,6 @@ use crate::run::report::verdict::Verdict;
 use crate::run::scenario::Claim;
 use crate::run::simulation::Simulation;
 use crate::state::message::{Message, finding};
-
-/// At most this many runs are repeated to find causes, so that the time does not grow with the number of findings.
-const REPLAY_COUNT_MAX: usize = 8;
 
 /// The worst finding of one kind about one service, node or client, with the run of the search that had it.
 #[derive(Clone, Debug)]
@@ -33,9 +32,14 @@ impl FindingOrigin {
         requirement.is_about(&self.reported) && !self.reported.needs_slow_node
     }
 
-    /// Whether a run has this finding, with the same message.
-    pub(super) fn is_among(&self, seen: &[SwarmFinding]) -> bool {
-        seen.iter().any(|it| it.message == self.observed)
+    /// Returns the recipe of the first draw that has this finding, with the same message.
+    pub(super) fn recipe(&self, runner: &mut dyn RecipeRunner) -> Option<RunRecipe> {
+        let mut found = None;
+        runner.each_draw(self.run, &mut |_, seen, recipe| {
+            found = (seen.iter().any(|it| it.message == self.observed)).then_some(recipe);
+            found.is_none()
+        });
+        found
     }
 
     /// Returns the worst finding of each kind and subject over all runs. Of equally bad ones, it takes the first with
@@ -69,17 +73,15 @@ impl FindingOrigin {
     }
 }
 
-/// A callback that receives a finished simulation and its findings. It returns true to have the run repeated with other
-/// ties and timing.
-pub(super) type DrawVisitor<'v> = &'v mut dyn FnMut(&Simulation, Vec<SwarmFinding>) -> bool;
-
-/// Attaches chains of causes to the worst findings of a verdict. `replay` repeats a run with a trace, under different
-/// ties and timings. A finding only gets a chain from a repetition in which it occurs again.
+/// Attaches chains of causes to the worst findings of a verdict. The runs of `runner` must be traced. A finding only gets
+/// a chain from a draw in which it occurs again.
 pub(super) fn explain(
     verdict: &mut Verdict,
     origins: &[FindingOrigin],
-    replay: &mut dyn FnMut(usize, DrawVisitor<'_>),
+    runner: &mut dyn RecipeRunner,
 ) {
+    // Repeat only as many runs as a short report lists, so that the time does not grow with the number of findings.
+    let count_max = Extent::SHORT.failure_count_max;
     let mut wanted = FlatMap::<usize, Vec<&FindingOrigin>>::new();
     for finding in verdict
         .worst_findings()
@@ -90,13 +92,13 @@ pub(super) fn explain(
             && let Some(origin) = origins
                 .iter()
                 .find(|it| it.reported.message == finding.message)
-            && (wanted.len() < REPLAY_COUNT_MAX || wanted.contains_key(&origin.run))
+            && (wanted.len() < count_max || wanted.contains_key(&origin.run))
         {
             wanted.entry(origin.run).or_default().push(origin);
         }
     }
     for (index, mut open) in wanted {
-        replay(index, &mut |run, mut seen| {
+        runner.each_draw(index, &mut |run, mut seen, _| {
             seen.retain(|own| open.iter().any(|it| it.observed == own.message));
             let mut seen: Vec<RatedFinding> = seen.into_iter().map(Into::into).collect();
             if !seen.is_empty() {

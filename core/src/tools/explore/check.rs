@@ -4,13 +4,14 @@
 //! A node gets no fault while the scenario runs a command on it, because an operator would notice the fault and run the
 //! command later. The report names the skipped faults. Commands that only read are not run.
 
+use std::cmp::Ordering;
+
 use serde::{Deserialize, Serialize};
 
+pub use super::case_coverage::DrawTally;
+use super::case_lanes::CaseLanes;
 use super::cases::{CaseList, cases, counts, singles};
-use super::check_draws::CheckDraws;
-pub use super::check_draws::DrawTally;
-pub use super::check_player::CheckPlayer;
-use super::check_queue::{CaseShares, SMALL_RUN_COUNT, is_small};
+pub use super::check_player::{CaseProgress, CheckPlayer};
 use super::client_groups::ClientGroups;
 use super::document::Extent;
 use super::fault::{Kind, TimedFault};
@@ -21,7 +22,7 @@ use super::requirement::{
 };
 use super::restart_loops::RestartLoops;
 use super::unrelated::Unrelated;
-use super::{as_written, baseline, listing, rating};
+use super::{as_written, baseline, draws, listing, rating};
 use crate::base::collections::{FlatSet, StableSort as _};
 use crate::base::diagnostic::Diagnostics;
 use crate::base::time::{MINUTE, SimTime};
@@ -48,8 +49,8 @@ pub struct Search {
     pub lasting_ns: u64,
     /// The maximum number of moments at which each fault is tried.
     pub moment_count_max: usize,
-    /// The limit on the number of runs. Once each [`Case`] has run, unused runs try other placements and timings. A
-    /// small cluster may exceed a high limit, so that every tie and timing is tried.
+    /// The limit on the number of runs: those of the cases, those that try their other placements and timings, and the
+    /// random runs.
     pub run_count_max: usize,
     /// The number of seeds. With more than one, the seeds decide ties and timing, and the search does not enumerate
     /// them.
@@ -82,6 +83,30 @@ pub struct Case {
     pub faults: Vec<TimedFault>,
 }
 
+impl Case {
+    pub(super) const fn without_faults(seed: u64) -> Self {
+        Self {
+            seed,
+            faults: Vec::new(),
+        }
+    }
+
+    /// Returns the time of the first fault, or the start of the run if there is none.
+    pub(super) fn first_at(&self) -> SimTime {
+        self.faults.first().map_or(SimTime::ZERO, |it| it.at_ns)
+    }
+
+    /// Orders the cases of a check. Of two with equal effects, a report shows the first. That should be the one with fewer
+    /// faults, and then the one whose faults do not overlap.
+    pub(super) fn report_order(&self, other: &Self) -> Ordering {
+        let kind = |it: &Self| {
+            let overlaps = matches!(&it.faults[..], [a, b, ..] if b.at_ns <= a.until_ns);
+            (it.faults.len(), overlaps)
+        };
+        (kind(self), self).cmp(&(kind(other), other))
+    }
+}
+
 /// A prepared search. Its cases are independent and can run in parallel.
 #[derive(Clone, Debug)]
 pub struct Check {
@@ -93,7 +118,7 @@ pub struct Check {
     /// The faults to try, and the limits of the search.
     pub(super) search: Search,
     /// The state for enumerating ties and timings. None if the seeds decide them instead.
-    pub(super) draws: Option<CheckDraws>,
+    pub(super) draws: Option<CaseLanes>,
     pub(super) requirements: Vec<MonitoredRequirement>,
     /// The problems of the scenario without any fault.
     pub(super) problems: Vec<Problem>,
@@ -109,9 +134,8 @@ pub struct Check {
     /// Those at which a node is spared, because a command runs on it.
     spared_moments: Vec<SimTime>,
     pub(super) unrelated: Unrelated,
-    pub(super) shares: CaseShares,
-    /// Whether the cluster is [small](is_small).
-    pub(super) is_small: bool,
+    /// The result of [`draws::repeat_count`] for the cluster.
+    pub(super) repeat_count: usize,
     /// The version of swarmlab whose rules were used to list the cases.
     pub(super) list: CaseList,
     pub(super) lasting_ns: u64,
@@ -137,8 +161,8 @@ pub type Violations = Vec<(usize, Cost)>;
 pub struct CaseResult {
     /// The requirements that the faults violate.
     pub broken: Violations,
-    /// The violations that some of the faults cause too, without being a case of their own. They count only for a
-    /// requirement that no case violates otherwise.
+    /// The violations that some of the faults cause too. They count only for a requirement that no case violates
+    /// otherwise.
     pub(super) broken_by_fewer: Violations,
     /// The findings that are new or worse compared with the run without faults. None if the run was not observed.
     pub findings: Option<Vec<SwarmFinding>>,
@@ -150,9 +174,12 @@ pub struct CaseResult {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct CaseDraws {
-    /// How many times the case was simulated.
+    /// How many times the case was simulated, not counting its random runs.
     pub count: usize,
-    /// Whether the runs covered every possible tie and timing.
+    /// How many random runs had the case's failure. They all belong to the latest case of that failure.
+    #[serde(default)]
+    pub random_count: usize,
+    /// Whether the runs covered every placement, with the earliest and latest timings.
     pub is_whole: bool,
     /// The indexes of the requirements that some runs of the case violate and others meet.
     pub by_chance: Vec<usize>,
@@ -168,6 +195,9 @@ pub struct CaseDraws {
         rename = "worst_worlds"
     )]
     pub(super) worst_initial_states: Vec<(usize, usize)>,
+    /// Pairs of indexes: a violated requirement, and the random run that was worse for it than all directed ones.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(super) worst_random_runs: Vec<(usize, usize)>,
 }
 
 impl From<Violations> for CaseResult {
@@ -186,7 +216,26 @@ impl Check {
         options: &RunOptions,
         search: &Search,
     ) -> Result<Self, Diagnostics> {
-        Self::with_cases(scenario, options, search, CaseList::Current)
+        Self::prepare_with_random_runs(scenario, options, search, None)
+    }
+
+    /// Like [`Self::prepare`], but with `random_run_count` random runs in all, on top of the limit of the search. With
+    /// `None`, each failure gets 20 as far as that limit allows.
+    pub fn prepare_with_random_runs(
+        scenario: &ParsedScenario,
+        options: &RunOptions,
+        search: &Search,
+        random_run_count: Option<usize>,
+    ) -> Result<Self, Diagnostics> {
+        let mut check = Self::begin(
+            scenario,
+            options,
+            search,
+            CaseList::Current,
+            random_run_count,
+        )?;
+        check.list(&|_, _| true);
+        Ok(check)
     }
 
     /// Runs the whole search, one case after the other.
@@ -205,11 +254,13 @@ impl Check {
         verdicts
     }
 
-    pub(super) fn with_cases(
+    /// Runs a scenario without faults. The cases are listed once the check has no [turns](Self::turns) left.
+    pub(super) fn begin(
         scenario: &ParsedScenario,
         options: &RunOptions,
         search: &Search,
         list: CaseList,
+        random_run_count: Option<usize>,
     ) -> Result<Self, Diagnostics> {
         let (written, mut scenario) = (scenario, list.scenario(scenario));
         let (mut clients, mut periods, mut unknown) =
@@ -247,6 +298,7 @@ impl Check {
         let seed = options.seed.unwrap_or(scenario.seed);
         let (singles, spared_moments, spared) = singles(&scenario, &run, search, list);
         let (run_count, listed_count) = counts(&singles, search);
+        let run_count = run_count.saturating_add(random_run_count.unwrap_or(0) as u64);
         listing::admit(run_count, listed_count, options.budget)?;
         let mut baseline_verdict = run.outcome.verdict.without_failures();
         baseline_verdict
@@ -280,11 +332,10 @@ impl Check {
             given,
             search: search.clone(),
             draws: None,
-            cases: cases(&singles, &seeds, search, list, &unrelated),
+            cases: Vec::new(),
             unrelated,
             list,
-            shares: CaseShares::default(),
-            is_small: is_small(run.ended.swarm()),
+            repeat_count: draws::repeat_count(&run.ended),
             moments: run.moments.iter().map(|it| it.at).collect(),
             dropped_moments: run.dropped_moments,
             fault_moments: moments_of(&singles),
@@ -301,13 +352,18 @@ impl Check {
             restart_loops: run.restart_loops,
             baseline_findings: (!search.only_expected).then_some(run.findings),
         };
-        check.draws = explores.then(|| CheckDraws::of(&check, seed));
-        check.share_runs();
-        if search.run_count_max >= SMALL_RUN_COUNT {
-            check.allow_proof();
+        if explores {
+            let singles = if check.has_faults { &singles[..] } else { &[] };
+            check.schedule(singles, random_run_count);
+        } else {
+            check.cases = cases(&singles, &seeds, search, list, &check.unrelated);
         }
-        check.pool_runs();
         Ok(check)
+    }
+
+    /// Returns the time of the latest single failure, at which the cluster is taken to be idle.
+    pub(super) fn idle_at(&self) -> Option<SimTime> {
+        self.fault_moments.last().copied()
     }
 
     /// The title of the scenario.
@@ -422,9 +478,13 @@ impl Check {
             Some(format!(
                 "only {limit} of {seeds} seeds are tried: allow more runs"
             ))
-        } else if search.fault_count_max > 1 && needed >= limit {
+        } else if (self.draws.as_ref()).map_or(
+            search.fault_count_max > 1 && needed >= limit,
+            CaseLanes::lacks_combinations,
+        ) {
             Some(format!(
-                "no run is left for several failures at once: allow more than {needed} runs"
+                "no run is left for several failures at once: allow more than {} runs",
+                needed.max(limit)
             ))
         } else {
             None
@@ -434,10 +494,7 @@ impl Check {
     /// The numbers of the cases in the order that is fastest for a [`CheckPlayer`].
     pub fn play_order(&self) -> Vec<usize> {
         let mut order: Vec<usize> = (0..self.cases.len()).collect();
-        order.order_by_key(|&number| {
-            let Case { seed, faults } = &self.cases[number];
-            (*seed, faults.first().map(|fault| fault.at_ns))
-        });
+        order.order_by_key(|&number| (self.cases[number].seed, self.cases[number].first_at()));
         order
     }
 
@@ -517,10 +574,7 @@ impl Check {
         explorer: Option<Explorer>,
         edit: impl FnOnce(&mut ParsedScenario, &mut RunOptions),
     ) -> Simulation {
-        let baseline = Case {
-            seed,
-            faults: Vec::new(),
-        };
+        let baseline = Case::without_faults(seed);
         let mut options = RunOptions {
             seed: None,
             ties: None,
@@ -537,10 +591,7 @@ impl Check {
 
     /// Returns the run without faults at its end.
     pub(super) fn ended_baseline(&self) -> Simulation {
-        let baseline = Case {
-            seed: self.given.seed,
-            faults: Vec::new(),
-        };
+        let baseline = Case::without_faults(self.given.seed);
         let mut run = self.start_baseline(baseline.seed, None, |_, _| {});
         self.finish(&mut run, &baseline);
         run

@@ -1,5 +1,7 @@
 //! Runs a check as a [`Batch`], whose numbered runs can be stored, resumed and split into shards.
 
+use std::ops::Range;
+
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
@@ -7,9 +9,12 @@ use super::batch::{
     Batch, BatchIds, BatchInput, Header, Invalid, from_line, is_of_other_list, to_line,
 };
 use super::cases::CaseList;
-use super::check::{Case, CaseDraws, CaseResult, Check, CheckPlayer, Search, Violations};
+use super::check::{
+    Case, CaseDraws, CaseProgress, CaseResult, Check, CheckPlayer, Search, Violations,
+};
 use super::findings::Findings;
 use super::requirement::{Cost, Requirement};
+use super::sequences::GoOn;
 use crate::base::diagnostic::Diagnostics;
 use crate::run::report::finding::SwarmFinding;
 use crate::run::report::mask::ValueMask;
@@ -81,20 +86,70 @@ impl CaseBatch {
         first_record: &str,
         budget: Budget,
     ) -> Result<Self, Diagnostics> {
-        let list = CaseList::continuing(first_record);
-        let check = Check::with_cases(scenario, &input.run_options(budget), search, list)?;
+        let mut batch = Self::begin(input, scenario, (search, None), first_record, budget)?;
+        batch.list(&|_, _| true);
+        Ok(batch)
+    }
+
+    /// Like [`Self::prepare`], but plays no case, so that a caller with threads can play each [`level`](Self::level)
+    /// itself. `random_run_count` is as for [`Check::prepare_with_random_runs`].
+    pub fn begin(
+        input: &BatchInput,
+        scenario: &ParsedScenario,
+        (search, random_run_count): (&Search, Option<usize>),
+        first_record: &str,
+        budget: Budget,
+    ) -> Result<Self, Diagnostics> {
+        let (list, options) = (
+            CaseList::continuing(first_record),
+            input.run_options(budget),
+        );
+        let check = Check::begin(scenario, &options, search, list, random_run_count)?;
+        // The default is left out, so that stored batches keep their IDs.
+        let parameters = match random_run_count {
+            None => json!({ "check": search }),
+            Some(count) => json!({ "check": search, "random_runs": count }),
+        };
         Ok(Self {
-            ids: input.ids(&json!({ "check": search })),
+            ids: input.ids(&parameters),
             order: check.play_order(),
             mask: ValueMask::of_records(scenario),
             check,
         })
     }
 
-    /// Raises the run limit if the cluster is small enough to try every tie and timing. This is meant for users who
-    /// have set no limit. It changes neither the cases nor the ID of the batch.
+    /// Returns the numbers of the turns that must be played before the runs are listed. In a turn, one case tries further
+    /// choices. Only a check that may be able to try every choice has turns. None once all runs are listed.
+    pub fn level(&self) -> Option<Range<usize>> {
+        self.check.turns()
+    }
+
+    /// Simulates one turn of the current [`level`](Self::level).
+    pub fn play_level(&self, player: &mut CheckPlayer, number: usize) -> CaseProgress {
+        self.check.play_turn(player, number)
+    }
+
+    /// Takes the results of the current level in order, and lists the next one. Missing results end the listing.
+    pub fn add_level(&mut self, played: Vec<CaseProgress>) {
+        self.check.add_turns(played);
+        self.order = self.check.play_order();
+    }
+
+    /// Plays every [`level`](Self::level) in this thread, until `go_on` returns false.
+    pub fn list(&mut self, go_on: GoOn<'_>) {
+        self.check.list(go_on);
+        self.order = self.check.play_order();
+    }
+
+    /// Lets the check exceed its limit: to try every choice if twenty times the runs are enough, and to give each failure
+    /// its random runs. This is meant for users who have set no limit. It changes neither the cases nor the ID of the
+    /// batch.
     pub fn allow_proof(&mut self) {
-        self.check.allow_proof();
+        let is_listed = self.level().is_none();
+        self.check.lift_limit();
+        if is_listed {
+            self.list(&|_, _| true);
+        }
     }
 
     /// Returns the prepared check whose cases this batch runs.
@@ -227,7 +282,7 @@ impl Batch for CaseBatch {
             batch,
         } = from_line(record)?;
         if let Some(draws) = &mut draws {
-            // A record from another version cannot count as exhaustive, because that version may have tried other ties
+            // A record from another version cannot count as having tried every choice, because that version may have tried other ties
             // and timings.
             draws.is_whole &= batch == self.id();
         }

@@ -2,98 +2,46 @@
 
 use std::cmp::Reverse;
 
-use super::check::{Case, Check, CheckPlayer, violations};
-use super::check_draws::InitialState;
+use super::case_runner::CaseRunner;
+use super::check::CheckPlayer;
+use super::check_odds::WayIndex;
 use super::conclusion::leading_findings;
 use super::counterexample::{Counterexample, FindingDetails, StoryFault, StoryStep};
-use super::draws::choices_of;
 use super::fault::Target;
-use super::findings::{Findings, Way};
-use super::reduction::{BranchFault, RecipeRunner, RunRecipe};
+use super::findings::Findings;
+use super::recipe::{RecipeDraw, RecipeRunner as _, RunRecipe};
 use super::requirement::Requirement;
-use crate::run::report::finding::{RatedFinding, SwarmObserver};
+use crate::run::report::finding::RatedFinding;
 use crate::run::scenario::ParsedScenario;
-use crate::run::simulation::{End, Simulation};
-use crate::state::chance::{Choice, Tape};
 use crate::state::message::finding::violated;
 
 /// The short report names this many other kinds of failures below a counterexample.
 const OTHER_FAILURE_COUNT: usize = 2;
 
-/// Repeats the worst case of a [`Way`]. A run only counts as a violation if its effect is as bad as the report says.
-struct WayRunner<'c> {
-    check: &'c Check,
-    way: &'c Way,
-}
-
-fn case_of(recipe: &RunRecipe) -> Case {
-    Case {
-        seed: recipe.seed,
-        faults: recipe.faults.iter().map(|it| it.fault.clone()).collect(),
-    }
-}
-
-impl RecipeRunner for WayRunner<'_> {
-    fn breaks(&mut self, recipe: &RunRecipe, requirement: usize) -> bool {
-        let mut run = self.start(recipe);
-        self.check.finish(&mut run, &case_of(recipe));
-        self.is_shown_by(&run, requirement)
-    }
-}
-
-impl WayRunner<'_> {
-    fn start(&self, recipe: &RunRecipe) -> Simulation {
-        self.check.start_baseline(recipe.seed, None, |it, _| {
-            it.choices = recipe.choices_after(&it.choices);
-        })
-    }
-
-    fn is_shown_by(&self, run: &Simulation, requirement: usize) -> bool {
-        let Way { cost, worst, .. } = self.way;
-        let is_of_data = matches!(
-            self.check.requirements[requirement].requirement,
-            Requirement::KeepsData { .. }
-        );
-        violations(self.check, worst, run)
-            .iter()
-            .any(|(index, own)| {
-                // Lost data has no size, so only the message tells whether the task has moved to the same node.
-                let is_as_bad = own.size >= cost.size && !is_of_data;
-                *index == requirement && (is_as_bad || own.message == cost.message)
-            })
-    }
-
-    /// Returns a [`RunRecipe`] with only the failures, ties and timing that `swarmlab run` needs to show the violation.
-    fn recipe(&mut self, requirement: usize) -> RunRecipe {
-        let Case { seed, faults } = self.way.worst.clone();
-        let faults = faults.into_iter().map(|fault| BranchFault {
-            step: 0,
-            moment: None,
-            is_late: false,
-            fault,
-        });
-        let mut recipe = RunRecipe {
-            seed,
-            faults: faults.collect(),
-            ..RunRecipe::default()
+impl Findings {
+    /// Returns the worst run of a set of failures, with only the failures, ties and timing that `swarmlab run` needs to
+    /// show the violation.
+    fn recipe(&self, (requirement, way): WayIndex) -> Option<RunRecipe> {
+        let (origin, check) = (self.way_origins.get(&(requirement, way))?, &self.check);
+        let way = &self.promises[requirement].ways[way];
+        let mut runner = CaseRunner::new(check, CheckPlayer::default(), Some(&way.cost));
+        let own = RunRecipe::of_case(&way.worst, RecipeDraw::Own);
+        let recipe = match origin.start.draw {
+            RecipeDraw::Directed(_) if runner.breaks(&own, requirement) => own,
+            RecipeDraw::Directed(_) => {
+                (runner.first_breaking(&check.cases[origin.case], requirement)).unwrap_or(own)
+            }
+            RecipeDraw::Own | RecipeDraw::Random => origin.start.clone(),
         };
-        if !self.breaks(&recipe, requirement) {
-            let choices = self
-                .check
-                .searched_choices(&self.way.worst, &|run, _, start| {
-                    self.is_shown_by(run, requirement) && !start.excused.contains(&requirement)
-                });
-            recipe.choices = choices.unwrap_or_default();
-        }
-        recipe.reduced(self, requirement)
+        Some(recipe.reduced(&mut runner, requirement))
     }
 
     /// Returns a scenario that repeats a [`RunRecipe`], with the requirement as its only expectation.
-    fn scenario(&self, recipe: &RunRecipe, requirement: usize) -> ParsedScenario {
-        let (case, monitored) = (case_of(recipe), &self.check.requirements[requirement]);
+    fn scenario_of(&self, recipe: &RunRecipe, requirement: usize) -> ParsedScenario {
+        let (case, monitored) = (recipe.case(), &self.check.requirements[requirement]);
         let failures: Vec<String> = case.faults.iter().map(|it| it.mishap.to_string()).collect();
         let mut scenario = self.check.scenario(&case);
-        scenario.choices = recipe.choices_after(&scenario.choices);
+        recipe.fix_draws(&mut scenario);
         scenario.expectations = monitored.expectation.iter().cloned().collect();
         scenario.title = (!failures.is_empty()).then(|| failures.join(", "));
         // Drop the variants, because the search did not run them.
@@ -107,7 +55,8 @@ impl WayRunner<'_> {
 
     /// Returns the placement just before the first failure, if there is one, and at the end.
     fn steps(&self, recipe: &RunRecipe) -> Vec<StoryStep> {
-        let (mut run, case, mut steps) = (self.start(recipe), case_of(recipe), Vec::new());
+        let (mut run, case) = (self.check.start(recipe, false, false), recipe.case());
+        let mut steps = Vec::new();
         if let Some(first) = case.faults.first() {
             run.run_up_to(first.at_ns);
             steps.push(StoryStep::of(run.swarm(), None));
@@ -124,79 +73,36 @@ impl WayRunner<'_> {
         });
         steps
     }
-}
 
-impl Check {
-    /// Searches the ties and timings of a case again, and returns those of the first run that `is_wanted` accepts.
-    fn searched_choices(
-        &self,
-        case: &Case,
-        is_wanted: &dyn Fn(&Simulation, End, &InitialState) -> bool,
-    ) -> Option<Vec<Choice>> {
-        let (draws, mut found) = (self.draws.as_ref()?, None);
-        CheckPlayer::default().each_draw(self, case, &mut |run, end, initial_state| {
-            if is_wanted(run, end, &draws.initial_states[initial_state]) {
-                found = run.explorer().map(|it| (initial_state, it.tape.script()));
-            }
-            found.is_none()
-        });
-        let (initial_state, script) = found?;
-        let explorer = draws.explorer(Tape::new(
-            draws.initial_states[initial_state].script.clone(),
-            None,
-        ));
-        let mut run =
-            self.start_baseline(case.seed, Some(explorer), |_, it| it.notes_choices = true);
-        if let Some(first) = case.faults.first() {
-            run.run_up_to(first.at_ns);
-            run.explorer()?.begin(Tape::new(script, None));
-        }
-        self.finish(&mut run, case);
-        Some(choices_of(&run))
-    }
-}
-
-impl Findings {
     /// Returns a scenario that repeats the run in which a finding was seen, whether or not it breaks a requirement.
     pub(super) fn kept_origin(&self, finding: &RatedFinding) -> Option<ParsedScenario> {
         let mut origins = self.origins.iter();
         let origin = origins.find(|it| it.reported.message == finding.message)?;
-        let case = &self.check.cases[origin.run];
-        let choices = self.check.searched_choices(case, &|run, end, _| {
-            let observer = SwarmObserver::of(run).after_waiting(end == End::Overtime);
-            origin.is_among(&observer.findings())
-        });
-        let recipe = RunRecipe {
-            choices: choices.unwrap_or_default(),
-            ..RunRecipe::default()
-        };
-        let mut scenario = self.check.scenario(case);
-        scenario.choices = recipe.choices_after(&scenario.choices);
+        let mut runner = CaseRunner::new(&self.check, CheckPlayer::default(), None);
+        let own = || RunRecipe::of_case(&self.check.cases[origin.run], RecipeDraw::Own);
+        let mut recipe = origin.recipe(&mut runner).unwrap_or_else(own);
+        if matches!(recipe.draw, RecipeDraw::Directed(_)) {
+            recipe.choices = runner.choices(&recipe);
+        }
+        let mut scenario = self.check.scenario(&recipe.case());
+        recipe.fix_draws(&mut scenario);
         Some(scenario)
     }
 
     /// Returns a scenario that repeats the worst run of `self.promises[requirement].ways[way]`, with the requirement as
     /// its expectation.
     pub fn kept(&self, requirement: usize, way: usize) -> Option<ParsedScenario> {
-        let way = self.promises.get(requirement)?.ways.get(way)?;
-        let mut runner = WayRunner {
-            check: &self.check,
-            way,
-        };
-        let recipe = runner.recipe(requirement);
-        Some(runner.scenario(&recipe, requirement))
+        Some(self.scenario_of(&self.recipe((requirement, way))?, requirement))
     }
 
-    /// Returns the index of the set of failures ([`Way`]) that the requirement's finding describes. If the finding
+    /// Returns the index of the set of failures that the requirement's finding describes. If the finding
     /// describes no run, as for an expectation, picks the likeliest among the sets with the fewest failures.
     pub(crate) fn reported_way(&self, requirement: usize) -> usize {
         let finding = &self.promises[requirement];
         let origin = self.origins.iter().find(|it| it.explains(&finding.promise));
         let described = origin.and_then(|it| {
-            finding
-                .ways
-                .iter()
-                .position(|way| way.worst == self.check.cases[it.run])
+            (0..finding.ways.len())
+                .find(|&way| self.way_origins[&(requirement, way)].case == it.run)
         });
         let rank = |&way: &usize| {
             let (index, mishaps) = ((requirement, way), &finding.ways[way].mishaps);
@@ -205,7 +111,7 @@ impl Findings {
                 mishaps.len(),
                 // Rank a zone failure after a node failure, because it takes down several nodes.
                 mishaps.iter().any(|it| it.kind.target() == Target::Zone),
-                self.unsure.contains_key(&index),
+                self.way_origins[&index].is_unsure,
                 Reverse(broken_count),
             )
         };
@@ -228,17 +134,15 @@ impl Findings {
             if !matches!(finding.promise, Requirement::Expected { .. }) {
                 continue;
             }
-            let check = &self.check;
-            let mut runner = WayRunner {
-                check,
-                way: &finding.ways[way],
+            let Some(recipe) = self.recipe((index, way)) else {
+                continue;
             };
-            let recipe = runner.recipe(index);
+            let check = &self.check;
             let mut counterexample = Counterexample::replayed(
-                runner.steps(&recipe),
+                self.steps(&recipe),
                 &check.requirements[index],
                 &recipe.choices,
-                runner.scenario(&recipe, index),
+                self.scenario_of(&recipe, index),
                 check.options.budget,
             );
             counterexample.odds = self.odds_of((index, way));

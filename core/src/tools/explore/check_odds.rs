@@ -2,25 +2,20 @@
 
 use serde::Serialize;
 
+use super::case_runner::CaseRunner;
 use super::causes::groups;
-use super::check::{Case, CaseResult, Check, CheckPlayer, violations};
+use super::check::{CaseResult, Check, CheckPlayer};
+use super::check_player::CaseDraw;
 use super::counterexample::FindingDetails;
 use super::document::{Extent, named_effects};
-use super::findings::{Finding, Findings};
-use super::odds::OddsQuestion;
+use super::findings::Findings;
+use super::odds::OddsMeter;
+use super::recipe::RunRecipe;
 use super::requirement::Requirement;
-use super::{likeness, slow_nodes};
-use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
-use crate::base::time::SimTime;
-use crate::run::report::finding::SwarmObserver;
+use crate::base::collections::{FlatSet, StableSort as _};
 use crate::run::report::verdict::Odds;
-use crate::run::simulation::Simulation;
 
-/// The minimum and maximum number of random runs that measure how often a [`Case`] violates a requirement. Within these
-/// bounds, all measured cases share half of `--runs`. A large cluster gets half the minimum.
-const ODDS_RUN_COUNTS: (usize, usize) = (20, 100);
-
-/// An index into [`Findings::promises`], and an index into the [`Finding::ways`] of that requirement.
+/// An index into [`Findings::promises`], and an index into the `ways` of that requirement.
 pub(super) type WayIndex = (usize, usize);
 
 /// How often some faults violate a requirement.
@@ -37,55 +32,45 @@ pub struct WayOdds {
     pub odds: Odds,
 }
 
-/// A set of failures whose worst case violates a requirement, or may violate it, only under some ties and timings.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct UnsureWay {
-    /// The index of the initial state of the worst run.
-    initial_state: usize,
-    /// Whether the same faults left the requirement intact under other ties and timing.
+/// Where the worst run of a set of failures comes from.
+#[derive(Clone, Debug)]
+pub(super) struct WayOrigin {
+    /// The index of the case.
+    pub(super) case: usize,
+    /// The seed, the failures and the set-up of the run. For a random run, that is its whole recipe.
+    pub(super) start: RunRecipe,
+    /// Whether the same failures left the requirement intact under other ties and timing.
     is_by_chance: bool,
+    /// Whether the violation depends on ties and timing, or may do so. Its odds then have to be measured.
+    pub(super) is_unsure: bool,
 }
 
-/// Returns the violations that may depend on ties and timing, and whose odds therefore have to be measured.
-pub(super) fn unsure_ways(
-    check: &Check,
-    results: &[CaseResult],
-    findings: &[Finding],
-) -> FlatMap<WayIndex, UnsureWay> {
-    let violating = check
-        .cases
-        .iter()
-        .zip(results)
-        .filter(|it| !it.1.broken.is_empty());
-    let draws: FlatMap<_, _> = violating
-        .filter_map(|(case, it)| Some((case, it.draws.as_ref()?)))
-        .collect();
-    let mut all = FlatMap::new();
-    for (requirement, finding) in findings.iter().enumerate() {
-        for (index, way) in finding.ways.iter().enumerate() {
-            let Some(draws) = draws.get(&&way.worst) else {
-                continue;
-            };
-            let is_by_chance = draws.by_chance.contains(&requirement);
-            if is_by_chance || draws.count == 1 && !draws.is_whole {
-                // Fall back to initial state 0 if a record from another version names one that this check lacks.
-                let state_count = check.draws.as_ref().map_or(0, |it| it.initial_states.len());
-                let initial_state = draws
-                    .worst_initial_states
-                    .iter()
-                    .find(|it| it.0 == requirement && it.1 < state_count)
-                    .map_or(0, |it| it.1);
-                all.insert(
-                    (requirement, index),
-                    UnsureWay {
-                        initial_state,
-                        is_by_chance,
-                    },
+impl WayOrigin {
+    pub(super) fn of(check: &Check, case: usize, result: &CaseResult, requirement: usize) -> Self {
+        let (owner, mut draw) = (&check.cases[case], CaseDraw::Directed(0));
+        let (mut worst, mut is_by_chance, mut is_untried) = (owner.clone(), false, false);
+        if let (Some(lanes), Some(draws)) = (&check.draws, &result.draws) {
+            let own =
+                |all: &[(usize, usize)]| all.iter().find(|it| it.0 == requirement).map(|it| it.1);
+            // A record from another version can name an initial state that this check lacks.
+            let state = own(&draws.worst_initial_states).filter(|&it| it < lanes.states.list.len());
+            draw = CaseDraw::Directed(state.unwrap_or(0));
+            if let Some(number) = own(&draws.worst_random_runs) {
+                (worst, draw) = (
+                    lanes.random.case(check, owner, number).0,
+                    CaseDraw::Random(number),
                 );
             }
+            is_by_chance = draws.by_chance.contains(&requirement);
+            is_untried = draws.count + draws.random_count == 1 && !draws.is_whole;
+        }
+        Self {
+            case,
+            start: RunRecipe::of_case(&worst, check.start_of(draw)),
+            is_by_chance,
+            is_unsure: is_by_chance || is_untried,
         }
     }
-    all
 }
 
 impl Findings {
@@ -145,9 +130,17 @@ impl Findings {
             self.effects(usize::MAX),
             self.effects(Extent::SHORT.failure_count_max),
         );
-        open.retain(|it| self.unsure.contains_key(it));
-        let starts: FlatSet<_> = open.iter().map(|&it| self.start_of(it)).collect();
-        let case_count = starts.len();
+        open.retain(|it| self.way_origins[it].is_unsure);
+        let starts: FlatSet<_> = open
+            .iter()
+            .map(|it| self.way_origins[it].start.key())
+            .collect();
+        // All measured runs share half of `--runs`.
+        let (most, allowed) = (self.check.repeat_count, self.check.search.run_count_max);
+        let run_count = (allowed / 2 / starts.len().max(1))
+            .clamp(most / 5, most)
+            .min(allowed);
+        let mut meter = OddsMeter::default();
         // Measure in rounds, because an effect that turns out to be rare makes room in the report for an unmeasured
         // one.
         loop {
@@ -162,123 +155,25 @@ impl Findings {
                 wanted.extend(open.iter().copied().filter(|it| it.0 == index).take(count));
             }
             let shown = open.extract_if(.., |it| extent == Extent::FULL || wanted.contains(it));
-            let shown: Vec<WayIndex> = shown.collect();
+            let mut shown: Vec<WayIndex> = shown.collect();
             if shown.is_empty() {
                 return;
             }
-            self.odds.extend(self.repeat(shown.clone(), case_count));
-            for way in shown {
-                if self.odds_of(way).is_none() {
-                    self.unsure.remove(&way);
-                }
+            // Sort by time, because all cases of a seed fork from one run without failures, which cannot go back.
+            shown.order_by_key(|it| self.promises[it.0].ways[it.1].worst.first_at());
+            let mut runner = CaseRunner::new(&self.check, CheckPlayer::default(), None);
+            for (promise, way) in shown {
+                let Some(origin) = self.way_origins.get_mut(&(promise, way)) else {
+                    continue;
+                };
+                let question = (&origin.start, promise);
+                let odds = meter.odds(&mut runner, question, run_count, origin.is_by_chance);
+                let odds = odds.filter(|it| it.broken < it.runs);
+                origin.is_unsure = odds.is_some();
+                self.odds
+                    .extend(odds.map(|odds| WayOdds { promise, way, odds }));
             }
             self.note_odds();
         }
     }
-
-    /// Measures the odds of the findings that need a healthy node to be marked down.
-    pub(super) fn measure_slow_nodes(&mut self) {
-        let Some(draws) = &self.check.draws else {
-            return;
-        };
-        let check = &self.check;
-        slow_nodes::note_odds(
-            &mut self.verdict,
-            &self.origins,
-            draws.is_large,
-            &mut |origin, count| {
-                let case = &check.cases[origin.run];
-                let repeat = |number| {
-                    let mut baseline = check.start_at_random(case.seed.wrapping_add(number));
-                    baseline.run_up_to(first_at(case));
-                    let (run, _) = check.finish_fork(case, &|| baseline.fork());
-                    SwarmObserver::of(&run).findings()
-                };
-                (0..).take(count).map(repeat).collect()
-            },
-        );
-    }
-
-    /// Returns the worst case of a violation, and the index of the initial state in which it was worst.
-    fn start_of(&self, way: WayIndex) -> (&Case, usize) {
-        (
-            &self.promises[way.0].ways[way.1].worst,
-            self.unsure.get(&way).map_or(0, |it| it.initial_state),
-        )
-    }
-
-    /// Repeats the violations with random seeds, and returns the odds of those that do not occur every time.
-    /// `case_count` cases share the runs.
-    fn repeat(&self, mut ways: Vec<WayIndex>, case_count: usize) -> Vec<WayOdds> {
-        let check = &self.check;
-        let Some(draws) = &check.draws else {
-            return Vec::new();
-        };
-        let ((least, most), allowed) = (ODDS_RUN_COUNTS, check.search.run_count_max);
-        let runs = (allowed / 2 / case_count).clamp(least, most);
-        let runs = if draws.is_large { least / 2 } else { runs }.min(allowed);
-        // Sort by time, because all cases fork from one run without failures, which cannot go back.
-        ways.order_by_key(|&it| first_at(self.start_of(it).0));
-        let is_by_chance = |way| self.unsure.get(way).is_some_and(|it| it.is_by_chance);
-        let is_by_chance: Vec<bool> = ways.iter().map(is_by_chance).collect();
-        let (mut player, mut models) = (CheckPlayer::default(), FlatMap::<_, Simulation>::new());
-        let question = OddsQuestion {
-            run_count_max: runs,
-            is_large: draws.is_large,
-        };
-        let odds = question.count(&is_by_chance, &mut |number, open| {
-            let seed = self.start_of(ways[0]).0.seed.wrapping_add(number as u64);
-            let mut baseline = check.start_at_random(seed);
-            // Cases from different initial states often map to the same node of this run, so cache their results.
-            let (mut counterparts, mut played) = (FlatMap::new(), FlatMap::new());
-            let all = open.iter().map(|&index| {
-                let (case, initial_state) = self.start_of(ways[index]);
-                let own = counterparts
-                    .entry((case, initial_state))
-                    .or_insert_with(|| {
-                        let model = models
-                            .entry((first_at(case), initial_state))
-                            .or_insert_with(|| player.before(check, case, initial_state).fork());
-                        baseline.run_up_to(first_at(case));
-                        let mut own = case.clone();
-                        for subject in own.faults.iter_mut().map(|it| &mut it.mishap.subject) {
-                            *subject = likeness::counterpart(
-                                &draws.likeness,
-                                subject,
-                                model.swarm(),
-                                baseline.swarm(),
-                            );
-                        }
-                        own
-                    });
-                let broken = played.entry(own.clone()).or_insert_with(|| {
-                    violations(check, own, &check.finish_fork(own, &|| baseline.fork()).0)
-                });
-                broken.iter().any(|it| it.0 == ways[index].0)
-            });
-            all.collect()
-        });
-        let all = ways
-            .into_iter()
-            .zip(odds)
-            .filter_map(|((requirement, way), odds)| {
-                Some(WayOdds {
-                    promise: requirement,
-                    way,
-                    odds: odds.filter(|it| it.broken < it.runs)?,
-                })
-            });
-        all.collect()
-    }
-}
-
-impl Check {
-    /// Starts the run without faults, with the odds of a real swarm.
-    fn start_at_random(&self, seed: u64) -> Simulation {
-        self.start_baseline(seed, None, |it, _| it.set_tie_rule(it.tie_rule_for_odds()))
-    }
-}
-
-fn first_at(case: &Case) -> SimTime {
-    case.faults.first().map_or(SimTime::ZERO, |it| it.at_ns)
 }

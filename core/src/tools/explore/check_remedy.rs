@@ -2,6 +2,7 @@
 
 use serde::Serialize;
 
+use super::cases::CaseList;
 use super::causes::groups;
 use super::check::{Check, CheckPlayer};
 use super::findings::Findings;
@@ -28,7 +29,7 @@ pub struct CheckRemedy {
     pub promise: usize,
     /// The smallest change that removes the finding.
     pub found: Option<Advice>,
-    /// Whether the change in `found` was tested with every tie and timing, or only with a sample.
+    /// Whether the change in `found` was tested with every choice or with a sample, and in how many runs.
     pub certainty: Option<Certainty>,
     /// The changes that were tested and rejected.
     pub rejected: Vec<String>,
@@ -223,14 +224,18 @@ impl Findings {
         index: Option<usize>,
         go_on: GoOn<'_>,
     ) -> Result<Verdict, TrialFailure> {
-        let mut check = Check::prepare(
+        let (options, draws) = (self.check.options.budget.into(), self.check.draws.as_ref());
+        let random_count = draws.and_then(|it| it.random.budget.asked_count);
+        let mut check = Check::begin(
             scenario,
-            &self.check.options.budget.into(),
+            &options,
             &self.check.search,
+            CaseList::Current,
+            random_count,
         )
         .or(Err(TrialFailure::Rejected))?;
-        if self.check.shares.allows_proof {
-            check.allow_proof();
+        if draws.is_some_and(|it| it.is_unlimited) {
+            check.lift_limit();
         }
         let index = index.and_then(|index| {
             check
@@ -238,7 +243,21 @@ impl Findings {
                 .iter()
                 .position(|it| it.requirement == self.promises[index].promise)
         });
-        let (mut player, mut results) = (CheckPlayer::default(), vec![None; check.cases.len()]);
+        let mut player = CheckPlayer::default();
+        while let Some(turns) = check.turns() {
+            let played = turns
+                .clone()
+                .map(|number| match check.play_turn(&mut player, number) {
+                    progress if index.is_some_and(|it| progress.breaks(it)) => {
+                        Err(TrialFailure::Rejected)
+                    }
+                    progress => go_on(number, turns.end)
+                        .then_some(progress)
+                        .ok_or(TrialFailure::Untried),
+                });
+            check.add_turns(played.collect::<Result<_, _>>()?);
+        }
+        let mut results = vec![None; check.cases.len()];
         for number in check.play_order() {
             let result = player.observe(&check, &check.cases[number]);
             if result

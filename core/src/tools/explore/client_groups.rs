@@ -136,6 +136,7 @@ mod tests {
     use crate::run::scenario::ParsedScenario;
     use crate::run::simulation::RunOptions;
     use crate::tools::explore::check::{Check, CheckPlayer, Search};
+    use crate::tools::explore::recipe::RecipeDraw;
 
     /// `a` calls `db`, `b` only asks it in its health check, and `c` needs nothing.
     const CLUSTER: &str = "\
@@ -170,7 +171,9 @@ steps:
                 player.observe(&busy, case),
                 "{case:?}"
             );
-            let mut run = player.before(&check, case, 0).fork();
+            let mut run = player
+                .before(&check, (RecipeDraw::Own, case.seed), case.first_at())
+                .fork();
             let resting = check.clients.rest(&mut run, case);
             check.finish(&mut run, case);
             rested += usize::from(!resting.0.is_empty());

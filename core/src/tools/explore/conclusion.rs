@@ -5,11 +5,12 @@ use std::convert::Infallible;
 
 use serde::Serialize;
 
-use super::check::{CaseResult, Check};
+use super::case_runner::CaseRunner;
+use super::check::{CaseResult, Check, CheckPlayer};
 use super::check_batch::CaseBatch;
 use super::document::{Extent, document};
 use super::findings::{Findings, ZONE_BOUND};
-use super::proof;
+use super::odds::note_slow_nodes;
 use super::sequences::{GoOn, SequenceBatch, SequenceFindings, SequenceResult};
 use crate::run::report::document::Document;
 use crate::run::report::finding::RatedFinding;
@@ -75,8 +76,7 @@ pub trait SearchReport: Serialize {
     /// Returns the report. `file` is the path of the scenario.
     fn to_document(&self, file: &str, extent: Extent) -> Document;
 
-    /// Returns the lines of the short report that say what the search tried, and which requirements hold for every tie
-    /// and timing.
+    /// Returns the lines of the short report that say what the search tried.
     fn scope(&self) -> String;
 
     /// Returns each broken requirement in words, with a scenario that breaks it.
@@ -175,7 +175,8 @@ impl PlayedSearch for Check {
 
     fn add_details(&self, findings: &mut Findings, _: &[Self::Run], request: &impl ReportRequest) {
         findings.measure_odds(request.extent());
-        findings.measure_slow_nodes();
+        let mut runner = CaseRunner::new(&findings.check, CheckPlayer::default(), None);
+        note_slow_nodes(&mut findings.verdict, &findings.origins, &mut runner);
         findings.note_counterexamples();
         if shows_causes(&findings.verdict, request.extent()) {
             findings.explain();
@@ -241,7 +242,11 @@ impl PlayedSearch for SequenceBatch {
         request: &impl ReportRequest,
     ) {
         self.complete_shown(findings, results, request.extent());
-        self.measure_slow_nodes(findings);
+        note_slow_nodes(
+            &mut findings.verdict,
+            &findings.origins,
+            &mut self.runner(results),
+        );
         if shows_causes(&findings.verdict, request.extent()) {
             self.explain(findings);
         }
@@ -272,14 +277,6 @@ impl PlayedSearch for SequenceBatch {
 
 impl SearchReport for Findings {
     fn scope(&self) -> String {
-        let all = self
-            .promises
-            .iter()
-            .map(|it| &it.promise)
-            .zip(self.certainties.iter().copied());
-        let proved = proof::proved(&self.verdict, all)
-            .map(|it| it + " ")
-            .unwrap_or_default();
         // List failed steps here: the verdict omits their hints, and omits the steps that only the cluster refuses.
         let steps = self
             .problems
@@ -294,7 +291,9 @@ impl SearchReport for Findings {
             })
             .collect();
         lines.extend(self.hold().then(|| self.bounds()));
-        lines.push(proved + "`--depth 2` tries updates, drains and power losses in a row instead.");
+        lines.push(
+            "`--depth 2` tries updates, drains and power losses in a row instead.".to_owned(),
+        );
         lines.join("\n")
     }
 
@@ -320,14 +319,7 @@ impl SearchReport for Findings {
 
 impl SearchReport for SequenceFindings {
     fn scope(&self) -> String {
-        let all = self
-            .requirements
-            .iter()
-            .map(|it| (&it.requirement, it.certainty));
-        proof::proved(&self.verdict, all)
-            .map(|it| it + " ")
-            .unwrap_or_default()
-            + &self.covered()
+        self.covered()
             + if self.verdict.passes
                 && self
                     .operations

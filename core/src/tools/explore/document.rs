@@ -165,10 +165,7 @@ pub(super) fn rare_item(titles: &[String]) -> Option<ListItem> {
     (!titles.is_empty()).then(|| {
         ListItem::judged(
             Rating::Bad,
-            format!(
-                "Rare ties and timings, which no random run had, also break {}",
-                listed(titles)
-            ),
+            format!("Rare ties and timings also break {}", listed(titles)),
         )
     })
 }
@@ -280,7 +277,7 @@ pub fn document(findings: &Findings, file: &str, extent: Extent) -> Document {
         is_interrupted: findings.missing > 0,
         parts,
     };
-    summary.document(file, extent.has_details)
+    summary.document(file)
 }
 
 /// Lists the chains of causes of the findings that violate a requirement.
@@ -332,7 +329,7 @@ fn tried(findings: &Findings) -> String {
     let cases = findings.tried();
     if draw_count > findings.runs.iter().sum::<usize>() as u64 {
         format!(
-            "{cases}; {} runs in all, counting other ties and timings",
+            "{cases}; {} directed runs in all, counting other ties and timings",
             grouped(draw_count)
         )
     } else {

@@ -4,57 +4,25 @@
 //! decision that the run meets. The options that were not taken become the scripts of further draws. When no script is
 //! left, every combination has run exactly once, or has reached the same state as one that has.
 //!
-//! The order of the draws does not depend on any limit. A sample is the beginning of the exhaustive search, so a larger
-//! sample contains a smaller one.
+//! The order of the draws does not depend on any limit. So a larger sample contains a smaller one.
 
 use std::cmp::Reverse;
 use std::sync::Arc;
 
+use super::rounds::LaneNeed;
 use crate::base::collections::{BTreeSet, BinaryHeap};
 use crate::base::rng::Stream;
 use crate::run::simulation::Simulation;
 use crate::state::chance::{Choice, ChoiceOptions, ChoiceValue, DrawPriority, DrawScript, Tape};
 
-/// From this many tasks on, a cluster counts as large: its runs are slow, so searches make fewer of them.
+/// From this many tasks on, a cluster counts as large: its runs are slow, so searches repeat them a tenth as often.
 const LARGE_TASK_COUNT: usize = 200;
-/// An exhaustive search is still attempted if its estimated number of runs exceeds the limit by up to this factor. The
-/// estimate is too high because many ties and timings have equal effects.
+/// How often a search repeats a run for its odds. The other limits on repetitions are multiples or parts of this.
+pub(super) const REPEAT_COUNT: usize = 100;
+/// The estimated number of draws is divided by this, because many ties and timings have equal effects.
 const GUESS_SLACK: usize = 8;
 /// A queue with this many pending draws takes no more, to bound its memory. It can then only give a sample.
 const OPEN_COUNT_MAX: usize = 1 << 20;
-
-/// Limits on how many times a run is repeated with different choices.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) struct DrawLimits {
-    /// Every combination of choices is tried if that takes at most this many runs.
-    pub(super) most: usize,
-    /// The number of runs to sample if trying every combination would take more than `most`.
-    pub(super) sample: usize,
-}
-
-/// How many runs were made, and whether they covered every combination of choices.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct DrawCount {
-    pub(super) count: usize,
-    pub(super) is_whole: bool,
-}
-
-/// Two estimates of how many draws cover every combination of choices.
-#[derive(Clone, Copy, Debug, Default)]
-pub(super) struct DrawNeed {
-    pub(super) low: usize,
-    pub(super) high: usize,
-}
-
-/// The states from which the draws of a [`DrawQueue`] can start.
-#[derive(Clone, Debug)]
-pub(super) struct DrawStarts {
-    /// For each state, the number of draws after which it goes before other ties and timings. The list is ascending.
-    pub(super) due_counts: Arc<[usize]>,
-    /// From this many draws on, a state that is not in the list may be due. The queue stops there, because a search
-    /// with more runs would know that state and go on differently.
-    pub(super) horizon: usize,
-}
 
 /// The sort key of a pending draw: the lowest priority among the decisions that it changes, and their number.
 type DrawRank = (DrawPriority, u32);
@@ -83,7 +51,9 @@ pub(super) struct DrawQueue {
     pub(super) is_scripted: bool,
     /// The value for [`Tape::spare_count`].
     pub(super) spare_count: usize,
-    pub(super) starts: DrawStarts,
+    /// For each state that the draws can start from, the number of draws after which it goes before other ties and
+    /// timings. The list is ascending, and may grow.
+    pub(super) due_counts: Arc<[usize]>,
     started_count: usize,
     forks: Vec<Fork>,
     /// The forks by rank, and by how likely a random run is to reach them. The draws take turns between the two. By rank
@@ -93,32 +63,10 @@ pub(super) struct DrawQueue {
     seen: BTreeSet<u64>,
     count: usize,
     open_count: usize,
-    /// The least [`guess`] of the draws so far, and the sum of the binary logarithms of all guesses.
-    least_guess: u64,
+    /// The sum of the binary logarithms of the [guesses](guess) of all draws so far.
     log_sum: usize,
     /// Whether some pending draws were dropped.
     has_gaps: bool,
-}
-
-impl Default for DrawStarts {
-    fn default() -> Self {
-        Self {
-            due_counts: Arc::new([0]),
-            horizon: usize::MAX,
-        }
-    }
-}
-
-impl DrawLimits {
-    pub(super) const ONE: Self = Self::sample(1);
-
-    /// Returns limits that allow `count` runs, whether or not these cover every tie and timing.
-    pub(super) const fn sample(count: usize) -> Self {
-        Self {
-            most: count,
-            sample: count,
-        }
-    }
 }
 
 impl DrawQueue {
@@ -128,28 +76,29 @@ impl DrawQueue {
             lots: Stream::new(seed, purpose),
             is_scripted: false,
             spare_count: usize::MAX,
-            starts: DrawStarts::default(),
+            due_counts: Arc::new([0]),
             started_count: 0,
             forks: Vec::new(),
             heaps: Default::default(),
             seen: BTreeSet::new(),
             count: 0,
             open_count: 0,
-            least_guess: u64::MAX,
             log_sum: 0,
             has_gaps: false,
         }
     }
 
-    /// Calls `play` once for each combination of choices, within the limits. The first call takes the first option of
-    /// every decision. `play` gets the index of the state to start from. It returns the tape with the decisions that it
-    /// met, or `None` to end the queue.
+    /// Calls `play` once for each combination of choices, until the queue has had `count_max` draws. The first call takes
+    /// the first option of every decision. `play` gets the index of the state to start from. It returns the tape with
+    /// the decisions that it met, or `None` to end the queue.
     pub(super) fn each(
         &mut self,
-        limits: DrawLimits,
+        count_max: usize,
         play: &mut dyn FnMut(usize, Tape) -> Option<Tape>,
-    ) -> DrawCount {
-        while let Some((start, rank, script)) = self.next(limits) {
+    ) {
+        while self.count < count_max
+            && let Some((start, rank, script)) = self.next()
+        {
             let first_new = script.len();
             let lots = (self.count > 0).then(|| Stream::new(self.lots.next_u64(), "draw"));
             let mut tape = Tape::new(script, lots);
@@ -157,57 +106,58 @@ impl DrawQueue {
             self.count += 1;
             let Some(played) = play(start, tape) else {
                 (self.open_count, self.has_gaps) = (0, true);
-                self.started_count = self.starts.due_counts.len();
+                self.started_count = self.due_counts.len();
                 break;
             };
-            let guess = guess(&played).max(1);
-            self.least_guess = self.least_guess.min(guess);
-            self.log_sum += guess.ilog2() as usize;
+            self.log_sum += guess(&played).max(1).ilog2() as usize;
             self.add(&played, start, rank, first_new);
         }
-        DrawCount {
-            count: self.count,
-            is_whole: self.is_empty() && !self.has_gaps,
+        if self.open_count == 0 {
+            (self.forks, self.heaps) = Default::default();
         }
     }
 
-    /// Whether no draw is left, however high the limits are.
-    pub(super) fn is_empty(&self) -> bool {
-        self.open_count == 0 && self.started_count == self.starts.due_counts.len()
+    /// Returns the number of draws so far.
+    pub(super) const fn count(&self) -> usize {
+        self.count
     }
 
-    /// Estimates how many draws a queue that is not empty has in all, from those that have run.
-    pub(super) fn need(&self) -> DrawNeed {
+    /// Whether no draw is left, however high the limit is.
+    pub(super) fn is_empty(&self) -> bool {
+        self.open_count == 0 && self.started_count == self.due_counts.len()
+    }
+
+    /// Whether the draws so far cover every combination of choices.
+    pub(super) fn is_whole(&self) -> bool {
+        self.is_empty() && !self.has_gaps
+    }
+
+    /// Estimates how many draws the queue has in all, from those that have run.
+    pub(super) fn estimate(&self) -> usize {
         // Use the geometric mean, because a few draws guess far too much.
         let guess = 1_usize << (self.log_sum / self.count.max(1)).min(30);
-        let known = self.count + self.open_count;
-        let [low, high] = [GUESS_SLACK, 1].map(|slack| known.max(guess / slack));
-        DrawNeed { low, high }
+        let guess = guess.saturating_mul(self.due_counts.len()) / GUESS_SLACK;
+        guess.max(self.count + self.open_count)
     }
 
-    /// Whether the queue has more than `most` draws, even by its most hopeful guess.
-    const fn exceeds(&self, most: usize) -> bool {
-        self.count + self.open_count > most || self.least_guess / GUESS_SLACK as u64 > most as u64
-    }
-
-    /// Removes the next pending draw, unless the limits end the search. Returns its start, its rank and its script.
-    fn next(&mut self, limits: DrawLimits) -> Option<(usize, DrawRank, DrawScript)> {
-        if self.count >= limits.most {
-            return None;
+    pub(super) fn need(&self) -> LaneNeed {
+        if self.is_empty() {
+            LaneNeed::Done
+        } else {
+            LaneNeed::Estimated(self.estimate())
         }
-        match self.starts.due_counts.get(self.started_count) {
+    }
+
+    /// Removes the next pending draw, and returns its start, its rank and its script.
+    fn next(&mut self) -> Option<(usize, DrawRank, DrawScript)> {
+        match self.due_counts.get(self.started_count) {
             Some(&due_count) if due_count <= self.count || self.open_count == 0 => {
                 let start = self.started_count;
                 self.started_count += 1;
                 let rank = (DrawPriority::Usual, u32::from(start > 0));
                 Some((start, rank, DrawScript::default()))
             }
-            None if self.open_count == 0
-                || self.count >= self.starts.horizon
-                || self.count >= limits.sample && self.exceeds(limits.most) =>
-            {
-                None
-            }
+            _ if self.open_count == 0 => None,
             _ => self.take(),
         }
     }
@@ -313,9 +263,13 @@ fn guess(tape: &Tape) -> u64 {
     parts.fold(0, u64::saturating_add)
 }
 
-/// Whether the cluster has so many tasks that a search should make fewer runs.
-pub(super) fn is_large(run: &Simulation) -> bool {
-    run.swarm().kernel.store.task_count() >= LARGE_TASK_COUNT
+/// Returns how often a search repeats a run of this cluster: [`REPEAT_COUNT`] times, or a tenth of that if it is large.
+pub(super) fn repeat_count(run: &Simulation) -> usize {
+    if run.swarm().kernel.store.task_count() < LARGE_TASK_COUNT {
+        REPEAT_COUNT
+    } else {
+        REPEAT_COUNT / 10
+    }
 }
 
 /// Returns the ties and timings that a run has recorded. A delay at either end of its range becomes `Earliest` or
@@ -343,50 +297,41 @@ mod tests {
     use crate::base::collections::FlatSet;
 
     /// Throws two dice, of which only the sum has an effect, and then a coin. Goes on with each of the limits.
-    fn throws(all: &[DrawLimits]) -> (Vec<(usize, usize)>, DrawCount) {
+    fn throws(limits: &[usize]) -> (Vec<(usize, usize)>, bool) {
         let (mut queue, mut seen) = (DrawQueue::new(1, "test"), Vec::new());
-        let counts = all.iter().map(|&limits| {
-            queue.each(limits, &mut |_, mut tape| {
+        for &limit in limits {
+            queue.each(limit, &mut |_, mut tape| {
                 let sum = tape.decide_in_part(6) + tape.decide_in_part(6);
                 tape.note_effect(|| sum as u64);
                 seen.push((sum, tape.decide(2)));
                 Some(tape)
-            })
-        });
-        let count = counts.fold(None, |_, it| Some(it)).expect("a limit");
-        (seen, count)
+            });
+        }
+        (seen, queue.is_whole())
     }
 
     #[test]
     fn what_follows_an_effect_is_played_once() {
-        let (seen, draws) = throws(&[DrawLimits {
-            most: 100,
-            sample: 5,
-        }]);
+        let (seen, is_whole) = throws(&[100]);
         assert_eq!(
-            (FlatSet::from_iter(seen).len(), draws.count, draws.is_whole),
-            (22, 36 + 11, true)
+            (seen.len(), FlatSet::from_iter(seen).len(), is_whole),
+            (36 + 11, 22, true)
         );
     }
 
     #[test]
     fn too_many_draws_are_a_sample() {
-        let (seen, draws) = throws(&[DrawLimits {
-            most: 10,
-            sample: 5,
-        }]);
-        assert_eq!((draws.count, draws.is_whole), (5, false));
+        let (seen, is_whole) = throws(&[5]);
+        assert_eq!((seen.len(), is_whole), (5, false));
         assert!(seen[0] == (0, 0) && seen[1] != seen[0], "{seen:?}");
     }
 
     #[test]
     fn a_sample_is_the_beginning_of_the_whole_search_and_can_go_on() {
-        let whole = DrawLimits::sample(100);
-        let (all, _) = throws(&[whole]);
+        let (all, _) = throws(&[100]);
         for count in 1..all.len() {
-            let limits = DrawLimits::sample(count);
-            assert_eq!(throws(&[limits]).0, all[..count]);
-            assert_eq!(throws(&[limits, whole]).0, all);
+            assert_eq!(throws(&[count]).0, all[..count]);
+            assert_eq!(throws(&[count, 100]).0, all);
         }
     }
 

@@ -6,10 +6,11 @@ use std::fmt;
 
 use serde::Serialize;
 
+use super::case_runner::CaseRunner;
 use super::chains::{self, FindingOrigin};
 use super::check::{Case, CaseResult, Check, CheckPlayer, DrawTally};
 pub use super::check_odds::WayOdds;
-use super::check_odds::{UnsureWay, WayIndex, unsure_ways};
+use super::check_odds::{WayIndex, WayOrigin};
 pub use super::check_remedy::CheckRemedy;
 use super::document::{Extent, document};
 use super::fault::{Kind, Mishap, Target};
@@ -19,11 +20,9 @@ use super::requirement::{Cost, Requirement, why_no_requirement};
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::base::units::Duration;
 use crate::run::report::document::text;
-use crate::run::report::finding::{FindingKind, SwarmFinding, SwarmObserver};
+use crate::run::report::finding::{FindingKind, SwarmFinding};
 use crate::run::report::problems::Problem;
 use crate::run::report::verdict::{AssumptionKind, CertaintyKind, Verdict};
-
-use crate::run::simulation::End;
 use crate::state::message::{AnyOf, Message, check as message, finding, joined};
 use crate::state::model::NodeRole;
 
@@ -53,8 +52,8 @@ pub struct Findings {
     pub problems: Vec<Problem>,
     /// All requirements in order, with the faults that violate them.
     pub promises: Vec<Finding>,
-    /// For each requirement, whether it holds for every tie and timing, for a sample, or is undecided; none if
-    /// violated.
+    /// For each requirement, whether the directed runs have tried every choice or a sample, or whether it is undecided;
+    /// none if violated.
     pub certainties: Vec<Option<CertaintyKind>>,
     /// How often the worst failures have their effect, where that depends on chance.
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -70,7 +69,7 @@ pub struct Findings {
     #[serde(skip)]
     pub(super) origins: Vec<FindingOrigin>,
     #[serde(skip)]
-    pub(super) unsure: FlatMap<WayIndex, UnsureWay>,
+    pub(super) way_origins: FlatMap<WayIndex, WayOrigin>,
 }
 
 /// A requirement and the faults that violate it.
@@ -160,7 +159,7 @@ impl CaseRarity {
                 is_by_chance: draws.count == 1 && !draws.is_whole
                     || draws.by_chance.iter().any(|&it| is_meant(it)),
                 is_of_manager: case.faults.iter().any(|it| is_manager(&it.mishap.subject)),
-                is_early: case.faults.first().map(|it| it.at_ns) != check.shares.idle_at,
+                is_early: case.faults.first().map(|it| it.at_ns) != check.idle_at(),
             })
     }
 }
@@ -175,23 +174,26 @@ fn runs_by_fault_count(check: &Check) -> Vec<usize> {
     runs
 }
 
-/// Returns each requirement with the sets of faults that violated it.
-fn by_requirement(check: &Check, verdicts: &[CaseResult]) -> Vec<Finding> {
+/// Returns each requirement with the sets of faults that violated it, and where the worst run of each set comes from.
+fn by_requirement(
+    check: &Check,
+    verdicts: &[CaseResult],
+) -> (Vec<Finding>, FlatMap<WayIndex, WayOrigin>) {
     let mut broken: Vec<FlatMap<Vec<&Mishap>, Broken>> = Vec::new();
     broken.resize_with(check.requirements.len(), FlatMap::new);
-    for (case, verdict) in check.cases.iter().zip(verdicts) {
+    for (number, (case, verdict)) in check.cases.iter().zip(verdicts).enumerate() {
         for (requirement, cost) in &verdict.broken {
             let ways = broken[*requirement].entry(failures(case));
             let rarity = CaseRarity::of(check, case, verdict, &|it| it == *requirement);
             let way = ways.or_insert_with(|| Broken {
                 count: 0,
                 cost: cost.clone(),
-                worst: case,
+                worst: number,
                 rarity,
             });
             way.count += 1;
             if (cost.size, Reverse(rarity)) > (way.cost.size, Reverse(way.rarity)) {
-                (way.cost, way.worst, way.rarity) = (cost.clone(), case, rarity);
+                (way.cost, way.worst, way.rarity) = (cost.clone(), number, rarity);
             }
         }
     }
@@ -200,32 +202,39 @@ fn by_requirement(check: &Check, verdicts: &[CaseResult]) -> Vec<Finding> {
         tried.entry(failures(case)).or_default().push(case);
     }
     let untested: Vec<&Requirement> = check.untested().collect();
-    let findings = check.requirements.iter().zip(broken);
-    let findings = findings.map(|(monitored, ways)| {
-        let ways = ways.into_iter().map(|(failures, way)| Way {
-            broken: way.count,
-            of: tried
-                .get(&failures)
-                .into_iter()
-                .flatten()
-                .filter(|case| monitored.is_about(case))
-                .count(),
-            cost: way.cost,
-            worst: way.worst.clone(),
-            mishaps: failures.into_iter().cloned().collect(),
-        });
-        let mut ways: Vec<Way> = ways.collect();
-        ways.order_by(|a, b| {
-            (a.mishaps.len().cmp(&b.mishaps.len())).then(b.cost.size.cmp(&a.cost.size))
-        });
-        Finding {
+    let (mut findings, mut origins) = (Vec::new(), FlatMap::new());
+    for (index, (monitored, ways)) in check.requirements.iter().zip(broken).enumerate() {
+        let mut ways: Vec<_> = ways.into_iter().collect();
+        ways.order_by_key(|(failures, way)| (failures.len(), Reverse(way.cost.size)));
+        let ways = ways
+            .into_iter()
+            .enumerate()
+            .map(|(number, (failures, way))| {
+                let origin = WayOrigin::of(check, way.worst, &verdicts[way.worst], index);
+                let cases = tried.get(&failures).into_iter().flatten();
+                let way = Way {
+                    broken: way.count,
+                    // A random run can be later than its case, and so count for a requirement that does not apply to that.
+                    of: cases
+                        .filter(|it| monitored.is_about(it))
+                        .count()
+                        .max(way.count),
+                    cost: way.cost,
+                    worst: origin.start.case(),
+                    mishaps: failures.into_iter().cloned().collect(),
+                };
+                origins.insert((index, number), origin);
+                way
+            });
+        let ways: Vec<Way> = ways.collect();
+        findings.push(Finding {
             promise: monitored.requirement.clone(),
             is_tested: !ways.is_empty() || !untested.contains(&&monitored.requirement),
             broken: ways.iter().map(|way| way.broken).sum(),
             ways,
-        }
-    });
-    findings.collect()
+        });
+    }
+    (findings, origins)
 }
 
 impl Findings {
@@ -241,7 +250,7 @@ impl Findings {
             .iter()
             .flat_map(|it| &it.draws)
             .any(|it| it.has_bystander);
-        let requirements = by_requirement(&check, verdicts);
+        let (requirements, way_origins) = by_requirement(&check, verdicts);
         let mut verdict = check.baseline_verdict.clone();
         let violated =
             check
@@ -312,7 +321,7 @@ impl Findings {
         );
         Self {
             certainties: evidence.iter().map(SearchEvidence::certainty).collect(),
-            unsure: unsure_ways(&check, verdicts, &requirements),
+            way_origins,
             odds: Vec::new(),
             remedies: Vec::new(),
             verdict,
@@ -330,17 +339,9 @@ impl Findings {
 
     /// Plays the runs with the worst findings again, and gives those findings their chains of causes.
     pub fn explain(&mut self) {
-        let (check, mut player) = (&self.check, CheckPlayer::traced());
-        chains::explain(&mut self.verdict, &self.origins, &mut |case, see| {
-            player.each_draw(check, &check.cases[case], &mut |run, end, _| {
-                see(
-                    run,
-                    SwarmObserver::of(run)
-                        .after_waiting(end == End::Overtime)
-                        .findings(),
-                )
-            });
-        });
+        let check = &self.check;
+        let mut runner = CaseRunner::new(check, CheckPlayer::traced(), None);
+        chains::explain(&mut self.verdict, &self.origins, &mut runner);
         // Also explain the requests that fail without any injected failure. The runs repeated above cover only the
         // findings that failures add.
         let (baseline, ended) = (check.baseline_findings.iter().flatten(), OnceCell::new());
@@ -415,11 +416,11 @@ impl Findings {
     }
 }
 
-/// How often some failures violated a requirement, and the worst case.
-struct Broken<'c> {
+/// How often some failures violated a requirement, and the index of the worst case.
+struct Broken {
     count: usize,
     cost: Cost,
-    worst: &'c Case,
+    worst: usize,
     rarity: CaseRarity,
 }
 

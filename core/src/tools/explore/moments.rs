@@ -127,7 +127,7 @@ impl MomentLimits {
     }
 
     /// Adds [each second before the steps](seconds_before) to the chosen moments, if all of them fit. Only some would
-    /// cost runs without giving a proof.
+    /// cost runs without covering every choice.
     pub(super) fn fill(self, chosen: &mut FlatSet<SimTime>, scenario: &Scenario) {
         let moments: Vec<SimTime> = chosen.iter().copied().collect();
         let mut all = chosen.clone();

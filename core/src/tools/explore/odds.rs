@@ -1,45 +1,67 @@
-//! Measures how often a counterexample breaks its requirement when ties and timing are random. See [`OddsQuestion`].
+//! Measures how often the operations and failures of a run do their harm when ties and timing are random.
 
-use crate::run::report::verdict::Odds;
+use super::chains::FindingOrigin;
+use super::recipe::{RecipeKey, RecipeRunner, RunRecipe};
+use crate::base::collections::{FlatMap, FlatSet};
+use crate::run::report::finding::SwarmFinding;
+use crate::run::report::verdict::{Odds, Verdict};
 
-/// After this many random runs, a violation that occurred in all of them counts as certain, unless the search saw it
-/// depend on chance. The values are for a small and for a large cluster.
-const CERTAIN_COUNTS: [usize; 2] = [30, 4];
+/// Remembers the requirements that each recipe breaks with each successive seed. Several counterexamples often have the
+/// same recipe.
+#[derive(Debug, Default)]
+pub(super) struct OddsMeter(FlatMap<RecipeKey, Vec<Vec<usize>>>);
 
-/// How many random runs may be spent on the odds of each counterexample.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct OddsQuestion {
-    pub(super) run_count_max: usize,
-    pub(super) is_large: bool,
+impl OddsMeter {
+    /// Returns how many of `run_count` repetitions break a requirement. None if it is never seen to hold. `is_by_chance`
+    /// says that the search has seen it hold; otherwise a third of the usual repetitions is enough to call it certain.
+    pub(super) fn odds(
+        &mut self,
+        runner: &mut dyn RecipeRunner,
+        (recipe, requirement): (&RunRecipe, usize),
+        run_count: usize,
+        is_by_chance: bool,
+    ) -> Option<Odds> {
+        let known = self.0.entry(recipe.key()).or_default();
+        let is_certain = |odds: Odds| !is_by_chance && odds.broken == odds.runs;
+        let mut odds = Odds { broken: 0, runs: 0 };
+        while odds.runs < run_count && !(is_certain(odds) && 3 * odds.runs > runner.repeat_count())
+        {
+            if known.len() == odds.runs {
+                let seed = runner.seed().wrapping_add(odds.runs as u64);
+                known.push(runner.repeat(recipe, seed, false).broken);
+            }
+            odds.broken += usize::from(known[odds.runs].contains(&requirement));
+            odds.runs += 1;
+        }
+        (odds.runs > 0 && !is_certain(odds)).then_some(odds)
+    }
 }
 
-/// Takes the number of a random run and the indexes of some counterexamples. Returns for each whether it breaks its
-/// requirement.
-type RandomRun<'r> = &'r mut dyn FnMut(usize, &[usize]) -> Vec<bool>;
-
-impl OddsQuestion {
-    /// Returns how often each counterexample breaks its requirement, or `None` if it is never seen to hold.
-    /// `is_by_chance` says for each whether the search has already seen the requirement hold. All are repeated
-    /// together, so that they can share the start of a run.
-    pub(super) fn count(self, is_by_chance: &[bool], run: RandomRun<'_>) -> Vec<Option<Odds>> {
-        let mut all = vec![Odds { broken: 0, runs: 0 }; is_by_chance.len()];
-        let is_certain =
-            |index: usize, odds: Odds| !is_by_chance[index] && odds.broken == odds.runs;
-        let mut open: Vec<usize> = (0..all.len()).collect();
-        for number in 0..self.run_count_max {
-            if number == CERTAIN_COUNTS[usize::from(self.is_large)] {
-                open.retain(|&it| !is_certain(it, all[it]));
-            }
-            if open.is_empty() {
-                break;
-            }
-            for (&index, is_broken) in open.iter().zip(run(number, &open)) {
-                all[index].runs += 1;
-                all[index].broken += usize::from(is_broken);
+/// Measures the odds of the findings that need a healthy node to be marked down.
+pub(super) fn note_slow_nodes(
+    verdict: &mut Verdict,
+    origins: &[FindingOrigin],
+    runner: &mut dyn RecipeRunner,
+) {
+    let runs = runner.repeat_count();
+    let marked = || origins.iter().filter(|it| it.reported.needs_slow_node);
+    let mut repeated = FlatSet::new();
+    for first in marked().filter(|it| runs > 0 && repeated.insert(it.run)) {
+        let Some(recipe) = first.recipe(runner) else {
+            continue;
+        };
+        let all = (0..runs as u64).map(|number| {
+            let seed = runner.seed().wrapping_add(number);
+            runner.repeat(&recipe, seed, true).findings
+        });
+        let all: Vec<Vec<SwarmFinding>> = all.collect();
+        for origin in marked().filter(|it| it.run == first.run) {
+            let has_it =
+                |seen: &&Vec<SwarmFinding>| seen.iter().any(|it| it.is_like(&origin.reported));
+            let broken = all.iter().filter(has_it).count();
+            for review in verdict.reviews(&|it| it.message == origin.reported.message) {
+                review.odds = Some(Odds { broken, runs });
             }
         }
-        let all = all.into_iter().enumerate();
-        all.map(|(index, odds)| (!is_certain(index, odds)).then_some(odds))
-            .collect()
     }
 }

@@ -1,51 +1,33 @@
 //! Reduces the [`RunRecipe`] of a counterexample to the operations, failures and choices that the violation needs.
 
-use super::fault::TimedFault;
+use super::recipe::{RecipeDraw, RecipeRunner, RunRecipe};
 use crate::base::collections::FlatSet;
-use crate::state::chance::{Choice, ChoiceKind, ChoiceList, ChoiceValue};
-
-/// Ties and timings are dropped one at a time only if a counterexample fixes at most this many.
-const SINGLY_DROPPED_MAX: usize = 40;
-/// When a [`Choice`] fixes the order of a list of names, prefixes of up to this length are tried in its place.
-const ORDER_LENGTH_MAX: usize = 4;
-
-/// All that is needed to repeat a run of a search.
-#[derive(Clone, Debug, Default)]
-pub(super) struct RunRecipe {
-    pub(super) seed: u64,
-    /// The indexes of the operations. A check without `--depth` has none.
-    pub(super) operations: Vec<usize>,
-    pub(super) faults: Vec<BranchFault>,
-    pub(super) choices: Vec<Choice>,
-}
-
-/// A failure, with its position in a sequence of operations.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct BranchFault {
-    /// The number of operations that began before the failure.
-    pub(super) step: usize,
-    /// The index of the failure's moment among those of the current operation. None if no operation is in progress.
-    pub(super) moment: Option<usize>,
-    /// Whether the failure is delayed from `moment` until just before the next change.
-    pub(super) is_late: bool,
-    pub(super) fault: TimedFault,
-}
-
-/// Repeats runs of one search.
-pub(super) trait RecipeRunner {
-    /// Runs a [`RunRecipe`], and returns whether it breaks the requirement with this index.
-    fn breaks(&mut self, recipe: &RunRecipe, requirement: usize) -> bool;
-
-    /// Returns the shortened [`RunRecipe`] if it still breaks the requirement. An implementation may try other ties and
-    /// timings to make it break, and return the recipe with those.
-    fn failing(&mut self, recipe: RunRecipe, requirement: usize) -> Option<RunRecipe> {
-        self.breaks(&recipe, requirement).then_some(recipe)
-    }
-}
+use crate::state::chance::{Choice, ChoiceKind, ChoiceValue};
 
 impl RunRecipe {
+    /// Returns a recipe that a scenario can hold, and that breaks the requirement too. It has the seed of the search, and
+    /// names the choices of this run if it needs them. Only if that fails does a random run keep its seed.
+    pub(super) fn written(self, runner: &mut dyn RecipeRunner, requirement: usize) -> Self {
+        if self.draw == RecipeDraw::Own {
+            return self;
+        }
+        let mut own = Self {
+            seed: runner.seed(),
+            draw: RecipeDraw::Own,
+            ..self.clone()
+        };
+        if !runner.breaks(&own, requirement) {
+            own.choices = runner.choices(&self);
+            if self.draw == RecipeDraw::Random && !runner.breaks(&own, requirement) {
+                return self;
+            }
+        }
+        own
+    }
+
     /// Drops the failures, operations, ties and timings that the run does not need to break the requirement.
     pub(super) fn reduced(mut self, runner: &mut dyn RecipeRunner, requirement: usize) -> Self {
+        self = self.written(runner, requirement);
         loop {
             let shorter = self
                 .shorter()
@@ -63,18 +45,6 @@ impl RunRecipe {
             )
         });
         self
-    }
-
-    /// Returns the ties and timings that the scenario fixes (`own`), followed by those that this run needs.
-    pub(super) fn choices_after(&self, own: &ChoiceList) -> ChoiceList {
-        own.entries().iter().chain(&self.choices).cloned().collect()
-    }
-
-    /// Yields `None` for the set-up, and then the index of each operation.
-    pub(super) fn steps(&self) -> impl Iterator<Item = Option<usize>> {
-        [None]
-            .into_iter()
-            .chain(self.operations.iter().copied().map(Some))
     }
 
     /// Returns every copy of this [`RunRecipe`] that lacks one failure or one operation.
@@ -96,7 +66,7 @@ impl RunRecipe {
     }
 }
 
-/// Drops each [`Choice`] without which `fails` stays true: all at once, then by kind, then one by one if few are left.
+/// Drops each [`Choice`] without which `fails` stays true: all at once, then by kind, then in ever smaller groups.
 fn needed(mut choices: Vec<Choice>, fails: &mut dyn FnMut(&[Choice]) -> bool) -> Vec<Choice> {
     let mut try_without = |choices: &mut Vec<Choice>,
                            is_dropped: &dyn Fn(usize, &Choice) -> bool| {
@@ -114,20 +84,24 @@ fn needed(mut choices: Vec<Choice>, fails: &mut dyn FnMut(&[Choice]) -> bool) ->
     for kind in kinds.into_iter().rev() {
         try_without(&mut choices, &|_, it| it.kind == kind);
     }
-    // Dropping one choice can make a later one needless, so go on until none can be dropped.
-    let mut count = SINGLY_DROPPED_MAX + 1;
-    while choices.len() < count {
-        count = choices.len();
-        for dropped in (0..choices.len()).rev() {
-            try_without(&mut choices, &|index, _| index == dropped);
+    let mut size = choices.len().div_ceil(4);
+    while size > 0 {
+        let count = choices.len();
+        for first in (0..count).step_by(size).rev() {
+            try_without(&mut choices, &|index, _| {
+                (first..first + size).contains(&index)
+            });
         }
+        // Dropping one choice can make a later one needless, so single choices are tried until none can be dropped.
+        size = (size / 2).max((choices.len() < count).into());
     }
     // Shorten each fixed order of names to a prefix, because usually only the first few names matter.
-    for index in 0..choices.len().min(SINGLY_DROPPED_MAX) {
+    for index in 0..choices.len() {
         let ChoiceValue::Order(names) = choices[index].is.clone() else {
             continue;
         };
-        let mut shorter = (1..names.len().min(ORDER_LENGTH_MAX + 1)).map(|length| {
+        let lengths = std::iter::successors(Some(1), |it| Some(it + 1.max(it / 2)));
+        let mut shorter = lengths.take_while(|&it| it < names.len()).map(|length| {
             let mut shorter = choices.clone();
             shorter[index].is = ChoiceValue::Order(names[..length].to_vec());
             shorter

@@ -1,7 +1,6 @@
 //! Turns a [`SearchSummary`] into the report of `check`, with or without `--depth`: findings, coverage, headline and
 //! test cases.
 
-use super::proof;
 use super::requirement::Requirement;
 use crate::run::report::document::{Document, DocumentPart, FileLocation, Rating, TestCase};
 use crate::run::report::verdict::{CertaintyKind, Verdict};
@@ -10,7 +9,7 @@ use crate::run::report::verdict::{CertaintyKind, Verdict};
 pub(super) struct RequirementResult<'r> {
     pub(super) requirement: &'r Requirement,
     pub(super) is_tested: bool,
-    /// Whether the requirement holds for every tie and timing, for a sample, or is undecided. None if it is broken.
+    /// How much was tried against the requirement. None if it is broken.
     pub(super) certainty: Option<CertaintyKind>,
     /// The index of the built-in requirement that says the same as this expectation.
     pub(super) repeats: Option<usize>,
@@ -38,13 +37,7 @@ impl RequirementResult<'_> {
 
 impl SearchSummary<'_> {
     /// Returns the report. `file` is the path of the scenario.
-    pub(super) fn document(mut self, file: &str, has_details: bool) -> Document {
-        let certainties = self
-            .requirements
-            .iter()
-            .map(|it| (it.requirement, it.certainty));
-        let proved = proof::proved(self.verdict, certainties).filter(|_| has_details);
-        self.parts.extend(proved.map(DocumentPart::Paragraph));
+    pub(super) fn document(self, file: &str) -> Document {
         self.verdict.append_to(Document {
             headline: self.headline(),
             cases: self.cases(file),
@@ -85,9 +78,9 @@ impl SearchSummary<'_> {
             format!("{untested} of {all} requirements were not tested")
         } else if let Some(certainty) = decided.filter(|_| verdict.passes) {
             return if verdict.has_notable_findings() {
-                format!("There are other findings, but every requirement holds {certainty}")
+                format!("There are other findings, but no requirement broke {certainty}")
             } else {
-                format!("Every requirement holds {certainty}")
+                format!("No requirement broke {certainty}")
             };
         } else {
             "The scenario has problems even without a failure or an operation".to_owned()
@@ -95,15 +88,15 @@ impl SearchSummary<'_> {
         match decided {
             None => line.push_str(": not decided"),
             Some(certainty) if broken + untested < all && (broken > 0 || verdict.passes) => {
-                line = format!("{line}; the others hold {certainty}");
+                line = format!("{line}; the others held {certainty}");
             }
             Some(_) => {}
         }
         line
     }
 
-    /// Returns a [`TestCase`] for each requirement, one if the search was interrupted, and one for how exhaustive it
-    /// was.
+    /// Returns a [`TestCase`] for each requirement, one if the search was interrupted, and one for what it has
+    /// tried.
     fn cases(&self, file: &str) -> Vec<TestCase> {
         let case = |name: String, verdict, text: String| TestCase {
             name,
@@ -140,7 +133,7 @@ impl SearchSummary<'_> {
                 String::new(),
             ),
             _ => case(
-                format!("What holds does so {it}"),
+                format!("The search tested {it}"),
                 Rating::Good,
                 String::new(),
             ),

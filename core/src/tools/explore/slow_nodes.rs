@@ -4,15 +4,9 @@
 //! service with two replicas can then go down, and a gate would fail for nearly every stack. So such harm breaks no built-in
 //! requirement, and is a warning with its odds. The user's own expectations are judged as in any other run.
 
-use super::chains::FindingOrigin;
 use super::requirement::Requirement;
-use crate::base::collections::FlatSet;
 use crate::run::report::finding::{FindingKind, SwarmFinding};
-use crate::run::report::verdict::{Odds, Verdict};
 use crate::run::simulation::Simulation;
-
-/// The number of random runs that measure the odds, for a small and for a large cluster.
-const ODDS_RUN_COUNTS: [usize; 2] = [100, 10];
 
 /// The kinds of requirements that are lifted. Lost data is too grave for that, and a client belongs to no service.
 const WAIVED: [fn(String) -> Requirement; 4] = [
@@ -51,31 +45,4 @@ pub(super) fn marked(mut findings: Vec<SwarmFinding>, run: &Simulation) -> Vec<S
         }
     }
     findings
-}
-
-/// Takes a finding and a number of seeds. Repeats the operations and failures of its run with each seed, and
-/// returns the findings of each repetition.
-type RandomRuns<'r> = &'r mut dyn FnMut(&FindingOrigin, usize) -> Vec<Vec<SwarmFinding>>;
-
-/// Measures how often the marked findings of a verdict occur in random runs.
-pub(super) fn note_odds(
-    verdict: &mut Verdict,
-    origins: &[FindingOrigin],
-    is_large: bool,
-    repeat: RandomRuns<'_>,
-) {
-    let runs = ODDS_RUN_COUNTS[usize::from(is_large)];
-    let marked = || origins.iter().filter(|it| it.reported.needs_slow_node);
-    let mut repeated = FlatSet::new();
-    for first in marked().filter(|it| repeated.insert(it.run)) {
-        let all = repeat(first, runs);
-        for origin in marked().filter(|it| it.run == first.run) {
-            let has_it =
-                |seen: &&Vec<SwarmFinding>| seen.iter().any(|it| it.is_like(&origin.reported));
-            let broken = all.iter().filter(has_it).count();
-            for review in verdict.reviews(&|it| it.message == origin.reported.message) {
-                review.odds = Some(Odds { broken, runs });
-            }
-        }
-    }
 }

@@ -1,6 +1,6 @@
 //! Finds the services and the workers that have no visible bearing on any requirement.
 //!
-//! A search that only samples spends its runs on the related ones first. An exhaustive search still has to try all.
+//! A search that only samples spends its runs on the related ones first. To try every choice, it still has to try all.
 
 use super::fault::{Mishap, Target};
 use super::requirement::MonitoredRequirement;

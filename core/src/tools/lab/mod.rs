@@ -338,8 +338,18 @@ impl Lab {
     /// Runs the scenario many times, with one or more faults at each moment that matters, and returns the
     /// requirements that they violate. Tests assert [`Findings::hold`].
     pub fn check(&self, search: &Search) -> Result<Findings, Error> {
+        self.check_with_random_runs(search, None)
+    }
+
+    /// Like [`check`](Self::check), but with `count` random runs in all, on top of [`Search::run_count_max`]. With `None`,
+    /// each failure gets 20 as far as that limit allows.
+    pub fn check_with_random_runs(
+        &self,
+        search: &Search,
+        count: Option<usize>,
+    ) -> Result<Findings, Error> {
         let scenario = self.scenario()?;
-        let check = Check::prepare(&scenario, &self.budget.into(), search)?;
+        let check = Check::prepare_with_random_runs(&scenario, &self.budget.into(), search, count)?;
         Ok(conclude_reviewed(&check, &check.play_all(), None))
     }
 

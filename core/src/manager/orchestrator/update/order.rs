@@ -41,14 +41,15 @@ pub(super) fn hand_out_order(context: &mut Context, slots: &mut [Slot], order: S
     };
     let (mut chooser, streams) = context.chooser();
     if let Some(explorer) = chooser.chance.explorer().filter(|_| slots.len() > 1) {
-        let store = chooser.store;
+        let (store, now) = (chooser.store, chooser.now);
         explorer.reorder(slots, |explorer, slot| {
             let tasks = || {
                 slot.tasks
                     .iter()
                     .map(|it| (explorer.task_kind(store, it), it.status.state, it.node_id))
             };
-            let node_kind = |node: Option<NodeId>| node.map(|it| explorer.node_kind(store, it));
+            let node_kind =
+                |node: Option<NodeId>| node.map(|it| explorer.node_kind(store, it, now));
             Alike {
                 kind: digest_all(tasks().map(|(kind, state, node)| (kind, state, node_kind(node)))),
                 group: digest_all(tasks()),

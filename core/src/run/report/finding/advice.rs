@@ -94,7 +94,7 @@ impl Advice {
     pub(crate) fn lines(&self) -> Vec<String> {
         let scope = self
             .certainty
-            .map(|it| format!(" {it}"))
+            .map(|it| format!(" {}", it.brief()))
             .unwrap_or_default();
         let mut lines = vec![format!("→ Fix, tested{scope}: {}.", self.what)];
         if self.edits.is_empty() {

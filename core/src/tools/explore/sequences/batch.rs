@@ -6,9 +6,9 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use super::findings::SequenceFindings;
+use super::lanes::TreeLanes;
 use super::operations::sequence_count;
 use super::play::{LevelRun, SequencePlayer, SequenceResult};
-use super::queue::SequenceQueue;
 use super::space::SearchSpace;
 use super::tree::{SequenceTree, TreeRun};
 use super::{GoOn, SequenceSearch};
@@ -23,14 +23,15 @@ use crate::tools::explore::batch::{
 };
 
 use crate::tools::explore::conclusion::conclude_in_full;
+use crate::tools::explore::rounds::Scheduler;
 
-/// The runs of a search for sequences, shortest first.
+/// The runs of a search for sequences: the directed ones, shortest first, and then the random ones.
 #[derive(Clone, Debug)]
 pub struct SequenceBatch {
     ids: BatchIds,
     pub(super) space: SearchSpace,
     pub(super) tree: SequenceTree,
-    queue: SequenceQueue,
+    scheduler: Scheduler,
     /// The mask that hides sensitive values. Stored records may be masked, so comparisons have to allow for it.
     mask: ValueMask,
 }
@@ -42,6 +43,8 @@ struct SequenceRecord {
     job: String,
     seed: u64,
     operations: Vec<String>,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    is_random: bool,
     #[serde(flatten)]
     result: SequenceResult,
 }
@@ -74,7 +77,7 @@ impl SequenceBatch {
     /// Returns the numbers of the turns that must be played before the search can list more runs. In a turn, one run tries
     /// further choices. All turns of a call are sequences of one length. None once all runs are listed.
     pub fn level(&self) -> Option<Range<usize>> {
-        self.queue.turns()
+        self.scheduler.turns()
     }
 
     /// Simulates one turn of the current [`level`](Self::level).
@@ -84,14 +87,42 @@ impl SequenceBatch {
 
     /// Takes the results of the current level in order, and lists the next one. Missing results interrupt the search.
     pub fn add_level(&mut self, played: Vec<LevelRun>) {
-        if self.level().is_some() {
-            self.queue.add(&self.space, &mut self.tree, played);
+        if self.level().is_none() {
+            return;
+        }
+        let lanes = self.scheduler.take_turns();
+        self.tree.is_interrupted = played.len() < lanes.len();
+        for (lane, played) in lanes.into_iter().zip(played) {
+            (self.scheduler).note(lane, played.result().draws, played.progress.need());
+            self.tree.add(lane, played);
+        }
+        self.advance();
+    }
+
+    /// Grants draws until some have to be played, or closes the tree if none are left.
+    fn advance(&mut self) {
+        let Self {
+            space,
+            tree,
+            scheduler,
+            ..
+        } = self;
+        if !tree.is_interrupted {
+            scheduler.advance(&mut TreeLanes { space, tree });
+        }
+        for (lane, run) in tree.runs.iter_mut().enumerate() {
+            run.granted_count = scheduler.granted_count(lane);
+        }
+        if scheduler.turns().is_none() {
+            tree.close(space, scheduler.spent_count());
         }
     }
 
     /// Returns the run with this number, or the run that has this turn while the search lists its runs.
     pub(super) fn run(&self, number: usize) -> &TreeRun {
-        &self.tree.runs[self.queue.run_of(number)]
+        &self.tree.runs[self
+            .level()
+            .map_or(number, |_| self.scheduler.lane_of(number))]
     }
 
     /// Whether the remaining turns of a [`level`](Self::level) can be skipped. They never can: the search ends by itself
@@ -120,17 +151,14 @@ impl SequenceBatch {
             .min(self.space.search.run_count_max)
     }
 
-    /// Returns a line for the user that says how many sequences will be searched, and whether every tie and timing may
-    /// be tried.
+    /// Returns a line for the user that says how many sequences will be searched, and how their ties and timings are
+    /// chosen.
     pub fn outlook(&self) -> String {
         let search = &self.space.search;
         let sequences = sequence_count(&self.space.operations, search.depth);
         let what = match &self.space.likeness {
             None => "with the ties and the timing that the seed gives",
-            Some(_) if self.tree.is_sample => {
-                "with a sample of the choices: all would take more than --runs"
-            }
-            Some(_) => "with every choice, unless they turn out to take more than --runs",
+            Some(_) => "with as many placements and timings as --runs allows",
         };
         let some = if sequences > search.run_count_max as u64 {
             "up to "
@@ -195,14 +223,17 @@ impl SequenceBatch {
     }
 
     pub(super) fn of(input: &BatchInput, mask: ValueMask, space: SearchSpace) -> Self {
-        let mut tree = SequenceTree::new(&space);
-        Self {
+        let mut budget = space.draw_budget();
+        budget.count_max -= space.random_budget().reserved_count;
+        let mut batch = Self {
             ids: input.ids(&json!({ "sequences": space.search })),
-            queue: SequenceQueue::new(&space, &mut tree),
-            tree,
+            scheduler: Scheduler::new(space.search.depth, budget),
+            tree: SequenceTree::new(&space),
             mask,
             space,
-        }
+        };
+        batch.advance();
+        batch
     }
 
     /// Lists all runs, which takes simulating all but the longest sequences. Stops early if `go_on` returns false.
@@ -274,6 +305,7 @@ impl Batch for SequenceBatch {
                 job: self.job_id().to_owned(),
                 seed: self.tree.runs[number].seed,
                 operations: self.operations(number).unwrap_or_default(),
+                is_random: self.tree.runs[number].random.is_some(),
                 result: result.clone(),
             }));
         }
@@ -287,7 +319,7 @@ impl Batch for SequenceBatch {
             mut result,
             ..
         } = from_line(record)?;
-        // A record from another version cannot count as exhaustive, because that version may have tried other ties and
+        // A record from another version cannot count as having tried every choice, because that version may have tried other ties and
         // timings.
         result.is_whole &= header.batch == self.id();
         if !self

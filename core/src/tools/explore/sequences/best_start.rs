@@ -10,14 +10,9 @@ use crate::base::collections::FlatMap;
 use crate::run::scenario::{Claim, Count};
 use crate::state::model::Service;
 use crate::swarm::{ServiceStatus, Swarm};
-use crate::tools::explore::draws::{DrawLimits, DrawQueue};
+use crate::tools::explore::draws::DrawQueue;
 use crate::tools::explore::requirement::{Requirement, of_serving};
-
-/// The most runs of the set-up that look for a better start. This does not depend on `--runs`, which must not change the
-/// requirements.
-const RUN_COUNT_MAX: usize = 2_500;
-/// The number of these runs if that is too few to try every choice, for a small and for a large cluster.
-const SAMPLE_COUNTS: [usize; 2] = [100, 8];
+use crate::tools::explore::rounds::FINISH_FACTOR;
 
 /// How well a service is running after one run of the set-up. Greater is better.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -57,11 +52,7 @@ impl SearchSpace {
             return;
         }
         let (seed, mut best) = (self.scenario.seed, FlatMap::new());
-        let limits = DrawLimits {
-            most: RUN_COUNT_MAX,
-            sample: SAMPLE_COUNTS[usize::from(self.is_large)],
-        };
-        let draws = DrawQueue::new(seed, "best start").each(limits, &mut |_, tape| {
+        let mut play = |_, tape| {
             let mut branch = self.start_drawn(seed, tape, false);
             let drawn = branch.run.swarm();
             for (index, (service, own)) in short.iter().enumerate().filter(|_| branch.has_settled) {
@@ -74,8 +65,17 @@ impl SearchSpace {
                 }
             }
             Some(std::mem::take(branch.tape()))
-        });
-        self.may_start_better = !draws.is_whole;
+        };
+        // The number of these runs does not depend on `--runs`, which must not change the requirements.
+        let (mut queue, count_max) = (
+            DrawQueue::new(seed, "best start"),
+            FINISH_FACTOR * self.repeat_count,
+        );
+        queue.each(self.repeat_count, &mut play);
+        if queue.estimate() <= count_max {
+            queue.each(count_max, &mut play);
+        }
+        self.may_start_better = !queue.is_whole();
         for (index, share) in best {
             self.require(short[index].0, share);
         }

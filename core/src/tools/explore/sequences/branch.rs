@@ -10,9 +10,10 @@ use crate::run::simulation::{RunLimit, Simulation};
 use crate::state::chance::{DrawPriority, Tape};
 use crate::state::facts::{digest, digest_all};
 use crate::state::model::{Node, TaskState};
+use crate::swarm::Swarm;
 use crate::tools::explore::fault::{Mishap, Target, TimedFault};
 use crate::tools::explore::moments::{GRID_NS, just_after, just_before};
-use crate::tools::explore::reduction::BranchFault;
+use crate::tools::explore::recipe::BranchFault;
 use crate::tools::rehearse::{
     PATIENCE_NS, SwarmOperator, is_meant, live_nodes, next_second, nodes_named,
 };
@@ -241,8 +242,12 @@ impl BusyBranch<'_> {
                 .filter(is_due)
                 .map(|it| it.fault.mishap.clone())
         } else {
-            let (unrelated, related) = self
-                .failures()
+            let outage = self.operation.filter(|it| it.kind == OperationKind::Outage);
+            let is_free = |node: &Node| {
+                !self.struck.contains(&node.id)
+                    && !outage.is_some_and(|it| is_meant(node, &it.subject))
+            };
+            let (unrelated, related) = (self.space.failures(self.branch.run.swarm(), &is_free))
                 .into_iter()
                 .partition(|it| self.space.unrelated.has_failure(it));
             let mut take = |priority, mut all: Vec<Mishap>| {
@@ -255,8 +260,8 @@ impl BusyBranch<'_> {
             take(DrawPriority::Usual, related).or_else(|| take(DrawPriority::Last, unrelated))
         };
         let Some(failure) = failure else { return false };
-        let late_at = moment.and_then(|_| self.late_moment(at));
-        let at = late_at.unwrap_or(at);
+        let delayed = moment.and_then(|_| self.delayed(at));
+        let (at, delay_permille) = delayed.unwrap_or((at, 0));
         let is_of_task = failure.kind.target() == Target::Task;
         let nodes = nodes_named(self.branch.run.swarm(), &failure.subject).filter(|_| !is_of_task);
         self.struck.extend(nodes.map(|it| it.id));
@@ -276,7 +281,7 @@ impl BusyBranch<'_> {
         self.branch.faults.push(BranchFault {
             step,
             moment,
-            is_late: late_at.is_some(),
+            delay_permille,
             fault,
         });
         let awaits_fault = self.awaits_fault();
@@ -286,11 +291,11 @@ impl BusyBranch<'_> {
         true
     }
 
-    /// Decides whether to delay a failure from `at` until just before the cluster next changes. If so, returns that
-    /// time.
-    fn late_moment(&mut self, at: SimTime) -> Option<SimTime> {
-        let is_late = if let Some(replayed) = self.next_replayed() {
-            replayed.is_late
+    /// Decides whether to delay a failure from `at`, at most until just before the cluster next changes. If so, returns
+    /// its time, and its delay in permille of that period.
+    fn delayed(&mut self, at: SimTime) -> Option<(SimTime, u64)> {
+        let permille = if let Some(replayed) = self.next_replayed() {
+            replayed.delay_permille
         } else {
             // Look for the next change with default ties and timing. Whether a delay is on offer must not depend on
             // later decisions.
@@ -299,29 +304,27 @@ impl BusyBranch<'_> {
                 explorer.tape = Tape::default();
             }
             before_next_change(ahead, at)?;
-            self.branch.tape().decide(2) == 1
+            1000 * self.branch.tape().decide(2) as u64
         };
-        is_late
-            .then(|| before_next_change(self.branch.run.fork(), at))
-            .flatten()
+        let last = (permille > 0).then(|| before_next_change(self.branch.run.fork(), at))??;
+        let delay_ms = last.since(at) / MILLISECOND * permille / 1000;
+        Some((at + delay_ms * MILLISECOND, permille))
     }
+}
 
-    /// Returns the failures that can strike now. Among interchangeable nodes or tasks, only the first is a target.
-    fn failures(&self) -> Vec<Mishap> {
-        let (swarm, mut seen) = (self.branch.run.swarm(), FlatSet::new());
+impl SearchSpace {
+    /// Returns the failures that can strike a swarm. In a directed run, only the first of interchangeable nodes or tasks
+    /// is a target.
+    pub(super) fn failures(&self, swarm: &Swarm, is_free: &dyn Fn(&Node) -> bool) -> Vec<Mishap> {
+        let (mut seen, now) = (FlatSet::new(), swarm.kernel.now);
         let (store, explorer) = (&swarm.kernel.store, swarm.kernel.chance.explored_by());
         let node_kind =
-            |node| explorer.map_or_else(|| digest(node), |it| it.node_kind(store, node));
-        let outage = self.operation.filter(|it| it.kind == OperationKind::Outage);
-        let is_free = |node: &Node| {
-            !self.struck.contains(&node.id) && !outage.is_some_and(|it| is_meant(node, &it.subject))
-        };
+            |node| explorer.map_or_else(|| digest(node), |it| it.node_kind(store, node, now));
         let nodes = live_nodes(swarm).filter(|it| is_free(it) && seen.insert(node_kind(it.id)));
         let mut subjects: Vec<_> = nodes
             .map(|it| (Target::Node, it.hostname().to_owned()))
             .collect();
         let zones = self
-            .space
             .zones
             .iter()
             .filter(|zone| store.nodes().all(|it| is_free(it) || !is_meant(it, zone)));
@@ -335,7 +338,6 @@ impl BusyBranch<'_> {
         subjects.extend(tasks.map(|it| (Target::Task, store.task_name(it))));
         let all = subjects.into_iter().flat_map(|(target, subject)| {
             let kinds = self
-                .space
                 .search
                 .kinds()
                 .iter()

@@ -7,7 +7,7 @@ use crate::base::time::SimTime;
 use crate::run::scenario::{Expectation, Operation, OperationKind, ParsedScenario, Step};
 use crate::state::model::UpdateState;
 use crate::tools::explore::counterexample::{Counterexample, StoryFault, StoryStep};
-use crate::tools::explore::reduction::RunRecipe;
+use crate::tools::explore::recipe::RunRecipe;
 use crate::tools::explore::requirement::{MonitoredRequirement, Requirement, update_ends};
 use crate::tools::rehearse::{PATIENCE_NS, next_second};
 
@@ -61,7 +61,7 @@ impl SearchSpace {
         branches: &[SequenceBranch],
         requirement: usize,
     ) -> Counterexample {
-        let (seed, path) = (recipe.seed, &recipe.operations);
+        let path = &recipe.operations;
         let operations: Vec<&Operation> = path.iter().map(|&it| &self.operations[it]).collect();
         let branch = &branches[path.len()];
         let monitored = &*self.as_asked(&self.requirements[requirement], branch);
@@ -103,7 +103,7 @@ impl SearchSpace {
         };
         let mut scenario = self.scenario.edited(|it| {
             it.title = (!title.is_empty()).then(|| title.join(", "));
-            it.choices = recipe.choices_after(&it.choices);
+            recipe.fix_draws(it);
             let broken = monitored
                 .claim()
                 .map_or(monitored.requirement.to_string(), |it| {
@@ -111,7 +111,7 @@ impl SearchSpace {
                 });
             it.variants.clear();
             it.description = Some(format!("What this breaks: {broken}"));
-            (it.seed, it.until) = (seed, Some(until));
+            it.until = Some(until);
             it.expectations = kept_expectation(monitored, &operations)
                 .into_iter()
                 .collect();

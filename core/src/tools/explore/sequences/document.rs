@@ -10,7 +10,6 @@ use crate::base::time::format_duration;
 use crate::run::report::certainty::grouped;
 use crate::run::report::document::{Document, DocumentPart, ListItem, Rating, text};
 use crate::run::report::finding::RatedFinding;
-use crate::run::report::verdict::CertaintyKind;
 use crate::state::context::Ties;
 use crate::state::message::listed;
 use crate::tools::explore::document::{Extent, rare_item};
@@ -65,7 +64,7 @@ impl SequenceFindings {
             is_interrupted: self.is_interrupted,
             parts,
         };
-        summary.document(file, extent.has_details)
+        summary.document(file)
     }
 
     /// Lists the broken requirements. A short report has one line for the built-in ones that no random run has broken.
@@ -119,19 +118,7 @@ impl SequenceFindings {
                 "The search has ended after {runs} run{plural}, because every requirement was broken."
             );
         }
-        let is_sample = self
-            .verdict
-            .certainty
-            .is_some_and(|it| it.kind == CertaintyKind::Sample);
-        let limit = if is_sample {
-            ", but not every placement and timing"
-        } else {
-            ""
-        };
-        format!(
-            "In {runs} run{plural}, the search covers {}{limit}.",
-            self.coverage
-        )
+        format!("The search covers {}.", self.coverage)
     }
 
     fn tried(&self) -> String {

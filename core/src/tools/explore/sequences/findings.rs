@@ -6,10 +6,10 @@ use serde::Serialize;
 
 use super::Counterexample;
 use super::batch::SequenceBatch;
-use super::branch::FaultSource;
 use super::likeliest::CounterexampleFinder;
-use super::play::{SequencePlayer, SequenceResult};
+use super::play::SequenceResult;
 use super::remedy::RemedyTrial;
+use super::runner::SequenceRunner;
 use super::tree::TreeRun;
 use crate::base::collections::StableSort as _;
 use crate::run::report::certainty::grouped;
@@ -23,9 +23,9 @@ use crate::state::message::finding::after_operations;
 use crate::tools::explore::chains::{self, FindingOrigin};
 use crate::tools::explore::conclusion::leading_findings;
 use crate::tools::explore::document::Extent;
-use crate::tools::explore::proof::{self, ProofGap, SearchEvidence};
+use crate::tools::explore::proof::{self, CoverageGap, SearchEvidence};
+use crate::tools::explore::rating;
 use crate::tools::explore::requirement::{Cost, Requirement, why_no_requirement};
-use crate::tools::explore::{rating, slow_nodes};
 
 /// The result of a search for sequences.
 #[derive(Clone, Debug, Serialize)]
@@ -59,7 +59,7 @@ pub struct SequenceFindings {
     /// Whether the search passes, with its findings and assumptions.
     pub verdict: Verdict,
     #[serde(skip)]
-    origins: Vec<FindingOrigin>,
+    pub(in crate::tools::explore) origins: Vec<FindingOrigin>,
 }
 
 /// How much of all sequences a search has covered.
@@ -73,7 +73,7 @@ pub struct Coverage {
     pub sequences: u64,
     /// The number of sequences that were simulated, or are equivalent to one that was.
     pub covered: u64,
-    /// The number of runs. Each simulates one operation, or the set-up, with one combination of ties and timing.
+    /// The number of directed runs. Each simulates one operation, or the set-up, with one combination of ties and timing.
     pub runs: usize,
 }
 
@@ -88,7 +88,7 @@ pub struct SequenceFinding {
     pub text: String,
     /// Whether any operation has tested the requirement. An untested requirement does not count as holding.
     pub is_tested: bool,
-    /// Whether the requirement holds for every tie and timing, for a sample, or is undecided; none if it is broken.
+    /// Whether the directed runs have tried every choice or a sample, or whether it is undecided; none if it is broken.
     pub certainty: Option<CertaintyKind>,
     /// The sequence that breaks the requirement, if there is one.
     pub counterexample: Option<Counterexample>,
@@ -173,21 +173,17 @@ impl SequenceBatch {
         &results[..count.map_or(results.len(), |it| it.max(self.tree.results.len()))]
     }
 
-    /// Returns the first run that breaks a requirement, and the equally long ones that break it too or were not played.
+    /// Returns the first of the shortest runs that break a requirement, and the equally long ones after it that break it
+    /// too or were not played.
     fn shortest_runs(&self, results: &[SequenceResult], requirement: usize) -> Vec<&TreeRun> {
-        let Some(first) = results
-            .iter()
-            .position(|it| it.broken.contains(&requirement))
-        else {
+        let (space, runs) = (&self.space, &self.tree.runs);
+        let breaking = (0..results.len()).filter(|&it| results[it].broken.contains(&requirement));
+        let Some(first) = breaking.min_by_key(|&it| runs[it].level()) else {
             return Vec::new();
         };
-        let (space, runs) = (&self.space, &self.tree.runs);
-        let level =
-            (first + 1..runs.len()).take_while(|&it| runs[it].path.len() == runs[first].path.len());
-        let others = level.filter(|&it| {
-            results
-                .get(it)
-                .is_none_or(|it| it.broken.contains(&requirement))
+        let others = (first + 1..runs.len()).filter(|&it| {
+            runs[it].level() == runs[first].level()
+                && (results.get(it)).is_none_or(|it| it.broken.contains(&requirement))
         });
         // Skip alternatives that use the generated spare node, because they would add an assumption to the report.
         let is_generated =
@@ -200,6 +196,17 @@ impl SequenceBatch {
             .collect()
     }
 
+    pub(in crate::tools::explore) fn runner(
+        &self,
+        results: &[SequenceResult],
+    ) -> SequenceRunner<'_> {
+        SequenceRunner::new(
+            &self.space,
+            &self.tree.runs,
+            self.tree.has_every_choice(results),
+        )
+    }
+
     /// Computes the full counterexamples that a report of this extent shows. They are done one at a time, because the
     /// odds of one can change which others are shown.
     pub(in crate::tools::explore) fn complete_shown(
@@ -209,8 +216,7 @@ impl SequenceBatch {
         extent: Extent,
     ) {
         let results = self.counted(results);
-        let mut finder =
-            CounterexampleFinder::new(&self.space, self.tree.has_every_choice(results));
+        let mut finder = CounterexampleFinder::new(self.runner(results));
         loop {
             findings.note_odds();
             let (all, worst) = (&findings.requirements, leading_findings(&findings.verdict));
@@ -249,6 +255,7 @@ impl SequenceBatch {
         );
         let is_whole =
             self.tree.has_every_choice(results) && coverage.covered == coverage.sequences;
+        let random_count = results.len() - self.tree.directed(results).len();
         let mut all = Vec::new();
         for (index, finding) in findings.requirements.iter_mut().enumerate() {
             let has = |doubt| {
@@ -258,9 +265,9 @@ impl SequenceBatch {
                 Some(_) => SearchEvidence::Broken,
                 None if findings.is_interrupted || !finding.is_tested => SearchEvidence::Undecided,
                 None => SearchEvidence::holds(&[
-                    (ProofGap::Choices, !is_whole || seeds.is_some()),
-                    (ProofGap::SplitVotes, has(ToleranceDoubt::Election)),
-                    (ProofGap::Margin, has(ToleranceDoubt::Margin)),
+                    (CoverageGap::Choices, !is_whole || seeds.is_some()),
+                    (CoverageGap::SplitVotes, has(ToleranceDoubt::Election)),
+                    (CoverageGap::Margin, has(ToleranceDoubt::Margin)),
                 ]),
             };
             finding.certainty = evidence.certainty();
@@ -269,7 +276,7 @@ impl SequenceBatch {
         let requirements = findings.requirements.iter().map(|it| &it.requirement);
         proof::certify(
             &mut findings.verdict,
-            Certainty::new(is_whole, coverage.runs, seeds),
+            Certainty::new(is_whole, [coverage.runs, random_count], seeds),
             requirements.zip(&all),
         );
     }
@@ -283,7 +290,7 @@ impl SequenceBatch {
         let (space, tree, results) = (&self.space, &self.tree, self.counted(results));
         let deciding_count = space.deciding_count(results.iter());
         let (coverage, origins) = (tree.coverage(space, results), self.worst_findings(results));
-        let mut finder = CounterexampleFinder::new(space, self.tree.has_every_choice(results));
+        let mut finder = CounterexampleFinder::new(self.runner(results));
         let mut requirements = Vec::new();
         for (index, monitored) in space.requirements.iter().chain(&space.untested).enumerate() {
             let runs = self.shortest_runs(results, index);
@@ -314,7 +321,6 @@ impl SequenceBatch {
                     .position(|other| monitored.repeats(other)),
             });
         }
-        let starts = tree.runs.iter().take_while(|run| run.operation.is_none());
         let mut findings = SequenceFindings {
             schema_version: SCHEMA_VERSION,
             title: space.scenario.title.clone(),
@@ -333,7 +339,7 @@ impl SequenceBatch {
                 .filter(|_| space.search.fault_count_max > 0)
                 .collect(),
             ties: space.scenario.ties,
-            seeds: starts.map(|run| run.seed).collect(),
+            seeds: tree.starts().map(|run| run.seed).collect(),
             coverage,
             is_interrupted: tree.is_interrupted
                 || deciding_count.is_none() && results.len() < tree.runs.len(),
@@ -372,48 +378,10 @@ impl SequenceBatch {
 
     /// Plays the runs with the worst findings again, and gives those findings their chains of causes.
     pub fn explain(&self, findings: &mut SequenceFindings) {
-        let (mut space, mut player) = (self.space.clone(), SequencePlayer::default());
+        let mut space = self.space.clone();
         space.is_traced = true;
-        chains::explain(&mut findings.verdict, &findings.origins, &mut |run, see| {
-            if let Some(run) = self.tree.runs.get(run) {
-                space.each_draw(&mut player, run, &mut |branch| {
-                    see(&branch.run, space.findings(branch).unwrap_or_default())
-                });
-            }
-        });
-    }
-
-    /// Measures the odds of the findings that need a healthy node to be marked down.
-    pub(in crate::tools::explore) fn measure_slow_nodes(&self, findings: &mut SequenceFindings) {
-        let (space, origins) = (&self.space, &findings.origins);
-        if space.likeness.is_none() {
-            return;
-        }
-        slow_nodes::note_odds(
-            &mut findings.verdict,
-            origins,
-            space.is_large,
-            &mut |origin, count| {
-                let (run, mut faults) = (&self.tree.runs[origin.run], Vec::new());
-                space.each_draw(&mut SequencePlayer::default(), run, &mut |branch| {
-                    faults.clone_from(&branch.faults);
-                    !origin.is_among(&space.findings(branch).unwrap_or_default())
-                });
-                let repeat = |number| {
-                    let seed = run.seed.wrapping_add(number);
-                    let mut branch =
-                        space.start_edited(seed, |it| it.set_tie_rule(it.tie_rule_for_odds()));
-                    for operation in [None]
-                        .into_iter()
-                        .chain(run.operations().into_iter().map(Some))
-                    {
-                        space.advance(&mut branch, operation, FaultSource::Replayed(&faults));
-                    }
-                    space.findings(&branch).unwrap_or_default()
-                };
-                (0..).take(count).map(repeat).collect()
-            },
-        );
+        let mut runner = SequenceRunner::new(&space, &self.tree.runs, false);
+        chains::explain(&mut findings.verdict, &findings.origins, &mut runner);
     }
 
     /// Returns the worst finding of each kind and subject over all runs, with the operations that led to it.
@@ -422,16 +390,12 @@ impl SequenceBatch {
             .iter()
             .map(|it| it.findings.as_deref().unwrap_or_default())
             .collect();
-        // Rank all runs equally, so that the first run with a finding wins. It has the shortest sequence, because the
-        // runs are in order of length.
         FindingOrigin::worst_of(
             &runs,
-            &|_, _| (),
-            &|index, observed| match &self.tree.runs[index] {
-                run if run.operation.is_some() => {
-                    after_operations(observed, &self.space.name(&run.operations()))
-                }
-                _ => observed,
+            &|index, _| self.tree.runs[index].level(),
+            &|index, observed| match &self.tree.runs[index].operations()[..] {
+                [] => observed,
+                path => after_operations(observed, &self.space.name(path)),
             },
         )
     }

@@ -13,15 +13,12 @@ use crate::state::chance::Tape;
 use crate::state::message::listed;
 use crate::state::model::{Node, PublishMode, Service};
 use crate::swarm::{ServiceStatus, Swarm};
-use crate::tools::explore::draws::{DrawLimits, DrawQueue};
+use crate::tools::explore::draws::DrawQueue;
 use crate::tools::explore::requirement::{MonitoredRequirement, Requirement, is_lasting};
 use crate::tools::explore::unrelated::eligible_nodes;
 
 /// A drain must leave each service this many nodes. With fewer, the next outage would obviously stop the service.
 const NODE_COUNT_MIN: u64 = 2;
-
-/// The intended result of an operation is looked at under at most this many choices of ties and timing.
-const TRIAL_DRAW_COUNT_MAX: usize = 12;
 
 /// Returns `grow` and `drain`, the permanent forms of `scale` and `maintain`, wherever they contradict no spec or
 /// expectation.
@@ -197,13 +194,8 @@ impl SearchSpace {
             let service = swarm.kernel.store.service_by_name(name);
             service.is_some_and(|it| ServiceStatus::of(swarm, it).is_converged())
         };
-        let count = if self.is_large {
-            1
-        } else {
-            TRIAL_DRAW_COUNT_MAX
-        };
         let mut queue = DrawQueue::new(self.scenario.seed, "intended result");
-        queue.each(DrawLimits::sample(count), &mut |_, tape| {
+        queue.each(self.repeat_count / 8, &mut |_, tape| {
             let mut branch = start.clone();
             branch.begin(tape);
             self.perform(&mut branch, Some(operation), FaultSource::Replayed(&[]));

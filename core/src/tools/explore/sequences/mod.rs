@@ -14,16 +14,19 @@ mod document;
 
 mod counterexample;
 mod findings;
+mod lanes;
 mod lasting;
 mod likeliest;
-mod needs;
 pub(crate) mod operations;
 pub(crate) mod perform;
 mod play;
-mod queue;
+mod random_runs;
 mod remedy;
+pub(super) mod runner;
 mod space;
 mod state;
+#[cfg(test)]
+mod tests;
 mod tree;
 mod view;
 
@@ -49,11 +52,15 @@ pub struct SequenceSearch {
     pub depth: usize,
     /// How long a node stays drained or down.
     pub lasting_ns: u64,
-    /// The maximum number of operations to simulate. If that is too few, ties and timing are sampled, and then
+    /// The maximum number of runs, random ones included. If that is too few, ties and timing are sampled, and then
     /// sequences.
     pub run_count_max: usize,
-    /// The number of runs with other choices than the default ones after which a search stops, if it cannot become a
-    /// proof within `run_count_max`. None means a twentieth of that limit but at least 1,000, and four times as many with
+    /// The number of random runs in all, on top of `run_count_max`. With `None`, each operation and each failure gets 20
+    /// as far as that limit allows.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub random_run_count: Option<usize>,
+    /// The number of runs with other choices than the default ones after which a search stops, if it cannot try every
+    /// choice within `run_count_max`. None means a twentieth of that limit but at least 1,000, and four times as many with
     /// failures.
     // It is not serialized, so that stored batches keep their IDs.
     #[serde(skip)]
@@ -90,6 +97,7 @@ impl SequenceSearch {
             depth,
             lasting_ns: MINUTE,
             run_count_max: 100_000,
+            random_run_count: None,
             sample_count_max: None,
             seed_count: 1,
             only_expected: false,

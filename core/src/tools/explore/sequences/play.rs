@@ -12,11 +12,10 @@ use crate::state::chance::{DrawScript, Tape};
 use crate::state::facts::StateDigest;
 use crate::state::message::{check, finding, joined};
 
-use crate::tools::explore::draws::{DrawCount, DrawNeed, DrawQueue};
+use crate::tools::explore::draws::{DrawQueue, REPEAT_COUNT};
+use crate::tools::explore::recipe::{RecipeDraw, RunRecipe};
+use crate::tools::explore::rounds::LaneNeed;
 use crate::tools::explore::{proof, rating, slow_nodes};
-
-/// On a large cluster, a draw hashes the idle cluster only while fewer than this many other draws depart from it.
-const LARGE_SPARE_COUNT: usize = 64;
 
 /// The index of an operation, or `None` for the set-up, with the decisions that were made during it.
 pub(super) type SequenceMove = (Option<usize>, DrawScript);
@@ -78,15 +77,12 @@ pub(super) struct RunProgress {
 }
 
 impl RunProgress {
-    /// Estimates how many draws the run has in all. None if too few have been played to tell.
-    pub(super) fn need(&self) -> Option<DrawNeed> {
-        let count = self.result.draws;
-        let exact = DrawNeed {
-            low: count,
-            high: count,
-        };
-        let open = self.queue.as_ref().map(|it| it.need());
-        open.or(self.is_done.then_some(exact))
+    pub(super) fn need(&self) -> LaneNeed {
+        match &self.queue {
+            _ if self.is_done => LaneNeed::Done,
+            Some(queue) => queue.need(),
+            None => LaneNeed::Unknown,
+        }
     }
 
     /// Frees what only further draws would need.
@@ -104,8 +100,6 @@ pub(super) struct RunEnd {
     pub(super) key: Option<u64>,
     /// Hashes of where the tasks are that can concern a requirement, and of where those are that one names.
     pub(super) placements: [u64; 2],
-    /// The number of failures that have struck so far.
-    pub(super) fault_count: usize,
     /// For each operation, the index of the first one that has the same effect in this state.
     pub(super) operations: Vec<u32>,
 }
@@ -123,6 +117,27 @@ impl LevelRun {
 pub struct SequencePlayer {
     seed: u64,
     branches: Vec<(SequenceMove, SequenceBranch)>,
+    /// The cluster after the set-up of the last random run, with its seed.
+    random_start: Option<(u64, SequenceBranch)>,
+}
+
+impl TreeRun {
+    /// Returns the recipe of the draw of this run that has led to `branch`.
+    pub(super) fn recipe(&self, branch: &mut SequenceBranch) -> RunRecipe {
+        let scripts = self.path.iter().map(|it| it.1.clone());
+        let draw = match &self.random {
+            Some(_) => RecipeDraw::Random,
+            None if branch.run.explorer().is_none() => RecipeDraw::Own,
+            None => RecipeDraw::Directed(scripts.chain([branch.tape().script()]).collect()),
+        };
+        RunRecipe {
+            seed: self.seed,
+            operations: self.operations(),
+            faults: branch.faults.clone(),
+            draw,
+            choices: Vec::new(),
+        }
+    }
 }
 
 impl SequencePlayer {
@@ -175,40 +190,53 @@ impl SearchSpace {
         branch
     }
 
+    /// Returns the cluster after the set-up of a recipe that is not directed.
+    pub(super) fn start_of(&self, recipe: &RunRecipe, notes_choices: bool) -> SequenceBranch {
+        self.start_edited(recipe.seed, notes_choices, |it| recipe.fix_draws(it))
+    }
+
+    /// Does the operations of a recipe to a cluster, and lets its failures strike.
+    pub(super) fn follow(&self, mut branch: SequenceBranch, recipe: &RunRecipe) -> SequenceBranch {
+        for operation in recipe.steps() {
+            self.advance(
+                &mut branch,
+                operation,
+                FaultSource::Replayed(&recipe.faults),
+            );
+        }
+        branch
+    }
+
     /// Simulates a run under different ties, timings and failures, and passes each resulting cluster to `see`. Stops
-    /// when `see` returns false or the run's limit is reached.
+    /// when `see` returns false or the run's limit is reached. The draws that `queue` has had are skipped.
     pub(super) fn each_draw(
         &self,
         player: &mut SequencePlayer,
-        run: &TreeRun,
+        (run, queue): (&TreeRun, &mut Option<Box<DrawQueue>>),
         see: &mut dyn FnMut(&mut SequenceBranch) -> bool,
-    ) -> DrawCount {
-        self.go_on(player, run, &mut None, see)
-    }
-
-    /// Like [`Self::each_draw`], but skips the draws that `queue` has had. Without a queue, it makes a new one.
-    fn go_on(
-        &self,
-        player: &mut SequencePlayer,
-        run: &TreeRun,
-        queue: &mut Option<Box<DrawQueue>>,
-        see: &mut dyn FnMut(&mut SequenceBranch) -> bool,
-    ) -> DrawCount {
+    ) {
+        if let Some(recipe) = &run.random {
+            let known = player.random_start.take().filter(|it| it.0 == run.seed);
+            let start = known.unwrap_or_else(|| (run.seed, self.start_of(recipe, false)));
+            see(&mut self.follow(player.random_start.insert(start).1.clone(), recipe));
+            return;
+        }
         let from = (run.seed, player.reach(self, run.seed, &run.path));
         let queue = queue.get_or_insert_with(|| {
             let purpose = format!("operation {:?} after {:?}", run.operation, run.path);
             let mut queue = DrawQueue::new(run.seed, &purpose);
             queue.is_scripted =
                 from.1.map_or(0, |it| it.faults.len()) < self.search.fault_count_max;
-            if self.is_large {
-                queue.spare_count = LARGE_SPARE_COUNT;
+            if self.repeat_count < REPEAT_COUNT {
+                // Hashing a large cluster is slow, and only pays if few enough draws depart from it to play them all.
+                queue.spare_count = REPEAT_COUNT;
             }
             Box::new(queue)
         });
-        queue.each(run.limits, &mut |_, tape| {
-            let mut branch = self.step(from, run.operation, tape, run.limits.most > 1);
+        queue.each(run.granted_count, &mut |_, tape| {
+            let mut branch = self.step(from, run.operation, tape, run.granted_count > 1);
             see(&mut branch).then(|| std::mem::take(branch.tape()))
-        })
+        });
     }
 
     /// Simulates the draws that a run has been granted and has not played yet. Returns the combined result of all its
@@ -227,10 +255,16 @@ impl SearchSpace {
         } = &mut progress;
         let mut findings = result.findings.take().unwrap_or_default();
         let mut is_again = queue.is_none() && result.draws > 0;
-        let draws = self.go_on(player, run, queue, &mut |branch| {
+        self.each_draw(player, (run, queue), &mut |branch| {
             result.broken.extend(self.broken(branch));
             result.broken.order();
             result.broken.dedup();
+            if let Some(seen) = self.findings(branch).filter(|it| !it.is_empty()) {
+                findings = rating::worst_of(findings.iter().chain(&seen));
+            }
+            if run.random.is_some() {
+                return false;
+            }
             result.is_cut_short |= !branch.has_settled;
             result.is_refused |= branch.is_refused;
             result.has_bystander |= branch
@@ -239,9 +273,6 @@ impl SearchSpace {
                 .is_some_and(|it| it.pace.has_bystander);
             proof::note_doubts(&mut result.doubts, &branch.run);
             *is_excused |= !branch.excused.is_empty();
-            if let Some(seen) = self.findings(branch).filter(|it| !it.is_empty()) {
-                findings = rating::worst_of(findings.iter().chain(&seen));
-            }
             if run.level() < self.search.depth {
                 let digest = self.digest(branch);
                 let key = digest.as_ref().map(|it| it.whole);
@@ -253,11 +284,12 @@ impl SearchSpace {
             // Stop once every requirement is broken, because further ties and timings would add nothing.
             self.requirements.is_empty() || result.broken.len() < self.requirements.len()
         });
-        (result.draws, result.is_whole) = (draws.count, draws.is_whole && !*is_excused);
+        result.draws = queue.as_ref().map_or(1, |it| it.count());
+        result.is_whole = queue.as_ref().is_some_and(|it| it.is_whole()) && !*is_excused;
         result.findings = Some(findings);
         if queue.as_ref().is_some_and(|it| it.is_empty()) {
             progress.close();
-        } else if run.limits.most == 1 {
+        } else if run.granted_count == 1 {
             progress.queue = None;
         }
         LevelRun { progress, ends }
@@ -270,7 +302,6 @@ impl SearchSpace {
             script,
             key: digest.filter(|_| self.search.prunes).map(|it| it.whole),
             placements: self.unrelated.placements(branch.run.swarm()),
-            fault_count: branch.faults.len(),
             operations: same.map(short).collect(),
         }
     }

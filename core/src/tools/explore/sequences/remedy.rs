@@ -55,7 +55,7 @@ pub struct TestedRemedy {
     pub assumes: Option<String>,
     /// How many sequences were searched with the change.
     pub coverage: Coverage,
-    /// Whether the change was tested with every tie and timing, or only with a sample.
+    /// Whether the change was tested with every choice or with a sample, and in how many runs.
     pub certainty: Certainty,
     /// The change, and a time at which the cluster is idle so that it can be made.
     #[serde(skip)]

@@ -19,6 +19,7 @@ use crate::state::context::Ties;
 use crate::state::model::Availability;
 
 use crate::tools::explore::baseline::BaselineRun;
+use crate::tools::explore::fault::Mishap;
 use crate::tools::explore::moments::MomentLimits;
 use crate::tools::explore::requirement::{
     MonitoredRequirement, Requirement, expectations, requirements, updates_finish,
@@ -57,7 +58,8 @@ pub(super) struct SearchSpace {
     /// The scenario that is simulated. It has the requirements as its expectations, and no fixed end.
     played: ParsedScenario,
     prepared: Arc<Prepared>,
-    pub(super) is_large: bool,
+    /// The result of [`draws::repeat_count`] for the cluster.
+    pub(super) repeat_count: usize,
     /// Whether untried ties and timings in the set-up might give a service more tasks, and so call for stricter
     /// requirements.
     pub(super) may_start_better: bool,
@@ -65,6 +67,8 @@ pub(super) struct SearchSpace {
     pub(super) is_traced: bool,
     /// The labels whose nodes can fail together.
     pub(super) zones: Vec<String>,
+    /// The failures that can strike after the set-up, if the search has any.
+    pub(super) first_failures: Vec<Mishap>,
     pub(super) unrelated: Unrelated,
 
     pub(super) operations: Vec<Operation>,
@@ -92,7 +96,8 @@ impl SearchSpace {
         search: &SequenceSearch,
     ) -> Result<Self, Diagnostics> {
         let seed_count = search.seed_count.min(search.run_count_max as u64);
-        listing::admit(seed_count, seed_count, search.budget)?;
+        let count = seed_count.saturating_add(search.random_run_count.unwrap_or(0) as u64);
+        listing::admit(count, count, search.budget)?;
         let explores = likeness::explores(scenario, options, search.seed_count);
         let as_given = scenario.with_options(options);
         let mut scenario = without_reads(&as_given);
@@ -136,7 +141,8 @@ impl SearchSpace {
             likeness: None,
             played: ParsedScenario::default(),
             prepared: Arc::new(Prepared::new(&scenario)),
-            is_large: false,
+            repeat_count: draws::REPEAT_COUNT,
+            first_failures: Vec::new(),
             may_start_better: false,
             is_traced: false,
             zones: Vec::new(),
@@ -269,10 +275,13 @@ impl SearchSpace {
     /// Derives from the initial cluster its size, its zones, its interchangeable nodes and any stricter requirements.
     fn look_at(&mut self, start: &SequenceBranch, explores: bool) {
         let swarm = start.run.swarm();
-        self.is_large = draws::is_large(&start.run);
+        self.repeat_count = draws::repeat_count(&start.run);
         let zones = FailureDomain::of(swarm).into_iter();
         let zones = zones.filter(|it| it.is_part && is_zone_key(swarm, &self.scenario, &it.key));
         self.zones = zones.map(|it| it.label).collect();
+        if self.search.fault_count_max > 0 {
+            self.first_failures = self.failures(swarm, &|_| true);
+        }
         // Find the services whose slot numbers matter when they are scaled down. That keeps the lowest slot on each
         // node, so the other numbers only matter with longer sequences or more tasks.
         let step_count = self.search.depth + self.search.fault_count_max;
@@ -390,9 +399,14 @@ impl SearchSpace {
     pub(super) fn start_edited(
         &self,
         seed: u64,
+        notes_choices: bool,
         edit: impl FnOnce(&mut ParsedScenario),
     ) -> SequenceBranch {
-        self.start_as(&self.played.edited(edit), &self.options(seed), None)
+        let options = RunOptions {
+            notes_choices,
+            ..self.options(seed)
+        };
+        self.start_as(&self.played.edited(edit), &options, None)
     }
 
     /// Like [`Self::start`], but on nodes so large that every task has room.

@@ -1,7 +1,7 @@
 //! The states that a search has reached, and the runs from them.
 //!
 //! A run is one operation from one state. It is simulated under different ties and timings, and each such simulation is
-//! a *draw*. A *level* has the runs for sequences of one length. The [queue](super::queue) decides which run gets the
+//! a *draw*. A *level* has the runs for sequences of one length. Its [lane](super::lanes) decides when a run gets the
 //! next draws.
 
 use std::ops::Range;
@@ -14,13 +14,14 @@ use super::space::SearchSpace;
 use crate::base::collections::{BTreeMap, FlatMap, StableSort as _};
 use crate::base::rng::Stream;
 use crate::state::chance::DrawScript;
-use crate::tools::explore::draws::DrawLimits;
 use crate::tools::explore::likeness::has_unlisted_chance;
+use crate::tools::explore::recipe::RunRecipe;
 
 /// The runs of a search.
 #[derive(Clone, Debug)]
 pub(super) struct SequenceTree {
-    /// All runs listed so far, beginning with one run of the set-up for each seed. [`Self::close`] sorts them by length.
+    /// All runs listed so far, beginning with one run of the set-up for each seed. [`Self::close`] sorts them by length,
+    /// and appends the random ones.
     pub(super) runs: Vec<TreeRun>,
     /// The results of the first runs, up to one that has draws left to play. Empty until [`Self::close`].
     pub(super) results: Vec<SequenceResult>,
@@ -32,6 +33,8 @@ pub(super) struct SequenceTree {
     pub(super) states: Vec<TreeState>,
     /// For each level, the indexes of the states whose runs are not listed yet.
     pub(super) waiting: Vec<Vec<usize>>,
+    /// For each level, how many states have their runs listed: of the others, and of the [first](TreeState::is_first) ones.
+    pub(super) admitted_counts: Vec<[usize; 2]>,
     /// Maps the hash of a state, and whether it [is first](TreeState::is_first), to its index in `states`.
     seen: BTreeMap<(u64, bool), usize>,
     /// How many states of each level have each of the two [placements](RunEnd::placements).
@@ -41,7 +44,7 @@ pub(super) struct SequenceTree {
     lots: Stream,
 }
 
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct TreeRun {
     pub(super) seed: u64,
     /// The set-up and the operations that lead to the state from which this run starts. Its length is the level.
@@ -50,8 +53,10 @@ pub(super) struct TreeRun {
     pub(super) operation: Option<usize>,
     /// The index of the state from which the run starts, or `None` for the set-up.
     pub(super) state: Option<usize>,
-    /// The draws that the run has been granted.
-    pub(super) limits: DrawLimits,
+    /// The number of draws that the run has been granted.
+    pub(super) granted_count: usize,
+    /// The whole recipe of a random run, which has one draw and continues from no state.
+    pub(super) random: Option<Box<RunRecipe>>,
     pub(super) progress: RunProgress,
     /// Whether any operation of the sequence has no visible bearing on a requirement.
     pub(super) is_unrelated: bool,
@@ -70,8 +75,6 @@ pub(super) struct TreeState {
     pub(super) is_first: bool,
     /// Whether the runs from an equal state, which is no further from the set-up, stand for those from this one.
     pub(super) is_repeat: bool,
-    /// The number of failures that have struck before this state.
-    pub(super) fault_count: usize,
     pub(super) turn: StateTurn,
     /// For each operation, the index of the first one that has the same effect in this state.
     operations: Vec<u32>,
@@ -103,6 +106,9 @@ impl TreeState {
 impl TreeRun {
     /// Returns the indexes of all operations of the sequence, including this run's own.
     pub(super) fn operations(&self) -> Vec<usize> {
+        if let Some(recipe) = &self.random {
+            return recipe.operations.clone();
+        }
         self.path
             .iter()
             .filter_map(|it| it.0)
@@ -111,12 +117,14 @@ impl TreeRun {
     }
 
     pub(super) fn level(&self) -> usize {
-        self.path.len()
+        self.random
+            .as_ref()
+            .map_or(self.path.len(), |it| it.operations.len())
     }
 
     /// Whether the run has played the draws that it was granted, or has no more.
     pub(super) const fn is_played(&self) -> bool {
-        self.progress.is_done || self.progress.result.draws >= self.limits.most
+        self.progress.is_done || self.progress.result.draws >= self.granted_count
     }
 }
 
@@ -129,13 +137,7 @@ impl SequenceTree {
             .clamp(1, search.run_count_max.max(1) as u64);
         let starts = (0..seed_count).map(|offset| TreeRun {
             seed: space.scenario.seed.wrapping_add(offset),
-            path: Arc::default(),
-            operation: None,
-            state: None,
-            limits: DrawLimits::default(),
-            progress: RunProgress::default(),
-            is_unrelated: false,
-            next: None,
+            ..TreeRun::default()
         });
         Self {
             runs: starts.collect(),
@@ -145,6 +147,7 @@ impl SequenceTree {
             is_sample: space.may_start_better || has_unlisted_chance(&space.scenario),
             states: Vec::new(),
             waiting: vec![Vec::new(); search.depth + 1],
+            admitted_counts: vec![[0; 2]; search.depth + 1],
             seen: BTreeMap::new(),
             placements: Default::default(),
             broken: FlatMap::new(),
@@ -160,7 +163,7 @@ impl SequenceTree {
         self.state_of(run).is_none_or(|it| it.is_first)
     }
 
-    /// Whether a proof has to try every draw of a run.
+    /// Whether a search for every choice has to try every draw of a run.
     pub(super) fn is_needed(&self, run: &TreeRun) -> bool {
         self.state_of(run).is_none_or(|it| !it.is_repeat)
     }
@@ -218,7 +221,6 @@ impl SequenceTree {
             level,
             is_first,
             is_repeat: other.is_some(),
-            fault_count: end.fault_count,
             turn: StateTurn {
                 is_unrelated: self.runs[run].is_unrelated,
                 has_known_placement: related_count > 0,
@@ -254,11 +256,9 @@ impl SequenceTree {
                         path: Arc::clone(&path),
                         operation: Some(operation),
                         state: Some(index),
-                        limits: DrawLimits::default(),
-                        progress: RunProgress::default(),
                         is_unrelated: is_unrelated
                             || space.unrelated.has_operation(&space.operations[operation]),
-                        next: None,
+                        ..TreeRun::default()
                     });
                     Some(short(self.runs.len() - 1))
                 }
@@ -270,20 +270,21 @@ impl SequenceTree {
 
     /// Ends the listing. Drops the runs that got no draw, and sorts the others so that the first run to break a
     /// requirement has a shortest sequence.
-    pub(super) fn close(&mut self, space: &SearchSpace) {
+    pub(super) fn close(&mut self, space: &SearchSpace, spent_count: usize) {
         let breaking_length = self.breaking_length(space);
         self.depth = breaking_length.unwrap_or(space.search.depth);
-        if self.is_interrupted || breaking_length.is_some() && space.ends_early() {
+        let is_over = self.is_interrupted || breaking_length.is_some() && space.ends_early();
+        if is_over {
             for run in &mut self.runs {
-                run.limits = DrawLimits::sample(run.progress.result.draws);
+                run.granted_count = run.progress.result.draws;
             }
         }
         let mut waiting = self.waiting[..=self.depth].iter().flatten();
-        let mut skipped = self.runs.iter().filter(|it| it.limits.most == 0);
+        let mut skipped = self.runs.iter().filter(|it| it.granted_count == 0);
         self.is_sample |= waiting.any(|&it| !self.states[it].is_repeat)
             || skipped.any(|it| it.level() <= self.depth && self.is_needed(it));
         let mut order: Vec<usize> = (0..self.runs.len()).collect();
-        order.retain(|&it| self.runs[it].limits.most > 0);
+        order.retain(|&it| self.runs[it].granted_count > 0);
         order.order_by_key(|&it| {
             let run = &self.runs[it];
             (run.level(), !self.is_first(run), run.state)
@@ -305,11 +306,32 @@ impl SequenceTree {
         for run in self.runs.iter_mut().filter(|it| it.is_played()) {
             run.progress.close();
         }
+        if !is_over {
+            let random = space.random_runs(spent_count).into_iter();
+            self.runs.extend(random.map(|recipe| TreeRun {
+                seed: recipe.seed,
+                granted_count: 1,
+                random: Some(Box::new(recipe)),
+                ..TreeRun::default()
+            }));
+        }
     }
 
-    /// Whether `results`, which belong to the first runs, have tried every tie and timing that a proof needs.
+    /// Returns those of `results` that belong to directed runs.
+    pub(super) fn directed<'r>(&self, results: &'r [SequenceResult]) -> &'r [SequenceResult] {
+        &results[..results
+            .len()
+            .min(self.runs.partition_point(|it| it.random.is_none()))]
+    }
+
+    /// Returns the directed runs of the set-up, one for each seed.
+    pub(super) fn starts(&self) -> impl Iterator<Item = &TreeRun> {
+        (self.runs.iter()).take_while(|it| it.operation.is_none() && it.random.is_none())
+    }
+
+    /// Whether `results`, which belong to the first runs, have tried every choice.
     pub(super) fn has_every_choice(&self, results: &[SequenceResult]) -> bool {
-        let mut all = self.runs.iter().zip(results);
+        let mut all = self.runs.iter().zip(self.directed(results));
         !self.is_sample
             && all.all(|(run, it)| it.is_whole || run.level() > self.depth || !self.is_needed(run))
     }
@@ -320,8 +342,7 @@ impl SequenceTree {
             .saturating_mul(space.search.seed_count.max(1));
         // For each state, the number of sequences of the current length that lead to it.
         let mut ways = vec![0_u64; self.states.len()];
-        let starts = self.runs.iter().take_while(|it| it.operation.is_none());
-        for state in starts.filter_map(|it| it.next) {
+        for state in self.starts().filter_map(|it| it.next) {
             ways[state] += 1;
         }
         let mut covered = 0_u64;
@@ -341,7 +362,7 @@ impl SequenceTree {
             depth: self.depth,
             sequences,
             covered,
-            runs: results.iter().map(|it| it.draws).sum(),
+            runs: self.directed(results).iter().map(|it| it.draws).sum(),
         }
     }
 }

@@ -1,10 +1,10 @@
-//! The law that the queue of a search with more runs begins with that of a search with fewer.
+//! The law that a search with more runs grants every draw that a search with fewer does.
 
 use proptest::prelude::*;
 use proptest::sample::select;
 
-use super::super::{SequenceBatch, SequenceSearch};
-use super::*;
+use super::tree::TreeRun;
+use super::{SequenceBatch, SequenceSearch};
 use crate::run::scenario::ParsedScenario;
 use crate::tools::explore::batch::BatchInput;
 
@@ -32,15 +32,14 @@ proptest! {
         let [before, after] = [few, few + more].map(|run_count_max| {
             let search = SequenceSearch { run_count_max, sample_count_max, fault_count_max, ..SequenceSearch::new(depth) };
             let runs = listed(&text, &search);
-            assert!(runs.iter().map(|it| it.limits.most).sum::<usize>() <= run_count_max);
+            assert!(runs.iter().map(|it| it.granted_count).sum::<usize>() <= run_count_max);
             runs
         });
         for run in before {
-            let same = after.iter().find(|it| (&it.path, it.operation) == (&run.path, run.operation));
-            let has_more = |it: &TreeRun| {
-                it.progress.result.is_whole || it.limits.most >= run.limits.most && it.limits.sample >= run.limits.sample
-            };
-            prop_assert!(same.is_some_and(has_more), "{:?} {:?}", run.limits, same.map(|it| it.limits));
+            let key = |it: &TreeRun| (it.path.clone(), it.operation, it.random.as_ref().map(|it| it.key()));
+            let same = after.iter().find(|it| key(it) == key(&run));
+            let has_more = |it: &TreeRun| it.progress.result.is_whole || it.granted_count >= run.granted_count;
+            prop_assert!(same.is_some_and(has_more), "{:?} {:?}", run.granted_count, same.map(|it| it.granted_count));
         }
     }
 }
