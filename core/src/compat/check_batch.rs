@@ -4,7 +4,7 @@ use super::entry_points::whole;
 use crate::base::diagnostic::Diagnostics;
 use crate::run::scenario::Scenario;
 use crate::run::simulation::Budget;
-use crate::tools::explore::batch::{Batch, BatchInput, Invalid};
+use crate::tools::batch::{Batch, BatchInput, Invalid};
 use crate::tools::explore::check::{Check, CheckPlayer, Search, Violations};
 use crate::tools::explore::check_batch::CaseBatch;
 use crate::tools::explore::findings::Findings;

@@ -13,20 +13,20 @@ use crate::run::scenario::{ParsedScenario, Question, Scenario, ScenarioText, Set
 use crate::run::simulation::{Budget, Options, Prepared, RunOptions, Simulation};
 use crate::shell::HostShells;
 use crate::state::context::{Choices, Record};
+use crate::tools::batch::{self, BatchInput};
+use crate::tools::compare::{Comparing, Comparison};
 use crate::tools::course::author::{self, Draft, DraftTexts};
 use crate::tools::course::marks::{self, Mark};
 use crate::tools::course::{self, Exercise, LessonView, Prediction, proof};
-use crate::tools::explore::batch::{self, BatchInput};
 use crate::tools::explore::check::{Check, Search};
-use crate::tools::explore::compare::{Comparing, Comparison};
 use crate::tools::explore::findings::Findings;
 use crate::tools::explore::sequences::{GoOn, SequenceBatch, SequenceSearch, StorySearch};
-use crate::tools::explore::sweep::{Sweep, SweepBatch};
 use crate::tools::import;
 use crate::tools::lab::Session;
 use crate::tools::maintenance::{self, MaintenanceOptions, Rehearsal};
 use crate::tools::plan::{Deployment, DeploymentPlan, PlanOptions};
 use crate::tools::sizing::ResizableCluster;
+use crate::tools::sweep::{Sweep, SweepBatch};
 
 pub(super) fn whole(scenario: &Scenario) -> ParsedScenario {
     scenario.clone().into()

@@ -306,10 +306,10 @@ pub(crate) mod in_tools_course {
     pub use crate::tools::course::LessonVerdict as Verdict;
 }
 
-pub(crate) mod in_tools_explore_batch {
+pub(crate) mod in_tools_batch {
     pub use crate::compat::entry_points::parse;
     #[doc(hidden)]
-    pub use crate::tools::explore::batch::BatchInput as Input;
+    pub use crate::tools::batch::BatchInput as Input;
 }
 
 pub(crate) mod in_tools_explore_check {
@@ -322,12 +322,10 @@ pub(crate) mod in_tools_explore_check_batch {
     pub use crate::compat::check_batch::CheckBatch;
 }
 
-pub(crate) mod in_tools_explore_compare {
+pub(crate) mod in_tools_compare {
     pub use crate::compat::entry_points::compare;
     #[doc(hidden)]
-    pub use crate::tools::explore::compare::{
-        PlacementDifference as Placement, ScenarioChange as Change,
-    };
+    pub use crate::tools::compare::{PlacementDifference as Placement, ScenarioChange as Change};
 }
 
 pub(crate) mod in_tools_explore_fault {
@@ -340,9 +338,9 @@ pub(crate) mod in_tools_explore_findings {
     pub use crate::tools::explore::findings::FindingRow as Row;
 }
 
-pub(crate) mod in_tools_explore_sweep {
+pub(crate) mod in_tools_sweep {
     #[doc(hidden)]
-    pub use crate::tools::explore::sweep::{SweepPlayer as Player, SweepRecord as Record};
+    pub use crate::tools::sweep::{SweepPlayer as Player, SweepRecord as Record};
 }
 
 pub(crate) mod in_tools_explore {

@@ -2,10 +2,13 @@
 //! for tests.
 //!
 //! May use: `base`, `shell`, `state`, `manager`, `node`, `swarm`, `docker`, `run`.
-//! Modules, each using only those before it: `rehearse`, `remedy`, `explore`, `experiment`, `plan`, `import`,
-//! `maintenance`, `sizing`, `project`, `lab`, `cases`, `course`, `pages`, `playground_schema`, `strategies`.
+//! Modules, each using only those before it: `rehearse`, `remedy`, `batch`, `sweep`, `compare`, `explore`,
+//! `experiment`, `plan`, `import`, `maintenance`, `sizing`, `project`,
+//! `lab`, `cases`, `course`, `pages`, `playground_schema`, `strategies`.
 
+pub mod batch;
 pub mod cases;
+pub mod compare;
 pub mod course;
 pub mod experiment;
 pub mod explore;
@@ -22,3 +25,4 @@ mod remedy;
 pub mod sizing;
 #[cfg(feature = "proptest")]
 pub mod strategies;
+pub mod sweep;

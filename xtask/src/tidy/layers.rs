@@ -11,6 +11,8 @@ const FOLDERS: [&str; 9] = [
     "base", "shell", "state", "manager", "node", "swarm", "docker", "run", "tools",
 ];
 const CORE: &str = "core/src/";
+/// A module of a layer whose own folders have an order too.
+const NESTED: [&str; 2] = ["tools", "explore"];
 /// The module with the aliases. It uses all layers.
 const COMPAT: &str = "compat";
 /// The texts before the two lists of a header.
@@ -18,7 +20,11 @@ const MAY_USE: &str = "May use:";
 const MODULES: &str = "Modules, each using only those before it:";
 
 /// The rules of the folders, by name.
-pub(super) struct Layers(BTreeMap<&'static str, Layer>);
+pub(super) struct Layers {
+    folders: BTreeMap<&'static str, Layer>,
+    /// The folders of [`NESTED`], in their order.
+    nested: Vec<String>,
+}
 
 struct Layer {
     may_use: Vec<String>,
@@ -41,7 +47,12 @@ impl Layers {
             let modules = list(&header, MODULES);
             layers.insert(folder, Layer { may_use, modules });
         }
-        Ok(Self(layers))
+        let name = format!("{CORE}{}/mod.rs", NESTED.join("/"));
+        let nested = list(&read(&name).context(name)?, MODULES).unwrap_or_default();
+        Ok(Self {
+            folders: layers,
+            nested,
+        })
     }
 
     /// The imports of a file that break the layering.
@@ -56,7 +67,7 @@ impl Layers {
         if own.contains(&"tests") || matches!(own[0], "lib" | COMPAT) {
             return Vec::new();
         }
-        let Some(layer) = self.0.get(own[0]) else {
+        let Some(layer) = self.folders.get(own[0]) else {
             return vec![format!(
                 "{name}: move it into one of {}",
                 FOLDERS.join(", ")
@@ -69,8 +80,16 @@ impl Layers {
             return vec![format!("{name}: {header} does not list `{}`", own[1])];
         }
         let is_allowed = |import: &Import| match &import.path[..] {
-            // A module exports its own aliases, and no others.
-            [folder, aliases, _] if folder == COMPAT => *aliases == format!("in_{}", own.join("_")),
+            // A module exports its own aliases and those of its inline modules, and no others.
+            [folder, aliases, _] if folder == COMPAT => {
+                format!("{aliases}_").starts_with(&format!("in_{}_", own.join("_")))
+            }
+            [folder, module, used, ..]
+                if [folder, module] == NESTED && own.len() > 2 && own.starts_with(&NESTED) =>
+            {
+                let position = |name: &str| self.nested.iter().position(|it| it == name);
+                position(used).is_some_and(|used| Some(used) <= position(own[2]))
+            }
             [folder, module, ..] if folder == own[0] => {
                 own_position.is_none_or(|own| position(module).is_some_and(|used| used <= own))
             }
@@ -191,6 +210,7 @@ mod tests {
         let layers = Layers::read(|name| {
             Ok(match name {
                 "core/src/base/mod.rs" => format!("{MAY_USE} nothing. {MODULES} `time`, `ids`."),
+                "core/src/tools/explore/mod.rs" => format!("{MODULES} `first`, `second`."),
                 _ => format!("{MAY_USE} `base`."),
             })
         })
@@ -225,6 +245,21 @@ mod tests {
             ("node/agent/tests.rs", "use crate::swarm::Swarm;", 0),
             ("shell/mod.rs", "pub use crate::compat::in_shell::*;", 0),
             ("shell/line.rs", "use crate::compat::kernel::What;", 1),
+            (
+                "tools/explore/second/a.rs",
+                "use super::super::first::X;",
+                0,
+            ),
+            (
+                "tools/explore/first/a.rs",
+                "use super::super::second::X;",
+                1,
+            ),
+            (
+                "tools/explore/second/a.rs",
+                "use super::super::public::X;",
+                1,
+            ),
             ("cellar.rs", "", 1),
         ];
         for (name, text, expected) in cases {

@@ -10,7 +10,7 @@ use crate::run::simulation::{Budget, RunLimit, RunOptions, Simulation};
 use crate::state::message::listed;
 use crate::state::registry::image_of;
 use crate::swarm::{Entrance, Swarm};
-use crate::tools::explore::batch::Invalid;
+use crate::tools::batch::Invalid;
 use crate::tools::rehearse::{ClientHabit, complete_entrances, open_entrances};
 
 /// The maximum number of times that a run is sampled to find when a published port or route starts to work.

@@ -17,8 +17,8 @@ use crate::state::context::{Amendment, OverrideEffect};
 use crate::swarm::Swarm;
 use crate::swarm::cause_log::CauseEntry;
 use crate::swarm::local_data::has_local_data;
-use crate::tools::explore::batch::{BatchInput, Invalid};
-use crate::tools::explore::sweep::Variation;
+use crate::tools::batch::{BatchInput, Invalid};
+use crate::tools::sweep::Variation;
 
 /// The name of a variant without changes.
 pub(super) const UNCHANGED: &str = "as it is";

@@ -44,8 +44,8 @@ use crate::run::report::verdict::AssumptionKind;
 use crate::run::report::what_if::{AMENDMENTS, Cases, WhatIfCase};
 use crate::run::scenario::{ParsedScenario, VARIANT_COUNT_MAX};
 use crate::run::simulation::{Budget, Prepared, RunOptions, Simulation};
-use crate::tools::explore::batch::{BatchInput, Invalid};
-use crate::tools::explore::sweep::Variation;
+use crate::tools::batch::{BatchInput, Invalid};
+use crate::tools::sweep::Variation;
 
 /// The default number of seeds per variant besides the scenario's own. It is lowered if the runs would exceed
 /// `WORK_MAX`.

@@ -1,65 +1,89 @@
-//! Many runs of one scenario: under failures, with other parameters, or compared with another scenario.
+//! `swarmlab check`: many runs of one scenario, under failures or after sequences of operations.
 //!
-//! The modules list the runs and evaluate their outcomes ([`Outcome`](crate::run::report::outcome::Outcome)). Each run
-//! depends on its scenario only, so callers can run them in parallel; the core has no threads.
+//! There are two searches: `failures` injects faults, and `operations` tries operations in a row. Both take their
+//! requirements from the run without failures, have one scheduler share their runs, and end in one conclusion. Each run
+//! depends on its scenario only, so callers can play the runs in parallel; the core has no threads.
 //!
-//! There are two searches: `check` injects faults, and `sequences` tries operations in a row. `sweep` varies
-//! parameters, and `compare` finds where two runs diverge. `batch` numbers the runs, writes and reads their records,
-//! and merges shards.
-//!
-//! Both searches start from the run without failures in `baseline`. `draws` repeats a run with each choice of ties and
-//! timing, `likeness` finds interchangeable nodes to save runs, and `proof` decides what was proved. `slow_nodes`
-//! turns the harm of a healthy node that is marked down into a warning. For a violated
-//! requirement, `reduction` shrinks the `RunRecipe`, `odds` answers an `OddsQuestion`, and `counterexample` presents
-//! the run. `conclusion` drives these steps, and `report` turns a `SearchSummary` into a document.
+//! Modules, each using only those before it: `requirements`, `scheduler`, `failures`, `operations`, `conclusion`.
+//! The other modules only give the public items their paths.
 
-mod as_written;
-mod baseline;
-pub mod batch;
-mod case_coverage;
-mod case_lanes;
-mod case_random;
-mod case_runner;
-mod cases;
-mod causes;
-mod chains;
-pub mod check;
-pub mod check_batch;
-mod check_counterexample;
-mod check_odds;
-mod check_player;
-mod check_remedy;
-mod client_groups;
-mod clients;
-pub mod compare;
 pub mod conclusion;
-mod counterexample;
-pub mod document;
-mod draws;
-pub mod fault;
-pub mod findings;
-mod initial_states;
-mod likeness;
-mod listing;
-mod moments;
-mod odds;
-mod proof;
-mod random;
-mod rating;
-mod recipe;
-mod reduction;
-pub(crate) mod remarks;
-mod remedies;
-mod report;
-pub mod requirement;
-mod restart_loops;
-mod rounds;
-pub mod sequences;
-mod slow_nodes;
-pub mod summary;
-pub mod sweep;
-mod unrelated;
+mod failures;
+pub(crate) mod operations;
+mod requirements;
+mod scheduler;
 
-pub use check_remedy::ClientRemedy;
-
+pub use self::conclusion::failures::remedy::ClientRemedy;
 pub use crate::compat::in_tools_explore::*;
+pub use crate::tools::{batch, compare, sweep};
+
+pub mod check {
+    //! Fault injection: tries each fault on each node and task at the moments that matter, and then several at once.
+
+    pub use super::failures::check::{CaseDraws, CaseResult, Check, Search, Violations};
+    pub use super::failures::coverage::DrawTally;
+    pub use super::failures::player::{CaseProgress, CheckPlayer};
+    pub use super::requirements::fault::Case;
+    pub use crate::compat::in_tools_explore_check::*;
+}
+
+pub mod check_batch {
+    //! A check as a batch, whose numbered runs can be stored, resumed and split into shards.
+
+    pub use super::failures::batch::CaseBatch;
+    pub use crate::compat::in_tools_explore_check_batch::*;
+}
+
+pub mod document {
+    //! The findings of a check as a document.
+
+    pub use super::conclusion::failures::document::document;
+    pub use super::conclusion::report::Extent;
+}
+
+pub mod fault {
+    //! The faults that a check injects.
+
+    pub use super::requirements::fault::{Kind, Mishap, Target, TimedFault};
+    pub use crate::compat::in_tools_explore_fault::*;
+}
+
+pub mod findings {
+    //! The result of a check: for each requirement the failures that violate it, the worst first.
+
+    pub use super::conclusion::failures::findings::{
+        Finding, FindingRow, Findings, RowMessages, SCHEMA_VERSION, Way,
+    };
+    pub use super::conclusion::failures::odds::WayOdds;
+    pub use super::conclusion::failures::remedy::CheckRemedy;
+    pub use crate::compat::in_tools_explore_findings::*;
+}
+
+pub mod requirement {
+    //! The requirements that have to hold under failures.
+
+    pub use super::requirements::requirement::{Cost, Requirement};
+}
+
+pub mod sequences {
+    //! The shortest sequence of operations that breaks a requirement: `swarmlab check --depth`.
+
+    pub use super::conclusion::counterexample::{Counterexample, StoryFault, StoryStep};
+    pub use super::conclusion::operations::findings::{SequenceFinding, SequenceFindings};
+    pub use super::conclusion::operations::remedy::{RemedyTrial, TestedRemedy};
+    pub use super::conclusion::operations::view::{
+        RemedyView, StoriesView, StorySearch, StoryStepView, StoryView,
+    };
+    pub use super::operations::SequenceSearch;
+    pub use super::operations::batch::SequenceBatch;
+    pub use super::operations::play::{LevelRun, SequencePlayer, SequenceResult};
+    pub use super::operations::tree::Coverage;
+    pub use super::scheduler::GoOn;
+    pub use crate::run::report::finding::Advice;
+}
+
+pub mod summary {
+    //! Findings as the playground shows them.
+
+    pub use super::conclusion::failures::summary::{CauseView, EffectView, PromiseView, Sheet};
+}

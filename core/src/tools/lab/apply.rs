@@ -8,8 +8,9 @@ use crate::base::time::{MINUTE, SimTime};
 use crate::run::report::problems;
 use crate::run::scenario::{Action, When};
 use crate::run::simulation::{End, ExpectationOutcome, RunLimit, Simulation};
-use crate::tools::explore::sequences::perform::perform;
-use crate::tools::explore::sequences::{StoryStep, operations};
+use crate::tools::explore::operations::derive;
+use crate::tools::explore::operations::perform::perform;
+use crate::tools::explore::sequences::StoryStep;
 use crate::tools::rehearse::{PATIENCE_NS, Patience, SwarmOperator, live_nodes};
 
 impl SwarmOperator for Session {
@@ -82,7 +83,7 @@ impl Session {
     /// If an invariant or an expectation is broken, the error lists the operations so far.
     pub fn apply(&mut self, operation: &Operation) -> Result<(), Error> {
         self.begin_story()?;
-        operations::check(self.simulation().swarm(), self.script(), operation)
+        derive::check(self.simulation().swarm(), self.script(), operation)
             .map_err(|why| Error::Unknown(format!("{operation}: {why}")))?;
         if operation.kind == OperationKind::Run {
             self.bring_files(&operation.subject)?;

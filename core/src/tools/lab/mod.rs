@@ -69,7 +69,7 @@ use crate::run::scenario::{Action, NodeSetup, OperationFilter, Step, When};
 use crate::run::simulation;
 use crate::run::simulation::{Budget, RunOptions};
 use crate::shell::Line;
-use crate::tools::explore::batch::BatchInput;
+use crate::tools::batch::BatchInput;
 use crate::tools::explore::check::Check;
 use crate::tools::project::conclude_reviewed;
 use crate::tools::rehearse::next_second;

@@ -9,7 +9,8 @@ use crate::run::scenario::Percent;
 use crate::run::scenario::ScenarioVariant;
 use crate::state::model::{Availability, TaskState};
 use crate::tools::experiment::{Experiment, ExperimentResult};
-use crate::tools::explore::sequences::{SequenceBatch, operations};
+use crate::tools::explore::operations::derive;
+use crate::tools::explore::sequences::SequenceBatch;
 use crate::tools::maintenance::{self, Maintenance, MaintenanceOptions, Order, Rehearsal};
 use crate::tools::plan::{self, Deployment, DeploymentPlan, SettledCluster};
 use crate::tools::project::conclude_reviewed;
@@ -26,7 +27,7 @@ impl Lab {
         let mut session = self.start()?;
         session.finish_setup()?;
         let (swarm, scenario) = (session.simulation().swarm(), session.script());
-        Ok(operations::derive(swarm, scenario)?)
+        Ok(derive::operations(swarm, scenario)?)
     }
 
     /// Returns how full the active nodes are after the steps: the reserved share of all their CPUs or of all their
@@ -63,7 +64,7 @@ impl Lab {
         if operations.is_empty() {
             // Validate the lab's list of operations. If one is invalid, a proptest strategy generates an empty
             // sequence, and the test would pass without this error.
-            operations::derive(session.simulation().swarm(), session.script())?;
+            derive::operations(session.simulation().swarm(), session.script())?;
         }
         operations.iter().try_for_each(|it| session.apply(it))?;
         Ok(session)

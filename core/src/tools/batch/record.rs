@@ -1,0 +1,214 @@
+//! The records of runs: one line of JSON each.
+
+use std::borrow::Cow;
+
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+
+use super::{Batch, FIRST_VERSION, Shard};
+use crate::base::escape;
+use crate::base::mask::ValueMask;
+
+/// The part of an error message that says why two batches have different IDs.
+pub(super) const WHAT_DIFFERS: &str = "the scenario, its files or the options differ";
+
+/// The first keys of every record.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(expecting = "an object")]
+pub struct Header {
+    /// A hash of the scenario, its files, the options and the version of swarmlab.
+    pub batch: String,
+    /// The number of the run, from 0.
+    pub run: usize,
+    /// The number of runs in the whole batch.
+    pub run_count: usize,
+}
+
+impl Header {
+    pub(crate) fn of(batch: &impl Batch, run: usize) -> Self {
+        Self {
+            batch: batch.id().to_owned(),
+            run,
+            run_count: batch.run_count(),
+        }
+    }
+
+    /// Whether the last line of a file is a record that its writer did not finish. After a power
+    /// failure, some file systems leave zeros there.
+    pub fn is_cut_off(line: &[u8]) -> bool {
+        let written = line.iter().take_while(|&&byte| byte != 0);
+        let starts_record = written
+            .zip(br#"{"batch":""#)
+            .all(|(own, wanted)| own == wanted);
+        let mut rest = line.iter().skip_while(|&&byte| byte != 0);
+        starts_record && rest.all(|&byte| byte == 0) && !line.ends_with(b"\n")
+    }
+}
+
+/// The keys of a record that identify its batch and its run.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(expecting = "an object")]
+pub(super) struct RunOrigin {
+    pub(super) batch: String,
+    job: Option<String>,
+    pub(super) run: usize,
+    pub(super) run_count: usize,
+}
+
+impl RunOrigin {
+    pub(super) fn job(&self) -> &str {
+        self.job.as_deref().unwrap_or(&self.batch)
+    }
+}
+
+/// Returns whether a record has the job ID of `batch`, but comes from a version that listed the runs differently: its
+/// run count differs, or its batch ID differs and it cannot be read.
+pub(crate) fn is_of_other_list(batch: &impl Batch, record: &str) -> bool {
+    from_line::<RunOrigin>(record).is_ok_and(|it| {
+        it.job() == batch.job_id()
+            && (it.run_count != batch.run_count()
+                || it.batch != batch.id() && batch.read(record).is_err())
+    })
+}
+
+/// A value as a line of JSON. It is safe for terminals, so files and standard output get the same bytes.
+pub(crate) fn to_line(value: &impl Serialize) -> String {
+    let mut line = serde_json::to_string(value).expect("plain data");
+    // Escape only lines with DEL or non-ASCII text, because JSON has already escaped the other control characters.
+    if !line.is_ascii() || line.contains('\u{7f}') {
+        line = escape::terminal(&line).into_owned();
+    }
+    line.push('\n');
+    line
+}
+
+/// Parses the keys that `T` has from the JSON line of a stored run. The error is a message for the user.
+pub(crate) fn from_line<T: DeserializeOwned>(record: &str) -> Result<T, String> {
+    serde_json::from_str(record.trim_end()).map_err(|error| {
+        let error = error.to_string().replace(" at line 1 ", " at ");
+        format!("expected a run as `sweep` and `check` write it with --format jsonl: {error}")
+    })
+}
+
+/// Reads the records of a shard, in order and without gaps.
+#[derive(Clone, Copy, Debug)]
+pub struct Cursor {
+    shard: Shard,
+    position: usize,
+    /// The number of records from other versions of swarmlab, and how many of them are from `FIRST_VERSION`.
+    foreign_counts: (usize, usize),
+}
+
+impl Cursor {
+    /// Starts at the first run of a shard.
+    pub const fn new(shard: Shard) -> Self {
+        Self {
+            shard,
+            position: 0,
+            foreign_counts: (0, 0),
+        }
+    }
+
+    /// The number of records that were read.
+    pub const fn position(self) -> usize {
+        self.position
+    }
+
+    /// Returns a warning if [`Self::resume`] has read runs of another version of swarmlab.
+    pub fn warning(self) -> Option<String> {
+        let (count, by_first) = self.foreign_counts;
+        let version = if count == by_first {
+            format!("version {FIRST_VERSION}")
+        } else {
+            "another version".to_owned()
+        };
+        let (all, own) = (self.position, env!("CARGO_PKG_VERSION"));
+        (count > 0).then(|| format!("{count} of {all} stored runs were simulated by {version} of swarmlab, and this is {own}: the \
+                 result mixes two models. Use a new file to simulate all runs again"))
+    }
+
+    /// Reads a record. It is an error if that is not the next run of this batch.
+    pub fn read<B: Batch>(&mut self, batch: &B, record: &str) -> Result<B::Summary, String> {
+        self.read_from(batch, record, false)
+    }
+
+    /// Like [`Self::read`], but also takes a run that another version has simulated. Show
+    /// [`Self::warning`] afterwards.
+    pub fn resume<B: Batch>(&mut self, batch: &B, record: &str) -> Result<B::Summary, String> {
+        self.read_from(batch, record, true)
+    }
+
+    /// Like [`Self::resume`], but hides the sensitive values in `mask`. Also returns the record as it may be shown.
+    ///
+    /// A record may have been written without the mask, and does not mark which parts quote user input. A record that
+    /// contains a hidden value is therefore simulated again. A run of another version would come out differently, so
+    /// the whole text of its record is masked instead.
+    pub fn resume_masked<'r, B: Batch>(
+        &mut self,
+        batch: &B,
+        record: &'r str,
+        mask: &ValueMask,
+    ) -> Result<(B::Summary, Cow<'r, str>), String> {
+        let searched = mask.json(record);
+        if searched != record && from_line::<RunOrigin>(record)?.batch == batch.id() {
+            let number = self.admit(batch, record, false)?.run;
+            let mut again = String::new();
+            let summary = batch.play(&mut B::Player::default(), number, Some(&mut again));
+            self.position += 1;
+            return Ok((
+                summary.map_err(|it| it.diagnostics.to_string())?,
+                again.into(),
+            ));
+        }
+        Ok((self.resume(batch, &searched)?, searched))
+    }
+
+    fn read_from<B: Batch>(
+        &mut self,
+        batch: &B,
+        record: &str,
+        any_version: bool,
+    ) -> Result<B::Summary, String> {
+        let origin = self.admit(batch, record, any_version)?;
+        let is_foreign = origin.batch != batch.id();
+        let summary = batch.read(record)?;
+        self.position += 1;
+        self.foreign_counts.0 += usize::from(is_foreign);
+        self.foreign_counts.1 += usize::from(is_foreign && origin.job.is_none());
+        Ok(summary)
+    }
+
+    /// Returns a record's batch and run number, or an error unless it is the next run of this shard.
+    fn admit(
+        self,
+        batch: &impl Batch,
+        record: &str,
+        any_version: bool,
+    ) -> Result<RunOrigin, String> {
+        let origin: RunOrigin = from_line(record)?;
+        let (run, is_foreign) = (origin.run, origin.batch != batch.id());
+        if is_foreign && origin.job() != batch.job_id() {
+            return Err(format!("this run is from another batch: {WHAT_DIFFERS}"));
+        }
+        if is_foreign && (!any_version || origin.run_count != batch.run_count()) {
+            return Err(
+                "this run is from another batch: the version of swarmlab differs".to_owned(),
+            );
+        }
+        let next = self.shard.number(self.position);
+        if next >= batch.run_count() {
+            return Err(format!(
+                "found run {run} after the last run of shard {}",
+                self.shard
+            ));
+        }
+        if run != next {
+            return Err(format!(
+                "expected run {next}, found run {run}: resume with the shard that wrote the file, or \
+                 put all shards together with `swarmlab merge`"
+            ));
+        }
+        Ok(origin)
+    }
+}

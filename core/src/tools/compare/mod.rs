@@ -1,0 +1,305 @@
+//! Two runs side by side: where they diverge, why, and how the results differ.
+//!
+//! Events are aligned by subject (`alignment`): tasks by service and slot, nodes by hostname. Object
+//! numbers would not do, because one additional object shifts them. An object that only one run has is
+//! one difference, and not another one with each of its tasks.
+//!
+//! The runs take turns, so neither has to be stored. The events of the timeline are compared. Left out:
+//! the output of commands, which contains IDs, and single requests, whose sums are compared.
+
+mod alignment;
+mod changes;
+mod reason;
+mod results;
+mod text;
+mod view;
+
+use serde::Serialize;
+
+pub use changes::{ScenarioChange, Sign};
+pub use reason::{Decision, PlacementDifference};
+pub use results::Difference;
+pub use text::render;
+pub use view::{ComparisonView, PartLine};
+
+use crate::base::diagnostic::Diagnostics;
+use crate::base::kernel::Fingerprint;
+use crate::base::time::SimTime;
+use crate::run::report::outcome::Outcome;
+use crate::run::report::problems::Problem;
+use crate::run::report::timeline::{TimelineBuilder, TimelineEntry};
+use crate::run::report::variants::{ExperimentResult, OutcomeRow, VariantOutcome, variant_runs};
+use crate::run::report::verdict::Verdict;
+use crate::run::report::{availability, traffic};
+use crate::run::scenario::ParsedScenario;
+use crate::run::scenario::Scenario;
+use crate::run::simulation::{End, RunOptions, Simulation};
+use alignment::Alignment;
+
+/// The version of the JSON format of a comparison.
+pub const SCHEMA_VERSION: u32 = 1;
+/// The number of events that one run simulates before it is the other's turn.
+const EVENTS_PER_TURN: u64 = 1024;
+
+/// A value for each of the two runs.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct Both<T> {
+    /// The value of the first run.
+    pub a: T,
+    /// The value of the second run.
+    pub b: T,
+}
+
+impl<T> Both<T> {
+    /// Applies a function to both values.
+    pub fn map<U>(self, mut into: impl FnMut(T) -> U) -> Both<U> {
+        Both {
+            a: into(self.a),
+            b: into(self.b),
+        }
+    }
+
+    /// References to both values.
+    pub const fn as_ref(&self) -> Both<&T> {
+        Both {
+            a: &self.a,
+            b: &self.b,
+        }
+    }
+
+    /// Pairs the values of each run.
+    pub fn zip<U>(self, other: Both<U>) -> Both<(T, U)> {
+        Both {
+            a: (self.a, other.a),
+            b: (self.b, other.b),
+        }
+    }
+}
+
+/// The differences between two runs.
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct Comparison {
+    /// The version of this format.
+    pub schema_version: u32,
+    /// The fingerprint of each run. If they are equal, so are all events.
+    pub fingerprints: Both<Fingerprint>,
+    /// The end of each run.
+    pub ended_at_ns: Both<SimTime>,
+    /// The problems of each run.
+    pub problems: Both<Vec<Problem>>,
+    /// The verdict on each run.
+    pub verdicts: Both<Verdict>,
+    /// The differences between the scenarios.
+    pub changes: Vec<ScenarioChange>,
+    /// Commands and faults before the first other difference that only one run has, or that come at
+    /// another moment.
+    pub done: Parting,
+    /// The first event that comes earlier in one run, if nothing else differs by then.
+    pub shifted: Option<Parting>,
+    /// The first event that differs, about something that both runs have.
+    pub parting: Option<Parting>,
+    /// The first task that the scheduler places differently, and why.
+    pub placement: Option<PlacementDifference>,
+    /// Both outcomes, as the variants `A` and `B` of an experiment.
+    pub outcomes: ExperimentResult,
+    /// The differences between the results.
+    pub results: Vec<Difference>,
+    /// Services and clients without any difference.
+    pub same: Vec<String>,
+}
+
+/// Events of each run, as lines of the timeline.
+pub type Parting = Both<Vec<TimelineEntry>>;
+
+impl Comparison {
+    /// Whether no difference was found in the events, placements or results of the two runs.
+    pub fn is_same(&self) -> bool {
+        let done = self.done.a.is_empty() && self.done.b.is_empty();
+        let parting = self.shifted.is_none() && self.parting.is_none();
+        done && parting && self.placement.is_none() && self.results.is_empty()
+    }
+}
+
+/// A comparison in progress.
+#[derive(Debug)]
+pub struct Comparing<'s> {
+    runs: Both<ComparedRun<'s>>,
+    alignment: Alignment,
+    options: RunOptions,
+}
+
+/// One of the two runs.
+#[derive(Debug)]
+struct ComparedRun<'s> {
+    scenario: ParsedScenario,
+    simulation: Simulation,
+    timeline_builder: TimelineBuilder<'s>,
+    watch: availability::AvailabilityWatch,
+    end: Option<End>,
+}
+
+impl<'s> Comparing<'s> {
+    /// Prepares both runs, with the same options. Fails if a scenario cannot be simulated.
+    pub fn start(
+        a: &'s ParsedScenario,
+        b: &'s ParsedScenario,
+        options: &RunOptions,
+    ) -> Result<Self, Diagnostics> {
+        Self::of([a, b].map(|it| (&it.scenario, it.clone())), options)
+    }
+
+    /// Prepares both runs. In each pair, the timeline borrows the first scenario and the simulation runs the second.
+    pub(crate) fn of(
+        [a, b]: [(&'s Scenario, ParsedScenario); 2],
+        options: &RunOptions,
+    ) -> Result<Self, Diagnostics> {
+        Ok(Self {
+            options: options.clone(),
+            runs: Both {
+                a: ComparedRun::new(a, options)?,
+                b: ComparedRun::new(b, options)?,
+            },
+            alignment: Alignment::default(),
+        })
+    }
+
+    /// Advances the run that is behind. Returns false if both have ended.
+    pub fn go_on(&mut self) -> bool {
+        let Both { a, b } = &mut self.runs;
+        let is_behind = a.simulation.moment().time <= b.simulation.moment().time;
+        let (side, run) = match (a.end, b.end) {
+            (Some(_), Some(_)) => return false,
+            (None, Some(_)) => (WhichRun::A, a),
+            (None, None) if is_behind => (WhichRun::A, a),
+            _ => (WhichRun::B, b),
+        };
+        run.end = run.simulation.run_events(EVENTS_PER_TURN);
+        for record in run.simulation.take_records() {
+            run.watch.see(&record);
+            let pieces = run.timeline_builder.see_alone(&record);
+            self.alignment
+                .see(side, &run.scenario.mask.record(&record), pieces);
+        }
+        true
+    }
+
+    /// The run that is behind, to show the progress.
+    pub fn behind(&self) -> &Simulation {
+        let Both { a, b } = self.runs.as_ref().map(|run| &run.simulation);
+        if a.moment().time <= b.moment().time {
+            a
+        } else {
+            b
+        }
+    }
+
+    /// Simulates the rest and returns the differences.
+    pub fn finish(mut self) -> Comparison {
+        while self.go_on() {}
+        let Self {
+            runs,
+            alignment,
+            options,
+        } = self;
+        let scenarios = runs.as_ref().map(|run| &run.scenario);
+        let found = alignment.finish(&runs.as_ref().map(ComparedRun::last_seen), &scenarios);
+        let placement = found
+            .placement
+            .and_then(|placed| reason::explain(placed, &scenarios, &options));
+        let changes = changes::between(scenarios.a, scenarios.b);
+        let ends = runs.map(ComparedRun::into_end);
+
+        let variants = [("A", &ends.a), ("B", &ends.b)].map(|(name, it)| {
+            VariantOutcome::of(
+                name,
+                (&it.scenario, &it.simulation),
+                &it.outcome,
+                &it.outcome.verdict,
+            )
+        });
+        let clients = [&ends.a, &ends.b]
+            .into_iter()
+            .flat_map(|it| &it.outcome.traffic)
+            .map(|it| it.client.as_str());
+        let measured = OutcomeRow::all(&variant_runs(&variants, &[]), true);
+        let (results, same) = results::of(&measured, &clients.collect());
+        let [a, b] = variants;
+        let variants = [(a, &ends.a), (b, &ends.b)]
+            .map(|(it, end)| it.with_end_state(&end.scenario, &end.simulation));
+        Comparison {
+            outcomes: ExperimentResult::of(None, &variants, variants.len()),
+            schema_version: SCHEMA_VERSION,
+            fingerprints: ends.as_ref().map(|end| end.outcome.fingerprint),
+            ended_at_ns: ends.as_ref().map(|end| end.outcome.ended_at_ns),
+            problems: ends.as_ref().map(|end| end.outcome.problems.clone()),
+            verdicts: ends.as_ref().map(|end| end.outcome.verdict.clone()),
+            changes,
+            done: found.done,
+            shifted: found.shifted,
+            parting: found.parting,
+            placement,
+            results,
+            same,
+        }
+    }
+}
+
+/// The first or the second run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum WhichRun {
+    A,
+    B,
+}
+
+/// A run that has ended.
+struct FinishedRun {
+    scenario: ParsedScenario,
+    simulation: Simulation,
+    outcome: Outcome,
+}
+
+impl<'s> ComparedRun<'s> {
+    fn new(
+        (told, mut scenario): (&'s Scenario, ParsedScenario),
+        options: &RunOptions,
+    ) -> Result<Self, Diagnostics> {
+        scenario.override_with(options);
+        let options = RunOptions {
+            forget_past: true,
+            hand_over_records: true,
+            ..options.clone()
+        };
+        Ok(Self {
+            simulation: Simulation::start(&scenario, &options)?,
+            timeline_builder: TimelineBuilder::new(told).masked_by(scenario.mask.clone()),
+            scenario,
+            watch: availability::AvailabilityWatch::without_series(),
+            end: None,
+        })
+    }
+
+    /// The time up to which all events are known. If the run ended because nothing was left to do, there
+    /// is no limit.
+    fn last_seen(&self) -> SimTime {
+        match self.end {
+            Some(End::Quiet) => SimTime::MAX,
+            _ => self.simulation.moment().time,
+        }
+    }
+
+    fn into_end(self) -> FinishedRun {
+        let services = self.watch.services(self.simulation.moment().time);
+        let traffic = traffic::sums(&self.simulation);
+        let end = self.end.unwrap_or(End::Quiet);
+        let outcome = Outcome::of(&self.scenario, &self.simulation, end, services, traffic);
+        FinishedRun {
+            scenario: self.scenario,
+            simulation: self.simulation,
+            outcome,
+        }
+    }
+}
+
+pub use crate::compat::in_tools_compare::*;

@@ -1,0 +1,163 @@
+//! Explains the worst findings of a search. Searches keep no log of causes, so the runs with those findings are
+//! repeated with a log.
+
+use super::report::Extent;
+use crate::base::collections::FlatMap;
+use crate::run::report::cause::{self, CauseChain, EffectKind, explain_findings};
+use crate::run::report::finding::{FindingKind, RatedFinding, SwarmFinding};
+use crate::run::report::routes::RouteResult;
+use crate::run::report::traffic;
+use crate::run::report::verdict::Verdict;
+use crate::run::scenario::Claim;
+use crate::run::simulation::Simulation;
+use crate::state::message::{Message, finding};
+use crate::tools::explore::requirements::rating;
+use crate::tools::explore::requirements::requirement::{MonitoredRequirement, Requirement};
+use crate::tools::explore::scheduler::recipe::{RecipeRunner, RunRecipe};
+
+/// The worst finding of one kind about one service, node or client, with the run of the search that had it.
+#[derive(Clone, Debug)]
+pub(crate) struct FindingOrigin {
+    /// The index of the first run that had the finding.
+    pub(crate) run: usize,
+    /// The message that the finding has in that run.
+    observed: Message,
+    /// The finding as the search reports it, with the failures or operations of that run.
+    pub(crate) reported: SwarmFinding,
+}
+
+impl FindingOrigin {
+    /// Whether this finding is the reason why the requirement is violated.
+    pub(crate) fn explains(&self, requirement: &Requirement) -> bool {
+        requirement.is_about(&self.reported) && !self.reported.needs_slow_node
+    }
+
+    /// Returns the recipe of the first draw that has this finding, with the same message.
+    pub(crate) fn recipe(&self, runner: &mut dyn RecipeRunner) -> Option<RunRecipe> {
+        let mut found = None;
+        runner.each_draw(self.run, &mut |_, seen, recipe| {
+            found = (seen.iter().any(|it| it.message == self.observed)).then_some(recipe);
+            found.is_none()
+        });
+        found
+    }
+
+    /// Returns the worst finding of each kind and subject over all runs. Of equally bad ones, it takes the first with
+    /// the lowest `rank`. `describe` adds the failures or operations of a run to a message. Both callbacks take the
+    /// index of a run.
+    pub(crate) fn worst_of<K: Ord>(
+        runs: &[&[SwarmFinding]],
+        rank: &dyn Fn(usize, &SwarmFinding) -> K,
+        describe: &dyn Fn(usize, Message) -> Message,
+    ) -> Vec<Self> {
+        let worst = rating::worst_of(runs.iter().copied().flatten());
+        let origins = worst.into_iter().filter_map(|worst| {
+            let is_as_bad = |it: &&SwarmFinding| it.is_like(&worst) && it.harm() == worst.harm();
+            let all = runs.iter().enumerate();
+            let all = all.filter_map(|(run, seen)| Some((run, seen.iter().find(is_as_bad)?)));
+            let (run, observed) = all.min_by_key(|&(run, it)| rank(run, it))?;
+            let mut message = observed.message.clone();
+            if observed.needs_slow_node {
+                message = finding::with_slow_node(message);
+            }
+            Some(Self {
+                run,
+                observed: observed.message.clone(),
+                reported: SwarmFinding {
+                    message: describe(run, message),
+                    ..observed.clone()
+                },
+            })
+        });
+        origins.collect()
+    }
+}
+
+/// Attaches chains of causes to the worst findings of a verdict. The runs of `runner` must be traced. A finding only gets
+/// a chain from a draw in which it occurs again.
+pub(crate) fn explain(
+    verdict: &mut Verdict,
+    origins: &[FindingOrigin],
+    runner: &mut dyn RecipeRunner,
+) {
+    // Repeat only as many runs as a short report lists, so that the time does not grow with the number of findings.
+    let count_max = Extent::SHORT.failure_count_max;
+    let mut wanted = FlatMap::<usize, Vec<&FindingOrigin>>::new();
+    for finding in verdict
+        .worst_findings()
+        .into_iter()
+        .chain(&verdict.findings)
+    {
+        if (finding.kind == FindingKind::Requests || !EffectKind::of(finding.kind).is_empty())
+            && let Some(origin) = origins
+                .iter()
+                .find(|it| it.reported.message == finding.message)
+            && (wanted.len() < count_max || wanted.contains_key(&origin.run))
+        {
+            wanted.entry(origin.run).or_default().push(origin);
+        }
+    }
+    for (index, mut open) in wanted {
+        runner.each_draw(index, &mut |run, mut seen, _| {
+            seen.retain(|own| open.iter().any(|it| it.observed == own.message));
+            let mut seen: Vec<RatedFinding> = seen.into_iter().map(Into::into).collect();
+            if !seen.is_empty() {
+                explain_findings(run, &mut seen);
+            }
+            for own in seen {
+                for origin in open.extract_if(.., |it| it.observed == own.message) {
+                    let same = verdict
+                        .findings
+                        .iter_mut()
+                        .filter(|it| it.message == origin.reported.message);
+                    for finding in same {
+                        finding.cause.clone_from(&own.cause);
+                        note_failed_requests(finding, run);
+                    }
+                }
+            }
+            !open.is_empty()
+        });
+    }
+}
+
+/// If a finding is about failed requests, notes why they have failed in `run`.
+pub(crate) fn note_failed_requests(finding: &mut RatedFinding, run: &Simulation) {
+    if finding.kind == FindingKind::Requests {
+        let mut clients = traffic::sums(run).into_iter();
+        let own = clients.find(|it| it.client == finding.subject.name);
+        finding.request_causes = own
+            .map(|it| RouteResult::of(&it).causes)
+            .unwrap_or_default();
+    }
+}
+
+impl MonitoredRequirement {
+    /// Whether this is an expectation about the number of available tasks.
+    pub(crate) fn counts_tasks(&self) -> bool {
+        matches!((&self.requirement, self.claim()),
+            (Requirement::Expected { .. }, Some(Claim::Service(it))) if it.serving.is_some())
+    }
+
+    /// Returns the chain of causes that led `run` to violate this requirement. `run` must be traced, and have this
+    /// requirement as its only expectation.
+    pub(crate) fn chain_in(&self, run: &Simulation) -> Option<CauseChain> {
+        let effects = match &self.requirement {
+            _ if self.counts_tasks() => EffectKind::of(FindingKind::Short),
+            other => EffectKind::of(other.kinds().1[0]),
+        };
+        let broken_at = run.judgements().first().and_then(|it| it.at);
+        let is_meant = |it: &CauseChain| match it.effect {
+            EffectKind::Update | EffectKind::Data => true,
+            _ => broken_at.is_some_and(|at| {
+                it.from_ns <= at && (!it.is_over || at < it.from_ns + it.lasting_ns)
+            }),
+        };
+        let mut chains = cause::since(run, self.from).into_iter();
+        chains.find(|it| {
+            effects.contains(&it.effect)
+                && self.services().contains(&it.subject.as_str())
+                && is_meant(it)
+        })
+    }
+}

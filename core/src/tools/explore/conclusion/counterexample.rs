@@ -1,0 +1,403 @@
+//! Presents a run that breaks a requirement, as a few lines of text and as a scenario that repeats the run.
+
+use std::fmt;
+
+use serde::Serialize;
+
+use super::remarks;
+use crate::base::collections::{BTreeMap, CollectTree as _, StableSort as _};
+use crate::base::time::{SimTime, briefly, format_duration};
+use crate::run::report::cause::CauseChain;
+use crate::run::report::verdict::{Odds, Verdict};
+use crate::run::scenario::{Operation, ParsedScenario, Scenario, When};
+use crate::run::simulation::{Budget, RunLimit, RunOptions, Simulation};
+use crate::state::chance::Choice;
+use crate::state::message::{Message, listed};
+use crate::state::model::TaskName;
+use crate::swarm::Swarm;
+use crate::tools::explore::requirements::fault::Mishap;
+use crate::tools::explore::requirements::requirement::{MonitoredRequirement, Requirement};
+
+/// A counterexample shows at most this many services besides those that the requirement names.
+const OTHERS_SHOWN: usize = 3;
+/// A counterexample shows at most this many services if the requirement names none, since all their tasks then count.
+const ALL_SHOWN: usize = 10;
+
+/// A run that breaks a requirement: its operations and failures, their effect, and a scenario that repeats it.
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct Counterexample {
+    /// The seed of the run.
+    pub seed: u64,
+    /// The start, and then each operation.
+    pub steps: Vec<StoryStep>,
+    /// What goes wrong during the last step, or after it.
+    pub effect: String,
+    /// The chain of causes that led to `effect`. Its times are those of the scenario that repeats the run.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub cause: Option<CauseChain>,
+    /// How often these operations and failures break the requirement, if that depends on chance.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub odds: Option<Odds>,
+    /// The choices of ties and timing that the counterexample needs, as entries of the scenario key `choices`.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub choices: Vec<String>,
+    /// The same run as a scenario, which [`ParsedScenario::to_yaml`] turns into a file.
+    #[serde(skip)]
+    pub kept: ParsedScenario,
+    /// The part of `kept` that a [`Scenario`] can hold.
+    #[serde(skip)]
+    #[deprecated(note = "use `kept`")]
+    pub scenario: Scenario,
+    /// The operations with their sensitive values, which are masked in `steps`.
+    #[serde(skip)]
+    pub(crate) played: Vec<Operation>,
+    /// The time at which each operation begins in the `kept` scenario.
+    #[serde(skip)]
+    pub(crate) begins: Vec<SimTime>,
+    /// The effect of the violation as a translatable [`Message`]. None if the replay did not show it.
+    #[serde(skip)]
+    pub(crate) cost: Option<Message>,
+    /// A sentence with the scheduler's reason, if a task of a service that the requirement names found no node.
+    #[serde(skip)]
+    pub(crate) pending: Option<String>,
+    /// Further sentences that help to read the placements.
+    #[serde(skip)]
+    pub(crate) remarks: Vec<String>,
+}
+
+/// An operation, and where the tasks are after it.
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct StoryStep {
+    /// The operation; none for the start.
+    #[cfg_attr(feature = "schema", schemars(with = "Option<String>"))]
+    pub operation: Option<Operation>,
+    /// The failures during and after the operation.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub faults: Vec<StoryFault>,
+    /// For each service, the node of each task that should be running; none for a task that is waiting for a node.
+    pub placement: BTreeMap<String, Vec<Option<String>>>,
+}
+
+/// A failure in a counterexample.
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct StoryFault {
+    /// The kind and the target of the failure.
+    #[serde(flatten)]
+    pub mishap: Mishap,
+    /// The time from the start of the operation to the failure; none if the failure is not during an operation.
+    pub after_ns: Option<u64>,
+    /// When the failure strikes, if the counterexample has no operations to relate it to.
+    #[serde(skip)]
+    pub(crate) at: Option<SimTime>,
+}
+
+impl StoryStep {
+    /// Describes the step, as in `update web, and 10s into it w2 loses power`.
+    pub(crate) fn what(&self) -> String {
+        let faults = self
+            .faults
+            .iter()
+            .map(|it| match (it.after_ns, &self.operation) {
+                (Some(after_ns), _) => format!(
+                    "{} into it {}",
+                    format_duration(briefly(after_ns)),
+                    it.mishap
+                ),
+                (None, Some(_)) => format!("after it {}", it.mishap),
+                (None, None) if let Some(at) = it.at => {
+                    format!("{} at {}", it.mishap, format_duration(at.0))
+                }
+                (None, None) => it.mishap.to_string(),
+            });
+        let all: Vec<String> = self
+            .operation
+            .iter()
+            .map(ToString::to_string)
+            .chain(faults)
+            .collect();
+        all.join(", and ")
+    }
+
+    pub(crate) fn of(swarm: &Swarm, operation: Option<&Operation>) -> Self {
+        let store = &swarm.kernel.store;
+        let placement = store.services().map(|service| {
+            let tasks = store
+                .tasks_of_service(service.id)
+                .filter(|it| it.is_wanted());
+            let mut nodes: Vec<_> = tasks
+                .map(|it| Some(store.node(it.node_id?)?.hostname().to_owned()))
+                .collect();
+            nodes.order();
+            (service.name().to_owned(), nodes)
+        });
+        Self {
+            operation: operation.map(|it| it.masked(&swarm.kernel.mask)),
+            faults: Vec::new(),
+            placement: placement.collect_tree(),
+        }
+    }
+}
+
+impl Counterexample {
+    /// Creates a counterexample that shows the placement of the `named` services, and of a few others that moved before
+    /// the last operation.
+    #[expect(deprecated, reason = "programs of earlier releases read the field")]
+    pub(crate) fn new(
+        mut steps: Vec<StoryStep>,
+        named: &[&str],
+        effect: String,
+        scenario: ParsedScenario,
+    ) -> Self {
+        let before = &steps[..steps.len().saturating_sub(usize::from(!named.is_empty()))];
+        let has_moved = |name: &String| {
+            before
+                .windows(2)
+                .any(|it| it[0].placement.get(name) != it[1].placement.get(name))
+        };
+        let mut others: Vec<String> = steps
+            .last()
+            .into_iter()
+            .flat_map(|it| it.placement.keys())
+            .filter(|it| !named.contains(&it.as_str()) && (named.is_empty() || has_moved(it)))
+            .cloned()
+            .collect();
+        others.order_by_key(|it| !has_moved(it));
+        others.truncate(if named.is_empty() {
+            ALL_SHOWN
+        } else {
+            OTHERS_SHOWN
+        });
+        for step in &mut steps {
+            step.placement
+                .retain(|name, _| named.contains(&name.as_str()) || others.contains(name));
+        }
+        Self {
+            seed: scenario.seed,
+            played: Vec::new(),
+            steps,
+            effect,
+            odds: None,
+            cause: None,
+            choices: Vec::new(),
+            scenario: scenario.clone().into(),
+            kept: scenario,
+            begins: Vec::new(),
+            cost: None,
+            pending: None,
+            remarks: Vec::new(),
+        }
+    }
+
+    /// Creates the counterexample of a test's session, which has ended in `run`. It shows the `named` services and their
+    /// `rivals`. Nothing has measured whether the other services take part, so it names them too.
+    pub(crate) fn of_session(
+        steps: Vec<StoryStep>,
+        (named, rivals): (&[&str], &[&str]),
+        effect: String,
+        (run, scenario): (&Simulation, ParsedScenario),
+    ) -> Self {
+        let mut own = Self::new(steps, &[named, rivals].concat(), effect, scenario);
+        own.pending = remarks::pending(run, named);
+        let (Some(first), Some(last)) = (own.steps.first(), own.steps.last()) else {
+            return own;
+        };
+        let uneven = remarks::unlabelled_nodes(run.swarm(), first, named);
+        let services = run.swarm().kernel.store.services().map(|it| it.name());
+        let hidden: Vec<&str> = services
+            .filter(|it| !last.placement.contains_key(*it))
+            .collect();
+        let hidden = (!hidden.is_empty()).then(|| {
+            format!(
+                "Not shown: {}. Any task can affect which node the next one gets.",
+                listed(&hidden)
+            )
+        });
+        own.remarks = uneven.into_iter().chain(hidden).collect();
+        own
+    }
+
+    /// Creates a counterexample by running `scenario` and reading the effect and its causes from that run. The report
+    /// and the saved scenario therefore cannot disagree.
+    pub(crate) fn replayed(
+        mut steps: Vec<StoryStep>,
+        monitored: &MonitoredRequirement,
+        choices: &[Choice],
+        scenario: ParsedScenario,
+        budget: Budget,
+    ) -> Self {
+        const LOST: &str = "the scenario of these steps does not show it again";
+        let Some((run, pending)) = replay(&scenario, monitored, budget) else {
+            return Self::new(steps, &[], LOST.to_owned(), scenario);
+        };
+        let (mut named, cost) = (
+            monitored.main_services(run.swarm()),
+            monitored.cost(0, &run),
+        );
+        // Also show a few services whose tasks must be placed or timed in a certain way for the violation to occur.
+        let tied = choices.iter().filter_map(|it| it.of.as_deref());
+        let tied = tied.map(|it| TaskName::parse(it).service);
+        let tied = tied.filter(|it| run.swarm().kernel.store.service_by_name(it).is_some());
+        if !named.is_empty() {
+            named.extend(
+                tied.filter(|it| !named.contains(it))
+                    .take(OTHERS_SHOWN)
+                    .collect::<Vec<_>>(),
+            );
+        }
+        if pending.is_none() && !named.is_empty() {
+            // No task was pending, so hide the other services. They are only shown to explain why a task found no node.
+            for step in &mut steps {
+                step.placement
+                    .retain(|name, _| named.contains(&name.as_str()));
+            }
+        }
+        let effect = match (&cost, steps.len() - 1, monitored.when()) {
+            (None, ..) => LOST.to_owned(),
+            (Some(cost), 0, _) if !steps[0].faults.is_empty() => cost.text.clone(),
+            (Some(cost), 0, _) => format!("without any operation or failure: {}", cost.text),
+            (Some(cost), last, When::End) => format!("after step {last}: {}", cost.text),
+            (Some(cost), last, _) => format!("during step {last}: {}", cost.text),
+        };
+        Self {
+            cause: cost.as_ref().and_then(|_| monitored.chain_in(&run)),
+            choices: choices.iter().map(ToString::to_string).collect(),
+            cost: cost.map(|it| it.message),
+            pending,
+            remarks: remarks::unlabelled_nodes(run.swarm(), &steps[0], &named)
+                .into_iter()
+                .collect(),
+            ..Self::new(steps, &named, effect, scenario)
+        }
+    }
+
+    /// The operations in their order.
+    pub fn operations(&self) -> impl Iterator<Item = &Operation> {
+        self.steps.iter().filter_map(|it| it.operation.as_ref())
+    }
+
+    pub(crate) fn lines(&self) -> Vec<String> {
+        let lines = self.steps.iter().enumerate().map(|(number, step)| {
+            let services = step
+                .placement
+                .iter()
+                .map(|(name, nodes)| placement(name, nodes));
+            let what = match number {
+                0 if step.faults.is_empty() => "at first".to_owned(),
+                0 => format!("before any operation {}, then", step.what()),
+                _ => format!("{number}. {}, then", step.what()),
+            };
+            format!("{what} {}", services.collect::<Vec<_>>().join("; "))
+        });
+        let odds = self.odds.map(|odds| match &self.choices[..] {
+            [] => format!("by chance, {odds}"),
+            [one] => format!("by chance, {odds}; here with `{one}`"),
+            all => format!(
+                "by chance, {odds}; here with {} choices, which `--keep` writes down",
+                all.len()
+            ),
+        });
+        let cause = self.cause.iter().flat_map(|it| {
+            [format!("{}.", it.message)]
+                .into_iter()
+                .chain(it.part_lines())
+        });
+        lines
+            .chain([self.effect.clone()])
+            .chain(cause)
+            .chain(self.pending.clone().filter(|_| self.cause.is_none()))
+            .chain(self.remarks.iter().cloned())
+            .chain(odds)
+            .collect()
+    }
+}
+
+/// Describes a placement, as in `web on w1×2 w2, 1 pending`. `nodes` must be sorted.
+fn placement(service: &str, nodes: &[Option<String>]) -> String {
+    let (pending, placed) = nodes.split_at(nodes.partition_point(Option::is_none));
+    let groups = placed.chunk_by(|a, b| a == b).map(|same| {
+        let node = same[0].as_deref().unwrap_or_default();
+        if same.len() == 1 {
+            node.to_owned()
+        } else {
+            format!("{node}×{}", same.len())
+        }
+    });
+    let groups = groups.collect::<Vec<_>>().join(" ");
+    match (placed.len(), pending.len()) {
+        (0, 0) => format!("{service} has no task"),
+        (0, count) => format!("{service} has {count} pending"),
+        (_, 0) => format!("{service} on {groups}"),
+        (_, count) => format!("{service} on {groups}, {count} pending"),
+    }
+}
+
+impl fmt::Display for Counterexample {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.lines().join("\n"))
+    }
+}
+
+/// What a report says below the findings of a broken requirement.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct FindingDetails {
+    /// How often the requirement breaks, if that depends on chance.
+    pub(crate) odds: Option<Odds>,
+    pub(crate) lines: Vec<String>,
+}
+
+impl FindingDetails {
+    pub(crate) fn of(counterexample: &Counterexample, requirement: &Requirement) -> Self {
+        let heading = match requirement {
+            // These findings quote the duration or count of the worst run, so warn that the counterexample can be
+            // milder.
+            Requirement::Served { .. }
+            | Requirement::Alone { .. }
+            | Requirement::Answered { .. } => {
+                "That is the worst run. The shortest counterexample can be milder:"
+            }
+            _ => "The shortest counterexample:",
+        };
+        let mut lines = vec![heading.to_owned()];
+        lines.extend(counterexample.lines());
+        Self {
+            odds: counterexample.odds,
+            lines,
+        }
+    }
+
+    /// Copies the details to each finding that violates a requirement.
+    pub(crate) fn attach(&self, verdict: &mut Verdict, requirement: &Requirement) {
+        for review in verdict.reviews(&|it| requirement.is_violated_by(it)) {
+            review.odds = self.odds;
+            review.steps.clone_from(&self.lines);
+        }
+    }
+}
+
+/// Runs a scenario to its end and returns the simulation. Also describes the first task that found no node, among the
+/// services that the requirement names. None if the scenario cannot start.
+fn replay(
+    scenario: &ParsedScenario,
+    monitored: &MonitoredRequirement,
+    budget: Budget,
+) -> Option<(Simulation, Option<String>)> {
+    let options = RunOptions {
+        forget_past: true,
+        ..budget.into()
+    };
+    let mut run = Simulation::start(scenario, &options).ok()?;
+    let last_at = scenario.steps.last().map(|it| it.at).unwrap_or_default();
+    let mut pending = None;
+    run.run_while(RunLimit::until(scenario.until.unwrap_or(last_at)), |run| {
+        pending = remarks::pending(run, &monitored.main_services(run.swarm()));
+        pending.is_none()
+    });
+    run.run_to_end();
+    Some((run, pending))
+}

@@ -1,0 +1,330 @@
+//! The findings of `check` as a document: grouped by what fails, the worst first.
+
+use std::fmt::Write as _;
+
+use super::causes::{EffectGroup, FailingPart, FaultEffect, groups};
+use super::findings::Findings;
+use super::odds::WayIndex;
+use crate::base::collections::{FlatMap, FlatSet};
+use crate::base::time::{briefly, format_duration};
+use crate::run::report::certainty::grouped;
+use crate::run::report::document::{Document, DocumentPart, ListItem, Rating};
+use crate::run::report::finding::{FindingKind, RatedFinding};
+use crate::run::report::problems::ProblemSeverity;
+use crate::state::message::{NAME_COUNT_MAX, listed};
+use crate::tools::explore::conclusion::report::{
+    Extent, RequirementResult, SearchSummary, rare_item,
+};
+use crate::tools::explore::requirements::fault::{Kind, Mishap};
+use crate::tools::explore::requirements::requirement::Requirement;
+
+impl FailingPart<'_> {
+    fn text(self) -> String {
+        match self {
+            Self::Nothing => "Without any failure".to_owned(),
+            Self::Node(name) => format!("If {name} fails"),
+            Self::Zone(label) => format!("If all nodes with {label} fail"),
+            Self::Process => "If the process of a task ends".to_owned(),
+            Self::InARow(first, second) => format!("If {first}, and after its repair {second}"),
+            Self::Several(failures) => {
+                let failures: Vec<String> = failures.iter().map(Mishap::to_string).collect();
+                format!("If {}", failures.join(" and "))
+            }
+        }
+    }
+}
+
+impl FaultEffect<'_> {
+    /// Says what happens to the subject of the requirement.
+    fn text(&self) -> String {
+        let (lasting, cost) = (|| format_duration(briefly(self.cost.size)), &self.cost.text);
+        match self.requirement {
+            Requirement::Served { service } => format!("{service} is down for {}", lasting()),
+            Requirement::Alone { service } => format!("{service} runs twice for {}", lasting()),
+            Requirement::Recovers { service } => format!("{service} does not recover ({cost})"),
+            Requirement::Updated { service } => {
+                format!("the update of {service} does not complete ({cost})")
+            }
+            Requirement::Answered { client } => format!("requests fail for {client} ({cost})"),
+            Requirement::Expected { claim, .. } => {
+                format!("`{claim}` does not hold (observed: {cost})")
+            }
+            Requirement::KeepsData { .. } => cost.clone(),
+        }
+    }
+}
+
+/// Names the kind of harm that violating a requirement does, such as `an outage`. The report uses the name to label
+/// advice, and lists effects with the same name on one line.
+fn heading(requirement: &Requirement) -> String {
+    match requirement {
+        Requirement::Served { .. } => "an outage".to_owned(),
+        Requirement::Alone { .. } => "a task that runs twice".to_owned(),
+        Requirement::Recovers { .. } => "a service that does not recover".to_owned(),
+        Requirement::Updated { .. } => "an update that does not complete".to_owned(),
+        Requirement::Answered { .. } => "failed requests".to_owned(),
+        Requirement::KeepsData { .. } => "data that is left behind".to_owned(),
+        Requirement::Expected { claim, .. } => claim.clone(),
+    }
+}
+
+impl EffectGroup<'_> {
+    /// A line for each kind of effect, with the kinds of faults that cause it.
+    fn details(&self, findings: &Findings) -> Vec<String> {
+        let mut lines = Vec::new();
+        let mut kinds_of_effects: Vec<String> = Vec::new();
+        for effect in &self.effects {
+            let heading = heading(effect.requirement);
+            if !kinds_of_effects.contains(&heading) {
+                kinds_of_effects.push(heading);
+            }
+        }
+        for kind in kinds_of_effects {
+            let alike = self
+                .effects
+                .iter()
+                .filter(|effect| heading(effect.requirement) == kind);
+            let texts: Vec<String> = alike
+                .clone()
+                .map(|effect| {
+                    let odds = findings
+                        .odds_of(effect.worst)
+                        .map(|it| format!(" ({it})"))
+                        .unwrap_or_default();
+                    format!("{}{odds}", effect.text())
+                })
+                .collect();
+            let kinds: FlatSet<Kind> = alike.flat_map(|effect| &effect.kinds).copied().collect();
+            let mut line = listed(&texts);
+            if matches!(self.cause, FailingPart::Node(_)) {
+                let kinds: Vec<&str> = kinds.iter().map(|kind| kind.as_str()).collect();
+                let _ = write!(line, " [{}]", kinds.join(", "));
+            }
+            lines.push(line);
+        }
+        lines
+    }
+}
+
+/// In a short report, removes from `groups` the effects that no random run reproduced. Returns the titles of their
+/// requirements.
+fn take_rare(
+    groups: &mut Vec<EffectGroup<'_>>,
+    findings: &Findings,
+    extent: Extent,
+) -> Vec<String> {
+    let is_rare = |effect: &FaultEffect<'_>| {
+        findings
+            .odds_of(effect.worst)
+            .is_some_and(|it| it.broken == 0)
+    };
+    let mut rare = Vec::new();
+    // Keep the rare effects if nothing else was found.
+    if extent != Extent::SHORT || groups.iter().flat_map(|it| &it.effects).all(is_rare) {
+        return rare;
+    }
+    for group in &mut *groups {
+        for effect in group.effects.extract_if(.., |it| is_rare(it)) {
+            let title = format!("`{}`", effect.requirement.title());
+            if !rare.contains(&title) {
+                rare.push(title);
+            }
+        }
+    }
+    groups.retain(|it| !it.effects.is_empty());
+    rare
+}
+
+/// Returns the effects that a document of this [`Extent`] may list by name. The document only counts the other effects.
+pub(crate) fn named_effects(findings: &Findings, extent: Extent) -> FlatSet<WayIndex> {
+    let (mut groups, mut named) = (groups(findings), FlatSet::new());
+    groups.truncate(if extent.has_details {
+        extent.failure_count_max
+    } else {
+        0
+    });
+    take_rare(&mut groups, findings, extent);
+    for group in groups {
+        let mut counts = FlatMap::<String, usize>::new();
+        for effect in group.effects {
+            let count = counts.entry(heading(effect.requirement)).or_default();
+            *count += 1;
+            named.extend((*count <= NAME_COUNT_MAX).then_some(effect.worst));
+        }
+    }
+    named
+}
+
+/// Lists the failures with their effects.
+fn failures(findings: &Findings, extent: Extent) -> Vec<ListItem> {
+    let mut groups = groups(findings);
+    let left = groups.len().saturating_sub(extent.failure_count_max);
+    groups.truncate(extent.failure_count_max);
+    let rare = take_rare(&mut groups, findings, extent);
+    let items = groups.iter().map(|group| {
+        let details = if extent.has_details {
+            group.details(findings)
+        } else {
+            Vec::new()
+        };
+        ListItem::judged(Rating::Bad, group.cause.text()).with(details)
+    });
+    let plural = if left == 1 { "" } else { "s" };
+    let more = (left > 0)
+        .then(|| ListItem::new(format!("and {left} more failure{plural} with less effect")));
+    items.chain(rare_item(&rare)).chain(more).collect()
+}
+
+/// The findings as a document. `file` is the path of the scenario.
+pub fn document(findings: &Findings, file: &str, extent: Extent) -> Document {
+    let mut parts = Vec::new();
+    let problems = problems(findings, extent);
+    if !problems.is_empty() {
+        parts.push(DocumentPart::List(problems));
+    }
+    let items = failures(findings, extent);
+    if !items.is_empty() {
+        parts.push(DocumentPart::List(items));
+    }
+    let is_reported = |it: &RatedFinding| {
+        let mut broken = findings.promises.iter().filter(|it| !it.ways.is_empty());
+        // A finding is already shown if it violates a requirement. Other failing findings, except lost data, are shown
+        // among the scenario's problems.
+        broken.any(|one| one.promise.is_violated_by(it))
+            || it.fails && it.kind != FindingKind::DataLeftBehind
+    };
+    if extent.has_details {
+        parts.extend(chains(findings, &is_reported, extent));
+    }
+    parts.extend(
+        findings
+            .verdict
+            .other_findings(is_reported, extent.has_details),
+    );
+
+    if extent.has_details {
+        let remedies: Vec<ListItem> = remedies(findings);
+        if !remedies.is_empty() {
+            parts.push(DocumentPart::Heading("What helps".to_owned()));
+            parts.push(DocumentPart::List(remedies));
+        }
+        parts.push(DocumentPart::Paragraph(tried(findings)));
+    }
+    if findings.runs.len() == 2 && (extent.has_details || findings.hold()) {
+        parts.push(DocumentPart::Paragraph(
+            "Only single failures were tried. `--depth 2` also tries one operation after another."
+                .to_owned(),
+        ));
+    }
+    let requirements = findings
+        .promises
+        .iter()
+        .enumerate()
+        .map(|(index, it)| RequirementResult {
+            requirement: &it.promise,
+            is_tested: it.is_tested,
+            certainty: findings.certainties[index],
+            repeats: findings.repeated_by(index),
+            line: findings.line_of(&it.promise),
+            details: it
+                .rows()
+                .iter()
+                .map(|row| format!("{}: {} ({})", row.what, row.cost, row.when))
+                .collect(),
+        });
+    let summary = SearchSummary {
+        title: match findings.title() {
+            Some(title) => format!("{title}: what breaks if something fails"),
+            None => "What breaks if something fails".to_owned(),
+        },
+        verdict: &findings.verdict,
+        requirements: requirements.collect(),
+        is_interrupted: findings.missing > 0,
+        parts,
+    };
+    summary.document(file)
+}
+
+/// Lists the chains of causes of the findings that violate a requirement.
+fn chains(
+    findings: &Findings,
+    is_violation: &dyn Fn(&RatedFinding) -> bool,
+    extent: Extent,
+) -> Vec<DocumentPart> {
+    let all = findings
+        .verdict
+        .findings
+        .iter()
+        .filter(|it| is_violation(it));
+    let mut items = Vec::new();
+    for chain in all.filter_map(|it| it.cause.as_ref()) {
+        let item = ListItem::new(format!("{}.", chain.message)).with(chain.part_lines());
+        // Show a third as many chains of causes as failures, because each takes about three times as many lines.
+        if !items.contains(&item) && items.len() < extent.failure_count_max.div_ceil(3) {
+            items.push(item);
+        }
+    }
+    if items.is_empty() {
+        return Vec::new();
+    }
+    vec![
+        DocumentPart::Heading("Causes in the worst runs".to_owned()),
+        DocumentPart::List(items),
+    ]
+}
+
+/// What is wrong without any failure.
+fn problems(findings: &Findings, extent: Extent) -> Vec<ListItem> {
+    let problems = findings.problems.iter().map(|problem| {
+        let verdict = match problem.severity() {
+            ProblemSeverity::Error => Rating::Bad,
+            ProblemSeverity::Warning | ProblemSeverity::Expected => Rating::Warning,
+        };
+        let remedy = problem.remedy().map(|remedy| format!("→ {remedy}"));
+        let details = problem.why().map(|why| why.trim_end().to_owned());
+        let details = details.into_iter().chain(remedy);
+        ListItem::judged(verdict, problem.to_string()).with(details.filter(|_| extent.has_details))
+    });
+    problems.collect()
+}
+
+/// Returns a sentence that says how many runs were made, including the repetitions with other ties and timing.
+fn tried(findings: &Findings) -> String {
+    let draw_count = findings.verdict.certainty.map_or(0, |it| it.runs);
+    let cases = findings.tried();
+    if draw_count > findings.runs.iter().sum::<usize>() as u64 {
+        format!(
+            "{cases}; {} directed runs in all, counting other ties and timings",
+            grouped(draw_count)
+        )
+    } else {
+        cases.to_string()
+    }
+}
+
+/// Lists the remedies: the changes that were tested, and each piece of general advice once, with the kind of violation
+/// that it is for.
+fn remedies(findings: &Findings) -> Vec<ListItem> {
+    let mut items: Vec<ListItem> = Vec::new();
+    for (index, finding) in findings
+        .promises
+        .iter()
+        .enumerate()
+        .filter(|it| !it.1.ways.is_empty())
+    {
+        let tested = findings.remedies.iter().find(|it| it.promise == index);
+        if let Some(tested) = tested {
+            items.push(ListItem::new(finding.promise.violation()).with(tested.lines()));
+        }
+        if let Some(remedy) = findings.untested_remedy(index) {
+            let item = ListItem::new(match &finding.promise {
+                Requirement::Expected { .. } => remedy.to_string(),
+                requirement => format!("Not tested, against {}: {remedy}", heading(requirement)),
+            });
+            if !items.contains(&item) {
+                items.push(item);
+            }
+        }
+    }
+    items
+}

@@ -1,0 +1,376 @@
+//! Turns the results of `check`, with or without `--depth`, into a report. The program, the playground and the Rust and
+//! Python libraries all use this path.
+
+// A violating run is a `RunRecipe`. `reduction` shrinks it, `odds` repeats it with random seeds, `chains` plays it with
+// a log of causes, `counterexample` presents it, and `remedies` tests changes against it. `failures` and `operations`
+// choose the runs for that, and hold the results in the two released forms. `report` writes the last line of both.
+pub(crate) mod chains;
+pub(crate) mod counterexample;
+pub(crate) mod failures;
+pub(crate) mod odds;
+pub(crate) mod operations;
+pub(crate) mod reduction;
+pub(crate) mod remarks;
+pub(crate) mod remedies;
+pub(crate) mod report;
+
+use std::convert::Infallible;
+
+use serde::Serialize;
+
+use self::failures::document::document;
+use self::failures::findings::{Findings, ZONE_BOUND};
+use self::odds::note_slow_nodes;
+use self::operations::findings::SequenceFindings;
+use self::report::Extent;
+use crate::run::report::document::Document;
+use crate::run::report::finding::RatedFinding;
+use crate::run::report::problems::{Problem, ProblemSeverity};
+use crate::run::report::verdict::Verdict;
+use crate::run::scenario::{OperationKind, ParsedScenario};
+use crate::run::simulation::Budget;
+use crate::tools::explore::failures::batch::CaseBatch;
+use crate::tools::explore::failures::check::{CaseResult, Check};
+use crate::tools::explore::failures::player::CheckPlayer;
+use crate::tools::explore::failures::runner::CaseRunner;
+use crate::tools::explore::operations::batch::SequenceBatch;
+use crate::tools::explore::operations::play::SequenceResult;
+use crate::tools::explore::scheduler::GoOn;
+use crate::tools::remedy::{RemedyInput, RemedyNeed, ScenarioInput};
+
+/// The caller's options for a report, and hooks with which the caller adds to the report.
+pub trait ReportRequest {
+    /// Why [`Self::review`] can fail.
+    type Error;
+
+    /// Returns how much the report shows. Findings that it omits get no measured odds and no reduced counterexample.
+    fn extent(&self) -> Extent {
+        Extent::FULL
+    }
+
+    /// Whether a report will be written. Otherwise only the verdict is needed, without odds, causes and remedies.
+    fn is_written(&self) -> bool {
+        true
+    }
+
+    /// Whether remedies are tested.
+    fn tries_remedies(&self) -> bool;
+
+    /// Called before each run that tests a remedy, with the numbers of finished and known runs. False stops the test.
+    fn goes_on(&self, done: usize, known: usize) -> bool;
+
+    /// Lets the caller amend the verdict before the worst findings are chosen, for example with a review of the stack
+    /// files or with accepted findings.
+    fn review(&self, _verdict: &mut Verdict) -> Result<(), Self::Error> {
+        Ok(())
+    }
+
+    /// Returns the stack files or the scenario that remedies are to edit, if [`Self::review`] has related the findings
+    /// to them.
+    fn input(&self) -> Option<ReviewedInput<'_>> {
+        None
+    }
+
+    /// Calls `remedy` for each index below `count`. A caller with threads can do that in parallel.
+    fn each_remedy<T: Send>(&self, count: usize, remedy: RemedyJob<'_, T>) -> Vec<T> {
+        (0..count)
+            .map(|index| remedy(index, &|done, known| self.goes_on(done, known)))
+            .collect()
+    }
+}
+
+/// Tests remedies for the finding with an index.
+pub type RemedyJob<'j, T> = &'j (dyn Fn(usize, GoOn<'_>) -> T + Sync);
+
+/// The stack files or the scenario of a command, from `StackReview::as_input`.
+#[derive(Clone, Copy)]
+pub struct ReviewedInput<'i>(pub(crate) &'i dyn RemedyInput);
+
+/// The findings of `check`, with or without `--depth`.
+pub trait SearchReport: Serialize {
+    /// Returns whether the search passes, and what that rests on.
+    fn verdict(&self) -> &Verdict;
+
+    /// Returns the report. `file` is the path of the scenario.
+    fn to_document(&self, file: &str, extent: Extent) -> Document;
+
+    /// Returns the lines of the short report that say what the search tried.
+    fn scope(&self) -> String;
+
+    /// Returns each broken requirement in words, with a scenario that breaks it.
+    fn counterexamples(&self) -> Vec<(String, ParsedScenario)>;
+}
+
+/// A search whose runs have finished. [`conclude`] calls its methods to turn the results into findings.
+pub trait PlayedSearch {
+    /// The result of one run.
+    type Run;
+    /// The combined result of all runs.
+    type Findings: SearchReport;
+
+    #[doc(hidden)]
+    fn subject(&self) -> (&ParsedScenario, Budget);
+    #[doc(hidden)]
+    fn evaluate(&self, results: &[Self::Run], extent: Extent) -> Self::Findings;
+    #[doc(hidden)]
+    fn verdict_of(findings: &mut Self::Findings) -> &mut Verdict;
+    #[doc(hidden)]
+    fn add_details(
+        &self,
+        findings: &mut Self::Findings,
+        results: &[Self::Run],
+        request: &impl ReportRequest,
+    );
+}
+
+/// Returns the findings of a search with their counterexamples, odds, causes and remedies.
+pub fn conclude<S: PlayedSearch, R: ReportRequest>(
+    search: &S,
+    results: &[S::Run],
+    request: &R,
+) -> Result<S::Findings, R::Error> {
+    let mut findings = search.evaluate(results, request.extent());
+    request.review(S::verdict_of(&mut findings))?;
+    if request.is_written() {
+        search.add_details(&mut findings, results, request);
+    }
+    Ok(findings)
+}
+
+/// Calls [`conclude`] for a report with all details. Remedies are tested if `remedies` is given, until it returns
+/// false.
+pub fn conclude_in_full<S: PlayedSearch>(
+    search: &S,
+    results: &[S::Run],
+    remedies: Option<GoOn<'_>>,
+) -> S::Findings {
+    let Ok(findings) = conclude(search, results, &FullRequest(remedies));
+    findings
+}
+
+struct FullRequest<'f>(Option<GoOn<'f>>);
+
+impl ReportRequest for FullRequest<'_> {
+    type Error = Infallible;
+
+    fn tries_remedies(&self) -> bool {
+        self.0.is_some()
+    }
+
+    fn goes_on(&self, done: usize, known: usize) -> bool {
+        self.0.is_some_and(|go_on| go_on(done, known))
+    }
+}
+
+/// Returns the worst findings, which a report about stack files always shows in full. Empty for other reports.
+pub(crate) fn leading_findings(verdict: &Verdict) -> Vec<&RatedFinding> {
+    if verdict.is_reviewed() {
+        verdict.worst_findings()
+    } else {
+        Vec::new()
+    }
+}
+
+fn shows_causes(verdict: &Verdict, extent: Extent) -> bool {
+    extent.has_details || verdict.is_reviewed()
+}
+
+impl PlayedSearch for Check {
+    type Run = Option<CaseResult>;
+    type Findings = Findings;
+
+    fn subject(&self) -> (&ParsedScenario, Budget) {
+        (&self.given, self.options.budget)
+    }
+
+    fn evaluate(&self, results: &[Self::Run], _: Extent) -> Findings {
+        self.clone().findings_without_odds(results.to_vec())
+    }
+
+    fn verdict_of(findings: &mut Findings) -> &mut Verdict {
+        &mut findings.verdict
+    }
+
+    fn add_details(&self, findings: &mut Findings, _: &[Self::Run], request: &impl ReportRequest) {
+        findings.measure_odds(request.extent());
+        let mut runner = CaseRunner::new(&findings.check, CheckPlayer::default(), None);
+        note_slow_nodes(&mut findings.verdict, &findings.origins, &mut runner);
+        findings.note_counterexamples();
+        if shows_causes(&findings.verdict, request.extent()) {
+            findings.explain();
+        }
+        if request.tries_remedies() {
+            let Some(ReviewedInput(input)) = request.input() else {
+                return findings.try_remedies(&|done, known| request.goes_on(done, known));
+            };
+            let worst = findings.verdict.curable();
+            let all = request.each_remedy(worst.len(), &|index, go_on| {
+                findings.trials(input, RemedyNeed::of(&worst[index]), go_on)
+            });
+            for (finding, trials) in worst.iter().zip(all) {
+                findings.note_trials(finding, trials);
+            }
+        }
+    }
+}
+
+impl PlayedSearch for CaseBatch {
+    type Run = CaseResult;
+    type Findings = Findings;
+
+    fn subject(&self) -> (&ParsedScenario, Budget) {
+        self.check().subject()
+    }
+
+    fn evaluate(&self, results: &[CaseResult], _: Extent) -> Findings {
+        self.check()
+            .clone()
+            .findings_without_odds(self.by_case(results.to_vec()))
+    }
+
+    fn verdict_of(findings: &mut Findings) -> &mut Verdict {
+        &mut findings.verdict
+    }
+
+    fn add_details(&self, findings: &mut Findings, _: &[CaseResult], request: &impl ReportRequest) {
+        self.check().add_details(findings, &[], request);
+    }
+}
+
+impl PlayedSearch for SequenceBatch {
+    type Run = SequenceResult;
+    type Findings = SequenceFindings;
+
+    fn subject(&self) -> (&ParsedScenario, Budget) {
+        self.given()
+    }
+
+    fn evaluate(&self, results: &[SequenceResult], extent: Extent) -> SequenceFindings {
+        self.findings_for(results, extent)
+    }
+
+    fn verdict_of(findings: &mut SequenceFindings) -> &mut Verdict {
+        &mut findings.verdict
+    }
+
+    fn add_details(
+        &self,
+        findings: &mut SequenceFindings,
+        results: &[SequenceResult],
+        request: &impl ReportRequest,
+    ) {
+        self.complete_shown(findings, results, request.extent());
+        note_slow_nodes(
+            &mut findings.verdict,
+            &findings.origins,
+            &mut self.runner(results),
+        );
+        if shows_causes(&findings.verdict, request.extent()) {
+            self.explain(findings);
+        }
+        if request.tries_remedies() {
+            let (input, worst): (&dyn RemedyInput, _) = match request.input() {
+                Some(ReviewedInput(input)) => (input, findings.verdict.curable()),
+                None => (&ScenarioInput, Vec::new()),
+            };
+            let all = request.each_remedy(worst.len(), &|index, go_on| {
+                self.trials(input, findings, &worst[index], go_on)
+            });
+            for (finding, trials) in worst.iter().zip(all) {
+                findings.note_trials(finding, trials);
+            }
+            // In a detailed report on a scenario, also test remedies for the violated requirements that have none yet.
+            let is_whole = request.extent().has_details;
+            let others = request.each_remedy(findings.requirements.len(), &|index, go_on| {
+                let is_open = is_whole
+                    && findings.requirements[index].remedy.is_none()
+                    && !findings.requirements[index].is_outline;
+                (is_open && findings.finding_of(index)?.place.is_none())
+                    .then(|| self.remedy(findings, index, go_on))?
+            });
+            findings.set_remedies(others);
+        }
+    }
+}
+
+impl SearchReport for Findings {
+    fn scope(&self) -> String {
+        // List failed steps here: the verdict omits their hints, and omits the steps that only the cluster refuses.
+        let steps = self
+            .problems
+            .iter()
+            .filter(|it| matches!(it, Problem::Line(_) | Problem::Fault(_)));
+        let mut lines: Vec<String> = steps
+            .filter_map(|it| match it.severity() {
+                ProblemSeverity::Error => Some(format!("Hint: {}", it.remedy()?)),
+                // The verdict names a step that no file has.
+                _ if it.line() == Some(0) => None,
+                _ => Some(format!("Even without a failure, a step fails in {it}")),
+            })
+            .collect();
+        lines.extend(self.hold().then(|| self.bounds()));
+        lines.push(
+            "`--depth 2` tries updates, drains and power losses in a row instead.".to_owned(),
+        );
+        lines.join("\n")
+    }
+
+    fn verdict(&self) -> &Verdict {
+        &self.verdict
+    }
+
+    fn to_document(&self, file: &str, extent: Extent) -> Document {
+        document(self, file, extent)
+    }
+
+    fn counterexamples(&self) -> Vec<(String, ParsedScenario)> {
+        let all = self.promises.iter().enumerate();
+        all.filter_map(|(index, it)| {
+            Some((
+                it.promise.to_string(),
+                self.kept(index, self.reported_way(index))?,
+            ))
+        })
+        .collect()
+    }
+}
+
+impl SearchReport for SequenceFindings {
+    fn scope(&self) -> String {
+        self.covered()
+            + if self.verdict.passes
+                && self
+                    .operations
+                    .iter()
+                    .any(|it| it.kind == OperationKind::Outage && it.subject.contains('='))
+            {
+                ZONE_BOUND
+            } else {
+                ""
+            }
+            + if self.fault_count_max == 0 {
+                " Partitions, frozen engines and failing processes need `--faults 1`."
+            } else {
+                ""
+            }
+    }
+
+    fn verdict(&self) -> &Verdict {
+        &self.verdict
+    }
+
+    fn to_document(&self, file: &str, extent: Extent) -> Document {
+        self.document(file, extent)
+    }
+
+    fn counterexamples(&self) -> Vec<(String, ParsedScenario)> {
+        let all = self.requirements.iter().filter(|it| !it.is_outline);
+        all.filter_map(|it| {
+            Some((
+                it.requirement.to_string(),
+                it.counterexample.as_ref()?.kept.clone(),
+            ))
+        })
+        .collect()
+    }
+}

@@ -1,0 +1,473 @@
+//! The result of a search for sequences.
+
+use std::fmt;
+
+use serde::Serialize;
+
+use super::likeliest::CounterexampleFinder;
+use super::remedy::RemedyTrial;
+use crate::base::collections::StableSort as _;
+use crate::run::report::certainty::grouped;
+use crate::run::report::json::SCHEMA_VERSION;
+use crate::run::report::verdict::{AssumptionKind, Certainty, CertaintyKind, Verdict};
+use crate::run::scenario::{FaultKind, Operation};
+use crate::run::simulation::ToleranceDoubt;
+use crate::state::context::Ties;
+use crate::state::message::check;
+use crate::state::message::finding::after_operations;
+use crate::tools::explore::conclusion::chains::{self, FindingOrigin};
+use crate::tools::explore::conclusion::counterexample::Counterexample;
+use crate::tools::explore::conclusion::report::Extent;
+use crate::tools::explore::conclusion::{conclude_in_full, leading_findings};
+use crate::tools::explore::operations::batch::SequenceBatch;
+use crate::tools::explore::operations::play::SequenceResult;
+use crate::tools::explore::operations::runner::SequenceRunner;
+use crate::tools::explore::operations::tree::{Coverage, TreeRun};
+use crate::tools::explore::requirements::coverage::{self, CoverageGap, SearchEvidence};
+use crate::tools::explore::requirements::rating;
+use crate::tools::explore::requirements::requirement::{Cost, Requirement, why_no_requirement};
+use crate::tools::explore::scheduler::GoOn;
+
+/// The result of a search for sequences.
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct SequenceFindings {
+    /// The version of this format.
+    pub schema_version: u32,
+    /// The title of the scenario.
+    pub title: Option<String>,
+    /// The operations that were combined.
+    #[cfg_attr(feature = "schema", schemars(with = "Vec<String>"))]
+    pub operations: Vec<Operation>,
+    /// How long a node was drained or down.
+    pub lasting_ns: u64,
+    /// The maximum number of failures in a sequence.
+    pub fault_count_max: usize,
+    /// The kinds of failures that were injected.
+    #[cfg_attr(feature = "schema", schemars(with = "Vec<String>"))]
+    pub kinds: Vec<FaultKind>,
+    /// How the scheduler broke ties. It does not apply if the search enumerated them, which `verdict.certainty` shows.
+    pub ties: Ties,
+    /// The seeds that were tried.
+    pub seeds: Vec<u64>,
+    /// What was searched.
+    pub coverage: Coverage,
+    /// Whether the search was stopped before its end.
+    pub is_interrupted: bool,
+    /// All requirements, those that were not tested last.
+    pub requirements: Vec<SequenceFinding>,
+    /// Whether the search passes, with its findings and assumptions.
+    pub verdict: Verdict,
+    #[serde(skip)]
+    pub(crate) origins: Vec<FindingOrigin>,
+}
+
+/// A requirement and the shortest sequence that breaks it.
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct SequenceFinding {
+    /// The requirement.
+    pub requirement: Requirement,
+    /// The requirement in words.
+    pub text: String,
+    /// Whether any operation has tested the requirement. An untested requirement does not count as holding.
+    pub is_tested: bool,
+    /// Whether the directed runs have tried every choice or a sample, or whether it is undecided; none if it is broken.
+    pub certainty: Option<CertaintyKind>,
+    /// The sequence that breaks the requirement, if there is one.
+    pub counterexample: Option<Counterexample>,
+    /// What helps, if remedies were tried.
+    pub remedy: Option<RemedyTrial>,
+    /// The index of the built-in requirement that this expectation duplicates.
+    #[serde(skip)]
+    pub(crate) repeats: Option<usize>,
+    /// Whether the counterexample only names its operations and failures, because the report shows no more than that.
+    #[serde(skip)]
+    pub(crate) is_outline: bool,
+}
+
+impl SequenceFindings {
+    /// Whether the search passes: no sequence breaks anything, the scenario has no errors, and nothing interrupted it.
+    pub const fn hold(&self) -> bool {
+        self.verdict.passes
+    }
+
+    /// The requirements that break, with their indexes, in the order of reports.
+    pub(crate) fn ranked(&self) -> Vec<(usize, &SequenceFinding, &Counterexample)> {
+        let all = self.requirements.iter().enumerate();
+        let mut broken: Vec<_> = all
+            .filter_map(|(index, it)| Some((index, it, it.counterexample.as_ref()?)))
+            .collect();
+        // An expectation that repeats a built-in requirement is shown once, as the user's.
+        let repeated: Vec<usize> = broken.iter().filter_map(|(_, it, _)| it.repeats).collect();
+        broken.retain(|(index, ..)| !repeated.contains(index));
+        // The user's expectations come first. Within each group, violations by a single operation come last, because
+        // they are the least surprising.
+        broken.order_by_key(|(_, it, counterexample)| {
+            (
+                !matches!(it.requirement, Requirement::Expected { .. }),
+                counterexample.operations().count() == 1,
+            )
+        });
+        broken
+    }
+}
+
+impl fmt::Display for Coverage {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if self.depth == 0 {
+            return f.write_str("the set-up");
+        }
+        let (all, plural) = (
+            grouped(self.sequences),
+            if self.depth == 1 { "" } else { "s" },
+        );
+        if self.covered == self.sequences {
+            write!(f, "all {all} sequences")?;
+        } else {
+            let permille = u128::from(self.covered) * 1000 / u128::from(self.sequences.max(1));
+            write!(
+                f,
+                "{} of {all} sequences ({}.{} %)",
+                grouped(self.covered),
+                permille / 10,
+                permille % 10
+            )?;
+        }
+        write!(f, " of up to {} operation{plural}", self.depth)
+    }
+}
+
+impl SequenceBatch {
+    /// Returns the findings for the results of the first runs, without remedies. The search cannot pass while results
+    /// are missing.
+    pub fn findings(&self, results: &[SequenceResult]) -> SequenceFindings {
+        self.findings_for(results, Extent::FULL)
+    }
+
+    /// Returns the [`findings`](Self::findings), each with its [causes](Self::explain) and [`remedy`](Self::remedy).
+    pub fn findings_with_remedies(
+        &self,
+        results: &[SequenceResult],
+        go_on: GoOn<'_>,
+    ) -> SequenceFindings {
+        conclude_in_full(self, results, Some(go_on))
+    }
+
+    /// Returns `results`, or the search tree's own results if it has more, since it runs short sequences to list the
+    /// longer ones. Drops the further results after the point at which every requirement is broken.
+    fn counted<'r>(&'r self, results: &'r [SequenceResult]) -> &'r [SequenceResult] {
+        let results = if results.len() < self.tree.results.len() {
+            &self.tree.results
+        } else {
+            results
+        };
+        let count = self.space.deciding_count(results.iter());
+        &results[..count.map_or(results.len(), |it| it.max(self.tree.results.len()))]
+    }
+
+    /// Returns the first of the shortest runs that break a requirement, and the equally long ones after it that break it
+    /// too or were not played.
+    fn shortest_runs(&self, results: &[SequenceResult], requirement: usize) -> Vec<&TreeRun> {
+        let (space, runs) = (&self.space, &self.tree.runs);
+        let breaking = (0..results.len()).filter(|&it| results[it].broken.contains(&requirement));
+        let Some(first) = breaking.min_by_key(|&it| runs[it].level()) else {
+            return Vec::new();
+        };
+        let others = (first + 1..runs.len()).filter(|&it| {
+            runs[it].level() == runs[first].level()
+                && (results.get(it)).is_none_or(|it| it.broken.contains(&requirement))
+        });
+        // Skip alternatives that use the generated spare node, because they would add an assumption to the report.
+        let is_generated =
+            |&it: &usize| space.spare.as_ref() == Some(&space.operations[it].subject);
+        let others = others.filter(|&it| !runs[it].operations().iter().any(is_generated));
+        [first]
+            .into_iter()
+            .chain(others)
+            .map(|it| &runs[it])
+            .collect()
+    }
+
+    pub(crate) fn runner(&self, results: &[SequenceResult]) -> SequenceRunner<'_> {
+        SequenceRunner::new(
+            &self.space,
+            &self.tree.runs,
+            self.tree.has_every_choice(results),
+        )
+    }
+
+    /// Computes the full counterexamples that a report of this extent shows. They are done one at a time, because the
+    /// odds of one can change which others are shown.
+    pub(crate) fn complete_shown(
+        &self,
+        findings: &mut SequenceFindings,
+        results: &[SequenceResult],
+        extent: Extent,
+    ) {
+        let results = self.counted(results);
+        let mut finder = CounterexampleFinder::new(self.runner(results));
+        loop {
+            findings.note_odds();
+            let (all, worst) = (&findings.requirements, leading_findings(&findings.verdict));
+            let leading = (0..all.len()).filter(|&index| {
+                worst
+                    .iter()
+                    .any(|it| all[index].requirement.is_violated_by(it))
+            });
+            let listed = findings
+                .ranked()
+                .into_iter()
+                .take(extent.failure_count_max)
+                .filter(|_| extent.has_details);
+            let Some(index) = listed
+                .map(|it| it.0)
+                .chain(leading)
+                .find(|&it| all[it].is_outline)
+            else {
+                return;
+            };
+            let finding = &mut findings.requirements[index];
+            finding.counterexample =
+                Some(finder.counterexample(&self.shortest_runs(results, index), index));
+            finding.is_outline = false;
+        }
+    }
+
+    /// Sets the certainty of each requirement, and the overall certainty of the verdict.
+    fn certify(&self, findings: &mut SequenceFindings, results: &[SequenceResult]) {
+        let (coverage, seeds) = (
+            findings.coverage,
+            self.space
+                .likeness
+                .is_none()
+                .then_some(findings.seeds.len()),
+        );
+        let is_whole =
+            self.tree.has_every_choice(results) && coverage.covered == coverage.sequences;
+        let random_count = results.len() - self.tree.directed(results).len();
+        let mut all = Vec::new();
+        for (index, finding) in findings.requirements.iter_mut().enumerate() {
+            let has = |doubt| {
+                seeds.is_none() && results.iter().any(|it| it.doubts.contains(&(index, doubt)))
+            };
+            let evidence = match finding.counterexample {
+                Some(_) => SearchEvidence::Broken,
+                None if findings.is_interrupted || !finding.is_tested => SearchEvidence::Undecided,
+                None => SearchEvidence::holds(&[
+                    (CoverageGap::Choices, !is_whole || seeds.is_some()),
+                    (CoverageGap::SplitVotes, has(ToleranceDoubt::Election)),
+                    (CoverageGap::Margin, has(ToleranceDoubt::Margin)),
+                ]),
+            };
+            finding.certainty = evidence.certainty();
+            all.push(evidence);
+        }
+        let requirements = findings.requirements.iter().map(|it| &it.requirement);
+        coverage::certify(
+            &mut findings.verdict,
+            Certainty::new(is_whole, [coverage.runs, random_count], seeds),
+            requirements.zip(&all),
+        );
+    }
+
+    /// Returns the findings. Unless `extent` is full, most counterexamples only name their operations and failures.
+    pub(crate) fn findings_for(
+        &self,
+        results: &[SequenceResult],
+        extent: Extent,
+    ) -> SequenceFindings {
+        let (space, tree, results) = (&self.space, &self.tree, self.counted(results));
+        let deciding_count = space.deciding_count(results.iter());
+        let (coverage, origins) = (tree.coverage(space, results), self.worst_findings(results));
+        let mut finder = CounterexampleFinder::new(self.runner(results));
+        let mut requirements = Vec::new();
+        for (index, monitored) in space.requirements.iter().chain(&space.untested).enumerate() {
+            let runs = self.shortest_runs(results, index);
+            // Skip building the full counterexample, and only name its operations and failures, if a finding of some
+            // run explains the violation. Otherwise the report has to quote the effect of the full counterexample.
+            let is_outline = extent != Extent::FULL
+                && !runs.is_empty()
+                && origins.iter().any(|it| it.explains(&monitored.requirement));
+            let counterexample = runs.first().map(|first| {
+                if is_outline {
+                    finder.outline(first, index)
+                } else {
+                    finder.counterexample(&runs, index)
+                }
+            });
+            requirements.push(SequenceFinding {
+                requirement: monitored.requirement.clone(),
+                text: monitored.requirement.title().to_string(),
+                is_tested: counterexample.is_some()
+                    || index < space.requirements.len() && coverage.covered > 0,
+                counterexample,
+                remedy: None,
+                certainty: None,
+                is_outline,
+                repeats: space
+                    .requirements
+                    .iter()
+                    .position(|other| monitored.repeats(other)),
+            });
+        }
+        let mut findings = SequenceFindings {
+            schema_version: SCHEMA_VERSION,
+            title: space.scenario.title.clone(),
+            operations: space
+                .operations
+                .iter()
+                .map(|it| it.masked(&space.scenario.mask))
+                .collect(),
+            lasting_ns: space.search.lasting_ns,
+            fault_count_max: space.search.fault_count_max,
+            kinds: space
+                .search
+                .kinds()
+                .iter()
+                .copied()
+                .filter(|_| space.search.fault_count_max > 0)
+                .collect(),
+            ties: space.scenario.ties,
+            seeds: tree.starts().map(|run| run.seed).collect(),
+            coverage,
+            is_interrupted: tree.is_interrupted
+                || deciding_count.is_none() && results.len() < tree.runs.len(),
+            requirements,
+            verdict: space.baseline_verdict.clone(),
+            origins,
+        };
+        self.judge(&mut findings, results);
+        self.certify(&mut findings, results);
+        if results.iter().any(|it| it.has_bystander) {
+            findings
+                .verdict
+                .assume_in_general(AssumptionKind::Straggler);
+        }
+        let mut note = |what: &str, has_it: fn(&SequenceResult) -> bool| {
+            let Some(first) = results.iter().position(has_it) else {
+                return;
+            };
+            let count = results.iter().filter(|it| has_it(it)).count();
+            let first = match &tree.runs[first].operations()[..] {
+                [] => "the start".to_owned(),
+                path => format!("`{}`", space.name(path)),
+            };
+            findings
+                .verdict
+                .cut_short
+                .push(format!("in {count} of the runs {what}, first at {first}"));
+        };
+        note(
+            "the cluster stayed busy or a node did not come back",
+            |it| it.is_cut_short,
+        );
+        note("docker refused a command", |it| it.is_refused);
+        findings
+    }
+
+    /// Plays the runs with the worst findings again, and gives those findings their chains of causes.
+    pub fn explain(&self, findings: &mut SequenceFindings) {
+        let mut space = self.space.clone();
+        space.is_traced = true;
+        let mut runner = SequenceRunner::new(&space, &self.tree.runs, false);
+        chains::explain(&mut findings.verdict, &findings.origins, &mut runner);
+    }
+
+    /// Returns the worst finding of each kind and subject over all runs, with the operations that led to it.
+    fn worst_findings(&self, results: &[SequenceResult]) -> Vec<FindingOrigin> {
+        let runs: Vec<_> = results
+            .iter()
+            .map(|it| it.findings.as_deref().unwrap_or_default())
+            .collect();
+        FindingOrigin::worst_of(
+            &runs,
+            &|index, _| self.tree.runs[index].level(),
+            &|index, observed| match &self.tree.runs[index].operations()[..] {
+                [] => observed,
+                path => after_operations(observed, &self.space.name(path)),
+            },
+        )
+    }
+
+    /// Says why a search that was not interrupted has tested no requirement.
+    fn why_untested(&self) -> &'static str {
+        let space = &self.space;
+        if space.requirements.is_empty() && !space.untested.is_empty() {
+            "every requirement applies only before the first operation"
+        } else if space.requirements.is_empty() {
+            why_no_requirement(space.search.only_expected)
+        } else if space.search.depth == 0 {
+            "the depth of the search is 0"
+        } else if !space.operations.is_empty() {
+            "the set-up has used all runs, so raise `--runs` to test more"
+        } else if space.scenario.operations.is_narrowed() {
+            "the key `operations` leaves none that suits this cluster and its expectations"
+        } else {
+            "the set-up leaves no node or service to operate on"
+        }
+    }
+
+    /// Adds to the verdict the violations, notes on what was not tested, and the assumptions of the counterexamples.
+    fn judge(&self, findings: &mut SequenceFindings, results: &[SequenceResult]) {
+        let SequenceFindings {
+            verdict,
+            requirements,
+            coverage,
+            origins,
+            ..
+        } = findings;
+        let space = &self.space;
+        let violated = space.requirements.iter().zip(&*requirements);
+        let violated = violated.filter_map(|(monitored, it)| {
+            let effect = it.counterexample.as_ref()?.cost.clone();
+            // Version 0.2 rated every outage in a counterexample as a long one, hence the maximal size.
+            Some((
+                monitored,
+                Cost::new(u64::MAX, effect.unwrap_or_else(check::nothing), None),
+            ))
+        });
+        let violated: Vec<_> = violated.collect();
+        let baseline = space.baseline_findings.as_deref();
+        let reported: Vec<_> = origins.iter().map(|it| &it.reported).collect();
+        let rated = rating::rated(baseline.unwrap_or_default(), &reported, &violated);
+        verdict.find("sequences", rated.into_iter().chain(space.unmet.clone()));
+        let unobserved = results.iter().filter(|it| it.findings.is_none());
+        rating::note_unobserved(verdict, baseline.map_or(0, |_| unobserved.count()));
+        for monitored in &self.space.untested {
+            verdict.cut_short.push(format!(
+                "{}: it applies only before the first operation",
+                monitored.requirement
+            ));
+        }
+        if findings.is_interrupted {
+            verdict.abort("the search was interrupted".to_owned());
+        } else if !requirements.iter().any(|it| it.is_tested) {
+            verdict.abort(format!(
+                "nothing was tested, because {}",
+                self.why_untested()
+            ));
+        } else if coverage.covered < coverage.sequences
+            && requirements.iter().any(|it| it.counterexample.is_none())
+        {
+            verdict.cut_short.push(
+                "only a sample of the sequences was tested, so raise `--runs` to test more"
+                    .to_owned(),
+            );
+        }
+        let counterexamples = requirements
+            .iter()
+            .filter_map(|it| it.counterexample.as_ref());
+        let subjects = counterexamples
+            .flat_map(Counterexample::operations)
+            .map(|it| &it.subject);
+        verdict.assume(
+            AssumptionKind::NewNode,
+            subjects
+                .filter(|&name| self.space.spare.as_ref() == Some(name))
+                .cloned(),
+        );
+    }
+}

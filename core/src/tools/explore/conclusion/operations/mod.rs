@@ -1,0 +1,8 @@
+//! The findings of `check --depth`: for each requirement, the shortest sequence of operations that breaks it.
+
+pub(crate) mod counterexample;
+pub(crate) mod document;
+pub(crate) mod findings;
+pub(crate) mod likeliest;
+pub(crate) mod remedy;
+pub(crate) mod view;

@@ -1,0 +1,183 @@
+//! Turns a [`SearchSummary`] into the report of `check`, with or without `--depth`: findings, coverage, headline and
+//! test cases.
+
+use crate::run::report::document::{
+    Document, DocumentPart, FileLocation, ListItem, Rating, TestCase,
+};
+use crate::run::report::verdict::{CertaintyKind, Verdict};
+use crate::state::message::listed;
+use crate::tools::explore::requirements::requirement::Requirement;
+
+/// How much a document shows.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Extent {
+    /// The maximum number of failures to list. Further ones are only counted.
+    pub failure_count_max: usize,
+    /// Whether to say what each failure breaks, and what helps.
+    pub has_details: bool,
+}
+
+impl Extent {
+    /// As much as a person reads in a terminal.
+    pub const SHORT: Self = Self {
+        failure_count_max: 8,
+        has_details: true,
+    };
+    /// A line for each failure.
+    pub const BRIEF: Self = Self {
+        failure_count_max: usize::MAX,
+        has_details: false,
+    };
+    /// Everything.
+    pub const FULL: Self = Self {
+        failure_count_max: usize::MAX,
+        has_details: true,
+    };
+}
+
+/// What a search has found out about one requirement.
+pub(crate) struct RequirementResult<'r> {
+    pub(crate) requirement: &'r Requirement,
+    pub(crate) is_tested: bool,
+    /// How much was tried against the requirement. None if it is broken.
+    pub(crate) certainty: Option<CertaintyKind>,
+    /// The index of the built-in requirement that says the same as this expectation.
+    pub(crate) repeats: Option<usize>,
+    /// The line of the scenario that the requirement is about.
+    pub(crate) line: Option<u32>,
+    /// The lines that say how the requirement breaks.
+    pub(crate) details: Vec<String>,
+}
+
+/// The results of `check`, in a form that is the same with and without `--depth`.
+pub(crate) struct SearchSummary<'r> {
+    pub(crate) title: String,
+    pub(crate) verdict: &'r Verdict,
+    pub(crate) requirements: Vec<RequirementResult<'r>>,
+    pub(crate) is_interrupted: bool,
+    /// What has broken, and what the search has tried.
+    pub(crate) parts: Vec<DocumentPart>,
+}
+
+/// Returns the list item for the requirements that only rare ties and timings break. None if `titles` is empty.
+pub(crate) fn rare_item(titles: &[String]) -> Option<ListItem> {
+    (!titles.is_empty()).then(|| {
+        ListItem::judged(
+            Rating::Bad,
+            format!("Rare ties and timings also break {}", listed(titles)),
+        )
+    })
+}
+
+impl RequirementResult<'_> {
+    const fn is_broken(&self) -> bool {
+        self.certainty.is_none()
+    }
+}
+
+impl SearchSummary<'_> {
+    /// Returns the report. `file` is the path of the scenario.
+    pub(crate) fn document(self, file: &str) -> Document {
+        self.verdict.append_to(Document {
+            headline: self.headline(),
+            cases: self.cases(file),
+            verdict: if self.verdict.has_notable_findings() {
+                Rating::Warning
+            } else {
+                Rating::Good
+            },
+            title: self.title,
+            parts: self.parts,
+        })
+    }
+
+    fn headline(&self) -> String {
+        let (results, verdict) = (&self.requirements, self.verdict);
+        let count = |is_meant: &dyn Fn(&RequirementResult<'_>) -> bool| {
+            results.iter().filter(|it| is_meant(it)).count()
+        };
+        // A broken expectation that repeats a built-in requirement is listed once, so it counts once.
+        let repeated = count(&|it| {
+            it.is_broken() && it.repeats.is_some_and(|other| results[other].is_broken())
+        });
+        let (broken, all) = (
+            count(&|it| it.is_broken()) - repeated,
+            results.len() - repeated,
+        );
+        let untested = count(&|it| !it.is_tested);
+        let decided = verdict
+            .certainty
+            .filter(|it| it.kind != CertaintyKind::NotDecided);
+        let mut line = if self.is_interrupted {
+            format!("Interrupted: so far, {broken} of {all} requirements break")
+        } else if untested == all {
+            "No requirement was tested".to_owned()
+        } else if broken > 0 {
+            format!("{broken} of {all} requirements break")
+        } else if untested > 0 && (verdict.passes || decided.is_none()) {
+            format!("{untested} of {all} requirements were not tested")
+        } else if let Some(certainty) = decided.filter(|_| verdict.passes) {
+            return if verdict.has_notable_findings() {
+                format!("There are other findings, but no requirement broke {certainty}")
+            } else {
+                format!("No requirement broke {certainty}")
+            };
+        } else {
+            "The scenario has problems even without a failure or an operation".to_owned()
+        };
+        match decided {
+            None => line.push_str(": not decided"),
+            Some(certainty) if broken + untested < all && (broken > 0 || verdict.passes) => {
+                line = format!("{line}; the others held {certainty}");
+            }
+            Some(_) => {}
+        }
+        line
+    }
+
+    /// Returns a [`TestCase`] for each requirement, one if the search was interrupted, and one for what it has
+    /// tried.
+    fn cases(&self, file: &str) -> Vec<TestCase> {
+        let case = |name: String, verdict, text: String| TestCase {
+            name,
+            verdict,
+            text,
+            place: None,
+        };
+        let all = self.requirements.iter().map(|it| {
+            let (rating, text) = match it.certainty {
+                None => (Rating::Bad, it.details.join("\n")),
+                _ if it.is_tested => (Rating::Good, String::new()),
+                _ if self.verdict.is_aborted() => (Rating::Bad, "not tested".to_owned()),
+                _ => (Rating::Warning, "not tested".to_owned()),
+            };
+            TestCase {
+                place: it.line.map(|line| FileLocation {
+                    file: file.to_owned(),
+                    line: Some(line),
+                }),
+                ..case(it.requirement.title().to_string(), rating, text)
+            }
+        });
+        let interrupted = self.is_interrupted.then(|| {
+            case(
+                "the search is complete".to_owned(),
+                Rating::Bad,
+                "it was interrupted".to_owned(),
+            )
+        });
+        let certainty = self.verdict.certainty.map(|it| match it.kind {
+            CertaintyKind::NotDecided => case(
+                "What holds is not decided".to_owned(),
+                Rating::Bad,
+                String::new(),
+            ),
+            _ => case(
+                format!("The search tested {it}"),
+                Rating::Good,
+                String::new(),
+            ),
+        });
+        all.chain(interrupted).chain(certainty).collect()
+    }
+}

@@ -1,0 +1,295 @@
+//! Runs a check as a [`Batch`], whose numbered runs can be stored, resumed and split into shards.
+
+use std::ops::Range;
+
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+
+use super::cases::CaseList;
+use super::check::{CaseDraws, CaseResult, Check, Search, Violations};
+use super::player::{CaseProgress, CheckPlayer};
+use crate::base::diagnostic::Diagnostics;
+use crate::run::report::finding::SwarmFinding;
+use crate::run::report::mask::ValueMask;
+use crate::run::scenario::ParsedScenario;
+use crate::run::simulation::Budget;
+use crate::state::message::Message;
+use crate::tools::batch::{
+    Batch, BatchIds, BatchInput, Header, Invalid, from_line, is_of_other_list, to_line,
+};
+use crate::tools::explore::requirements::fault::Case;
+use crate::tools::explore::requirements::requirement::{Cost, Requirement};
+use crate::tools::explore::scheduler::GoOn;
+
+/// The runs of a check, by seed and then by the time of their first fault.
+#[derive(Clone, Debug)]
+pub struct CaseBatch {
+    ids: BatchIds,
+    check: Check,
+    /// The index of the case of each run.
+    order: Vec<usize>,
+    /// The mask that hides sensitive values. Stored records may be masked, so comparisons have to allow for it.
+    mask: ValueMask,
+}
+
+#[derive(Serialize)]
+struct CheckRecord<'c> {
+    #[serde(flatten)]
+    header: Header,
+    /// The ID of the batch, computed without the version of swarmlab.
+    job: &'c str,
+    #[serde(flatten)]
+    case: &'c Case,
+    broken: Vec<StoredViolation<&'c Requirement, &'c Message>>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    broken_by_fewer: Vec<StoredViolation<&'c Requirement, &'c Message>>,
+    findings: &'c Option<Vec<SwarmFinding>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    draws: &'c Option<CaseDraws>,
+}
+
+/// The fields that are read from a stored record. Another version may derive different cases and requirements from a
+/// scenario, so both are compared with the current ones.
+#[derive(Deserialize)]
+struct StoredCheckRun {
+    batch: String,
+    run: usize,
+    faults: Value,
+    broken: Vec<StoredViolation<Value, Message>>,
+    #[serde(default)]
+    broken_by_fewer: Vec<StoredViolation<Value, Message>>,
+    /// The findings of the run. Records from versions before 0.3 have none.
+    findings: Option<Vec<SwarmFinding>>,
+    draws: Option<CaseDraws>,
+}
+
+/// A violated requirement in a record. It is generic so that writing can borrow the fields that reading has to own.
+#[derive(Serialize, Deserialize)]
+struct StoredViolation<R, M> {
+    /// The index in the findings' `promises`.
+    index: usize,
+    #[serde(rename = "promise")]
+    requirement: R,
+    size: u64,
+    message: M,
+    remedy: Option<M>,
+}
+
+impl CaseBatch {
+    /// Lists the runs, each of which gets `budget`. `scenario` is the parsed `input`. To resume a batch, pass its first
+    /// record as `first_record`, because earlier versions listed different runs. Otherwise pass an empty string.
+    pub fn prepare(
+        input: &BatchInput,
+        scenario: &ParsedScenario,
+        search: &Search,
+        first_record: &str,
+        budget: Budget,
+    ) -> Result<Self, Diagnostics> {
+        let mut batch = Self::begin(input, scenario, (search, None), first_record, budget)?;
+        batch.list(&|_, _| true);
+        Ok(batch)
+    }
+
+    /// Like [`Self::prepare`], but plays no case, so that a caller with threads can play each [`level`](Self::level)
+    /// itself. `random_run_count` is as for [`Check::prepare_with_random_runs`].
+    pub fn begin(
+        input: &BatchInput,
+        scenario: &ParsedScenario,
+        (search, random_run_count): (&Search, Option<usize>),
+        first_record: &str,
+        budget: Budget,
+    ) -> Result<Self, Diagnostics> {
+        let (list, options) = (
+            CaseList::continuing(first_record),
+            input.run_options(budget),
+        );
+        let check = Check::begin(scenario, &options, search, list, random_run_count)?;
+        // The default is left out, so that stored batches keep their IDs.
+        let parameters = match random_run_count {
+            None => json!({ "check": search }),
+            Some(count) => json!({ "check": search, "random_runs": count }),
+        };
+        Ok(Self {
+            ids: input.ids(&parameters),
+            order: check.play_order(),
+            mask: ValueMask::of_records(scenario),
+            check,
+        })
+    }
+
+    /// Returns the numbers of the turns that must be played before the runs are listed. In a turn, one case tries further
+    /// choices. Only a check that may be able to try every choice has turns. None once all runs are listed.
+    pub fn level(&self) -> Option<Range<usize>> {
+        self.check.turns()
+    }
+
+    /// Simulates one turn of the current [`level`](Self::level).
+    pub fn play_level(&self, player: &mut CheckPlayer, number: usize) -> CaseProgress {
+        self.check.play_turn(player, number)
+    }
+
+    /// Takes the results of the current level in order, and lists the next one. Missing results end the listing.
+    pub fn add_level(&mut self, played: Vec<CaseProgress>) {
+        self.check.add_turns(played);
+        self.order = self.check.play_order();
+    }
+
+    /// Plays every [`level`](Self::level) in this thread, until `go_on` returns false.
+    pub fn list(&mut self, go_on: GoOn<'_>) {
+        self.check.list(go_on);
+        self.order = self.check.play_order();
+    }
+
+    /// Lets the check exceed its limit: to try every choice if twenty times the runs are enough, and to give each failure
+    /// its random runs. This is meant for users who have set no limit. It changes neither the cases nor the ID of the
+    /// batch.
+    pub fn allow_proof(&mut self) {
+        let is_listed = self.level().is_none();
+        self.check.lift_limit();
+        if is_listed {
+            self.list(&|_, _| true);
+        }
+    }
+
+    /// Returns the prepared check whose cases this batch runs.
+    pub const fn check(&self) -> &Check {
+        &self.check
+    }
+
+    /// Returns the index of each requirement that run `number` violates, with a line that names the violation and the
+    /// faults.
+    pub fn news(
+        &self,
+        number: usize,
+        result: &CaseResult,
+    ) -> impl Iterator<Item = (usize, String)> {
+        result.broken.iter().map(move |&(index, _)| {
+            let faults = self.check.cases[self.order[number]].faults.iter();
+            let faults: Vec<String> = faults.map(|it| it.mishap.to_string()).collect();
+            let faults = if faults.is_empty() {
+                "without any failure".to_owned()
+            } else {
+                faults.join(", ")
+            };
+            (
+                index,
+                format!(
+                    "{} ({faults})",
+                    self.check.requirements[index].requirement.violation()
+                ),
+            )
+        })
+    }
+
+    /// Puts the results of the first runs into the order of the cases.
+    pub(crate) fn by_case(&self, verdicts: Vec<CaseResult>) -> Vec<Option<CaseResult>> {
+        let mut by_case = vec![None; self.order.len()];
+        for (&case, verdict) in self.order.iter().zip(verdicts) {
+            by_case[case] = Some(verdict);
+        }
+        by_case
+    }
+
+    fn stored<'c>(
+        &'c self,
+        broken: &'c Violations,
+    ) -> Vec<StoredViolation<&'c Requirement, &'c Message>> {
+        let all = broken.iter().map(|(index, cost)| StoredViolation {
+            index: *index,
+            requirement: &self.check.requirements[*index].requirement,
+            size: cost.size,
+            message: &cost.message,
+            remedy: cost.remedy.as_ref(),
+        });
+        all.collect()
+    }
+
+    fn restored(&self, broken: Vec<StoredViolation<Value, Message>>) -> Result<Violations, String> {
+        let broken = broken.into_iter().map(|one| {
+            // Search upwards from the stored index. Earlier versions had fewer requirements, so it may be too low.
+            let index = (one.index..self.check.requirements.len()).find(|&index| {
+                self.mask.matches(
+                    &json!(self.check.requirements[index].requirement),
+                    &one.requirement,
+                )
+            });
+            Ok((
+                index.ok_or_else(|| format!("there is no requirement {}", one.index))?,
+                Cost::new(one.size, one.message, one.remedy),
+            ))
+        });
+        broken.collect()
+    }
+}
+
+impl Batch for CaseBatch {
+    type Player = CheckPlayer;
+    type Summary = CaseResult;
+
+    fn id(&self) -> &str {
+        &self.ids.batch
+    }
+
+    fn job_id(&self) -> &str {
+        &self.ids.job
+    }
+
+    fn supersedes(&self, record: &str) -> bool {
+        self.check.list == CaseList::Current && is_of_other_list(self, record)
+    }
+
+    fn run_count(&self) -> usize {
+        self.order.len()
+    }
+
+    fn play(
+        &self,
+        player: &mut CheckPlayer,
+        number: usize,
+        records: Option<&mut String>,
+    ) -> Result<CaseResult, Invalid> {
+        let case = &self.check.cases[self.order[number]];
+        let verdict = player.observe(&self.check, case);
+        if let Some(records) = records {
+            records.push_str(&to_line(&CheckRecord {
+                header: Header::of(self, number),
+                job: self.job_id(),
+                case,
+                broken: self.stored(&verdict.broken),
+                broken_by_fewer: self.stored(&verdict.broken_by_fewer),
+                findings: &verdict.findings,
+                draws: &verdict.draws,
+            }));
+        }
+        Ok(verdict)
+    }
+
+    fn read(&self, record: &str) -> Result<CaseResult, String> {
+        let StoredCheckRun {
+            run,
+            faults,
+            broken,
+            broken_by_fewer,
+            findings,
+            mut draws,
+            batch,
+        } = from_line(record)?;
+        if let Some(draws) = &mut draws {
+            // A record from another version cannot count as having tried every choice, because that version may have tried other ties
+            // and timings.
+            draws.is_whole &= batch == self.id();
+        }
+        let case = self.order.get(run).map(|&case| &self.check.cases[case]);
+        if case.is_none_or(|case| json!(case.faults) != faults) {
+            return Err(format!(
+                "run {run} has other faults in this check: start a new file"
+            ));
+        }
+        Ok(CaseResult {
+            broken: self.restored(broken)?,
+            broken_by_fewer: self.restored(broken_by_fewer)?,
+            findings,
+            draws,
+        })
+    }
+}

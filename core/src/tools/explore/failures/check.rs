@@ -1,0 +1,564 @@
+//! Fault injection: tries each fault on each node and task at the moments that matter, then several at once, as far as
+//! the limits of the [`Search`] allow. Finds out which requirements the faults violate.
+//!
+//! A node gets no fault while the scenario runs a command on it, because an operator would notice the fault and run the
+//! command later. The report names the skipped faults. Commands that only read are not run.
+
+use serde::{Deserialize, Serialize};
+
+use super::cases::{CaseList, cases, counts, singles};
+use super::client_groups::ClientGroups;
+use super::lanes::CaseLanes;
+use super::player::CheckPlayer;
+use crate::base::collections::StableSort as _;
+use crate::base::diagnostic::Diagnostics;
+use crate::base::time::{MINUTE, SimTime};
+use crate::run::report::finding::{RatedFinding, SwarmFinding};
+use crate::run::report::problems::{Problem, ProblemSeverity};
+use crate::run::report::verdict::{self, Assumption};
+use crate::run::scenario::{ParsedScenario, Step};
+use crate::run::simulation::{End, Prepared, RunOptions, Simulation, ToleranceDoubt};
+use crate::state::chance::{Explorer, TieRule};
+use crate::state::context::Ties;
+use crate::tools::explore::requirements::baseline::{self, problems};
+use crate::tools::explore::requirements::fault::{Case, Kind, TimedFault};
+use crate::tools::explore::requirements::moments::{MomentLimits, RECOVERY_NS};
+use crate::tools::explore::requirements::requirement::{
+    Cost, MonitoredRequirement, Requirement, expectations, first_monitored_at, requirements,
+};
+use crate::tools::explore::requirements::restart_loops::RestartLoops;
+use crate::tools::explore::requirements::unrelated::Unrelated;
+use crate::tools::explore::requirements::{as_written, rating};
+use crate::tools::explore::requirements::{likeness, slow_nodes};
+use crate::tools::explore::scheduler::{draws, listing};
+
+/// The faults to try, and the limits of the search.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Search {
+    /// The kinds of faults.
+    pub kinds: Vec<Kind>,
+    /// The maximum number of faults in a run.
+    pub fault_count_max: usize,
+    /// How long each fault lasts.
+    pub lasting_ns: u64,
+    /// The maximum number of moments at which each fault is tried.
+    pub moment_count_max: usize,
+    /// The limit on the number of runs: those of the cases, those that try their other placements and timings, and the
+    /// random runs.
+    pub run_count_max: usize,
+    /// The number of seeds. With more than one, the seeds decide ties and timing, and the search does not enumerate
+    /// them.
+    pub seed_count: u64,
+    /// Whether only the scenario's own expectations count.
+    pub only_expected: bool,
+}
+
+impl Default for Search {
+    fn default() -> Self {
+        Self {
+            kinds: Kind::DEFAULT.to_vec(),
+            fault_count_max: 1,
+            lasting_ns: MINUTE,
+            moment_count_max: 16,
+            run_count_max: 1000,
+            seed_count: 1,
+            only_expected: false,
+        }
+    }
+}
+
+/// A prepared search. Its cases are independent and can run in parallel.
+#[derive(Clone, Debug)]
+pub struct Check {
+    /// The scenario, with the requirements as its expectations.
+    pub(crate) scenario: ParsedScenario,
+    pub(crate) options: RunOptions,
+    /// The user's scenario with the run options applied, before the check added clients and requirements.
+    pub(crate) given: ParsedScenario,
+    /// The faults to try, and the limits of the search.
+    pub(crate) search: Search,
+    /// The state for enumerating ties and timings. None if the seeds decide them instead.
+    pub(crate) draws: Option<CaseLanes>,
+    pub(crate) requirements: Vec<MonitoredRequirement>,
+    /// The problems of the scenario without any fault.
+    pub(crate) problems: Vec<Problem>,
+    pub(crate) cases: Vec<Case>,
+    /// The number of possible runs with one fault; the cases may be a sample of them.
+    pub(crate) single_count: usize,
+    /// The moments at which failures are tried, in ascending order.
+    pub(crate) moments: Vec<SimTime>,
+    /// The moments at which no failure is tried, because there are too many.
+    pub(crate) dropped_moments: Vec<SimTime>,
+    /// Those of `moments` at which some failure can strike.
+    fault_moments: Vec<SimTime>,
+    /// Those at which a node is spared, because a command runs on it.
+    spared_moments: Vec<SimTime>,
+    pub(crate) unrelated: Unrelated,
+    /// The result of [`draws::repeat_count`] for the cluster.
+    pub(crate) repeat_count: usize,
+    /// The version of swarmlab whose rules were used to list the cases.
+    pub(crate) list: CaseList,
+    pub(crate) lasting_ns: u64,
+    pub(crate) clients: ClientGroups,
+    pub(crate) restart_loops: Option<RestartLoops>,
+    /// Whether failures were asked for.
+    has_faults: bool,
+    /// The [`verdict::Verdict`] of the run without faults, with notes on what the check leaves untested.
+    pub(crate) baseline_verdict: verdict::Verdict,
+    /// The findings of the run without faults. None if only the scenario's expectations count.
+    pub(crate) baseline_findings: Option<Vec<SwarmFinding>>,
+    /// The routes that would get a generated client, but fail without any fault.
+    dead_routes: Vec<RatedFinding>,
+}
+
+/// The indexes of the requirements that a run violates, each with the effect. For a run with several faults, only
+/// violations that need all of them count.
+pub type Violations = Vec<(usize, Cost)>;
+
+/// The result of injecting the faults of one [`Case`].
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct CaseResult {
+    /// The requirements that the faults violate.
+    pub broken: Violations,
+    /// The violations that some of the faults cause too. They count only for a requirement that no case violates
+    /// otherwise.
+    pub(crate) broken_by_fewer: Violations,
+    /// The findings that are new or worse compared with the run without faults. None if the run was not observed.
+    pub findings: Option<Vec<SwarmFinding>>,
+    /// Which choices of ties and timing were tried. None if the seed decided them.
+    pub draws: Option<CaseDraws>,
+}
+
+/// A summary of the runs of one case, each of which made different choices of ties and timing.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct CaseDraws {
+    /// How many times the case was simulated, not counting its random runs.
+    pub count: usize,
+    /// How many random runs had the case's failure. They all belong to the latest case of that failure.
+    #[serde(default)]
+    pub random_count: usize,
+    /// Whether the runs covered every placement, with the earliest and latest timings.
+    pub is_whole: bool,
+    /// The indexes of the requirements that some runs of the case violate and others meet.
+    pub by_chance: Vec<usize>,
+    /// Whether, in any run, a worker lost the connection to its manager without failing itself.
+    pub has_bystander: bool,
+    /// The indexes of the requirements whose time limit could be exceeded in a run that was not tried, with the reasons.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) doubts: Vec<(usize, ToleranceDoubt)>,
+    /// Pairs of indexes: a violated requirement, and the initial state of its worst run. Initial state 0 is omitted.
+    #[serde(
+        default,
+        skip_serializing_if = "Vec::is_empty",
+        rename = "worst_worlds"
+    )]
+    pub(crate) worst_initial_states: Vec<(usize, usize)>,
+    /// Pairs of indexes: a violated requirement, and the random run that was worse for it than all directed ones.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) worst_random_runs: Vec<(usize, usize)>,
+}
+
+impl From<Violations> for CaseResult {
+    fn from(broken: Violations) -> Self {
+        Self {
+            broken,
+            ..Self::default()
+        }
+    }
+}
+
+impl Check {
+    /// Runs a scenario without faults and lists the cases.
+    pub fn prepare(
+        scenario: &ParsedScenario,
+        options: &RunOptions,
+        search: &Search,
+    ) -> Result<Self, Diagnostics> {
+        Self::prepare_with_random_runs(scenario, options, search, None)
+    }
+
+    /// Like [`Self::prepare`], but with `random_run_count` random runs in all, on top of the limit of the search. With
+    /// `None`, each failure gets 20 as far as that limit allows.
+    pub fn prepare_with_random_runs(
+        scenario: &ParsedScenario,
+        options: &RunOptions,
+        search: &Search,
+        random_run_count: Option<usize>,
+    ) -> Result<Self, Diagnostics> {
+        let mut check = Self::begin(
+            scenario,
+            options,
+            search,
+            CaseList::Current,
+            random_run_count,
+        )?;
+        check.list(&|_, _| true);
+        Ok(check)
+    }
+
+    /// Returns the results of all cases, in their order.
+    pub(crate) fn play_all(&self) -> Vec<Option<CaseResult>> {
+        let mut player = CheckPlayer::default();
+        let mut verdicts = vec![None; self.cases.len()];
+        for number in self.play_order() {
+            verdicts[number] = Some(player.observe(self, &self.cases[number]));
+        }
+        verdicts
+    }
+
+    /// Runs a scenario without faults. The cases are listed once the check has no [turns](Self::turns) left.
+    pub(crate) fn begin(
+        scenario: &ParsedScenario,
+        options: &RunOptions,
+        search: &Search,
+        list: CaseList,
+        random_run_count: Option<usize>,
+    ) -> Result<Self, Diagnostics> {
+        let (written, mut scenario) = (scenario, list.scenario(scenario));
+        let (mut clients, mut periods, mut unknown) =
+            (ClientGroups::default(), Vec::new(), Vec::new());
+        if list > CaseList::FirstVersion {
+            (clients, periods, unknown) =
+                super::clients::add(&mut scenario, options, search, list)?;
+            periods.extend(scenario.expectations.iter().cloned());
+        }
+        // With `--only-expected`, skip failures before the first expectation applies, and give low priority to those
+        // with no visible bearing on one. Without that flag, any failure may lead to a finding.
+        let is_narrow = search.only_expected && list == CaseList::Current;
+        let limits = MomentLimits {
+            count_max: search.moment_count_max,
+            from: if is_narrow {
+                first_monitored_at(&scenario)
+            } else {
+                SimTime::ZERO
+            },
+            lasting_ns: search.lasting_ns,
+            is_current: list == CaseList::Current,
+        };
+        let mut run = baseline::BaselineRun::play(&scenario, options, limits, &periods)?;
+        run.dropped_moments.retain(|_| search.fault_count_max > 0);
+        let rounds = search.fault_count_max.clamp(1, 2) as u64;
+        let longest = run.settled_at.map(|last| {
+            last + search
+                .lasting_ns
+                .saturating_add(RECOVERY_NS)
+                .saturating_mul(rounds)
+        });
+        let requirements = requirements(&scenario, &run, longest, options, search.only_expected)?;
+        let mut problems = problems(&run, search.only_expected);
+        scenario.expectations = expectations(&requirements);
+        let seed = options.seed.unwrap_or(scenario.seed);
+        let (singles, spared_moments, spared) = singles(&scenario, &run, search, list);
+        let (run_count, listed_count) = counts(&singles, search);
+        let run_count = run_count.saturating_add(random_run_count.unwrap_or(0) as u64);
+        listing::admit(run_count, listed_count, options.budget)?;
+        let mut baseline_verdict = run.outcome.verdict.without_failures();
+        baseline_verdict
+            .cut_short
+            .extend(unknown.into_iter().chain(spared));
+        as_written::judge(written, options, &mut problems, &mut baseline_verdict)?;
+        baseline_verdict.note_engine_bugs(written);
+        let seed_count = usize::try_from(search.seed_count.max(1)).unwrap_or(usize::MAX);
+        let single_count = singles.len().saturating_mul(seed_count);
+        let seeds = (0..seed_count.min(search.run_count_max))
+            .map(|number| seed.wrapping_add(number as u64));
+        let seeds: Vec<u64> = seeds.collect();
+        let explores =
+            list == CaseList::Current && likeness::explores(written, options, search.seed_count);
+        let given = written.with_options(options);
+        let options = match search.seed_count {
+            0 | 1 => options.clone(),
+            _ if given.tie_rule() == TieRule::Realistic => options.clone(),
+            _ => RunOptions {
+                ties: Some(Ties::Seeded),
+                ..options.clone()
+            },
+        };
+        let unrelated = if is_narrow {
+            Unrelated::of(run.ended.swarm(), &requirements)
+        } else {
+            Unrelated::default()
+        };
+        let mut check = Self {
+            dead_routes: super::clients::dead_routes(written, search.only_expected, &run.ended),
+            given,
+            search: search.clone(),
+            draws: None,
+            cases: Vec::new(),
+            unrelated,
+            list,
+            repeat_count: draws::repeat_count(&run.ended),
+            moments: run.moments.iter().map(|it| it.at).collect(),
+            dropped_moments: run.dropped_moments,
+            fault_moments: moments_of(&singles),
+            spared_moments,
+            has_faults: search.fault_count_max > 0,
+            scenario,
+            options,
+            requirements,
+            problems,
+            single_count,
+            lasting_ns: search.lasting_ns,
+            baseline_verdict,
+            clients,
+            restart_loops: run.restart_loops,
+            baseline_findings: (!search.only_expected).then_some(run.findings),
+        };
+        if explores {
+            let singles = if check.has_faults { &singles[..] } else { &[] };
+            check.schedule(singles, random_run_count);
+        } else {
+            check.cases = cases(&singles, &seeds, search, list, &check.unrelated);
+        }
+        Ok(check)
+    }
+
+    /// Returns the time of the latest single failure, at which the cluster is taken to be idle.
+    pub(crate) fn idle_at(&self) -> Option<SimTime> {
+        self.fault_moments.last().copied()
+    }
+
+    /// The title of the scenario.
+    pub(crate) fn title(&self) -> Option<&str> {
+        self.scenario.title.as_deref()
+    }
+
+    /// The line of the scenario that states a requirement, or that defines its imported service.
+    pub(crate) fn line_of(&self, requirement: &Requirement) -> Option<u32> {
+        match requirement {
+            Requirement::Expected { line, .. } => Some(*line),
+            Requirement::Served { service }
+            | Requirement::Alone { service }
+            | Requirement::Recovers { service }
+            | Requirement::KeepsData { service }
+            | Requirement::Updated { service } => {
+                let mut services = self.scenario.existing.services.iter();
+                services
+                    .find(|it| it.what.name == *service)
+                    .map(|it| it.span.line)
+            }
+            Requirement::Answered { .. } => None,
+        }
+    }
+
+    /// What the run without faults has assumed.
+    #[must_use]
+    pub fn assumed(&self) -> &[Assumption] {
+        &self.baseline_verdict.assumed
+    }
+
+    /// Returns the requirements that no injected failure tests, because none strikes while they apply. Empty if no
+    /// failures were asked for.
+    pub fn untested(&self) -> impl Iterator<Item = &Requirement> {
+        self.without_case().map(|it| &it.requirement)
+    }
+
+    fn without_case(&self) -> impl Iterator<Item = &MonitoredRequirement> {
+        self.requirements
+            .iter()
+            .filter(|it| self.has_faults && !self.cases.iter().any(|case| it.is_tested_by(case)))
+    }
+
+    /// Fails a verdict because no run has put a requirement to the test, and says what has kept the runs from it.
+    pub(crate) fn note_untested(
+        &self,
+        verdict: &mut verdict::Verdict,
+        monitored: &MonitoredRequirement,
+        is_interrupted: bool,
+    ) {
+        let has_any = |moments: &[SimTime]| moments.iter().any(|&it| monitored.applies_at(it));
+        let why = if has_any(&self.fault_moments) && is_interrupted {
+            "the search was interrupted"
+        } else if has_any(&self.fault_moments) {
+            "there were too few runs, so raise `--runs` to try more"
+        } else if has_any(&self.spared_moments) {
+            "a command runs on each node that could fail before it would be back"
+        } else if has_any(&self.moments) {
+            "the cluster then has no target for these kinds of failure"
+        } else if has_any(&self.dropped_moments) {
+            "too few moments were tried, so raise `--moments` to try more"
+        } else {
+            "the run has no moment for a failure in that period"
+        };
+        verdict.abort(format!(
+            "{}: no run has a failure while it applies, because {why}",
+            monitored.requirement
+        ));
+    }
+
+    /// Returns the cases that the check will run, each a seed with the faults to inject.
+    pub fn cases(&self) -> &[Case] {
+        &self.cases
+    }
+
+    /// Returns the problems of the scenario that fail the check even without a fault. A command that the cluster
+    /// refuses does not count.
+    pub fn failing_problems(&self) -> impl Iterator<Item = &Problem> {
+        self.problems.iter().filter(|problem| {
+            let is_step = matches!(problem, Problem::Line(_) | Problem::Fault(_));
+            !is_step || problem.severity() == ProblemSeverity::Error
+        })
+    }
+
+    /// Returns the verdict on the scenario without any fault. It also notes the requirements that no fault tests.
+    pub fn verdict(&self) -> verdict::Verdict {
+        let mut verdict = self.baseline_verdict.clone();
+        let baseline = self.baseline_findings.as_deref().unwrap_or_default();
+        self.judge(&mut verdict, rating::rated(baseline, &[], &[]));
+        for monitored in self.without_case() {
+            self.note_untested(&mut verdict, monitored, false);
+        }
+        verdict
+    }
+
+    /// Adds `findings` to a verdict, along with the scenario's own mistakes and unmet expectations.
+    pub(crate) fn judge(&self, verdict: &mut verdict::Verdict, findings: Vec<RatedFinding>) {
+        verdict.add_problems(self.problems.iter().filter(|it| it.is_mistake()));
+        let unmet = self.problems.iter().filter_map(Problem::unmet);
+        let dead_routes = self.dead_routes.iter().cloned();
+        verdict.find(
+            "check",
+            findings.into_iter().chain(unmet).chain(dead_routes),
+        );
+    }
+
+    /// A warning if the limit of runs excludes seeds, or all combinations of faults, that `search` asks for.
+    pub fn shortfall(&self, search: &Search) -> Option<String> {
+        let (limit, seeds) = (search.run_count_max as u64, search.seed_count.max(1));
+        let needed = seeds.saturating_add(self.single_count as u64);
+        if seeds > limit {
+            Some(format!(
+                "only {limit} of {seeds} seeds are tried: allow more runs"
+            ))
+        } else if (self.draws.as_ref()).map_or(
+            search.fault_count_max > 1 && needed >= limit,
+            CaseLanes::lacks_combinations,
+        ) {
+            Some(format!(
+                "no run is left for several failures at once: allow more than {} runs",
+                needed.max(limit)
+            ))
+        } else {
+            None
+        }
+    }
+
+    /// The numbers of the cases in the order that is fastest for a [`CheckPlayer`].
+    pub fn play_order(&self) -> Vec<usize> {
+        let mut order: Vec<usize> = (0..self.cases.len()).collect();
+        order.order_by_key(|&number| (self.cases[number].seed, self.cases[number].first_at()));
+        order
+    }
+
+    /// Runs a [`Case`], and returns the requirements that it violates. A [`CheckPlayer`] is faster for many cases.
+    pub fn play(&self, case: &Case) -> Violations {
+        CheckPlayer::default().play(self, case)
+    }
+
+    /// The scenario with the faults of a case and the requirements.
+    pub(crate) fn scenario(&self, case: &Case) -> ParsedScenario {
+        let mut scenario = self.scenario.clone();
+        scenario.seed = case.seed;
+        scenario.set_tie_rule(self.options.tie_rule_of(&self.scenario));
+        let steps = case.faults.iter().flat_map(TimedFault::steps);
+        scenario.steps.extend(steps);
+        scenario.steps.order_by_key(|step| step.at);
+        scenario.until = self.until(case);
+        scenario
+    }
+
+    /// Returns the scenario's fixed end, if it has one, postponed as needed to leave time for recovery from the faults.
+    fn until(&self, case: &Case) -> Option<SimTime> {
+        let until = self.options.until.or(self.scenario.until);
+        let mended = case.faults.iter().map(|fault| fault.until_ns).max();
+        until.map(|until| {
+            let recovered = mended.map_or(until, |mended| mended + RECOVERY_NS);
+            until.max(recovered)
+        })
+    }
+
+    /// Starts the run without faults, after `edit` has adjusted its scenario and its options.
+    pub(crate) fn start_baseline(
+        &self,
+        seed: u64,
+        explorer: Option<Explorer>,
+        edit: impl FnOnce(&mut ParsedScenario, &mut RunOptions),
+    ) -> Simulation {
+        let baseline = Case::without_faults(seed);
+        let mut options = RunOptions {
+            seed: None,
+            ties: None,
+            until: None,
+            forget_past: true,
+            untraced: true,
+            ..self.options.clone()
+        };
+        let mut scenario = self.scenario(&baseline);
+        edit(&mut scenario, &mut options);
+        let run = Simulation::explored(&scenario, &Prepared::new(&scenario), &options, explorer);
+        run.expect("the scenario has been played")
+    }
+
+    /// Returns the run without faults at its end.
+    pub(crate) fn ended_baseline(&self) -> Simulation {
+        let baseline = Case::without_faults(self.given.seed);
+        let mut run = self.start_baseline(baseline.seed, None, |_, _| {});
+        self.finish(&mut run, &baseline);
+        run
+    }
+
+    /// Runs a case on a simulation from `fork`, which must be just before the first fault. Clients that the faults
+    /// should not affect are stopped. If their services change after all, the case is repeated with all clients.
+    pub(crate) fn finish_fork(
+        &self,
+        case: &Case,
+        fork: &dyn Fn() -> Simulation,
+    ) -> (Simulation, End) {
+        let mut run = fork();
+        let resting = self.clients.rest(&mut run, case);
+        let mut end = self.finish(&mut run, case);
+        if resting.have_missed(&run) {
+            run = fork();
+            end = self.finish(&mut run, case);
+        }
+        (run, end)
+    }
+
+    /// Injects the faults of a case and runs to the end. `run` must not be past the first fault.
+    pub(crate) fn finish(&self, run: &mut Simulation, case: &Case) -> End {
+        let mut steps: Vec<Step> = case.faults.iter().flat_map(TimedFault::steps).collect();
+        steps.order_by_key(|step| step.at);
+        let until = self.until(case);
+        run.add_steps(steps, until);
+        if let Some(restart_loops) = &self.restart_loops {
+            return restart_loops.end(run, RECOVERY_NS);
+        }
+        // Stopped clients queue no events, so advance to the time at which their traffic would have ended.
+        if until.is_none() && run.swarm().traffic.has_resting_clients() {
+            run.run_until(run.swarm().traffic.ends_at().max(run.moment().time));
+        }
+        run.run_to_end()
+    }
+}
+
+fn moments_of(faults: &[TimedFault]) -> Vec<SimTime> {
+    let together = faults.chunk_by(|a, b| a.at_ns == b.at_ns);
+    together.map(|it| it[0].at_ns).collect()
+}
+
+/// The requirements that the run of a case violates.
+pub(crate) fn violations(check: &Check, case: &Case, run: &Simulation) -> Violations {
+    let requirements = check.requirements.iter().enumerate();
+    let requirements = requirements.filter(|(_, monitored)| {
+        monitored.is_about(case) && !slow_nodes::waives(&monitored.requirement, run)
+    });
+    // A run that was stopped at its budget has shown nothing, so it counts as violating every requirement that applies.
+    let stopped = || run.excess().map(|limit| Cost::new(0, limit, None));
+    requirements
+        .filter_map(|(number, monitored)| {
+            Some((number, stopped().or_else(|| monitored.cost(number, run))?))
+        })
+        .collect()
+}

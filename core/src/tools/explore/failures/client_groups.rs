@@ -1,0 +1,183 @@
+//! Stops the generated clients of a check that a failure cannot affect, to save the time of simulating their requests.
+//!
+//! Clients that share a service also share its load balancing and queues. They are therefore only stopped together, and
+//! the remaining clients get exactly the answers that they would get otherwise.
+
+use crate::base::collections::FlatSet;
+use crate::base::ids::ServiceId;
+use crate::run::simulation::Simulation;
+use crate::state::model::{NodeRole, PublishMode, TaskName};
+use crate::state::store::{Stamp, Store};
+use crate::swarm::{Entrance, Swarm};
+use crate::tools::explore::requirements::fault::{Case, Mishap, Target};
+use crate::tools::rehearse::is_meant;
+
+/// The clients that a check has generated, grouped so that no two groups share a service or a port.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct ClientGroups(Vec<ClientGroup>);
+
+#[derive(Clone, Debug)]
+struct ClientGroup {
+    /// The indexes of the group's clients in the scenario.
+    clients: Vec<usize>,
+    /// The names of the services that the group's requests reach.
+    services: FlatSet<String>,
+    ports: FlatSet<u32>,
+    /// Whether a client uses the routing mesh, so that any node may receive its requests.
+    uses_mesh: bool,
+}
+
+/// The services of the stopped clients, each with a stamp that reveals later changes to its tasks.
+#[derive(Debug, Default)]
+pub(crate) struct RestingClients(Vec<(ServiceId, Stamp)>);
+
+impl ClientGroups {
+    /// Adds the client with this index, and merges the groups that share a service or a port with it. `swarm` must be
+    /// idle.
+    pub(crate) fn add(&mut self, client: usize, entrance: &Entrance, swarm: &Swarm) {
+        let port = entrance.port.published_port;
+        let behind = swarm.services_behind(entrance);
+        let names = behind
+            .iter()
+            .filter_map(|&id| Some(swarm.kernel.store.service(id)?.name().to_owned()));
+        let mut new = ClientGroup {
+            clients: vec![client],
+            ports: [port].into_iter().collect(),
+            services: names.collect(),
+            uses_mesh: entrance.port.publish_mode == PublishMode::Ingress,
+        };
+        for old in std::mem::take(&mut self.0) {
+            if new.services.iter().any(|it| old.services.contains(it)) || old.ports.contains(&port)
+            {
+                new.ports.extend(old.ports);
+                new.clients.extend(old.clients);
+                new.services.extend(old.services);
+                new.uses_mesh |= old.uses_mesh;
+            } else {
+                self.0.push(old);
+            }
+        }
+        self.0.push(new);
+    }
+
+    /// Stops the clients that the failures of a case do not affect. `run` must be just before the first failure.
+    pub(crate) fn rest(&self, run: &mut Simulation, case: &Case) -> RestingClients {
+        if self.0.is_empty() || case.faults.is_empty() || !run.is_settled() {
+            return RestingClients::default();
+        }
+        let store = &run.swarm().kernel.store;
+        let (mut clients, mut stamps) = (FlatSet::new(), Vec::new());
+        let touched: Option<Vec<_>> = case
+            .faults
+            .iter()
+            .map(|it| touched(store, &it.mishap))
+            .collect();
+        let is_of_nodes = case
+            .faults
+            .iter()
+            .any(|it| it.mishap.kind.target() != Target::Task);
+        let Some(touched) = touched else {
+            return RestingClients::default();
+        };
+        for group in self.0.iter().filter(|it| !(it.uses_mesh && is_of_nodes)) {
+            let ids = group
+                .services
+                .iter()
+                .filter_map(|it| Some(store.service_by_name(it)?.id));
+            if !ids
+                .clone()
+                .any(|id| touched.iter().any(|it| it.contains(&id)))
+            {
+                clients.extend(&group.clients);
+                stamps.extend(ids.map(|id| (id, store.tasks_stamp(id))));
+            }
+        }
+        run.stop_clients(&clients);
+        RestingClients(stamps)
+    }
+}
+
+impl RestingClients {
+    /// Whether a service that the stopped clients call has changed after all, for example through its health check. The
+    /// run then has to be repeated with all clients.
+    pub(crate) fn have_missed(&self, run: &Simulation) -> bool {
+        let store = &run.swarm().kernel.store;
+        self.0
+            .iter()
+            .any(|&(id, stamp)| store.tasks_stamp(id) != stamp)
+    }
+}
+
+/// Returns the services that have a task which the failure hits. None if a manager fails, since that can affect any
+/// service without a change in the store.
+fn touched(store: &Store, failure: &Mishap) -> Option<FlatSet<ServiceId>> {
+    let mut services = FlatSet::new();
+    if failure.kind.target() == Target::Task {
+        services.insert(
+            store
+                .service_by_name(TaskName::parse(&failure.subject).service)?
+                .id,
+        );
+        return Some(services);
+    }
+    for node in store.nodes().filter(|it| is_meant(it, &failure.subject)) {
+        if node.role == NodeRole::Manager {
+            return None;
+        }
+        services.extend(store.tasks_of_node(node.id).filter_map(|it| it.service_id));
+    }
+    Some(services)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::run::scenario::ParsedScenario;
+    use crate::run::simulation::RunOptions;
+    use crate::tools::explore::check::{Check, CheckPlayer, Search};
+    use crate::tools::explore::scheduler::recipe::RecipeDraw;
+
+    /// `a` calls `db`, `b` only asks it in its health check, and `c` needs nothing.
+    const CLUSTER: &str = "\
+cluster: {managers: [{availability: drain}], workers: 4}
+calls: {a: [db]}
+steps:
+- run: |
+    docker network create -d overlay net
+    create='docker service create -d --network net --constraint node.hostname==worker'
+    ${create}4 --name db nginx
+    ${create}1 --name a -p mode=host,published=81,target=80 nginx
+    ${create}2 --name b -p mode=host,published=82,target=80 --health-cmd 'curl -f -m 1 db' --health-interval 5s nginx
+    ${create}3 --name c -p mode=host,published=83,target=80 nginx
+";
+
+    #[test]
+    fn resting_clients_change_no_result() {
+        let (scenario, _) = ParsedScenario::parse(CLUSTER).expect("a scenario");
+        let search = Search {
+            moment_count_max: 1,
+            run_count_max: 30,
+            ..Search::default()
+        };
+        let check = Check::prepare(&scenario, &RunOptions::default(), &search).expect("a check");
+        let mut busy = check.clone();
+        busy.clients = ClientGroups::default();
+        let (mut rested, mut missed) = (0, 0);
+        for case in check.cases() {
+            let mut player = CheckPlayer::default();
+            assert_eq!(
+                player.observe(&check, case),
+                player.observe(&busy, case),
+                "{case:?}"
+            );
+            let mut run = player
+                .before(&check, (RecipeDraw::Own, case.seed), case.first_at())
+                .fork();
+            let resting = check.clients.rest(&mut run, case);
+            check.finish(&mut run, case);
+            rested += usize::from(!resting.0.is_empty());
+            missed += usize::from(resting.have_missed(&run));
+        }
+        assert!(missed > 0 && rested > missed, "{rested} and {missed}");
+    }
+}

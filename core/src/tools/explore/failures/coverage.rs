@@ -1,0 +1,141 @@
+//! Decides whether the directed runs of a check have tried every choice, or a sample.
+
+use super::check::{CaseResult, Check};
+use crate::base::time::SimTime;
+use crate::run::report::certainty::grouped;
+use crate::run::report::verdict::Certainty;
+use crate::run::scenario::Claim;
+use crate::run::simulation::ToleranceDoubt;
+use crate::tools::explore::requirements::coverage::{CoverageGap, SearchEvidence};
+use crate::tools::explore::requirements::likeness;
+use crate::tools::explore::requirements::moments::seconds_before;
+
+/// Counts the runs of finished cases, and notes whether any case was only sampled.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct DrawTally {
+    count: usize,
+    random_count: usize,
+    is_sample: bool,
+}
+
+impl DrawTally {
+    /// Adds the runs of one finished case to the tally.
+    pub fn add(&mut self, result: &CaseResult) {
+        let draws = result.draws.as_ref();
+        self.count += draws.map_or(1, |it| it.count);
+        self.random_count += draws.map_or(0, |it| it.random_count);
+        self.is_sample |= draws.is_none_or(|it| !it.is_whole || !it.doubts.is_empty());
+    }
+}
+
+impl Check {
+    /// Returns a line for the user that says how many cases will run, and how their ties and timings are chosen.
+    pub fn outlook(&self) -> String {
+        let what = match &self.draws {
+            None => "with the ties and the timing that the seed gives".to_owned(),
+            Some(it) => format!("and {} random runs", grouped(it.random.total() as u64)),
+        };
+        format!("trying {} cases {what}", grouped(self.cases.len() as u64))
+    }
+
+    /// Whether the check leaves out some choices, however many draws each case gets.
+    pub(crate) fn lacks_choices(&self) -> bool {
+        !self.has_all_failures()
+            || !self.dropped_moments.is_empty()
+            || likeness::has_unlisted_chance(&self.scenario)
+    }
+
+    /// Whether the check has every failure at the chosen moments.
+    fn has_all_failures(&self) -> bool {
+        let singles = self.cases.iter().filter(|it| it.faults.len() == 1).count();
+        self.search.fault_count_max == 0
+            || self.search.fault_count_max == 1 && singles == self.single_count
+    }
+
+    /// Whether the check has every failure at the chosen moments, and every initial state.
+    fn has_all_cases(&self) -> bool {
+        let states = self.draws.as_ref().map(|it| &it.states);
+        states.is_some_and(|it| it.is_closed() && it.may_be_whole()) && self.has_all_failures()
+    }
+
+    /// Returns how many runs the results rest on, and whether the directed ones have tried every choice or a sample.
+    pub fn certainty(&self, tally: DrawTally) -> Certainty {
+        let seeds = self
+            .cases
+            .iter()
+            .filter(|it| it.faults.is_empty())
+            .count()
+            .max(1);
+        Certainty::new(
+            self.has_all_cases()
+                && !self.lacks_choices()
+                && !tally.is_sample
+                && !(0..self.requirements.len())
+                    .any(|it| self.has_later_step(it) || self.lacks_moments(it)),
+            [tally.count, tally.random_count],
+            self.draws.is_none().then_some(seeds),
+        )
+    }
+
+    /// Returns the times of the steps while a requirement applies, if failures are injected. An earlier failure can last
+    /// into such a step.
+    fn later_steps(&self, requirement: usize) -> impl Iterator<Item = SimTime> {
+        let from = self.requirements[requirement].from;
+        let times = self.scenario.steps.iter().map(|it| it.at);
+        times.filter(move |&at| {
+            self.search.fault_count_max > 0
+                && at > from
+                && self.requirements[requirement].applies_at(at)
+        })
+    }
+
+    /// Whether the requirement has a time limit, which the effects of a failure and of a later step can use up together.
+    fn has_later_step(&self, requirement: usize) -> bool {
+        matches!(
+            self.requirements[requirement].claim(),
+            Some(Claim::Tolerant(_))
+        ) && self.later_steps(requirement).next().is_some()
+    }
+
+    /// Whether a moment was left out at which a failure could break the requirement.
+    fn lacks_moments(&self, requirement: usize) -> bool {
+        let from = self.requirements[requirement].from;
+        let lacks_second = |step_at| {
+            let mut seconds = seconds_before(&self.moments, step_at, self.lasting_ns);
+            seconds.any(|it| it >= from)
+        };
+        self.dropped_moments
+            .iter()
+            .any(|&at| self.requirements[requirement].applies_at(at))
+            || self.later_steps(requirement).any(lacks_second)
+    }
+
+    /// For a requirement that no run violates, returns what the search has left untried that could still violate it.
+    pub(crate) fn evidence(&self, requirement: usize, results: &[CaseResult]) -> SearchEvidence {
+        let monitored = &self.requirements[requirement];
+        let own = self
+            .cases
+            .iter()
+            .zip(results)
+            .filter(|it| monitored.is_about(it.0));
+        let draws = own.map(|it| it.1.draws.as_ref());
+        let is_whole = self.has_all_cases()
+            && !monitored
+                .claim()
+                .is_some_and(likeness::sees_unlisted_chance)
+            && draws.clone().all(|it| it.is_some_and(|it| it.is_whole));
+        let has = |doubt| {
+            draws
+                .clone()
+                .flatten()
+                .any(|it| it.doubts.contains(&(requirement, doubt)))
+        };
+        SearchEvidence::holds(&[
+            (CoverageGap::Choices, !is_whole),
+            (CoverageGap::Moments, self.lacks_moments(requirement)),
+            (CoverageGap::SplitVotes, has(ToleranceDoubt::Election)),
+            (CoverageGap::Margin, has(ToleranceDoubt::Margin)),
+            (CoverageGap::LaterStep, self.has_later_step(requirement)),
+        ])
+    }
+}

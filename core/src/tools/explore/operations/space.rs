@@ -1,0 +1,577 @@
+//! The inputs of a search for sequences: the initial cluster, the operations and the requirements.
+
+use std::sync::Arc;
+
+use super::branch::{FaultSource, SequenceBranch};
+use super::play::SequenceResult;
+use super::{SequenceSearch, derive};
+use crate::base::collections::{FlatMap, FlatSet};
+use crate::base::diagnostic::Diagnostics;
+use crate::base::time::{DAY, SimTime};
+use crate::run::report::finding::{RatedFinding, SwarmFinding};
+use crate::run::report::outcome::Outcome;
+use crate::run::report::problems::{self, Problem};
+use crate::run::report::verdict::{AssumptionKind, Verdict};
+use crate::run::scenario::{Claim, Count, Operation, OperationKind, ParsedScenario, When, twin};
+use crate::run::simulation::{ExpectationOutcome, Prepared, RunLimit, RunOptions, Simulation};
+use crate::state::chance::{Explorer, Likeness, Tape};
+use crate::state::context::Ties;
+use crate::state::model::Availability;
+use crate::tools::explore::requirements::baseline::{self, BaselineRun};
+use crate::tools::explore::requirements::fault::Mishap;
+use crate::tools::explore::requirements::moments::MomentLimits;
+use crate::tools::explore::requirements::requirement::{
+    MonitoredRequirement, Requirement, expectations, requirements, updates_finish,
+};
+use crate::tools::explore::requirements::unrelated::Unrelated;
+use crate::tools::explore::requirements::{as_written, likeness, rating, slow_nodes};
+use crate::tools::explore::scheduler::{draws, listing};
+use crate::tools::rehearse::{
+    FailureDomain, PATIENCE_NS, Patience, dead_route_findings, is_zone_key, open_entrances,
+    without_reads,
+};
+
+/// How long clients keep sending requests. This is longer than any sequence.
+const TRAFFIC_NS: u64 = 365 * DAY;
+
+/// By this time, imported containers have had their first health check. Operations start no earlier, so that the check
+/// is simulated once in the set-up and not in every run.
+const FIRST_PROBES_AT: SimTime = SimTime::from_secs(2);
+
+/// From this many replicas on, the result of scaling down can depend on which slot is on which node.
+const NUMBERED_REPLICA_COUNT: u64 = 4;
+
+/// Nodes that are so many times as large have room for the tasks of any other.
+const ROOMY_FACTOR: i64 = 1024;
+
+#[derive(Clone, Debug)]
+pub(crate) struct SearchSpace {
+    /// The scenario, with clients that keep sending requests and a spare machine that can join.
+    pub(crate) scenario: ParsedScenario,
+    /// The name of the generated machine that can join, if one had to be added.
+    pub(crate) spare: Option<String>,
+    pub(crate) search: SequenceSearch,
+    /// The scenario as it was given, with its options.
+    pub(crate) given: ParsedScenario,
+    /// The interchangeable nodes and slots. None if the seeds decide ties and timing.
+    pub(crate) likeness: Option<Arc<Likeness>>,
+    /// The scenario that is simulated. It has the requirements as its expectations, and no fixed end.
+    played: ParsedScenario,
+    prepared: Arc<Prepared>,
+    /// The result of [`draws::repeat_count`] for the cluster.
+    pub(crate) repeat_count: usize,
+    /// Whether untried ties and timings in the set-up might give a service more tasks, and so call for stricter
+    /// requirements.
+    pub(crate) may_start_better: bool,
+    /// Whether the runs keep a log of causes.
+    pub(crate) is_traced: bool,
+    /// The labels whose nodes can fail together.
+    pub(crate) zones: Vec<String>,
+    /// The failures that can strike after the set-up, if the search has any.
+    pub(crate) first_failures: Vec<Mishap>,
+    pub(crate) unrelated: Unrelated,
+
+    pub(crate) operations: Vec<Operation>,
+    pub(crate) requirements: Vec<MonitoredRequirement>,
+    /// Expectations whose period is over before the first operation.
+    pub(crate) untested: Vec<MonitoredRequirement>,
+    /// Each `grow` or `drain` whose intended result contradicts expectations, with their claims.
+    pub(crate) superseded: FlatMap<Operation, Vec<Claim>>,
+    pub(crate) begins_at: SimTime,
+    /// The forced update that a remedy under test adds after each operation on nodes.
+    pub(crate) afterwards: Option<Operation>,
+    /// The verdict on the scenario without operations.
+    pub(crate) baseline_verdict: Verdict,
+    /// What is wrong without any operation; none if only the scenario's expectations count.
+    pub(crate) baseline_findings: Option<Vec<SwarmFinding>>,
+    /// The expectations that fail the scenario as it is written.
+    pub(crate) unmet: Vec<RatedFinding>,
+    pub(crate) patience: Patience,
+}
+
+impl SearchSpace {
+    pub(crate) fn new(
+        scenario: &ParsedScenario,
+        options: &RunOptions,
+        search: &SequenceSearch,
+    ) -> Result<Self, Diagnostics> {
+        let seed_count = search.seed_count.min(search.run_count_max as u64);
+        let count = seed_count.saturating_add(search.random_run_count.unwrap_or(0) as u64);
+        listing::admit(count, count, search.budget)?;
+        let explores = likeness::explores(scenario, options, search.seed_count);
+        let as_given = scenario.with_options(options);
+        let mut scenario = without_reads(&as_given);
+        if search.seed_count > 1 {
+            scenario.ties = Ties::Seeded;
+        }
+        let options = &search.budget.into();
+        let run = BaselineRun::play(&scenario, options, MomentLimits::default(), &[])?;
+        let mut all = requirements(&scenario, &run, None, options, search.only_expected)?;
+        // Drop the requirements on the set-up's updates. Operations start updates of their own, so `require_updates`
+        // adds new ones.
+        all.retain(|it| !matches!(it.requirement, Requirement::Updated { .. }));
+
+        let mut baseline_verdict = run.outcome.verdict.without_failures();
+        let mut problems = baseline::problems(&run, search.only_expected);
+        as_written::judge(&as_given, options, &mut problems, &mut baseline_verdict)?;
+        baseline_verdict.note_engine_bugs(&as_given);
+        baseline_verdict.add_problems(
+            problems
+                .iter()
+                .filter(|it| matches!(it, Problem::Line(_) | Problem::Fault(_))),
+        );
+        let has_clients = !scenario.traffic.is_empty();
+        scenario.expectations = expectations(&all);
+        let written = Outcome::run_prepared(&scenario, &Prepared::new(&scenario), options)?;
+        scenario.steps.retain(|step| step.at <= written.ended_at_ns);
+        let begins_at = all
+            .iter()
+            .map(|it| it.from)
+            .fold(written.ended_at_ns, SimTime::max);
+        let is_imported = scenario.existing.tasks.is_some();
+        let begins_at = begins_at.max(if is_imported {
+            FIRST_PROBES_AT
+        } else {
+            SimTime::ZERO
+        });
+        prolong_traffic(&mut scenario, begins_at);
+        let spare = add_spare(&mut scenario);
+        let mut space = Self {
+            given: as_given,
+            likeness: None,
+            played: ParsedScenario::default(),
+            prepared: Arc::new(Prepared::new(&scenario)),
+            repeat_count: draws::REPEAT_COUNT,
+            first_failures: Vec::new(),
+            may_start_better: false,
+            is_traced: false,
+            zones: Vec::new(),
+            unrelated: Unrelated::default(),
+            scenario,
+            spare,
+            operations: Vec::new(),
+            search: SequenceSearch {
+                depth: search.depth.min(SequenceSearch::DEPTH_MAX),
+                ..search.clone()
+            },
+            requirements: all.iter().map(|it| prolonged(it, &written)).collect(),
+            untested: Vec::new(),
+            superseded: FlatMap::new(),
+            begins_at,
+            afterwards: None,
+            baseline_verdict,
+            baseline_findings: (!search.only_expected).then_some(run.findings),
+            unmet: problems.iter().filter_map(Problem::unmet).collect(),
+            patience: Patience::default(),
+        };
+        space.set_expectations();
+        let start = space.start(space.scenario.seed);
+        if !start.has_settled {
+            space.patience = Patience::of(&start.run);
+        }
+        space.set_aside_untested(all, &written, &start);
+        space.set_expectations();
+        // Derive the operations from the user's expectations only, because the built-in ones do not say which make
+        // sense.
+        let own =
+            (space.scenario).edited(|it| it.expectations.clone_from(&space.given.expectations));
+        space.operations = derive::operations_with(start.run.swarm(), &own, true)?;
+        space.try_commands(&start);
+        space.look_at(&start, explores);
+        space.require_updates(&start);
+        space.find_superseded();
+        space.note_assumptions(&start, has_clients);
+        if !has_clients && !space.search.only_expected {
+            space.unmet.extend(dead_route_findings(start.run.swarm()));
+        }
+        let baseline = space.baseline_findings.as_deref().unwrap_or_default();
+        let findings = rating::rated(baseline, &[], &[]).into_iter();
+        space
+            .baseline_verdict
+            .find("sequences", findings.chain(space.unmet.clone()));
+        Ok(space)
+    }
+
+    /// Adds two assumptions to the verdict: the node labels that are not treated as zones, and the routes and host
+    /// ports that no client tests.
+    fn note_assumptions(&mut self, start: &SequenceBranch, has_clients: bool) {
+        if self.scenario.operations.allows(&Operation::outage("")) {
+            let labels = derive::other_labels(start.run.swarm(), &self.scenario, &self.operations);
+            self.baseline_verdict.assume(AssumptionKind::Zone, labels);
+        }
+        if !has_clients && !self.search.only_expected {
+            let (open, _) = open_entrances(start.run.swarm(), true);
+            let names = open
+                .into_iter()
+                .filter(|it| !it.is_plain())
+                .map(|it| it.name);
+            self.baseline_verdict
+                .assume(AssumptionKind::Entrances, names);
+        }
+    }
+
+    /// Requires the updates of each running service to finish, if a step or an operation can start one. These
+    /// requirements come last, so that the others keep the indexes that stored runs have.
+    fn require_updates(&mut self, start: &SequenceBranch) {
+        let store = &start.run.swarm().kernel.store;
+        let is_updated = |name: &str| {
+            store
+                .service_by_name(name)
+                .is_some_and(|it| it.update_status.is_some())
+                || self.operations.iter().any(|it| match it.kind {
+                    OperationKind::Update | OperationKind::Rollback => it.subject == name,
+                    kind => kind == OperationKind::Run,
+                })
+        };
+        let all = self
+            .requirements
+            .iter()
+            .filter_map(|it| match &it.requirement {
+                Requirement::Recovers { service } if is_updated(service) => {
+                    Some(updates_finish(service))
+                }
+                _ => None,
+            });
+        let holding: Vec<MonitoredRequirement> =
+            all.filter(|it| it.cost(0, &start.run).is_none()).collect();
+        self.requirements.extend(holding);
+    }
+
+    /// Moves to `untested` the expectations that only describe the set-up. They hold as written, but end before the
+    /// last step or fail once their period is extended.
+    fn set_aside_untested(
+        &mut self,
+        all: Vec<MonitoredRequirement>,
+        written: &Outcome,
+        start: &SequenceBranch,
+    ) {
+        let last_step_at = self
+            .scenario
+            .steps
+            .last()
+            .map(|it| it.at)
+            .unwrap_or_default();
+        let broken = self.broken(start);
+        for (index, monitored) in all.into_iter().enumerate().rev() {
+            let holds = (written.expectations.get(index))
+                .is_some_and(|it| it.judgement.outcome == ExpectationOutcome::Holds);
+            let is_over =
+                matches!(monitored.when(), When::Always { to: Some(to), .. } if to < last_step_at);
+            if holds && (is_over || broken.contains(&index)) {
+                self.requirements.remove(index);
+                self.untested.insert(0, monitored);
+            }
+        }
+    }
+
+    fn set_expectations(&mut self) {
+        let expectations = expectations(&self.requirements);
+        self.played = self
+            .scenario
+            .edited(|it| (it.until, it.expectations) = (None, expectations));
+    }
+
+    /// Derives from the initial cluster its size, its zones, its interchangeable nodes and any stricter requirements.
+    fn look_at(&mut self, start: &SequenceBranch, explores: bool) {
+        let swarm = start.run.swarm();
+        self.repeat_count = draws::repeat_count(&start.run);
+        let zones = FailureDomain::of(swarm).into_iter();
+        let zones = zones.filter(|it| it.is_part && is_zone_key(swarm, &self.scenario, &it.key));
+        self.zones = zones.map(|it| it.label).collect();
+        if self.search.fault_count_max > 0 {
+            self.first_failures = self.failures(swarm, &|_| true);
+        }
+        // Find the services whose slot numbers matter when they are scaled down. That keeps the lowest slot on each
+        // node, so the other numbers only matter with longer sequences or more tasks.
+        let step_count = self.search.depth + self.search.fault_count_max;
+        // Check whether it matters which of two nodes keeps one more task, since a final scaling can change nothing
+        // else. It matters only to another service, or to a requirement that is not just about a service as a whole.
+        let is_seen = swarm.kernel.store.service_count() > 1
+            || self
+                .claims()
+                .any(|it| !matches!(it, Claim::Service(it) if it.node.is_none()));
+        let scaled = self.operations.iter().filter(|it| {
+            let service = swarm.kernel.store.service_by_name(&it.subject);
+            let count = service.and_then(|it| derive::replicas(it)).unwrap_or(0);
+            let may_grow = it.kind == OperationKind::Scale
+                && self.search.depth > 1
+                && self.operations.contains(&Operation::grow(&it.subject));
+            let count = count.saturating_add(may_grow.into());
+            it.kind == OperationKind::Scale
+                && count > 1
+                && (step_count > 2 || is_seen && count >= NUMBERED_REPLICA_COUNT)
+        });
+        let scaled: FlatSet<String> = scaled.map(|it| it.subject.clone()).collect();
+        if self.search.only_expected {
+            self.unrelated = Unrelated::of(swarm, &self.requirements);
+        }
+        self.likeness = explores.then(|| {
+            likeness::of(
+                &self.played,
+                scaled,
+                self.search.lasting_ns,
+                &self.unrelated,
+            )
+        });
+        if explores && !self.search.only_expected {
+            self.require_best_start(start);
+            self.set_expectations();
+        }
+    }
+
+    /// Whether the other sequences of the same length are skipped once every requirement is broken. They are not if they
+    /// can have further findings, or if each operation has only one outcome.
+    pub(crate) const fn ends_early(&self) -> bool {
+        self.search.only_expected && self.has_draws()
+    }
+
+    /// Returns after how many results every requirement is broken, if the search [ends there](Self::ends_early).
+    pub(crate) fn deciding_count<'r>(
+        &self,
+        results: impl Iterator<Item = &'r SequenceResult>,
+    ) -> Option<usize> {
+        let mut broken = FlatSet::new();
+        let mut counts = results.take_while(|_| self.ends_early()).map(|it| {
+            broken.extend(it.broken.iter().copied());
+            broken.len()
+        });
+        counts
+            .position(|it| it > 0 && it == self.requirements.len())
+            .map(|at| at + 1)
+    }
+
+    /// Whether an operation can have several outcomes, because the search varies ties and timing or injects failures.
+    pub(crate) const fn has_draws(&self) -> bool {
+        self.likeness.is_some() || self.search.fault_count_max > 0
+    }
+
+    /// Runs each `run` operation once, and adds its errors, races and assumptions to the verdict. A failing command
+    /// changes nothing, so the search would otherwise pass without having tested it.
+    fn try_commands(&mut self, start: &SequenceBranch) {
+        for operation in self
+            .operations
+            .iter()
+            .filter(|it| it.kind == OperationKind::Run)
+        {
+            let mut branch = start.clone();
+            self.perform(&mut branch, Some(operation), FaultSource::Replayed(&[]));
+            self.baseline_verdict.add_problems(
+                problems::of_commands(&branch.run)
+                    .iter()
+                    .chain(&problems::of_containers(&branch.run)),
+            );
+            let verdict = Verdict::of(&branch.run, []);
+            for race in verdict.races {
+                race.merge_into(&mut self.baseline_verdict.races);
+            }
+            for assumption in verdict.assumed {
+                assumption.merge_into(&mut self.baseline_verdict.assumed);
+            }
+        }
+    }
+
+    /// The cluster before the first operation, as `swarmlab run` has it with a seed.
+    pub(crate) fn start(&self, seed: u64) -> SequenceBranch {
+        self.start_as(&self.played, &self.options(seed), None)
+    }
+
+    /// Like [`Self::start`], but the [`Tape`] decides ties and timing. With `notes_choices`, they are recorded for a
+    /// counterexample.
+    pub(crate) fn start_drawn(&self, seed: u64, tape: Tape, notes_choices: bool) -> SequenceBranch {
+        let Some(likeness) = &self.likeness else {
+            let mut branch = self.start(seed);
+            branch.begin(tape);
+            return branch;
+        };
+        let options = RunOptions {
+            notes_choices,
+            ..self.options(seed)
+        };
+        self.start_as(
+            &self.played,
+            &options,
+            Some(Explorer::new(Arc::clone(likeness), tape)),
+        )
+    }
+
+    /// Like [`Self::start`], but with an edited scenario. `edit` must not change the steps or the nodes.
+    pub(crate) fn start_edited(
+        &self,
+        seed: u64,
+        notes_choices: bool,
+        edit: impl FnOnce(&mut ParsedScenario),
+    ) -> SequenceBranch {
+        let options = RunOptions {
+            notes_choices,
+            ..self.options(seed)
+        };
+        self.start_as(&self.played.edited(edit), &options, None)
+    }
+
+    /// Like [`Self::start`], but on nodes so large that every task has room.
+    pub(crate) fn start_with_room(&self) -> SequenceBranch {
+        let mut roomy = self.clone();
+        for node in &mut roomy.played.nodes {
+            node.cpu_nano = node.cpu_nano.saturating_mul(ROOMY_FACTOR);
+            node.memory_bytes = node.memory_bytes.saturating_mul(ROOMY_FACTOR);
+        }
+        roomy.prepared = Arc::new(Prepared::new(&roomy.played));
+        roomy.start(self.scenario.seed)
+    }
+
+    fn options(&self, seed: u64) -> RunOptions {
+        RunOptions {
+            seed: Some(seed),
+            forget_past: true,
+            untraced: !self.is_traced,
+            ..self.search.budget.into()
+        }
+    }
+
+    fn start_as(
+        &self,
+        scenario: &ParsedScenario,
+        options: &RunOptions,
+        explorer: Option<Explorer>,
+    ) -> SequenceBranch {
+        let run = Simulation::explored(scenario, &self.prepared, options, explorer);
+        let mut branch = SequenceBranch::new(run.expect("the scenario has been played"));
+        branch.run.run_until(self.begins_at);
+        let limit = RunLimit::until(self.begins_at + PATIENCE_NS);
+        let halt = branch
+            .run
+            .run_while(limit, |run| !run.is_settled() || run.has_lapse());
+        branch.has_settled = !halt.is_cut_short();
+        if self.likeness.is_some() {
+            let all = self.requirements.iter().enumerate();
+            branch.excused = all
+                .filter(|(index, it)| it.is_of_other_draw(*index, &branch.run))
+                .map(|it| it.0)
+                .collect();
+        }
+        branch
+    }
+
+    /// The indexes of the requirements that a branch has broken.
+    pub(crate) fn broken(&self, branch: &SequenceBranch) -> Vec<usize> {
+        let SequenceBranch { run, excused, .. } = branch;
+        let broken = self
+            .requirements
+            .iter()
+            .enumerate()
+            .filter(|(index, monitored)| {
+                match &self.as_asked(monitored, branch).expectation {
+                    // A run that was stopped at its budget has shown nothing, so it counts as breaking every
+                    // requirement.
+                    _ if run.is_over_budget() => true,
+                    _ if excused.contains(index) || self.is_waived(monitored, branch) => false,
+                    None => monitored.cost(*index, run).is_some(),
+                    Some(it) if it.when == When::End => !run.holds(&it.claim),
+                    Some(_) => run.judgements()[*index].outcome == ExpectationOutcome::Fails,
+                }
+            });
+        broken.map(|(index, _)| index).collect()
+    }
+
+    /// Whether a built-in requirement is lifted: its service has lost a task on a healthy node, or it must not run twice
+    /// and the branch has scaled it up.
+    pub(crate) fn is_waived(
+        &self,
+        monitored: &MonitoredRequirement,
+        branch: &SequenceBranch,
+    ) -> bool {
+        if slow_nodes::waives(&monitored.requirement, &branch.run) {
+            return true;
+        }
+        let Requirement::Alone { service } = &monitored.requirement else {
+            return false;
+        };
+        let mut done = branch.done.iter().map(|&it| &self.operations[it]);
+        done.any(|it| {
+            matches!(it.kind, OperationKind::Scale | OperationKind::Grow) && it.subject == *service
+        })
+    }
+
+    /// A sequence in words: `maintain w1, outage w2`.
+    pub(crate) fn name(&self, path: &[usize]) -> String {
+        let names = path
+            .iter()
+            .map(|&it| self.operations[it].masked(&self.scenario.mask).to_string());
+        names.collect::<Vec<_>>().join(", ")
+    }
+
+    /// Whether an operation can follow a sequence.
+    pub(crate) fn may_follow(&self, path: &[usize], operation: usize) -> bool {
+        if self.operations[operation].is_lasting() {
+            return self.lasting_operation(path).is_none();
+        }
+        let done = path.iter().map(|&it| &self.operations[it]);
+        let first_join = self
+            .operations
+            .partition_point(|it| it.kind < OperationKind::Join);
+        self.operations[operation].can_follow(done, &self.operations[first_join..])
+    }
+}
+
+/// Lets clients go on during the operations if an expectation is about them, and removes them otherwise.
+fn prolong_traffic(scenario: &mut ParsedScenario, begins_at: SimTime) {
+    let mut claims = scenario.expectations.iter().map(|it| it.claim.strict());
+    if !claims.any(|it| matches!(it, Claim::Traffic(_))) {
+        scenario.traffic.clear();
+    }
+    for client in &mut scenario.traffic {
+        client.until = begins_at + TRAFFIC_NS;
+    }
+}
+
+/// Adds a machine that can join, unless the scenario has one. Returns its name.
+fn add_spare(scenario: &mut ParsedScenario) -> Option<String> {
+    if scenario.nodes.iter().any(|it| !it.joined) {
+        return None;
+    }
+    let model = scenario
+        .nodes
+        .iter()
+        .rfind(|it| it.availability == Availability::Active)?;
+    let spare = twin(scenario, model, "new-node");
+    let name = spare.name.clone();
+    let version = scenario.engine_version(&model.name);
+    scenario.add_node(spare, version);
+    Some(name)
+}
+
+/// Adapts a requirement to a run that continues after the end of the scenario.
+fn prolonged(monitored: &MonitoredRequirement, baseline: &Outcome) -> MonitoredRequirement {
+    let mut monitored = monitored.clone();
+    let or_more = |count: Option<Count>| {
+        count.map(|count| Count::Between {
+            at_most: None,
+            at_least: Some(match count {
+                Count::Exactly(least) => least,
+                Count::Between { at_least, .. } => at_least.unwrap_or(0),
+            }),
+        })
+    };
+    let Some(expectation) = &mut monitored.expectation else {
+        return monitored;
+    };
+    if let When::Always { to, .. } = &mut expectation.when {
+        *to = None;
+    }
+    match (&monitored.requirement, &mut expectation.claim) {
+        // Allow more tasks than without operations, because a node that joins gets a task of each global service.
+        (Requirement::Recovers { service }, Claim::Service(claim)) => {
+            claim.serving = or_more(claim.serving);
+            claim.pending = baseline
+                .unplaced
+                .iter()
+                .all(|it| it.service != *service)
+                .then_some(Count::Exactly(0));
+        }
+        (_, Claim::Traffic(claim)) if claim.node.is_none() => {
+            (claim.sent, claim.ok) = (or_more(claim.sent), or_more(claim.ok));
+        }
+        _ => {}
+    }
+    monitored
+}

@@ -1,0 +1,389 @@
+//! The states that a search has reached, and the runs from them.
+//!
+//! A run is one operation from one state. It is simulated under different ties and timings, and each such simulation is
+//! a *draw*. A *level* has the runs for sequences of one length. Its [lane](super::lanes) decides when a run gets the
+//! next draws.
+
+use std::ops::Range;
+use std::sync::Arc;
+
+use serde::Serialize;
+
+use super::derive::sequence_count;
+use super::play::{LevelRun, RunEnd, RunProgress, SequenceMove, SequenceResult};
+use super::space::SearchSpace;
+use crate::base::collections::{BTreeMap, FlatMap, StableSort as _};
+use crate::base::rng::Stream;
+use crate::state::chance::DrawScript;
+use crate::tools::explore::requirements::likeness::has_unlisted_chance;
+use crate::tools::explore::scheduler::recipe::RunRecipe;
+
+/// The runs of a search.
+#[derive(Clone, Debug)]
+pub(crate) struct SequenceTree {
+    /// All runs listed so far, beginning with one run of the set-up for each seed. [`Self::close`] sorts them by length,
+    /// and appends the random ones.
+    pub(crate) runs: Vec<TreeRun>,
+    /// The results of the first runs, up to one that has draws left to play. Empty until [`Self::close`].
+    pub(crate) results: Vec<SequenceResult>,
+    /// The number of operations in the longest sequences that count.
+    pub(crate) depth: usize,
+    pub(crate) is_interrupted: bool,
+    /// Whether the search is known to leave out some tie, timing or cluster state.
+    pub(crate) is_sample: bool,
+    pub(crate) states: Vec<TreeState>,
+    /// For each level, the indexes of the states whose runs are not listed yet.
+    pub(crate) waiting: Vec<Vec<usize>>,
+    /// For each level, how many states have their runs listed: of the others, and of the [first](TreeState::is_first) ones.
+    pub(crate) admitted_counts: Vec<[usize; 2]>,
+    /// Maps the hash of a state, and whether it [is first](TreeState::is_first), to its index in `states`.
+    seen: BTreeMap<(u64, bool), usize>,
+    /// How many states of each level have each of the two [placements](RunEnd::placements).
+    placements: [BTreeMap<(usize, u64), usize>; 2],
+    /// For each broken requirement, the length of the shortest sequence that breaks it.
+    broken: FlatMap<usize, usize>,
+    lots: Stream,
+}
+
+#[derive(Clone, Debug, Default)]
+pub(crate) struct TreeRun {
+    pub(crate) seed: u64,
+    /// The set-up and the operations that lead to the state from which this run starts. Its length is the level.
+    pub(crate) path: Arc<[SequenceMove]>,
+    /// The index of the operation, or `None` for the set-up.
+    pub(crate) operation: Option<usize>,
+    /// The index of the state from which the run starts, or `None` for the set-up.
+    pub(crate) state: Option<usize>,
+    /// The number of draws that the run has been granted.
+    pub(crate) granted_count: usize,
+    /// The whole recipe of a random run, which has one draw and continues from no state.
+    pub(crate) random: Option<Box<RunRecipe>>,
+    pub(crate) progress: RunProgress,
+    /// Whether any operation of the sequence has no visible bearing on a requirement.
+    pub(crate) is_unrelated: bool,
+    /// The index of the state that the run reaches with default ties and timing. None for the longest sequences.
+    next: Option<usize>,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) struct TreeState {
+    /// The index of the first run that reached this state. `script` has the decisions with which it did.
+    run: usize,
+    script: DrawScript,
+    /// The level of the runs from this state.
+    level: usize,
+    /// Whether this state is reached with default ties and timing only. Such states are enough to cover every sequence.
+    pub(crate) is_first: bool,
+    /// Whether the runs from an equal state, which is no further from the set-up, stand for those from this one.
+    pub(crate) is_repeat: bool,
+    pub(crate) turn: StateTurn,
+    /// For each operation, the index of the first one that has the same effect in this state.
+    operations: Vec<u32>,
+    /// For each operation, the index of the run that simulates it, or an equivalent one, from this state. Empty if the
+    /// search does not continue from here.
+    runs: Vec<Option<u32>>,
+}
+
+/// The sort key of a state among those that wait.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct StateTurn {
+    /// Whether an operation with no visible bearing on a requirement has led to the state.
+    pub(crate) is_unrelated: bool,
+    /// Whether an earlier state of the level has the same placement of the tasks that can concern a requirement.
+    pub(crate) has_known_placement: bool,
+    /// How many earlier states of the level have the same placement of the services that a requirement names. So a rare
+    /// one does not wait behind the many ways to place their neighbours.
+    same_count: usize,
+    lot: u64,
+}
+
+/// How much of all sequences a search has covered.
+#[derive(Clone, Copy, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct Coverage {
+    /// The greatest number of operations. A search ends early once every requirement is broken.
+    pub depth: usize,
+    /// The number of sequences of up to `depth` operations, for all seeds.
+    pub sequences: u64,
+    /// The number of sequences that were simulated, or are equivalent to one that was.
+    pub covered: u64,
+    /// The number of directed runs. Each simulates one operation, or the set-up, with one combination of ties and timing.
+    pub runs: usize,
+}
+
+impl TreeState {
+    /// Returns the indexes of the operations that have different effects in this state.
+    pub(crate) fn distinct_operations(&self) -> impl Iterator<Item = usize> {
+        (0..self.operations.len()).filter(|&it| self.operations[it] as usize == it)
+    }
+}
+
+impl TreeRun {
+    /// Returns the indexes of all operations of the sequence, including this run's own.
+    pub(crate) fn operations(&self) -> Vec<usize> {
+        if let Some(recipe) = &self.random {
+            return recipe.operations.clone();
+        }
+        self.path
+            .iter()
+            .filter_map(|it| it.0)
+            .chain(self.operation)
+            .collect()
+    }
+
+    pub(crate) fn level(&self) -> usize {
+        self.random
+            .as_ref()
+            .map_or(self.path.len(), |it| it.operations.len())
+    }
+
+    /// Whether the run has played the draws that it was granted, or has no more.
+    pub(crate) const fn is_played(&self) -> bool {
+        self.progress.is_done || self.progress.result.draws >= self.granted_count
+    }
+}
+
+impl SequenceTree {
+    /// The tree with the runs of the set-up.
+    pub(crate) fn new(space: &SearchSpace) -> Self {
+        let search = &space.search;
+        let seed_count = search
+            .seed_count
+            .clamp(1, search.run_count_max.max(1) as u64);
+        let starts = (0..seed_count).map(|offset| TreeRun {
+            seed: space.scenario.seed.wrapping_add(offset),
+            ..TreeRun::default()
+        });
+        Self {
+            runs: starts.collect(),
+            results: Vec::new(),
+            depth: 0,
+            is_interrupted: false,
+            is_sample: space.may_start_better || has_unlisted_chance(&space.scenario),
+            states: Vec::new(),
+            waiting: vec![Vec::new(); search.depth + 1],
+            admitted_counts: vec![[0; 2]; search.depth + 1],
+            seen: BTreeMap::new(),
+            placements: Default::default(),
+            broken: FlatMap::new(),
+            lots: Stream::new(space.scenario.seed, "sequences"),
+        }
+    }
+
+    pub(crate) fn state_of(&self, run: &TreeRun) -> Option<&TreeState> {
+        run.state.map(|it| &self.states[it])
+    }
+
+    pub(crate) fn is_first(&self, run: &TreeRun) -> bool {
+        self.state_of(run).is_none_or(|it| it.is_first)
+    }
+
+    /// Whether a search for every choice has to try every draw of a run.
+    pub(crate) fn is_needed(&self, run: &TreeRun) -> bool {
+        self.state_of(run).is_none_or(|it| !it.is_repeat)
+    }
+
+    /// Returns the length of sequences that is enough to break every requirement, if all are broken.
+    pub(crate) fn breaking_length(&self, space: &SearchSpace) -> Option<usize> {
+        let lengths = self.broken.values().copied();
+        (self.broken.len() == space.requirements.len()).then(|| lengths.max().unwrap_or(0))
+    }
+
+    /// Takes the further draws of the run with this index, and the states in which they have ended.
+    pub(crate) fn add(&mut self, index: usize, played: LevelRun) {
+        let LevelRun { progress, ends } = played;
+        let (run, result) = (&self.runs[index], &progress.result);
+        for &requirement in &result.broken {
+            let length = self.broken.entry(requirement).or_insert(usize::MAX);
+            *length = run.level().min(*length);
+        }
+        self.is_sample |= progress.is_done && !result.is_whole && self.is_needed(run);
+        let has_first_end = run.progress.result.draws == 0 && self.is_first(run);
+        self.runs[index].progress = progress;
+        for (number, end) in ends.into_iter().enumerate() {
+            let is_first = has_first_end && number == 0;
+            let state = self.add_state(index, end, is_first);
+            if is_first {
+                self.runs[index].next = Some(state);
+            }
+        }
+    }
+
+    /// Returns the index of the state in which a draw has ended. That is a new one unless the search has it already.
+    fn add_state(&mut self, run: usize, end: RunEnd, is_first: bool) -> usize {
+        let (level, new) = (self.runs[run].level() + 1, self.states.len());
+        let equal = [true, false].map(|kind| self.seen.get(&(end.key?, kind)).copied());
+        // The queue serves all levels in turn, so an equal state may be further from the set-up than this one. Fewer
+        // operations can then follow it, and it cannot stand for this one.
+        let [first, other] = equal.map(|it| it.filter(|&it| self.states[it].level <= level));
+        // A first state is kept beside an equal one that is not first, because a sample may not continue from that.
+        if let Some(known) = first.or(other.filter(|_| !is_first)) {
+            return known;
+        }
+        for index in equal.into_iter().flatten() {
+            self.states[index].is_repeat |= self.states[index].level > level;
+        }
+        self.seen.extend(end.key.map(|key| ((key, is_first), new)));
+        let [related_count, same_count] = [0, 1].map(|kind| {
+            let count = self.placements[kind]
+                .entry((level, end.placements[kind]))
+                .or_default();
+            std::mem::replace(count, *count + 1)
+        });
+        self.states.push(TreeState {
+            run,
+            script: end.script,
+            level,
+            is_first,
+            is_repeat: other.is_some(),
+            turn: StateTurn {
+                is_unrelated: self.runs[run].is_unrelated,
+                has_known_placement: related_count > 0,
+                same_count,
+                lot: self.lots.next_u64(),
+            },
+            operations: end.operations,
+            runs: Vec::new(),
+        });
+        self.waiting[level].push(new);
+        new
+    }
+
+    /// Lists a run for each distinct operation that can follow a state, and returns the indexes of these runs.
+    pub(crate) fn expand(&mut self, space: &SearchSpace, index: usize) -> Range<usize> {
+        let (before, state) = (self.runs.len(), &mut self.states[index]);
+        let from = &self.runs[state.run];
+        let path: Arc<[SequenceMove]> = from
+            .path
+            .iter()
+            .cloned()
+            .chain([(from.operation, state.script.clone())])
+            .collect();
+        let (seed, is_unrelated, done) = (from.seed, from.is_unrelated, from.operations());
+        self.depth = self.depth.max(state.level);
+        for (operation, &same) in state.operations.iter().enumerate() {
+            let run = match state.runs.get(same as usize) {
+                _ if !space.may_follow(&done, operation) => None,
+                Some(&Some(run)) => Some(run),
+                _ => {
+                    self.runs.push(TreeRun {
+                        seed,
+                        path: Arc::clone(&path),
+                        operation: Some(operation),
+                        state: Some(index),
+                        is_unrelated: is_unrelated
+                            || space.unrelated.has_operation(&space.operations[operation]),
+                        ..TreeRun::default()
+                    });
+                    Some(short(self.runs.len() - 1))
+                }
+            };
+            state.runs.push(run);
+        }
+        before..self.runs.len()
+    }
+
+    /// Ends the listing. Drops the runs that got no draw, and sorts the others so that the first run to break a
+    /// requirement has a shortest sequence.
+    pub(crate) fn close(&mut self, space: &SearchSpace, spent_count: usize) {
+        let breaking_length = self.breaking_length(space);
+        self.depth = breaking_length.unwrap_or(space.search.depth);
+        let is_over = self.is_interrupted || breaking_length.is_some() && space.ends_early();
+        if is_over {
+            for run in &mut self.runs {
+                run.granted_count = run.progress.result.draws;
+            }
+        }
+        let mut waiting = self.waiting[..=self.depth].iter().flatten();
+        let mut skipped = self.runs.iter().filter(|it| it.granted_count == 0);
+        self.is_sample |= waiting.any(|&it| !self.states[it].is_repeat)
+            || skipped.any(|it| it.level() <= self.depth && self.is_needed(it));
+        let mut order: Vec<usize> = (0..self.runs.len()).collect();
+        order.retain(|&it| self.runs[it].granted_count > 0);
+        order.order_by_key(|&it| {
+            let run = &self.runs[it];
+            (run.level(), !self.is_first(run), run.state)
+        });
+        let mut numbers = vec![None; self.runs.len()];
+        for (number, &index) in order.iter().enumerate() {
+            numbers[index] = Some(short(number));
+        }
+        for run in self.states.iter_mut().flat_map(|it| &mut it.runs) {
+            *run = run.and_then(|it| numbers[it as usize]);
+        }
+        let mut runs: Vec<_> = std::mem::take(&mut self.runs)
+            .into_iter()
+            .map(Some)
+            .collect();
+        self.runs = order.iter().filter_map(|&it| runs[it].take()).collect();
+        let played = self.runs.iter().take_while(|it| it.is_played());
+        self.results = played.map(|it| it.progress.result.clone()).collect();
+        for run in self.runs.iter_mut().filter(|it| it.is_played()) {
+            run.progress.close();
+        }
+        if !is_over {
+            let random = space.random_runs(spent_count).into_iter();
+            self.runs.extend(random.map(|recipe| TreeRun {
+                seed: recipe.seed,
+                granted_count: 1,
+                random: Some(Box::new(recipe)),
+                ..TreeRun::default()
+            }));
+        }
+    }
+
+    /// Returns those of `results` that belong to directed runs.
+    pub(crate) fn directed<'r>(&self, results: &'r [SequenceResult]) -> &'r [SequenceResult] {
+        &results[..results
+            .len()
+            .min(self.runs.partition_point(|it| it.random.is_none()))]
+    }
+
+    /// Returns the directed runs of the set-up, one for each seed.
+    pub(crate) fn starts(&self) -> impl Iterator<Item = &TreeRun> {
+        (self.runs.iter()).take_while(|it| it.operation.is_none() && it.random.is_none())
+    }
+
+    /// Whether `results`, which belong to the first runs, have tried every choice.
+    pub(crate) fn has_every_choice(&self, results: &[SequenceResult]) -> bool {
+        let mut all = self.runs.iter().zip(self.directed(results));
+        !self.is_sample
+            && all.all(|(run, it)| it.is_whole || run.level() > self.depth || !self.is_needed(run))
+    }
+
+    /// Counts the sequences that the finished runs cover, including those that pass through equivalent states.
+    pub(crate) fn coverage(&self, space: &SearchSpace, results: &[SequenceResult]) -> Coverage {
+        let sequences = sequence_count(&space.operations, self.depth)
+            .saturating_mul(space.search.seed_count.max(1));
+        // For each state, the number of sequences of the current length that lead to it.
+        let mut ways = vec![0_u64; self.states.len()];
+        for state in self.starts().filter_map(|it| it.next) {
+            ways[state] += 1;
+        }
+        let mut covered = 0_u64;
+        for _ in 0..self.depth {
+            let counts = std::mem::replace(&mut ways, vec![0; self.states.len()]);
+            for (state, count) in self.states.iter().zip(counts) {
+                let runs = state.runs.iter().flatten().map(|&it| it as usize);
+                for run in runs.filter(|&it| it < results.len()) {
+                    covered = covered.saturating_add(count);
+                    if let Some(next) = self.runs[run].next {
+                        ways[next] = ways[next].saturating_add(count);
+                    }
+                }
+            }
+        }
+        Coverage {
+            depth: self.depth,
+            sequences,
+            covered,
+            runs: self.directed(results).iter().map(|it| it.draws).sum(),
+        }
+    }
+}
+
+/// Narrows an index to 32 bits to save memory, since every state stores indexes for each operation.
+pub(crate) fn short(number: usize) -> u32 {
+    u32::try_from(number).unwrap_or(u32::MAX)
+}

@@ -1,0 +1,58 @@
+//! Runs a scenario exactly as `swarmlab run` does. A search runs an altered copy of the scenario, so it needs this run
+//! to notice that the original fails.
+
+use super::requirement::is_lasting;
+use crate::base::diagnostic::Diagnostics;
+use crate::run::report::outcome::Outcome;
+use crate::run::report::problems::{Problem, ProblemSeverity};
+use crate::run::report::verdict::Verdict;
+use crate::run::scenario::ParsedScenario;
+use crate::run::simulation::{End, RunOptions};
+use crate::state::message::listed;
+
+/// Runs the scenario as written and adds its errors to `problems`. Notes in the verdict whether the run was aborted,
+/// and which expectations the search does not check under failures.
+pub(crate) fn judge(
+    scenario: &ParsedScenario,
+    options: &RunOptions,
+    problems: &mut Vec<Problem>,
+    verdict: &mut Verdict,
+) -> Result<(), Diagnostics> {
+    let untraced = RunOptions {
+        untraced: true,
+        ..options.clone()
+    };
+    let outcome = Outcome::of_run(scenario, &untraced)?;
+    for problem in outcome.problems {
+        let text = problem.to_string();
+        // Such a step comes from `--set`, and is what the user has asked about.
+        if problem.line() == Some(0)
+            && problem.severity() == ProblemSeverity::Warning
+            && !verdict.is_aborted()
+        {
+            verdict.cut_short.push(format!(
+                "an added step had no effect, so it was not tested ({text})"
+            ));
+        }
+        let is_known = problems.iter().any(|it| it.to_string() == text);
+        if problem.severity() == ProblemSeverity::Error && !is_known {
+            problems.push(problem);
+        }
+    }
+    if outcome.end == End::TooManyEvents && !verdict.is_aborted() {
+        outcome
+            .verdict
+            .cut_short
+            .into_iter()
+            .for_each(|it| verdict.abort(it));
+    }
+    let momentary = scenario.expectations.iter().filter(|it| !is_lasting(it));
+    let lines: Vec<String> = momentary.map(|it| it.span.line.to_string()).collect();
+    if !lines.is_empty() {
+        let (plural, lines) = (if lines.len() == 1 { "" } else { "s" }, listed(&lines));
+        verdict.cut_short.push(format!(
+            "failures were not tested against the expectation{plural} in line{plural} {lines}. Only `always` and `at: end` are checked under failures"
+        ));
+    }
+    Ok(())
+}

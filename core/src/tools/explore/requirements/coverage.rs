@@ -1,0 +1,99 @@
+//! Decides for which requirements the directed runs have tried every choice, and says what they left out for the others.
+
+use super::requirement::Requirement;
+use crate::base::collections::{FlatMap, StableSort as _};
+use crate::run::report::verdict::{Certainty, CertaintyKind, Verdict};
+use crate::run::simulation::{Simulation, ToleranceDoubt};
+use crate::state::message::listed;
+
+/// What the runs of a search have shown of one requirement.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum SearchEvidence {
+    Broken,
+    /// No run has tested the requirement, or the search was interrupted.
+    Undecided,
+    /// No run has broken the requirement. The list says what was left untried; if it is empty, the directed runs
+    /// have tried every choice.
+    Holds(Vec<CoverageGap>),
+}
+
+/// What a search has left out, although it could break a requirement.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum CoverageGap {
+    /// Some ties, timings, failures or sequences of operations were not tried.
+    Choices,
+    /// `--moments` has dropped some moments, or has no room for each second before a step.
+    Moments,
+    /// The requirement's time limit was running during a leader election, which any number of split votes can prolong.
+    SplitVotes,
+    /// A run came within 100 ms of the requirement's time limit, and a failure between the moments that were tried can
+    /// add that much.
+    Margin,
+    /// A failure's effect can overlap with that of a later step. The worst time to fail may then lie between the
+    /// moments that were tried.
+    LaterStep,
+}
+
+impl SearchEvidence {
+    /// Returns [`Self::Holds`] with each [`CoverageGap`] whose flag is true.
+    pub(crate) fn holds(gaps: &[(CoverageGap, bool)]) -> Self {
+        Self::Holds(gaps.iter().filter(|it| it.1).map(|it| it.0).collect())
+    }
+
+    /// Returns how much was tried against the requirement. None if it is broken.
+    pub(crate) fn certainty(&self) -> Option<CertaintyKind> {
+        match self {
+            Self::Broken => None,
+            Self::Undecided => Some(CertaintyKind::NotDecided),
+            Self::Holds(gaps) if gaps.is_empty() => Some(CertaintyKind::EveryChoice),
+            Self::Holds(_) => Some(CertaintyKind::Sample),
+        }
+    }
+}
+
+/// Gives a verdict the certainty of its least certain unbroken requirement, and notes what the search has left
+/// out. If no requirement holds, `of_runs` is used unchanged.
+pub(crate) fn certify<'r>(
+    verdict: &mut Verdict,
+    mut of_runs: Certainty,
+    all: impl Iterator<Item = (&'r Requirement, &'r SearchEvidence)>,
+) {
+    let (mut gaps, mut does_any_hold) = (FlatMap::<CoverageGap, Vec<String>>::new(), false);
+    for (requirement, evidence) in all {
+        let SearchEvidence::Holds(own) = evidence else {
+            continue;
+        };
+        does_any_hold = true;
+        for &gap in own {
+            gaps.entry(gap)
+                .or_default()
+                .push(format!("`{}`", requirement.title()));
+        }
+    }
+    if does_any_hold {
+        of_runs.kind = if gaps.is_empty() {
+            CertaintyKind::EveryChoice
+        } else {
+            CertaintyKind::Sample
+        };
+    }
+    verdict.set_certainty(of_runs, gaps.contains_key(&CoverageGap::Choices));
+    for (gap, titles) in gaps {
+        let titles = listed(&titles);
+        verdict.cut_short.push(match gap {
+            CoverageGap::Choices => continue,
+            CoverageGap::Moments => "failures were tested only at some moments. Raise `--moments` to test more".to_owned(),
+            CoverageGap::SplitVotes => format!("whether an election with split votes exceeds the time limit of {titles}"),
+            CoverageGap::Margin => format!("whether a failure at another moment exceeds the time limit of {titles}, which a run has almost reached"),
+            CoverageGap::LaterStep => format!("whether a failure whose effect lasts into a later step exceeds the time limit of {titles}"),
+        });
+    }
+}
+
+/// Adds to `known` the requirements whose time limit could be exceeded in a run much like `run`. Keeps `known` sorted and
+/// free of duplicates.
+pub(crate) fn note_doubts(known: &mut Vec<(usize, ToleranceDoubt)>, run: &Simulation) {
+    known.extend(run.tolerance_doubts());
+    known.order();
+    known.dedup();
+}

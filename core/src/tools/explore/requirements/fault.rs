@@ -1,0 +1,95 @@
+//! The faults that `check` injects: each begins, lasts for a while, and is reverted.
+//!
+//! Left out: faults that are never reverted (`plan` shows the loss of each node), slow links and lost
+//! disks. The end of a partition heals the whole network, as the step `heal` does.
+
+use std::cmp::Ordering;
+use std::fmt;
+
+use serde::Serialize;
+
+use crate::base::time::SimTime;
+use crate::run::scenario::Step;
+use crate::state::message::{AnyOf, Message};
+
+pub use crate::run::scenario::{FaultKind as Kind, FaultTarget as Target};
+/// A fault that lasts for a while.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", schemars(rename = "Fault"))]
+pub struct TimedFault {
+    /// When the fault is injected.
+    pub at_ns: SimTime,
+    /// When the fault is reverted.
+    pub until_ns: SimTime,
+    /// The kind and the target of the fault.
+    #[serde(flatten)]
+    pub mishap: Mishap,
+}
+
+/// A kind of fault and its target.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct Mishap {
+    /// The kind of fault.
+    pub kind: Kind,
+    /// The node, the label or the task that it affects.
+    pub subject: String,
+}
+
+/// The seed and the faults of one test. A check runs it once, or several times with different ties and timing.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct Case {
+    /// The seed.
+    pub seed: u64,
+    /// The faults in order of time.
+    pub faults: Vec<TimedFault>,
+}
+
+impl Case {
+    pub(crate) const fn without_faults(seed: u64) -> Self {
+        Self {
+            seed,
+            faults: Vec::new(),
+        }
+    }
+
+    /// Returns the time of the first fault, or the start of the run if there is none.
+    pub(crate) fn first_at(&self) -> SimTime {
+        self.faults.first().map_or(SimTime::ZERO, |it| it.at_ns)
+    }
+
+    /// Orders the cases of a check. Of two with equal effects, a report shows the first. That should be the one with fewer
+    /// faults, and then the one whose faults do not overlap.
+    pub(crate) fn report_order(&self, other: &Self) -> Ordering {
+        let kind = |it: &Self| {
+            let overlaps = matches!(&it.faults[..], [a, b, ..] if b.at_ns <= a.until_ns);
+            (it.faults.len(), overlaps)
+        };
+        (kind(self), self).cmp(&(kind(other), other))
+    }
+}
+
+impl TimedFault {
+    /// The steps of a scenario that inject the fault and revert it.
+    pub fn steps(&self) -> impl Iterator<Item = Step> {
+        let Mishap { kind, subject } = &self.mishap;
+        let (begin, end) = kind.actions(subject);
+        let end = end.map(|action| Step::new(self.until_ns, action));
+        std::iter::once(Step::new(self.at_ns, begin)).chain(end)
+    }
+}
+
+impl Mishap {
+    /// The fault in words.
+    pub fn message(&self) -> Message {
+        self.kind.happens_to(AnyOf::names(&[&self.subject]))
+    }
+}
+
+impl fmt::Display for Mishap {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.message().fmt(f)
+    }
+}

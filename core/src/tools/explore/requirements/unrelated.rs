@@ -1,0 +1,131 @@
+//! Finds the services and the workers that have no visible bearing on any requirement.
+//!
+//! A search that only samples spends its runs on the related ones first. To try every choice, it still has to try all.
+
+use super::fault::{Mishap, Target};
+use super::requirement::MonitoredRequirement;
+use crate::base::collections::{FlatMap, FlatSet};
+use crate::base::ids::NodeId;
+use crate::manager::orchestrator::task::{node_meets, parse_constraints};
+use crate::run::scenario::Operation;
+use crate::state::facts::digest_all;
+use crate::state::model::{Availability, Node, NodeRole, Service, TaskName};
+use crate::swarm::Swarm;
+use crate::tools::rehearse::live_nodes;
+
+/// The services that cannot share a node with a service of a requirement, even indirectly, and the workers that only
+/// these unrelated services can use.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Unrelated {
+    pub(crate) services: FlatSet<String>,
+    workers: FlatSet<String>,
+    /// The services that are related, but that no requirement names.
+    neighbours: FlatSet<String>,
+}
+
+/// Returns the active nodes that meet the constraints of a service.
+pub(crate) fn eligible_nodes<'s>(swarm: &'s Swarm, service: &Service) -> Vec<&'s Node> {
+    let constraints = parse_constraints(&service.spec.task.placement.constraints);
+    let active = live_nodes(swarm).filter(|it| it.spec.availability == Availability::Active);
+    active
+        .filter(|it| node_meets(&constraints, it, &swarm.kernel.ids))
+        .collect()
+}
+
+impl Unrelated {
+    /// Finds the unrelated services and workers. There are none if a requirement is about anything but services of this
+    /// swarm.
+    pub(crate) fn of(swarm: &Swarm, requirements: &[MonitoredRequirement]) -> Self {
+        let store = &swarm.kernel.store;
+        let named: FlatSet<&str> = requirements
+            .iter()
+            .flat_map(|it| it.main_services(swarm))
+            .collect();
+        if named.is_empty()
+            || requirements
+                .iter()
+                .any(|it| it.main_services(swarm).is_empty())
+            || named.iter().any(|it| store.service_by_name(it).is_none())
+        {
+            return Self::default();
+        }
+        let mut others: Vec<_> = store
+            .services()
+            .map(|it| (it, eligible_nodes(swarm, it)))
+            .collect();
+        let (mut used, mut neighbours) = (FlatSet::<NodeId>::new(), FlatSet::new());
+        while let Some(index) = others.iter().position(|(service, nodes)| {
+            named.contains(&service.name()) || nodes.iter().any(|it| used.contains(&it.id))
+        }) {
+            let (service, nodes) = others.swap_remove(index);
+            if !named.contains(&service.name()) {
+                neighbours.insert(service.name().to_owned());
+            }
+            // Related services make their nodes related. A global service that no requirement names does not, because
+            // its tasks never move between nodes.
+            if named.contains(&service.name()) || !service.spec.mode.is_of_nodes() {
+                used.extend(nodes.iter().map(|it| it.id));
+            }
+        }
+        let workers = live_nodes(swarm).filter(|it| {
+            it.role != NodeRole::Manager
+                && it.spec.availability == Availability::Active
+                && !used.contains(&it.id)
+        });
+        Self {
+            services: others.iter().map(|it| it.0.name().to_owned()).collect(),
+            workers: workers.map(|it| it.hostname().to_owned()).collect(),
+            neighbours,
+        }
+    }
+
+    /// Hashes where the tasks of the related services are, and where those of the services that a requirement names are.
+    /// Nodes that differ only in their names are interchangeable.
+    pub(crate) fn placements(&self, swarm: &Swarm) -> [u64; 2] {
+        let related = self.placement(swarm, &FlatSet::new());
+        if self.neighbours.is_empty() {
+            return [related; 2];
+        }
+        [related, self.placement(swarm, &self.neighbours)]
+    }
+
+    fn placement(&self, swarm: &Swarm, ignored: &FlatSet<String>) -> u64 {
+        let store = &swarm.kernel.store;
+        let mut on_node = FlatMap::<NodeId, Vec<&str>>::new();
+        for service in store
+            .services()
+            .filter(|it| !self.services.contains(it.name()) && !ignored.contains(it.name()))
+        {
+            let tasks = store
+                .tasks_of_service(service.id)
+                .filter(|it| it.is_wanted());
+            for node in tasks.filter_map(|it| it.node_id) {
+                on_node.entry(node).or_default().push(service.name());
+            }
+        }
+        digest_all(on_node.iter().filter_map(|(&id, services)| {
+            let node = store.node(id)?;
+            let labels: Vec<_> = node.spec.annotations.labels.iter().collect();
+            Some((node.role == NodeRole::Manager, labels, services))
+        }))
+    }
+
+    pub(crate) fn has_failure(&self, failure: &Mishap) -> bool {
+        match failure.kind.target() {
+            Target::Task => self
+                .services
+                .contains(TaskName::parse(&failure.subject).service),
+            Target::Node => self.workers.contains(&failure.subject),
+            Target::Zone => false,
+        }
+    }
+
+    pub(crate) fn has_operation(&self, operation: &Operation) -> bool {
+        let names = if operation.is_on_nodes() {
+            &self.workers
+        } else {
+            &self.services
+        };
+        names.contains(&operation.subject)
+    }
+}

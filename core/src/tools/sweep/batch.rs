@@ -1,0 +1,183 @@
+//! Implements `Batch` for a sweep, so that its runs can be split into shards and resumed.
+
+use serde::{Deserialize, Serialize};
+use serde_json::{Map, Value};
+
+use super::facts::FactPool;
+use super::{Summary, Sweep, Variation};
+use crate::base::collections::CollectTree as _;
+use crate::base::mask::ValueMask;
+use crate::run::report::outcome::Outcome;
+use crate::run::report::variants::VariantOutcome;
+use crate::run::scenario::ParsedScenario;
+use crate::run::simulation::{Budget, Prepared};
+use crate::tools::batch::{Batch, BatchIds, BatchInput, Header, Invalid, from_line, to_line};
+
+/// The runs of a sweep: variant by variant, seed by seed.
+#[derive(Clone, Debug)]
+pub struct SweepBatch {
+    ids: BatchIds,
+    input: BatchInput,
+    sweep: Sweep,
+    pub(crate) budget: Budget,
+    mask: ValueMask,
+    /// The values of each varied parameter as JSON.
+    values: Vec<Vec<Value>>,
+}
+
+/// Keeps the scenario of the last variant, so that it is parsed once for all seeds.
+#[derive(Debug, Default)]
+pub struct SweepPlayer {
+    last: Option<(usize, ParsedScenario, Prepared)>,
+    facts: FactPool,
+}
+
+/// The record of one run of a sweep.
+#[derive(Debug, Serialize)]
+#[cfg_attr(
+    feature = "schema",
+    derive(schemars::JsonSchema),
+    schemars(rename = "Run")
+)]
+pub struct SweepRecord<'r> {
+    #[serde(flatten)]
+    header: Header,
+    /// `batch` without the version of swarmlab. Version 0.1.0 did not write it.
+    #[serde(default, skip_serializing_if = "str::is_empty")]
+    job: &'r str,
+    /// The values of the parameters, by name.
+    values: Map<String, Value>,
+    /// The seed.
+    seed: u64,
+    /// The result.
+    outcome: &'r Outcome,
+    /// The outcome in the form of an experiment's variant, with only the facts that show a problem. Versions before 0.3
+    /// did not write this key.
+    variant: &'r VariantOutcome,
+    /// What `--resume` reads back. Its form may change with any version.
+    #[cfg_attr(feature = "schema", schemars(with = "Map<String, Value>"))]
+    summary: &'r Summary,
+}
+
+#[derive(Deserialize)]
+struct StoredSweepRun {
+    summary: Summary,
+}
+
+impl SweepBatch {
+    /// Prepares the runs of a sweep over a scenario. `budget` limits each run.
+    pub fn prepare(input: BatchInput, sweep: Sweep, budget: Budget) -> Self {
+        let variations = sweep.variations.iter();
+        let named: Vec<_> = variations
+            .clone()
+            .map(|one| (&one.name, &one.values))
+            .collect();
+        Self {
+            ids: input.ids(&serde_json::json!({ "sweep": (named, sweep.seeds) })),
+            values: variations.map(Variation::json_values).collect(),
+            input,
+            sweep,
+            budget,
+            mask: ValueMask::default(),
+        }
+    }
+
+    /// Sets the [mask](ParsedScenario::set_mask) that hides sensitive values in the results of all runs.
+    #[must_use]
+    pub fn masked_by(self, mask: ValueMask) -> Self {
+        Self { mask, ..self }
+    }
+
+    /// Returns the sweep, with its parameters and its number of seeds.
+    pub const fn sweep(&self) -> &Sweep {
+        &self.sweep
+    }
+}
+
+impl Batch for SweepBatch {
+    type Player = SweepPlayer;
+    type Summary = Summary;
+
+    fn id(&self) -> &str {
+        &self.ids.batch
+    }
+
+    fn job_id(&self) -> &str {
+        &self.ids.job
+    }
+
+    fn run_count(&self) -> usize {
+        self.sweep.run_count()
+    }
+
+    fn play(
+        &self,
+        player: &mut SweepPlayer,
+        number: usize,
+        records: Option<&mut String>,
+    ) -> Result<Summary, Invalid> {
+        let Self { input, sweep, .. } = self;
+        let invalid = |diagnostics| Invalid {
+            settings: sweep.settings(number),
+            diagnostics,
+        };
+        let variant = number / sweep.runs_per_variant();
+        let known = match player.last.take() {
+            Some(known) if known.0 == variant => known,
+            _ => {
+                let mut scenario = input.parse(&sweep.settings(number)).map_err(invalid)?;
+                scenario.set_mask(self.mask.clone());
+                let prepared = Prepared::new(&scenario);
+                (variant, scenario, prepared)
+            }
+        };
+        let (_, scenario, prepared) = player.last.insert(known);
+        let mut options = input.run_options(self.budget);
+        let offset = (number % sweep.runs_per_variant()) as u64;
+        let seed = options.seed.unwrap_or(scenario.seed).wrapping_add(offset);
+        options.seed = Some(seed);
+        options.tie_rule = sweep.seeds.map(|_| scenario.tie_rule_for_odds());
+        let (outcome, simulation) =
+            Outcome::with_simulation(scenario, prepared, &options).map_err(invalid)?;
+        let changes: Vec<String> = sweep
+            .settings(number)
+            .iter()
+            .map(ToString::to_string)
+            .collect();
+        let mut variant = VariantOutcome::of(
+            &changes.join(", "),
+            (scenario, &simulation),
+            &outcome,
+            &outcome.verdict,
+        );
+        variant.changes = changes;
+        let mut summary = Summary::of(seed, &outcome).answered(&variant);
+        let bad = variant
+            .facts
+            .iter()
+            .filter(|it| it.is_bad)
+            .cloned()
+            .collect();
+        let all = std::mem::replace(&mut variant.facts, bad);
+        summary.facts = all.into_iter().map(|it| player.facts.keep(it)).collect();
+        if let Some(records) = records {
+            let values = sweep.choices(number).zip(&self.values);
+            let values =
+                values.map(|((one, index), values)| (one.name.clone(), values[index].clone()));
+            records.push_str(&to_line(&SweepRecord {
+                header: Header::of(self, number),
+                job: self.job_id(),
+                values: values.collect_tree(),
+                seed,
+                outcome: &outcome,
+                variant: &variant,
+                summary: &summary,
+            }));
+        }
+        Ok(summary)
+    }
+
+    fn read(&self, record: &str) -> Result<Summary, String> {
+        from_line(record).map(|StoredSweepRun { summary }| summary)
+    }
+}
