@@ -168,9 +168,11 @@ export interface CellOutcome {
 
 /** How thoroughly a search has tested the requirements that it reports as met. */
 export interface Certainty {
-  /** Whether the search was exhaustive, a sample, or undecided. */
+  /** Whether the directed runs have tried every choice or a sample, or whether the search is undecided. */
   kind: CertaintyKind;
-  /** The number of runs that the result is based on. */
+  /** The number of random runs: ordinary seeded runs, with the odds of a real swarm. */
+  random_runs: number;
+  /** The number of directed runs, in which the search chose ties and timing. */
   runs: number;
   /** The number of seeds tried, if the `ties` setting or `--seeds` let seeds decide ties and timing instead of the search. */
   seeds: number | null;
@@ -181,7 +183,7 @@ export type CertaintyKind = "every-choice" | "sample" | "not-decided";
 
 /** The changes that were tested against a violated requirement. */
 export interface CheckRemedy {
-  /** Whether the change in `found` was tested with every tie and timing, or only with a sample. */
+  /** Whether the change in `found` was tested with every choice or with a sample, and in how many runs. */
   certainty: Certainty | null;
   /** The smallest change that removes the finding. */
   found: Advice | null;
@@ -279,7 +281,7 @@ export interface Coverage {
   covered: number;
   /** The greatest number of operations. A search ends early once every requirement is broken. */
   depth: number;
-  /** The number of runs. Each simulates one operation, or the set-up, with one combination of ties and timing. */
+  /** The number of directed runs. Each simulates one operation, or the set-up, with one combination of ties and timing. */
   runs: number;
   /** The number of sequences of up to `depth` operations, for all seeds. */
   sequences: number;
@@ -4221,7 +4223,7 @@ export interface TaskView {
 export interface TestedRemedy {
   /** What has to be true of the service's program for the change to be safe. */
   assumes: string | null;
-  /** Whether the change was tested with every tie and timing, or only with a sample. */
+  /** Whether the change was tested with every choice or with a sample, and in how many runs. */
   certainty: Certainty;
   /** The command that makes the change; none for new nodes. */
   command: string | null;

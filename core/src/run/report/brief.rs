@@ -147,7 +147,7 @@ impl Verdict {
                 document.headline = match failing {
                     0 => format!("{start}{with}. No requirement broke {certainty}."),
                     _ if self.error_count() > 0 => format!("{start}{with}."),
-                    _ => format!("{start}{with}. Nothing else was found {certainty}."),
+                    _ => format!("{start}{with}. The search played {}.", certainty.played()),
                 };
                 if warnings > 0 {
                     document.verdict = document.verdict.max(Rating::Warning);

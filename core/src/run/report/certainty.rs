@@ -85,6 +85,20 @@ impl Certainty {
         self
     }
 
+    /// Says which runs a search has played.
+    pub(crate) fn played(self) -> String {
+        let covered = match (self.kind, self.seeds) {
+            (_, Some(seeds)) => return format!("a sample of {}", counted(seeds, "seed")),
+            (CertaintyKind::EveryChoice, None) => "every placement, earliest and latest timings",
+            (_, None) => "a sample of placements and timings",
+        };
+        let directed = counted(self.runs, "directed run");
+        format!(
+            "{directed} ({covered}) and {}",
+            counted(self.random_runs, "random run")
+        )
+    }
+
     /// Says in a few words how a fix was tested.
     pub(crate) fn brief(self) -> String {
         match (self.kind, self.seeds) {
@@ -116,17 +130,10 @@ impl Certainty {
 
 impl fmt::Display for Certainty {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let covered = match (self.kind, self.seeds) {
-            (CertaintyKind::NotDecided, _) => return f.write_str("not decided"),
-            (_, Some(seeds)) => return write!(f, "in a sample of {}", counted(seeds, "seed")),
-            (CertaintyKind::EveryChoice, None) => "every placement, earliest and latest timings",
-            (CertaintyKind::Sample, None) => "a sample of placements and timings",
-        };
-        let (directed, random) = (
-            counted(self.runs, "directed run"),
-            counted(self.random_runs, "random run"),
-        );
-        write!(f, "in {directed} ({covered}) and {random}")
+        match self.kind {
+            CertaintyKind::NotDecided => f.write_str("not decided"),
+            CertaintyKind::EveryChoice | CertaintyKind::Sample => write!(f, "in {}", self.played()),
+        }
     }
 }
 

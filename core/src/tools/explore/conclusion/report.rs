@@ -130,6 +130,9 @@ impl SearchSummary<'_> {
             Some(certainty) if broken + untested < all && (broken > 0 || verdict.passes) => {
                 line = format!("{line}; the others held {certainty}");
             }
+            Some(certainty) if broken > 0 => {
+                line = format!("{line}. The search played {}", certainty.played());
+            }
             Some(_) => {}
         }
         line
@@ -173,7 +176,7 @@ impl SearchSummary<'_> {
                 String::new(),
             ),
             _ => case(
-                format!("The search tested {it}"),
+                format!("The search played {}", it.played()),
                 Rating::Good,
                 String::new(),
             ),

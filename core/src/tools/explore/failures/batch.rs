@@ -20,6 +20,7 @@ use crate::tools::batch::{
 use crate::tools::explore::requirements::fault::Case;
 use crate::tools::explore::requirements::requirement::{Cost, Requirement};
 use crate::tools::explore::scheduler::GoOn;
+use crate::tools::explore::scheduler::rounds::FINISH_FACTOR;
 
 /// The runs of a check, by seed and then by the time of their first fault.
 #[derive(Clone, Debug)]
@@ -145,7 +146,12 @@ impl CaseBatch {
     /// batch.
     pub fn allow_proof(&mut self) {
         let is_listed = self.level().is_none();
-        self.check.lift_limit();
+        let finish_count = self
+            .check
+            .search
+            .run_count_max
+            .saturating_mul(FINISH_FACTOR);
+        self.check.lift_limit(finish_count);
         if is_listed {
             self.list(&|_, _| true);
         }

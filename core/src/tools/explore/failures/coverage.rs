@@ -45,6 +45,11 @@ impl Check {
             || likeness::has_unlisted_chance(&self.scenario)
     }
 
+    /// Whether a failure between the chosen moments could break some requirement.
+    pub(crate) fn has_untried_moments(&self) -> bool {
+        (0..self.requirements.len()).any(|it| self.has_later_step(it) || self.lacks_moments(it))
+    }
+
     /// Whether the check has every failure at the chosen moments.
     fn has_all_failures(&self) -> bool {
         let singles = self.cases.iter().filter(|it| it.faults.len() == 1).count();
@@ -70,8 +75,7 @@ impl Check {
             self.has_all_cases()
                 && !self.lacks_choices()
                 && !tally.is_sample
-                && !(0..self.requirements.len())
-                    .any(|it| self.has_later_step(it) || self.lacks_moments(it)),
+                && !self.has_untried_moments(),
             [tally.count, tally.random_count],
             self.draws.is_none().then_some(seeds),
         )

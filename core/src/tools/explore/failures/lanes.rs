@@ -15,7 +15,7 @@ use crate::base::rng::Stream;
 use crate::tools::explore::requirements::fault::{Case, Kind, Mishap, Target, TimedFault};
 use crate::tools::explore::scheduler::GoOn;
 use crate::tools::explore::scheduler::rounds::{
-    DrawBudget, FINISH_FACTOR, Lane, LaneOutlook, LaneSource, RANK_STEP, Scheduler, rank_of,
+    DrawBudget, Lane, LaneOutlook, LaneSource, RANK_STEP, Scheduler, rank_of,
 };
 
 /// The state of a check that tries ties and timings. Lane 0 is the set-up, and the others are cases with faults.
@@ -27,8 +27,8 @@ pub(crate) struct CaseLanes {
     /// The case of each lane, with what its turns have played.
     lanes: Vec<(Case, Option<Box<CaseProgress>>)>,
     numbers: BTreeMap<Case, usize>,
-    /// Whether the user has set no limit on the runs.
-    pub(crate) is_unlimited: bool,
+    /// If the user has set no limit on the runs, the most that may be spent on trying every choice.
+    finish_count: Option<usize>,
 }
 
 /// Gives the [`Scheduler`] all lanes of a check at once.
@@ -42,7 +42,7 @@ impl LaneSource for CaseSource {
         std::mem::take(&mut self.lanes)
     }
 
-    fn outlook(&self) -> LaneOutlook {
+    fn outlook(&self, _: u32) -> LaneOutlook {
         LaneOutlook {
             level_count: 2,
             is_decided: false,
@@ -61,6 +61,12 @@ impl CaseLanes {
             Some(&lane) => self.scheduler.granted_count(lane),
             None => 0,
         }
+    }
+
+    /// Returns the `finish_count` for the test of a fix, if the user has set no limit. A fix can multiply the choices, as
+    /// more managers do, so its test may only take twice the runs of this check.
+    pub(crate) fn trial_finish_count(&self) -> Option<usize> {
+        self.finish_count.map(|_| 2 * self.scheduler.spent_count())
     }
 
     /// Whether the runs have not reached for any of the cases with several faults.
@@ -138,7 +144,7 @@ impl Check {
             scheduler: Scheduler::new(1, budget),
             numbers: cases.iter().cloned().zip(0..).collect_tree(),
             lanes: cases.iter().map(|it| (it.clone(), None)).collect(),
-            is_unlimited: false,
+            finish_count: None,
         });
         self.cases = cases;
         self.advance(lanes);
@@ -156,11 +162,12 @@ impl Check {
             source.is_sample |= !states.may_be_whole();
             scheduler.advance(&mut source);
             // A check goes on only with the cases that it has listed, so that a caller's numbers stay valid.
-            if draws.is_unlimited
+            if let Some(count_max) = draws.finish_count
+                && count_max > self.search.run_count_max
+                && !self.has_untried_moments()
                 && scheduler.turns().is_none()
                 && (0..draws.lanes.len()).all(|it| scheduler.granted_count(it) > 0)
             {
-                let count_max = self.search.run_count_max.saturating_mul(FINISH_FACTOR);
                 scheduler.extend(count_max, &mut source);
             }
             if *scheduler.turn_lanes() != [0] {
@@ -187,7 +194,7 @@ impl Check {
         self.cases = granted.map(|it| draws.lanes[it].0.clone()).collect();
         self.cases.order_by(Case::report_order);
         let mut left = (self.search.run_count_max).saturating_sub(draws.scheduler.spent_count());
-        if draws.is_unlimited {
+        if draws.finish_count.is_some() {
             left = left.max(10 * self.repeat_count);
         }
         draws.random.share(&self.cases, left);
@@ -234,10 +241,11 @@ impl Check {
         }
     }
 
-    /// Lets the check exceed its limit: to try every choice if it can, and to give each failure its random runs.
-    pub(crate) fn lift_limit(&mut self) {
+    /// Lets the check exceed its limit: to give each failure its random runs, and to try every choice if `finish_count`
+    /// runs are enough.
+    pub(crate) fn lift_limit(&mut self, finish_count: usize) {
         if let Some(draws) = &mut self.draws {
-            draws.is_unlimited = true;
+            draws.finish_count = Some(finish_count);
             self.advance(Vec::new());
         }
     }

@@ -37,13 +37,12 @@ impl SearchSpace {
 }
 
 impl TreeLanes<'_> {
-    /// Returns the number of levels that still get draws. Once every requirement is broken, longer sequences add
-    /// nothing. Shorter ones may still give a shorter counterexample.
-    fn level_count(&self) -> usize {
-        match self.tree.breaking_length(self.space) {
-            Some(length) => length + usize::from(!self.space.ends_early()),
-            None => self.space.search.depth + 1,
-        }
+    /// Returns the length of the sequences that break every requirement, once the search may stop for that. With failures
+    /// it goes on for a few rounds, because its very first counterexample often has a more exotic operation than is needed.
+    fn deciding_length(&self, round: u32) -> Option<usize> {
+        let is_hasty = self.space.search.fault_count_max > 0 && round < 3 * RANK_STEP;
+        let length = self.tree.breaking_length(self.space);
+        length.filter(|&it| self.space.ends_early() && (it == 0 || !is_hasty))
     }
 }
 
@@ -91,14 +90,20 @@ impl LaneSource for TreeLanes<'_> {
         lanes
     }
 
-    fn outlook(&self) -> LaneOutlook {
-        let (tree, level_count) = (&self.tree, self.level_count());
+    fn outlook(&self, round: u32) -> LaneOutlook {
+        let (tree, deciding_length) = (&self.tree, self.deciding_length(round));
+        // Once every requirement is broken, longer sequences add nothing. Shorter ones may still give a shorter
+        // counterexample.
+        let longest = tree
+            .breaking_length(self.space)
+            .unwrap_or(self.space.search.depth);
+        let level_count = deciding_length.unwrap_or(longest + 1);
         let waiting = tree.waiting[..level_count].iter().flatten();
         let waiting = waiting.map(|&it| &tree.states[it]);
         let needed = waiting.clone().filter(|it| it.is_first || !it.is_repeat);
         LaneOutlook {
             level_count,
-            is_decided: self.space.ends_early() && tree.breaking_length(self.space).is_some(),
+            is_decided: deciding_length.is_some(),
             is_covered: !waiting.clone().any(|it| it.is_first),
             is_sample: tree.is_sample || !self.space.has_draws(),
             waiting_count: needed.map(|it| it.distinct_operations().count()).sum(),

@@ -62,7 +62,7 @@ pub(crate) trait LaneSource {
     /// Returns the lanes that join a level in this round.
     fn admit(&mut self, round: u32, level: usize) -> Vec<Lane>;
 
-    fn outlook(&self) -> LaneOutlook;
+    fn outlook(&self, round: u32) -> LaneOutlook;
 
     /// Whether a lane can find anything after its first draw.
     fn needs_draws(&self, _lane: usize) -> bool {
@@ -208,7 +208,7 @@ impl Scheduler {
     /// Raises the limit of a search that has stopped. It goes on if it can try every choice within the new one.
     pub(crate) fn extend(&mut self, count_max: usize, source: &mut dyn LaneSource) {
         self.budget.count_max = count_max;
-        self.exceeds_sample = self.estimate(source, source.outlook()) <= count_max;
+        self.exceeds_sample = self.estimate(source, source.outlook(self.round)) <= count_max;
         self.advance(source);
     }
 
@@ -238,11 +238,11 @@ impl Scheduler {
 
     /// Lists the grants of the next level, which may be in the next round. Returns false if no lane needs draws.
     fn begin_level(&mut self, source: &mut dyn LaneSource) -> bool {
-        let outlook = source.outlook();
+        let outlook = source.outlook(self.round);
         let estimate = self.estimate(source, outlook);
         if outlook.is_decided {
-            // The shorter sequences get a few more rounds, and at least as many as a lucky find has spared them.
-            (self.last_round).get_or_insert(self.round.max(3 * RANK_STEP) + RANK_STEP);
+            // The shorter sequences get one more round, or several if the counterexample was found early.
+            (self.last_round).get_or_insert((self.round + 1).max(3 * RANK_STEP));
         }
         if self.level >= outlook.level_count {
             let is_open = |(index, it): (usize, &Lane)| {

@@ -154,11 +154,14 @@ impl Findings {
                 .rows()
                 .into_iter()
                 .filter(|it| it.way != way && !recipe.faults.is_empty());
-            details.lines.extend(
-                others
-                    .take(OTHER_FAILURE_COUNT)
-                    .map(|it| format!("In other runs, it breaks if {} ({}).", it.what, it.cost)),
-            );
+            details
+                .lines
+                .extend(others.take(OTHER_FAILURE_COUNT).map(|it| {
+                    format!(
+                        "In other runs, it breaks if {} (at worst: {}).",
+                        it.what, it.cost
+                    )
+                }));
             details.attach(&mut self.verdict, &finding.promise);
             // Make the finding quote the counterexample's effect. After reduction, that can differ from the effect in
             // the search.

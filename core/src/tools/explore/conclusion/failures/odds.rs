@@ -136,11 +136,10 @@ impl Findings {
             .iter()
             .map(|it| self.way_origins[it].start.key())
             .collect();
-        // All measured runs share half of `--runs`.
+        // All measured runs share half of `--runs`, in round numbers.
         let (most, allowed) = (self.check.repeat_count, self.check.search.run_count_max);
-        let run_count = (allowed / 2 / starts.len().max(1))
-            .clamp(most / 5, most)
-            .min(allowed);
+        let (share, least) = (allowed / 2 / starts.len().max(1), most / 5);
+        let run_count = (share - share % least).clamp(least, most).min(allowed);
         let mut meter = OddsMeter::default();
         // Measure in rounds, because an effect that turns out to be rare makes room in the report for an unmeasured
         // one.

@@ -11,6 +11,7 @@ use crate::state::message::Message;
 use crate::tools::explore::conclusion::remedies::SearchedCluster;
 use crate::tools::explore::failures::cases::CaseList;
 use crate::tools::explore::failures::check::Check;
+use crate::tools::explore::failures::lanes::CaseLanes;
 use crate::tools::explore::failures::player::CheckPlayer;
 use crate::tools::explore::requirements::requirement::Requirement;
 use crate::tools::explore::scheduler::GoOn;
@@ -235,8 +236,8 @@ impl Findings {
             random_count,
         )
         .or(Err(TrialFailure::Rejected))?;
-        if draws.is_some_and(|it| it.is_unlimited) {
-            check.lift_limit();
+        if let Some(finish_count) = draws.and_then(CaseLanes::trial_finish_count) {
+            check.lift_limit(finish_count);
         }
         let index = index.and_then(|index| {
             check
