@@ -571,6 +571,6 @@ services:
 
           `--all` shows the whole report, with 1 routine assumption.
 
-        ! The check passes with 3 warnings, in a sample of 1 seed.
+        ! The check passes with 3 warnings. No requirement broke in a sample of 1 seed.
     "#]].assert_eq(&out);
 }

@@ -33,7 +33,7 @@ fn everything_goes_wrong_once() {
                 so nothing can be changed and no task is replaced.
                   because manager1 lost power at 12.1s
                   1m1.4s until manager1 was back
-                  → Fix, tested in a sample of 918 runs: run 3 managers.
+                  → Fix, tested in a sample of 944 runs: run 3 managers.
                   To try it in the simulator, add:
                       --set managers=+2
                   Cost: it takes 2 more machines.
@@ -42,8 +42,8 @@ fn everything_goes_wrong_once() {
 
               `--all` shows the whole report.
 
-            ✗ 2 findings fail the check, and 1 is a warning. The rest was tested for every choice of ties and
-              timing.
+            ✗ 2 findings fail the check, and 1 is a warning. The search played 67 directed runs (every
+              placement, earliest and latest timings) and 200 random runs.
         "#]],
     );
     let calm = ["check", "--kind", "freeze", "--only-expected", "-"];
@@ -59,7 +59,8 @@ fn everything_goes_wrong_once() {
 
               `--all` shows the whole report.
 
-            ✓ Every requirement holds for every choice of ties and timing
+            ✓ No requirement broke in 33 directed runs (every placement, earliest and latest timings) and 60
+              random runs
         "#]],
     );
 }
@@ -129,7 +130,7 @@ expect: [{at: end, service: shop_web, serving: 1}]
 }
 
 #[test]
-fn a_small_cluster_gets_a_proof_unless_its_runs_are_limited() {
+fn a_small_cluster_gets_every_choice_unless_its_runs_are_limited() {
     let scenario = "\
 cluster: {managers: 1, workers: 4}
 steps:
@@ -148,8 +149,42 @@ expect: [{always: {from: 1m}, service: web, serving: {at_least: 1}}]
         [&unlimited["kind"], &limited["kind"]],
         ["every-choice", "sample"]
     );
-    assert!(limited["runs"].as_u64() <= Some(1000), "{limited}");
+    let counts = ["runs", "random_runs"].map(|it| limited[it].as_u64());
+    assert!(counts.iter().flatten().sum::<u64>() <= 1000, "{limited}");
     assert_eq!(certainty(&["--runs", "100000"]), unlimited);
+}
+
+#[test]
+fn random_runs_come_on_top_and_are_the_same_in_shards() {
+    let scenario = include_str!("../../../core/tests/data/detection/cold-node-is-back-first.yaml");
+    let project = super::projects::Project::of(&[("c.yaml", scenario)]);
+    let check = |more: &str| {
+        project.run(&format!(
+            "check c.yaml --only-expected --no-remedies {more}"
+        ))
+    };
+    assert_eq!(check("--random-runs 0").1, Some(0));
+    let (whole, code) = check("--random-runs 500 --format json");
+    assert!(
+        code == Some(1) && whole.contains("\"random_runs\": 500"),
+        "{whole}"
+    );
+    for part in 1..=2 {
+        check(&format!(
+            "--random-runs 500 --shard {part}/2 --resume {part}.jsonl"
+        ));
+    }
+    let records = check("--random-runs 500 --jobs 1 --format jsonl").0;
+    let merged = project.run("merge 1.jsonl 2.jsonl").0;
+    assert!(
+        merged.lines().count() > 2 && records.starts_with(&merged),
+        "{merged}"
+    );
+    let (out, code) = check("--random-runs 500 --ties by-name");
+    assert!(
+        code == Some(0) && out.contains("--random-runs has no effect"),
+        "{out}"
+    );
 }
 
 #[test]
@@ -165,7 +200,7 @@ fn the_format_does_not_change_the_exit_code() {
 }
 
 #[test]
-fn the_short_report_says_what_a_proof_covers() {
+fn the_short_report_says_what_its_runs_cover() {
     let scenario = "\
 cluster: {managers: [{count: 3, availability: drain}], workers: 2}
 steps: [run: docker service create -d --name web --mode global nginx]
@@ -176,7 +211,8 @@ expect: [{always: {from: 1m}, service: web, serving: {at_most: 4}}]
         scenario,
     );
     for said in [
-        "for every choice",
+        "every placement, earliest and latest timings",
+        "random runs",
         "one failure (power), repaired after 1m",
         "at most one worker",
     ] {

@@ -61,7 +61,7 @@ fn accepted_findings_pass_until_they_get_worse() {
 
           `--all` shows the whole report, with 1 accepted finding and 1 routine assumption.
 
-        ! The check passes with 1 warning, in a sample of 1 seed.
+        ! The check passes with 1 warning. No requirement broke in a sample of 1 seed.
     "#]]
     .assert_eq(&run("check c.yaml --kind power --lasting 30s --accepted a.yml").0);
     // A longer outage is worse than the entry of `check`, but not than that of `maintain`.

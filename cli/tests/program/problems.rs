@@ -153,8 +153,8 @@ fn a_check_tells_what_never_runs() {
                 constraints not satisfied on 3 nodes).
                   250ms so far, and nowhere.1 is pending with "no suitable node (scheduling constraints not
                     satisfied on 3 nodes)"
-                  → Fix, tested for every choice of ties and timing: drop the constraint `node.labels.gpu==1` of
-                    nowhere.
+                  → Fix, tested with every placement and 20 random runs: drop the constraint
+                    `node.labels.gpu==1` of nowhere.
                       docker service update --detach --constraint-rm node.labels.gpu==1 nowhere
                   In a stack file, that is `deploy: {placement: {constraints: []}}`.
                   To try it in the simulator, add:
@@ -166,7 +166,8 @@ fn a_check_tells_what_never_runs() {
 
               `--all` shows the whole report.
 
-            ✗ 1 finding fails the check. The rest was tested for every choice of ties and timing.
+            ✗ 1 finding fails the check. The search played 1 directed run (every placement, earliest and latest
+              timings) and 20 random runs.
         "#]],
     );
     check(

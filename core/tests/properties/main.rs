@@ -29,6 +29,7 @@ mod proved_clusters;
 mod proxies;
 mod queue;
 mod raft;
+mod random_runs;
 mod reports;
 mod run;
 mod runner;

@@ -136,7 +136,7 @@ steps:
 }
 
 #[test]
-fn the_last_line_says_for_which_choices_it_holds() {
+fn the_last_line_says_what_was_tried() {
     let (safe, lucky) = (
         format!("{DB}tolerate: 25s}}"),
         format!("{DB}tolerate: 21s}}"),
@@ -152,7 +152,13 @@ fn the_last_line_says_for_which_choices_it_holds() {
         };
         let check = lab.check(&wanted).expect("a valid scenario").to_string();
         [sequences, check]
-            .map(|it| it.lines().last().unwrap_or_default().to_owned())
+            .map(|it| {
+                it.trim_end()
+                    .rsplit("\n\n")
+                    .next()
+                    .unwrap_or_default()
+                    .to_owned()
+            })
             .join("\n")
     };
     let untested = safe
@@ -166,14 +172,14 @@ fn the_last_line_says_for_which_choices_it_holds() {
         last(&untested, 1_000),
     ];
     expect![[r#"
-        ✓ Every requirement holds for every choice of ties and timing
-        ✓ Every requirement holds for every choice of ties and timing
-        ! Every requirement holds in a sample of 8 runs
-        ✓ Every requirement holds for every choice of ties and timing
+          random runs
+          random runs
+        ! No requirement broke in 6 directed runs (a sample of placements and timings) and 2 random runs
+        ! No requirement broke in 6 directed runs (a sample of placements and timings) and 2 random runs
         ✗ 1 of 1 requirements break
         ✗ 1 of 1 requirements break
-        ! Every requirement holds in a sample of 1 seed
-        ! Every requirement holds in a sample of 1 seed
+        ! No requirement broke in a sample of 1 seed
+        ! No requirement broke in a sample of 1 seed
         ✗ No requirement was tested: not decided
         ! No requirement was tested"#]]
     .assert_eq(&all.join("\n"));
@@ -206,14 +212,15 @@ expect: [{always: {from: 10s}, service: web, serving: {at_least: 1}}]",
 
         What helps:
           `web: serving at least 1` does not hold
-              → Fix, tested for every choice of ties and timing: spread web over node.labels.zone.
+              → Fix, tested with every placement and 60 random runs: spread web over node.labels.zone.
                   docker service update --detach --force --placement-pref-add spread=node.labels.zone web
               In a stack file, that is `deploy: {placement: {preferences: [{spread: "node.labels.zone"}]}}`.
               To try it in the simulator, add:
                   --set web.placement-pref-add=spread=node.labels.zone
               Cost: it takes a forced update of web to move its tasks.
 
-        3 runs, 2 of them with one failure that lasts 1m0s; 90 runs in all, counting other ties and timings
+        3 runs, 2 of them with one failure that lasts 1m0s; 90 directed runs in all, counting other ties and
+        timings
 
         Only single failures were tried. `--depth 2` also tries one operation after another.
 
@@ -344,12 +351,12 @@ operations: {only: [outage]}\n";
         ),
     ];
     expect![[r#"
-        → Fix, tested for every choice of ties and timing: update web after each maintenance and
+        → Fix, tested with every placement and 100 random runs: update web after each maintenance and
         outage.
         docker service update --force web
         Cost: all tasks of web are replaced each time.
 
-        → Fix, tested for every choice of ties and timing: limit web to 2 per node.
+        → Fix, tested with every placement and 100 random runs: limit web to 2 per node.
         docker service update --detach --force --replicas-max-per-node 2 web
         In a stack file, that is `deploy: {placement: {max_replicas_per_node: 2}}`.
         To try it in the simulator, add:
@@ -357,7 +364,7 @@ operations: {only: [outage]}\n";
         Cost: it takes a forced update of web to move its tasks.
         Cost: 2 tasks of web do not run while their node is drained.
 
-        → Fix, tested for every choice of ties and timing: spread web over node.labels.zone.
+        → Fix, tested with every placement and 180 random runs: spread web over node.labels.zone.
         docker service update --detach --force --placement-pref-add spread=node.labels.zone web
         In a stack file, that is `deploy: {placement: {preferences: [{spread: "node.labels.zone"}]}}`.
         To try it in the simulator, add:
@@ -366,7 +373,7 @@ operations: {only: [outage]}\n";
 
         → No fix was found. Tried: run 3 managers (`outage m` still breaks it); run 5 managers.
 
-        → Fix, tested for every choice of ties and timing: restart web without a limit.
+        → Fix, tested with every placement and 100 random runs: restart web without a limit.
         docker service update --detach --restart-max-attempts 0 web
         In a stack file, that is `deploy: {restart_policy: {max_attempts: 0}}`.
         To try it in the simulator, add:
@@ -551,7 +558,9 @@ steps:
     let limits = (424..=428).map(|tenths| format!("{tenths}00ms"));
     let (mut proved_count, mut sampled_count) = (0, 0);
     for tolerate in limits {
-        let findings = lab(&tolerate, "").check(&search).expect("a check");
+        // The random runs would break the limit that the directed ones have almost reached.
+        let findings = lab(&tolerate, "").check_with_random_runs(&search, Some(0));
+        let findings = findings.expect("a check");
         sampled_count += usize::from(findings.certainties == [Some(CertaintyKind::Sample)]);
         if findings.certainties == [Some(CertaintyKind::EveryChoice)] {
             proved_count += 1;

@@ -77,7 +77,7 @@ fn one_thing_at_a_time() {
               ! other placements and timings were not tested, because `ties` or `--seeds` fixes them
               ! failures were tested only at some moments. Raise `--moments` to test more
 
-            ✗ 3 of 4 requirements break; the others hold in a sample of 1 seed
+            ✗ 3 of 4 requirements break; the others held in a sample of 1 seed
         "#]],
     );
 }
@@ -126,7 +126,7 @@ expect:
               ! other placements and timings were not tested, because `ties` or `--seeds` fixes them
               ! failures were tested only at some moments. Raise `--moments` to test more
 
-            ✗ 1 of 2 requirements break; the others hold in a sample of 1 seed
+            ✗ 1 of 2 requirements break; the others held in a sample of 1 seed
         "#]],
     );
 }
@@ -180,7 +180,7 @@ fn what_needs_two_faults_is_told_only_once() {
               ! other placements and timings were not tested, because `ties` or `--seeds` fixes them
               ! failures were tested only at some moments. Raise `--moments` to test more
 
-            ✗ 3 of 4 requirements break; the others hold in a sample of 1 seed
+            ✗ 3 of 4 requirements break; the others held in a sample of 1 seed
         "#]],
     );
 }
@@ -213,7 +213,7 @@ expect:
             Not known:
               ! other placements and timings were not tested, because `ties` or `--seeds` fixes them
 
-            ✗ 1 of 4 requirements break; the others hold in a sample of 20 seeds
+            ✗ 1 of 4 requirements break; the others held in a sample of 20 seeds
         "#]],
     );
 }
@@ -329,7 +329,8 @@ expect: [{always: {from: 30s}, service: web, serving: {at_least: 3}}]
               ✗ If worker2 fails
                   `web: serving at least 3` does not hold (observed: serving 2 for 22s) [power]
 
-            4 runs, 3 of them with one failure that lasts 1m0s; 17 runs in all, counting other ties and timings
+            4 runs, 3 of them with one failure that lasts 1m0s; 17 directed runs in all, counting other ties and
+            timings
 
             Only single failures were tried. `--depth 2` also tries one operation after another.
 
@@ -480,8 +481,8 @@ expect: [{at: end, service: app, serving: 1}]
               ✗ If worker2 loses power, and after its repair worker1 loses power
                   `app: serving 1` does not hold (observed: serving 0) (in 13 of 100 random runs)
 
-            16 runs, 3 of them with one failure that lasts 1m0s, 12 with several; 150 runs in all, counting
-            other ties and timings
+            16 runs, 3 of them with one failure that lasts 1m0s, 12 with several; 150 directed runs in all,
+            counting other ties and timings
 
             ✗ 1 of 1 requirements break
         "#]],

@@ -274,7 +274,7 @@ fn an_expectation_that_repeats_a_requirement_is_shown_once() {
           ! other placements and timings were not tested, because `ties` or `--seeds` fixes them
           ! failures were tested only at some moments. Raise `--moments` to test more
 
-        ✗ 1 of 3 requirements break; the others hold in a sample of 1 seed
+        ✗ 1 of 3 requirements break; the others held in a sample of 1 seed
     "#]]
     .assert_eq(&lab.check(&power()).expect("a check").to_string());
     let mut search = SequenceSearch::new(1);
@@ -291,15 +291,15 @@ fn an_expectation_that_repeats_a_requirement_is_shown_once() {
                 available for new tasks; scheduling constraints not satisfied on 1 node)"
               1s until app_db.1 had started on worker1
 
-        In 13 runs, the search covers all 12 sequences of up to 1 operation, but not every placement and
-        timing. Its operations: maintain worker1, worker2, new-node; outage m1, m2, m3 and 3 more; update
-        app_db; rollback app_db; scale app_db; join new-node; grow app_db. A node is drained or down for
-        1m0s. The scheduler's ties are broken by name, which a real one never does.
+        The search covers all 12 sequences of up to 1 operation. Its operations: maintain worker1, worker2,
+        new-node; outage m1, m2, m3 and 3 more; update app_db; rollback app_db; scale app_db; join new-node;
+        grow app_db. A node is drained or down for 1m0s. The scheduler's ties are broken by name, which a
+        real one never does.
 
         Not known:
           ! other placements and timings were not tested, because `ties` or `--seeds` fixes them
 
-        ✗ 1 of 4 requirements break; the others hold in a sample of 1 seed
+        ✗ 1 of 4 requirements break; the others held in a sample of 1 seed
     "#]].assert_eq(&lab.search(&search).expect("a search").to_string());
 }
 
@@ -327,7 +327,7 @@ steps: [{{at: 1s, run: 'docker service create -d --name db --mount src=rows,dst=
               during step 1: db.1 finds an empty volume rows on worker2, while its data is on worker1
               db.1 started on worker2 and left the data in "rows" on worker1 because worker1 was drained at
                 3s.
-              → Fix, tested for every choice of ties and timing: pin db to the node that has its data.
+              → Fix, tested with every placement and 60 random runs: pin db to the node that has its data.
                   docker node update --label-add rows=true "$(docker service ps -f desired-state=running --format '{{.Node}}' db)" && docker service update --detach --constraint-add node.labels.rows==true db
               In a stack file, that is `deploy: {placement: {constraints: ["node.labels.rows==true"]}}`.
               To try it in the simulator, add:
@@ -336,10 +336,11 @@ steps: [{{at: 1s, run: 'docker service create -d --name db --mount src=rows,dst=
                 down, however long that takes.
               Cost: after maintain worker1, db is down for 59.6s.
 
-        In 3 runs, the search covers all 2 sequences of up to 1 operation. Its operations: maintain worker1,
-        worker2. A node is drained or down for 1m0s.
+        The search covers all 2 sequences of up to 1 operation. Its operations: maintain worker1, worker2. A
+        node is drained or down for 1m0s.
 
-        ✗ 2 of 4 requirements break; the others hold for every choice of ties and timing
+        ✗ 2 of 4 requirements break; the others held in 3 directed runs (every placement, earliest and
+          latest timings) and 60 random runs
     "#]].assert_eq(&findings.to_string());
     let story = findings
         .requirements

@@ -501,18 +501,18 @@ fn a_check_sends_clients_to_the_routes() {
         What breaks if something fails
 
           ✗ If manager1 fails
-              shop_db is down for 1m32.5s (in 41 of 100 random runs), shop_traefik is down for 1m32.5s
-                [stop, data, gossip]
-              requests fail for shop.example.com (185 of 389 fail) [stop, data, gossip]
+              shop_db is down for 1m32.5s (in 29 of 71 random runs), shop_traefik is down for 1m32.5s [stop,
+                data, gossip]
+              requests fail for shop.example.com (186 of 389 fail) [stop, data, gossip]
           ✗ If worker1 fails
-              shop_db is down for 1m0s (in 24 of 100 random runs), shop_web is down for 1m0s (in 71 of 100
+              shop_db is down for 1m0s (in 16 of 71 random runs), shop_web is down for 1m0s (in 51 of 71
                 random runs) [stop, data, gossip]
-              requests fail for shop.example.com (110 of 389 fail) (in 71 of 100 random runs) [stop, data,
+              requests fail for shop.example.com (111 of 389 fail) (in 51 of 71 random runs) [stop, data,
                 gossip]
           ✗ If worker2 fails
-              shop_db is down for 1m0s (in 35 of 100 random runs), shop_web is down for 1m0s (in 29 of 100
+              shop_db is down for 1m0s (in 26 of 71 random runs), shop_web is down for 1m0s (in 20 of 71
                 random runs) [stop, data, gossip]
-              requests fail for shop.example.com (110 of 389 fail) (in 29 of 100 random runs) [stop, data,
+              requests fail for shop.example.com (111 of 389 fail) (in 20 of 71 random runs) [stop, data,
                 gossip]
 
         Also found:
@@ -524,8 +524,8 @@ fn a_check_sends_clients_to_the_routes() {
         What helps:
           Not tested, against an outage: replicas on several nodes would keep serving
 
-        13 runs, 12 of them with one failure that lasts 1m0s; 159 runs in all, counting other ties and
-        timings
+        13 runs, 12 of them with one failure that lasts 1m0s; 140 directed runs in all, counting other ties
+        and timings
 
         Only single failures were tried. `--depth 2` also tries one operation after another.
 
@@ -538,7 +538,8 @@ fn a_check_sends_clients_to_the_routes() {
             POSTGRES_PASSWORD is set
               → correct them, or see their effect with `well_known_images: true`
 
-        ✗ 4 of 10 requirements break; the others hold in a sample of 159 runs
+        ✗ 4 of 10 requirements break; the others held in 140 directed runs (a sample of placements and
+          timings) and 260 random runs
     "#]]
     .assert_eq(&findings.to_string());
 }

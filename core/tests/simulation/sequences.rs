@@ -69,35 +69,35 @@ fn a_search_says_what_it_has_covered() {
     expect![[r#"
         Search for sequences of operations
 
-        In 128 runs, the search covers all 91 sequences of up to 2 operations. Its operations: maintain w1,
-        w2, new-node; outage m, w1, w2, new-node; update web; rollback web; scale web; join new-node. A node
-        is drained or down for 1m0s.
+        The search covers all 91 sequences of up to 2 operations. Its operations: maintain w1, w2, new-node;
+        outage m, w1, w2, new-node; update web; rollback web; scale web; join new-node. A node is drained or
+        down for 1m0s.
 
-        ✓ Every requirement holds for every choice of ties and timing
+        ✓ No requirement broke in 134 directed runs (every placement, earliest and latest timings) and 380
+          random runs
 
         Search for sequences of operations
 
-        In 40 runs, the search covers 372 of 847 sequences (43.9 %) of up to 3 operations, but not every
-        placement and timing. Its operations: maintain w1, w2, new-node; outage m, w1, w2, new-node; update
-        web; rollback web; scale web; join new-node. A node is drained or down for 1m0s.
+        The search covers 343 of 847 sequences (40.4 %) of up to 3 operations. Its operations: maintain w1,
+        w2, new-node; outage m, w1, w2, new-node; update web; rollback web; scale web; join new-node. A node
+        is drained or down for 1m0s.
 
         Not known:
           ! only a sample of the sequences was tested, so raise `--runs` to test more
           ! only a sample of placements and timings was tested, so raise `--runs` to test more
 
-        ! Every requirement holds in a sample of 40 runs
+        ! No requirement broke in 30 directed runs (a sample of placements and timings) and 10 random runs
 
         Search for sequences of operations
 
-        In 276 runs, the search covers all 273 sequences of up to 2 operations, but not every placement and
-        timing. Its operations: maintain w1, w2, new-node; outage m, w1, w2, new-node; update web; rollback
-        web; scale web; join new-node. A node is drained or down for 1m0s. The scheduler's ties are broken
-        by the seeds 1 to 3.
+        The search covers all 273 sequences of up to 2 operations. Its operations: maintain w1, w2,
+        new-node; outage m, w1, w2, new-node; update web; rollback web; scale web; join new-node. A node is
+        drained or down for 1m0s. The scheduler's ties are broken by the seeds 1 to 3.
 
         Not known:
           ! other placements and timings were not tested, because `ties` or `--seeds` fixes them
 
-        ! Every requirement holds in a sample of 3 seeds
+        ! No requirement broke in a sample of 3 seeds
     "#]].assert_eq(&told.join("\n"));
 }
 
@@ -201,9 +201,9 @@ fn it_says_so_if_no_remedy_helps() {
               → No fix was found. Tried: update web after each maintenance and outage (`maintain w1` still
                 breaks it).
 
-        In 9 runs, the search covers all 8 sequences of up to 1 operation, but not every placement and
-        timing. Its operations: maintain w1, w2, new-node; outage m, w1, w2, new-node; update web; rollback
-        web; join new-node. A node is drained or down for 1m0s.
+        The search covers all 8 sequences of up to 1 operation. Its operations: maintain w1, w2, new-node;
+        outage m, w1, w2, new-node; update web; rollback web; join new-node. A node is drained or down for
+        1m0s.
 
         ✗ 1 of 1 requirements break
     "#]].assert_eq(&findings.to_string());
