@@ -46,6 +46,18 @@ impl Console {
         Ok(text(&block.step(index, &self.console)))
     }
 
+    /// How the last line, a command of the JSON of a `PageBlock`, contradicts the page: the JSON of an array of `Message`.
+    #[wasm_bindgen(js_name = pageWarnings)]
+    pub fn page_warnings(
+        &self,
+        block: &str,
+        index: usize,
+        output: &str,
+    ) -> Result<String, JsError> {
+        let block: PageBlock = serde_json::from_str(block)?;
+        Ok(text(&block.compare(index, &self.console, output)[..]))
+    }
+
     /// The repairs for a line that fails at a machine: the JSON of an array of `PageRepair`.
     #[wasm_bindgen(js_name = pageRepairs)]
     pub fn page_repairs(&self, machine: &str, line: &str) -> String {

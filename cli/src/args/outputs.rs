@@ -18,7 +18,8 @@ impl Command {
         let (reports, gate, others): (&[ReportFile], Option<&Gate>, Vec<_>) = match self {
             Self::Run(run) => {
                 let pictures = run.picture.iter().map(|it| (Some(&it.path), Writing::File));
-                (&run.report, None, pictures.collect())
+                let copy = (run.write_marked.as_ref(), Writing::File);
+                (&run.report, None, pictures.chain([copy]).collect())
             }
             Self::Check(check) => {
                 let resume = (check.parts.resume.as_ref(), Writing::Journal);

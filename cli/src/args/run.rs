@@ -16,6 +16,8 @@ Examples:
       print failures only
   swarmlab run tutorial.md
       play the commands of a Markdown page
+  swarmlab run --repair --write-marked exact.md tutorial.md
+      the same, and write a copy of the page that needs no guessing
   swarmlab run --seed 7 --ties realistic scenario.yaml
       a different placement that SwarmKit could also have chosen
   swarmlab run --until 25s --show raft scenario.yaml
@@ -72,6 +74,9 @@ pub(crate) struct Run {
     /// For a page: add the steps that it leaves out, choose values for its placeholders, and name each
     #[arg(long)]
     pub(crate) repair: bool,
+    /// For a page: write a copy in which marks state all that was inferred or repaired
+    #[arg(long, value_name = "FILE")]
+    pub(crate) write_marked: Option<PathBuf>,
     /// Play each value side by side; a single one with and without
     #[arg(long, value_name = "NAME=VALUES", conflicts_with = "what_if")]
     pub(crate) vary: Vec<Variation>,

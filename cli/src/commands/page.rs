@@ -6,7 +6,7 @@ use std::path::Path;
 
 use swarmlab_core::console::Console;
 use swarmlab_core::diagnostic::Diagnostics;
-use swarmlab_core::pages::{BlockFailure, BlockRun, MarkdownPage};
+use swarmlab_core::pages::{BlockFailure, BlockRun, MarkdownPage, PageBlock, PageRepairKind};
 
 use super::example;
 use crate::args::{Color, Format, Run};
@@ -34,44 +34,32 @@ pub(super) fn run(
     let Some((text, mut page, mut console)) = opened else {
         return Ok(ExitCode::Input);
     };
-    let mut spare = console.clone();
+    let mut start = console.clone();
     let mut runs = play(&page, path, &mut console, arguments.repair);
-    if runs.iter().any(|it| has_failed(it, arguments))
-        && let Some(passed) = pass_on_default_cluster(&text, path, arguments)
-    {
-        (page, console, runs) = passed;
+    if let Some(better) = try_default_cluster(&text, path, &runs, arguments) {
+        (page, start, console, runs) = better;
         writeln!(
             out,
-            "The page runs on the default machines, because it fails with the machine that only its constraint on `node.hostname` names.\n"
+            "The page runs on the default machines, because it is not as expected with the machine that only its constraint on `node.hostname` names.\n"
         )?;
     }
-    mask::learn(|values| values.add_scenario(&console.saved()));
+    mask::learn(|values| {
+        values.add_scenario(&console.saved());
+        page.show_in(values);
+    });
     let has_expectations = !console.source().expectations.is_empty();
     drop(console);
-    let has_hints = runs
-        .iter()
-        .any(|it| it.failure.is_some() && repairs(it).next().is_some());
-    let is_over_budget = runs
-        .iter()
-        .any(|it| matches!(it.failure, Some(BlockFailure::OverBudget(_))));
-    if has_hints && !arguments.repair && !is_over_budget {
-        // A repair is only worth a hint if its block passes with it.
-        for (run, repaired) in runs.iter_mut().zip(play(&page, path, &mut spare, true)) {
-            if repaired.failure.is_some() {
-                (run.chosen, run.repairs) = Default::default();
-            }
-        }
+    let copy = (arguments.write_marked.as_ref())
+        .map(|target| (target, marked_copy(&page, &text, path, &start, &runs)));
+    if !arguments.repair {
+        page.suggest_repairs(&start, &mut bring_beside(path), &mut runs);
     }
     for run in &mut runs {
         run.hide_values(&mask::current());
     }
     write_inferred(out, path, &page, &runs, arguments.repair)?;
     write_blocks(out, path, &page, &runs, arguments)?;
-    for (block, run) in page.blocks.iter().zip(&runs) {
-        for warning in &run.warnings {
-            writeln!(out, "! {}:{}: {warning}", path.display(), block.line)?;
-        }
-    }
+    write_remarks(out, path, &page, &runs, arguments.repair)?;
     if page.text_block_count > 0 {
         writeln!(
             out,
@@ -82,24 +70,74 @@ pub(super) fn run(
     if has_expectations {
         writeln!(out, "not judged: `expect` of the cluster")?;
     }
-    write_verdict(out, path, &runs, arguments)
+    let code = write_verdict(out, path, &page, &runs, arguments)?;
+    match copy {
+        Some((target, Ok(copy))) => {
+            files::write(target, &copy)?;
+            writeln!(
+                out,
+                "wrote {}, which gives the same transcript from its marks alone",
+                target.display()
+            )?;
+        }
+        Some((target, Err(why))) => {
+            out.flush()?;
+            complain!(
+                "swarmlab: {} is not written: {}",
+                target.display(),
+                mask::current().text(&why)
+            );
+            return Ok(ExitCode::Input);
+        }
+        None => {}
+    }
+    Ok(code)
+}
+
+/// Returns the copy of a page with all its marks, once a run of it has given the same transcript.
+fn marked_copy(
+    page: &MarkdownPage,
+    text: &str,
+    path: &Path,
+    start: &Console,
+    runs: &[BlockRun],
+) -> Result<String, String> {
+    let copy = page.marked_copy(text, runs).map_err(|why| why.message)?;
+    let marked = MarkdownPage::parse(&copy).map_err(|why| why.message)?;
+    let again = play(&marked, path, &mut start.clone(), false);
+    let mut blocks = page.blocks.iter().zip(runs.iter().zip(&again));
+    match blocks.find(|(_, (first, second))| first.commands != second.commands) {
+        Some((block, _)) => Err(format!(
+            "marks cannot repeat the block in line {}",
+            block.line
+        )),
+        None => Ok(copy),
+    }
 }
 
 fn has_failed(run: &BlockRun, arguments: &Run) -> bool {
     run.failure.is_some() || (arguments.strict && !run.warnings.is_empty())
 }
 
-/// Plays a page without the machines that only its constraints name, as version 0.3 did. None unless it passes there.
-fn pass_on_default_cluster(
+/// Plays a page that is not as expected without the machines that only its constraints name, as version 0.3 did. Returns
+/// the page, its console before and after, and its result, if no block fails there and the result is better.
+fn try_default_cluster(
     text: &str,
     path: &Path,
+    runs: &[BlockRun],
     arguments: &Run,
-) -> Option<(MarkdownPage, Console, Vec<BlockRun>)> {
+) -> Option<(MarkdownPage, Console, Console, Vec<BlockRun>)> {
+    let fails = |runs: &[BlockRun]| runs.iter().any(|it| it.failure.is_some());
+    let warning_count = |runs: &[BlockRun]| runs.iter().map(|it| it.warnings.len()).sum::<usize>();
+    if !fails(runs) && warning_count(runs) == 0 {
+        return None;
+    }
     let page = MarkdownPage::parse_for_default_cluster(text)?;
-    let mut console = start(&page.scenario, path, arguments).ok()?.ok()?;
-    let runs = play(&page, path, &mut console, arguments.repair);
-    let passes = !runs.iter().any(|it| has_failed(it, arguments));
-    passes.then_some((page, console, runs))
+    let first = start(&page.scenario, path, arguments).ok()?.ok()?;
+    let mut console = first.clone();
+    let own = play(&page, path, &mut console, arguments.repair);
+    let is_better = !fails(&own) && (fails(runs) || warning_count(&own) < warning_count(runs));
+    is_better.then_some((page, first, console, own))
 }
 
 fn start(yaml: &str, path: &Path, arguments: &Run) -> io::Result<Result<Console, Diagnostics>> {
@@ -116,13 +154,18 @@ fn play(
     console: &mut Console,
     takes_repairs: bool,
 ) -> Vec<BlockRun> {
-    let loader = input::loader().beside(path);
     let play = if takes_repairs {
         MarkdownPage::play_with_repairs
     } else {
         MarkdownPage::play
     };
-    play(page, console, &mut |console, line| {
+    play(page, console, &mut bring_beside(path))
+}
+
+/// Returns a function that gives a console the files which a line reads, from the folder of a page.
+fn bring_beside(path: &Path) -> impl FnMut(&mut Console, &str) -> Result<(), String> {
+    let loader = input::loader().beside(path);
+    move |console, line| {
         let mut asked = BTreeSet::new();
         while let Some(name) = input::first_new(console.files_of(line), &mut asked) {
             if let Some(text) = loader.read(&name).map_err(|why| why.for_program())? {
@@ -130,15 +173,66 @@ fn play(
             }
         }
         Ok(())
-    })
+    }
+}
+
+/// Writes the warnings, the notes, and the repairs for blocks that have not failed, in the order of the page.
+fn write_remarks(
+    out: &mut SafeStdout,
+    path: &Path,
+    page: &MarkdownPage,
+    runs: &[BlockRun],
+    has_repaired: bool,
+) -> io::Result<()> {
+    let mask = mask::current();
+    let dropped = page
+        .shown
+        .iter()
+        .filter_map(|it| Some((it.line, it.warning.as_ref()?)));
+    let mut remarks: Vec<(u32, &str, String)> = dropped
+        .map(|(line, it)| (line, "!", mask.text(&it.to_string()).into_owned()))
+        .collect();
+    for (block, run) in page.blocks.iter().zip(runs) {
+        let mut add = |sign, text| remarks.push((block.line, sign, text));
+        for warning in &run.warnings {
+            add("!", warning.clone());
+        }
+        if run.failure.is_none() && !has_repaired {
+            suggestions(block, run).for_each(|it| add("→", it));
+        }
+        for command in &run.excused {
+            add(
+                "note:",
+                format!(
+                    "`{command}` does not work here, and is left out because it only shows machines or addresses"
+                ),
+            );
+        }
+        for key in block.unused_marks() {
+            add(
+                "note:",
+                format!(
+                    "the mark for {} matches nothing in the block",
+                    mask.text(key)
+                ),
+            );
+        }
+    }
+    remarks.sort_by_key(|(line, ..)| *line);
+    for (line, sign, text) in remarks {
+        writeln!(out, "{sign} {}:{line}: {text}", path.display())?;
+    }
+    Ok(())
 }
 
 fn write_verdict(
     out: &mut SafeStdout,
     path: &Path,
+    page: &MarkdownPage,
     runs: &[BlockRun],
     arguments: &Run,
 ) -> io::Result<ExitCode> {
+    let dropped_count = page.shown.iter().filter(|it| it.warning.is_some()).count();
     let failures = || runs.iter().filter_map(|it| it.failure.as_ref());
     let counts = [
         (
@@ -163,6 +257,7 @@ fn write_verdict(
             runs.iter().filter(|it| !it.warnings.is_empty()).count(),
             "with warnings",
         ),
+        (dropped_count, "dropped"),
     ];
     let counts: Vec<String> = counts
         .iter()
@@ -178,6 +273,13 @@ fn write_verdict(
     let failed = runs.iter().filter(|it| has_failed(it, arguments)).count();
     if failed > 0 {
         writeln!(out, "✗ {name}: {failed} of {all} not as expected{details}")?;
+        return Ok(ExitCode::Failed);
+    }
+    if arguments.strict && dropped_count > 0 {
+        writeln!(
+            out,
+            "✗ {name}: {all} as expected, but not all of the page has run{details}"
+        )?;
         return Ok(ExitCode::Failed);
     }
     writeln!(out, "✓ {name}: {all} as expected{details}")?;
@@ -216,7 +318,7 @@ fn open(
     let refuse = |why: &str| io::Error::other(format!("{}: {why}", path.display()));
     if let Some(option) = unusable_option(arguments) {
         return Err(refuse(&format!(
-            "{option} is for scenarios; a page takes --quiet, --repair, --strict, --seed, --set and --budget"
+            "{option} is for scenarios; a page takes --quiet, --repair, --strict, --write-marked, --seed, --set and --budget"
         )));
     }
     let text = files::read(path)?;
@@ -251,6 +353,20 @@ fn repairs(run: &BlockRun) -> impl Iterator<Item = String> {
     chosen.chain(run.repairs.iter().map(|it| format!("--repair {it}")))
 }
 
+/// Returns the repairs that were seen to help, each with the later block that it is for.
+fn suggestions(block: &PageBlock, run: &BlockRun) -> impl Iterator<Item = String> {
+    let is_join = run.repairs.iter().map(|it| it.kind == PageRepairKind::Join);
+    let is_join = run.chosen.iter().map(|_| false).chain(is_join);
+    repairs(run)
+        .zip(is_join)
+        .map(|(text, is_join)| match run.needed_by {
+            Some(line) if is_join && line != block.line => {
+                format!("{text}, which line {line} needs to happen before this block")
+            }
+            _ => text,
+        })
+}
+
 /// Writes all that the page does not state itself, as marks where there are any.
 fn write_inferred(
     out: &mut SafeStdout,
@@ -261,7 +377,7 @@ fn write_inferred(
 ) -> io::Result<()> {
     let mask = mask::current();
     let mut notes: Vec<(u32, String)> = Vec::new();
-    for mut shown in page.shown.iter().cloned() {
+    for mut shown in page.shown.iter().filter(|it| it.warning.is_none()).cloned() {
         shown.beginning = mask.text(&shown.beginning).into_owned();
         notes.push((shown.line, shown.to_string()));
     }
@@ -271,16 +387,11 @@ fn write_inferred(
         if !marks.is_empty() {
             add(format!("<!-- swarmlab {} -->", marks.join(" ")));
         }
-        if run.has_moved && run.nodes.len() > 1 {
+        if run.has_moved && run.nodes.len() > 1 && !block.is_exact {
             add(format!("the block runs on {}", run.nodes.join(", then ")));
         }
         for (name, values) in run.values().iter().filter(|(_, values)| values.len() > 1) {
             add(format!("{name} stands for {}", values.join(", then for ")));
-        }
-        if let Some((name, _)) = block.file.as_ref().zip(block.extended_file.as_ref()) {
-            add(format!(
-                "the block is added to {name}, at the end of `services`"
-            ));
         }
         if run.waited_seconds > 0 {
             add(format!(
@@ -334,7 +445,7 @@ fn write_blocks(
             (None, None) => {}
         }
         if run.failure.is_some() && !arguments.repair {
-            for repair in repairs(run) {
+            for repair in suggestions(block, run) {
                 writeln!(out, "  → {repair}")?;
             }
         }

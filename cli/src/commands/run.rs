@@ -43,6 +43,11 @@ const REQUEST_COUNT_MAX: usize = 20;
 
 pub(crate) fn run(arguments: &Run, color: Color) -> io::Result<ExitCode> {
     let mut out = output::stdout(color);
+    let is_one_page = matches!(&arguments.inputs.files[..], [path] if super::page::is_page(path));
+    if arguments.write_marked.is_some() && !is_one_page {
+        complain!("swarmlab: --write-marked copies one Markdown page: run it alone");
+        return Ok(ExitCode::Input);
+    }
     if run_input::is_one_cluster(arguments) {
         let code = dispatch(
             RunInput::of_cluster(arguments, color),

@@ -236,6 +236,19 @@ fn after_name(text: &str, word: &Range<usize>, kind: TextKind) -> Option<Range<u
         {
             return None;
         }
+        // In `echo 'password:'; cat FILE`, the quote ends the label, and the shell's operator is no value.
+        let value = match value.chars().next() {
+            Some(quote @ ('"' | '\''))
+                if is_in_quotes(text, word.start, quote) && unquoted.len() == rest.len() =>
+            {
+                value[1..].trim_start_matches(' ')
+            }
+            _ => value,
+        };
+        let operator = value.trim_start_matches([';', '&', '|']);
+        if operator.len() < value.len() && operator.starts_with(' ') {
+            return None;
+        }
         let is_key = kind == TextKind::Setting || unquoted.len() < rest.len();
         let is_port =
             value.starts_with(|it: char| it.is_ascii_digit()) && text[..word.start].ends_with('/');
@@ -337,6 +350,17 @@ fn is_token(text: &str, word: &Range<usize>, kind: TextKind) -> bool {
             && name.split(['_', '-', '.']).any(is_random)
 }
 
+/// Whether a quotation mark that is close before a place in the same line is still open there.
+fn is_in_quotes(text: &str, at: usize, quote: char) -> bool {
+    /// Searches end here, so that a long text takes linear time.
+    const LABEL_BYTES_MAX: usize = 64;
+    let before = &text[text.ceil_char_boundary(at.saturating_sub(LABEL_BYTES_MAX))..at];
+    let line = before.rsplit(['\n', BREAK]).next().unwrap_or_default();
+    line.rsplit_once(quote).is_some_and(|(outside, label)| {
+        (outside.is_empty() || outside.ends_with(' ')) && !label.contains([':', '='])
+    })
+}
+
 fn begins_word(text: &str, at: usize) -> bool {
     at == 0 || text[..at].ends_with(BREAK)
 }
@@ -418,6 +442,9 @@ mod tests {
             "<ghp_0000000000000000> and --token-file /run/token",
             "mkdir -p /data && serve -p 8080 --user 1000:1000 --password $DB_PASSWORD",
             "serve --password \"$(cat /run/secrets/db)\" --no-auth --verbose",
+            "while true; do echo 'the password:'; cat /run/secrets/db; sleep 2; done",
+            "echo \"token: \" && cat /run/token; echo password: ; true",
+            "echo 'password:' <hunter2> and 'token: \"<two words>\"'",
             "http://token-service:8080/ Host(`shop.example.com`)",
         ] {
             let parts = text.split(['<', '>']).enumerate();

@@ -22,6 +22,7 @@ pub(crate) mod experiment;
 pub mod fault;
 pub(crate) mod finding;
 pub(crate) mod narration;
+pub(crate) mod page;
 pub mod placement;
 pub mod problem;
 pub(crate) mod proxy;
@@ -219,6 +220,7 @@ pub fn catalog() -> impl Iterator<Item = &'static CatalogueEntry> {
         cause::CATALOG,
         narration::CATALOG,
         answer::CATALOG,
+        page::CATALOG,
     ];
     parts.into_iter().flatten()
 }

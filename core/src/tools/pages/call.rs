@@ -270,6 +270,56 @@ impl WrittenCall {
             .then_some((&container.text, program.range.start))
     }
 
+    /// Returns whether the command only logs in to a machine.
+    pub(super) fn logs_in(&self) -> bool {
+        match (self.word(0), self.word(1)) {
+            ("vagrant" | "docker-machine", "ssh") | ("multipass", "shell") => self.words.len() <= 3,
+            ("ssh" | "eval", _) => self.changes_machine(),
+            _ => false,
+        }
+    }
+
+    /// Returns whether the command only logs in to a machine, lists the machines or shows an address. Each author has
+    /// another tool for that, and the swarm does not depend on it.
+    pub(super) fn is_about_machines(&self) -> bool {
+        let words = self.words.iter().map(|it| it.text.as_str());
+        if words.clone().any(|it| it.starts_with([';', '&', '>'])) || !self.path.is_empty() {
+            return false;
+        }
+        let words: Vec<&str> = words
+            .take_while(|it| *it != "|")
+            .filter(|it| !it.starts_with('-'))
+            .collect();
+        self.logs_in()
+            || matches!(
+                words[..],
+                [
+                    "docker-machine",
+                    "active" | "env" | "ip" | "ls" | "status" | "url",
+                    ..
+                ] | ["vagrant", "status" | "global-status", ..]
+                    | ["multipass", "info" | "list" | "ls", ..]
+                    | ["hostname" | "ifconfig" | "ipconfig"]
+                    | ["ifconfig" | "ipconfig", _]
+                    | ["ip", "a" | "addr" | "address"]
+                    | ["ip", "a" | "addr" | "address", "s" | "show" | "list", ..]
+            )
+    }
+
+    /// Returns whether the result of the command depends on the machine at which it is typed, even among managers.
+    pub(super) fn depends_on_machine(&self) -> bool {
+        let is_loopback =
+            |it: &WrittenWord| it.text.contains("localhost") || it.text.contains("127.0.0.1");
+        self.remote.is_none()
+            && !self.needs_manager()
+            && (!self.path.is_empty()
+                || matches!(
+                    self.word(0),
+                    "hostname" | "reboot" | "service" | "systemctl"
+                )
+                || self.words.iter().any(is_loopback))
+    }
+
     /// Returns whether the command switches the terminal to another machine, as `ssh HOST` does.
     pub(super) fn changes_machine(&self) -> bool {
         let last = self

@@ -7,6 +7,7 @@ use super::placeholders::variable;
 use super::printed::is_id;
 use super::{CommandPiece, PlaceholderTarget, members};
 use crate::base::budget::Expense;
+use crate::base::collections::StableSort as _;
 use crate::run::console::Console;
 use crate::shell::quoted;
 use crate::state::model::NodeRole;
@@ -79,6 +80,13 @@ const NAMES: [(PlaceholderKind, &[&str]); 16] = [
 impl PlaceholderKind {
     /// The kind that the words of a placeholder name.
     pub(super) fn named(name: &str) -> Option<Self> {
+        NAMES
+            .iter()
+            .map(|(kind, _)| *kind)
+            .find(|it| it.is_named_by(name))
+    }
+
+    fn is_named_by(self, name: &str) -> bool {
         let name = name.to_ascii_lowercase();
         let has = |word: &&str| match word.len() {
             ..=2 => name
@@ -88,8 +96,7 @@ impl PlaceholderKind {
         };
         NAMES
             .iter()
-            .find(|(_, words)| words.iter().any(has))
-            .map(|(kind, _)| *kind)
+            .any(|(kind, words)| *kind == self && words.iter().any(has))
     }
 
     /// The kind of the objects that a docker command is about.
@@ -191,6 +198,11 @@ impl<'c> ChoiceFinder<'c> {
             (PlaceholderKind::Port, Some(PlaceholderTarget::Leader)) => {
                 return vec![PlaceholderChoice::new("2377", "")];
             }
+            (PlaceholderKind::Other, Some(PlaceholderTarget::Named(name)))
+                if piece.text.starts_with('<') =>
+            {
+                return vec![PlaceholderChoice::new(name, "")];
+            }
             (PlaceholderKind::Other, _) => return Vec::from_iter(invented_name(&piece.text)),
             _ => {}
         }
@@ -212,6 +224,11 @@ impl<'c> ChoiceFinder<'c> {
             }
             (None, PlaceholderKind::Worker) => {
                 members::role(console, &it.value) != Some(NodeRole::Manager)
+            }
+            (None, PlaceholderKind::Address)
+                if PlaceholderKind::Worker.is_named_by(&piece.text) =>
+            {
+                members::role(console, &it.about) != Some(NodeRole::Manager)
             }
             (None, PlaceholderKind::Manager) => {
                 members::role(console, &it.value) == Some(NodeRole::Manager)
@@ -249,6 +266,48 @@ impl<'c> ChoiceFinder<'c> {
             std::mem::swap(&mut node.value, &mut node.about);
         }
         found
+    }
+
+    /// Narrows `choices` to the value that a placeholder has had before, if it still fits. Otherwise puts the values of
+    /// other placeholders last. `earlier` has the placeholders of the page so far, each with its value.
+    pub(super) fn follow(
+        &self,
+        piece: &CommandPiece,
+        earlier: &[(&String, &String)],
+        choices: &mut Vec<PlaceholderChoice>,
+    ) {
+        use PlaceholderKind::{Manager, Node, Other, Worker};
+        let own = core_of(&piece.text);
+        let same = earlier.iter().find(|(text, _)| **text == piece.text);
+        let same = same.or_else(|| {
+            earlier
+                .iter()
+                .find(|(text, _)| !own.is_empty() && core_of(text) == own)
+        });
+        let is_taken = |value: &str| earlier.iter().any(|(_, it)| *it == value);
+        if let Some((_, value)) = same {
+            // A node stays the same when its role changes.
+            let nodes = matches!(piece.placeholder, Some(Manager | Node | Worker))
+                .then(|| self.nodes(Node));
+            let mut present = choices.iter().chain(nodes.iter().flatten());
+            let present =
+                present.find(|it| !it.is_invented && [&it.value, &it.about].contains(value));
+            // `<name>` alone may be the name of anything, so a new object does not take its value.
+            let is_free_text = !own.is_empty() && choices.iter().any(|it| it.is_invented);
+            if let Some(kept) = present
+                .cloned()
+                .or_else(|| is_free_text.then(|| PlaceholderChoice::new(value, "")))
+            {
+                *choices = vec![kept];
+                return;
+            }
+        }
+        if let (Some(Other), [name]) = (piece.placeholder, &mut choices[..])
+            && is_taken(&name.value)
+        {
+            name.value = format!("{}-{}", name.value, earlier.len() + 1);
+        }
+        choices.order_by_key(|it| is_taken(&it.value));
     }
 
     fn all(&mut self, kind: PlaceholderKind, machine: &str) -> Vec<PlaceholderChoice> {
@@ -350,6 +409,22 @@ impl<'c> ChoiceFinder<'c> {
             .map(|it| PlaceholderChoice::new(it.hostname(), &kernel.ids.text(it.id)))
             .collect()
     }
+}
+
+/// Returns what tells a placeholder from others. `<SERVICE-ID>` and `<your service name>` both give `service`.
+fn core_of(placeholder: &str) -> String {
+    const FILLERS: [&str; 9] = [
+        "id", "my", "name", "of", "or", "the", "your", "또는", "이름",
+    ];
+    let lower = placeholder.to_lowercase();
+    let words = lower.split(|it: char| !it.is_alphanumeric());
+    words.filter(|it| !FILLERS.contains(it)).collect()
+}
+
+/// Returns whether two placeholders are meant to have different values, as `<node a>` and `<node b>` are.
+pub(super) fn are_distinct(first: &str, second: &str) -> bool {
+    let [first, second] = [first, second].map(core_of);
+    !first.contains(&second) && !second.contains(&first)
 }
 
 /// Derives a name for a new object from its placeholder: `<service name>` becomes `service-name`.

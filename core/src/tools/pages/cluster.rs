@@ -33,7 +33,7 @@ pub(super) fn sounds_like_manager(name: &str) -> bool {
 }
 
 /// Whether a word of prose is the name of a machine, such as `worker2`.
-fn is_numbered_machine(word: &str) -> bool {
+pub(super) fn is_numbered_machine(word: &str) -> bool {
     let stem = word.trim_end_matches(|it: char| it.is_ascii_digit());
     let kinds = [
         "node", "worker", "manager", "master", "host", "server", "vm", "slave",

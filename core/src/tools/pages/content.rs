@@ -3,9 +3,9 @@
 use pulldown_cmark::{CodeBlockKind, Event, Options, Parser, Tag, TagEnd};
 use serde::Serialize;
 
-use super::draft::DraftBlock;
+use super::draft::{self, DraftBlock};
 use super::marks::{self, BlockMarks};
-use super::{MarkdownPage, PageError, mistake};
+use super::{MarkdownPage, PageError, ShownLine, ShownReason, mistake};
 
 const DEPTH_MAX: usize = 40;
 /// The maximum number of elements in a page. A few bytes of a table can make many cells for a browser to render.
@@ -90,6 +90,10 @@ struct PageReader {
     cluster_line: Option<u32>,
     /// The text of the last paragraph, list item or heading since the previous code block.
     prose: String,
+    /// The earlier paragraphs, list items and headings since the previous code block, a line each.
+    passage: String,
+    /// The byte at which the last code block has begun, and whether it has a fence.
+    code_start: (usize, bool),
     /// The line in which the last element has begun.
     line: u32,
     element_count: usize,
@@ -117,7 +121,13 @@ pub(super) fn read(
     for (event, range) in Parser::new_ext(rest, options).into_offset_iter() {
         let line = breaks.partition_point(|&at| at < matter.len() + range.start) + 1;
         reader.line = u32::try_from(line).unwrap_or(u32::MAX);
+        if let Event::Start(Tag::CodeBlock(kind)) = &event {
+            reader.code_start = (matter.len() + range.start, kind.is_fenced());
+        }
         reader.see(event).map_err(|why| mistake(reader.line, why))?;
+    }
+    for draft in &mut reader.blocks {
+        draft.marks.block.is_exact = reader.page.is_exact || !draft.marks.lines.is_empty();
     }
     match reader.marks.line {
         Some(line) => Err(mistake(
@@ -130,7 +140,7 @@ pub(super) fn read(
 
 /// Returns the length of the YAML front matter in bytes. The Markdown parser has an option for this, but that would
 /// also hide the text between two horizontal rules further down.
-fn front_matter_length(text: &str) -> usize {
+pub(super) fn front_matter_length(text: &str) -> usize {
     let mut length = 0;
     for (index, line) in text.split_inclusive('\n').enumerate() {
         length += line.len();
@@ -178,7 +188,8 @@ impl PageReader {
 
     fn begin(&mut self, tag: &Tag<'_>) -> PageNode {
         if matches!(tag, Tag::Paragraph | Tag::Item | Tag::Heading { .. }) {
-            self.prose.clear();
+            self.passage
+                .extend([&std::mem::take(&mut self.prose), "\n"]);
         }
         let plain = match tag {
             Tag::Heading { level, .. } => {
@@ -255,7 +266,7 @@ impl PageReader {
     fn read_html(&mut self, html: &str) -> Result<(), String> {
         let (mut rest, mut has_more) = (html, false);
         while let Some((before, after)) = rest.split_once("<!--") {
-            has_more |= !before.trim().is_empty();
+            has_more |= self.leave_out(before);
             let (comment, after) = after
                 .split_once("-->")
                 .ok_or("this comment hides the rest; end it with -->")?;
@@ -276,21 +287,37 @@ impl PageReader {
                 None => self.marks.read(body, self.line, &mut self.page)?,
             }
         }
-        self.page.left_out_count += u32::from(has_more || !rest.trim().is_empty());
+        has_more |= self.leave_out(rest);
+        self.page.left_out_count += u32::from(has_more);
         Ok(())
+    }
+
+    /// Notes a docker command that is lost with a piece of HTML. Returns whether the piece has any content.
+    fn leave_out(&mut self, html: &str) -> bool {
+        let texts = html.split("<pre>").flat_map(|it| it.split("<code>"));
+        if let Some(command) = texts.flat_map(str::lines).find_map(draft::docker_command) {
+            self.page
+                .shown
+                .push(ShownLine::new(self.line, ShownReason::Dropped, command));
+        }
+        !html.trim().is_empty()
     }
 
     fn add_code(&mut self, info: &str, text: String) {
         let mut marks = std::mem::take(&mut self.marks);
         (marks.block.line, marks.block.text) = (self.line, text);
         marks.block.is_file_guessed = marks.block.file.is_none();
+        let (start, is_fenced) = self.code_start;
         let language = info.split([' ', ',', ':', '{']).next().unwrap_or_default();
         self.add(PageNode::new(PageTag::Block, "", self.blocks.len()));
         self.blocks.push(DraftBlock {
             marks,
             language: language.trim_start_matches('.').to_ascii_lowercase(),
+            passage: std::mem::take(&mut self.passage) + &self.prose,
             prose: std::mem::take(&mut self.prose),
-            entries: Vec::new(),
+            start,
+            is_fenced,
+            ..DraftBlock::default()
         });
     }
 }

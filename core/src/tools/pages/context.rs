@@ -6,12 +6,14 @@ use serde::{Deserialize, Serialize};
 
 use super::call::{WrittenCall, addresses, names};
 use super::cluster::{PageMachine, sounds_like_manager};
-use super::draft::{DraftBlock, is_stack_file};
-use super::placeholders::PlaceholderFinder;
+use super::draft::DraftBlock;
+use super::facts::OutputKind;
+use super::files::PrintedFiles;
+use super::placeholders::{MarkedTexts, PlaceholderFinder};
 use super::printed::{self, PrintedObjects};
-use super::transcript::TranscriptEntry;
-use super::{PageBlock, places};
-use crate::base::collections::{BTreeMap, BTreeSet};
+use super::transcript::{TranscriptEntry, has_bare_lines};
+use super::{CarriedFile, PageBlock, PageError, PageFile, PagePlace, exact, places, waits};
+use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _};
 
 /// What a page says about a command, beyond its text.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -28,7 +30,7 @@ pub struct CommandContext {
     pub shell: Option<PageShell>,
     /// The error that the page prints under the command.
     pub error: Option<String>,
-    /// The stack file that the command prints with `cat`, which has to be written to the machine first.
+    /// The stack file that the page prints under or after the command. It is written first, unless the machine has it.
     pub file: Option<PageFile>,
     /// Whether an earlier command of the same block has chosen the machine, as `ssh` does.
     pub is_logged_in: bool,
@@ -42,6 +44,28 @@ pub struct CommandContext {
     pub is_repeat: bool,
     /// The address in `docker swarm join`, if the page has advertised other addresses and no machine has this one.
     pub stray_address: Option<String>,
+    /// The line of the block in which the command begins, counted from 1.
+    #[serde(default)]
+    pub line: u32,
+    /// The time that passes before the command.
+    #[serde(default)]
+    pub delay_ns: u64,
+    /// The output that the page prints for the command, if it has facts to compare.
+    pub printed: Option<String>,
+    /// Where the page says to type the command.
+    pub place: Option<PagePlace>,
+    /// The files that the page has printed earlier, and that the command reads.
+    #[serde(default)]
+    pub carried: Vec<CarriedFile>,
+    /// The values that the mark for the command's line gives. An empty one is for the reader to choose.
+    #[serde(default)]
+    pub values: BTreeMap<String, String>,
+    /// Whether the mark for the command's line says that it fails.
+    #[serde(default)]
+    pub fails: bool,
+    /// Whether the command is in a mark, and not in the text of the block.
+    #[serde(default)]
+    pub is_added: bool,
 }
 
 /// Where a command is typed after a shell was opened in a container.
@@ -58,17 +82,6 @@ pub enum PageShell {
     Second,
 }
 
-/// A file that is written before a command.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-#[non_exhaustive]
-pub struct PageFile {
-    /// The name of the file, as written in the command.
-    pub name: String,
-    /// The content of the file.
-    pub text: String,
-}
-
 #[derive(Default)]
 struct ContextReader<'p> {
     machines: &'p [PageMachine],
@@ -81,6 +94,9 @@ struct ContextReader<'p> {
     tokens: BTreeMap<&'p str, bool>,
     /// The indices in `machines` of those that have yet to join the swarm that the page created last.
     outside: Vec<usize>,
+    files: PrintedFiles,
+    /// Whether the prompts of the page name several machines. The only name in all prompts can mean any machine.
+    has_several_hosts: bool,
     has_opened_shell: bool,
     has_left: bool,
     /// The addresses that the commands so far have advertised.
@@ -88,10 +104,20 @@ struct ContextReader<'p> {
 }
 
 /// Returns the blocks that have commands or a file. If `machines` is empty, no machine is inferred for them.
-pub(super) fn blocks(drafts: &[DraftBlock], machines: &[PageMachine]) -> Vec<PageBlock> {
+pub(super) fn blocks(
+    drafts: &[DraftBlock],
+    machines: &[PageMachine],
+) -> Result<Vec<PageBlock>, PageError> {
     let entries: Vec<_> = drafts.iter().flat_map(|it| &it.entries).collect();
+    let hosts = entries
+        .iter()
+        .filter(|it| !it.has_container_prompt())
+        .filter_map(|it| it.host());
+    let hosts: BTreeSet<&str> = hosts.collect_tree();
     let mut reader = ContextReader {
         machines,
+        files: PrintedFiles::new(drafts),
+        has_several_hosts: hosts.len() > 1,
         later: &entries,
         outside: (1..machines.len())
             .filter(|&it| machines[it].is_outside)
@@ -101,7 +127,7 @@ pub(super) fn blocks(drafts: &[DraftBlock], machines: &[PageMachine]) -> Vec<Pag
     let mut blocks = Vec::new();
     for draft in drafts {
         if draft.is_active() {
-            blocks.push(reader.block(draft));
+            blocks.push(reader.block(draft)?);
         } else {
             reader
                 .printed
@@ -110,46 +136,96 @@ pub(super) fn blocks(drafts: &[DraftBlock], machines: &[PageMachine]) -> Vec<Pag
                 });
         }
     }
-    blocks
+    Ok(blocks)
+}
+
+/// Returns the output that the page prints for a command, if it has facts. The output below a block of several commands
+/// belongs to the last command of each kind.
+fn printed_output(draft: &DraftBlock, index: usize) -> Option<String> {
+    let (entry, later) = draft.entries[index..].split_first()?;
+    let kind = OutputKind::of(&entry.call).filter(|_| !draft.marks.block.ignores_output)?;
+    let shares_output = !has_bare_lines(&entry.output)
+        && later
+            .iter()
+            .all(|it| OutputKind::of(&it.call) != Some(kind))
+        && later
+            .iter()
+            .rev()
+            .skip(1)
+            .all(|it| !has_bare_lines(&it.output));
+    let shared = later
+        .last()
+        .filter(|it| shares_output && kind.has_heading_in(&it.output));
+    let output = &shared.unwrap_or(entry).output;
+    (!output.trim().is_empty()).then(|| output.clone())
+}
+
+/// Returns whether it matters that a command is typed in a place. Every manager gives the same answer, so a manager's
+/// command may run on any if the place is not known.
+fn applies(place: &PagePlace, entry: &TranscriptEntry) -> bool {
+    let may_be_refused = !place.machines.is_empty() || place.name.contains("worker");
+    !entry.has_container_prompt()
+        && (entry.call.depends_on_machine() || (entry.call.needs_manager() && may_be_refused))
 }
 
 impl<'p> ContextReader<'p> {
-    fn block(&mut self, draft: &'p DraftBlock) -> PageBlock {
+    fn block(&mut self, draft: &'p DraftBlock) -> Result<PageBlock, PageError> {
         let (mut block, machines) = (draft.marks.block.clone(), self.machines);
         let marked = block
             .node
             .as_ref()
             .and_then(|it| places::named(it, machines));
+        let marked_texts = MarkedTexts::new(draft.marks.block.values.keys(), draft.text());
         let around = places::of_block(draft, machines).filter(|_| block.file.is_none());
         let mut is_logged_in = false;
         let mut stated = places::stated(&draft.prose, machines);
+        let mut place = self.place_of_block(draft, around);
         let is_repeatable = block.node.is_none() && places::is_repeatable(draft);
         for (index, entry) in draft.entries.iter().enumerate() {
             self.later = &self.later[1..];
+            let own = places::of_command(entry, machines);
             let named = self
                 .leaver(entry, draft)
                 .filter(|_| !is_logged_in)
-                .or_else(|| places::of_command(entry, machines))
+                .or(own)
                 .or(around.filter(|_| index == 0));
             let mut nodes = vec![named.filter(|_| block.node.is_none())];
             if !entry.comment.is_empty() {
-                let own = places::stated(&entry.comment, machines);
-                if !own.is_empty() || places::of_command(entry, machines).is_some() {
-                    stated = own;
+                let in_comment = places::stated(&entry.comment, machines);
+                if !in_comment.is_empty() || own.is_some() {
+                    stated = in_comment;
                 }
             }
             if is_repeatable && stated.len() > 1 {
                 nodes = stated.iter().copied().map(Some).collect();
             }
+            self.follow_place(entry, own, &mut place);
             let is_unplaced = block.node.is_none() && entry.host().is_none() && !is_logged_in;
-            let context = CommandContext {
+            let mut context = CommandContext {
                 is_logged_in,
                 stated_node: stated
                     .first()
                     .filter(|_| is_unplaced)
                     .map(|&it| machines[it].name.clone()),
+                place: place
+                    .clone()
+                    .filter(|it| block.node.is_none() && applies(it, entry)),
+                printed: printed_output(draft, index),
                 ..self.context(entry, index == 0 && block.node.is_some())
             };
+            if is_unplaced
+                && nodes.len() < stated.len()
+                && entry.call.depends_on_machine()
+                && !entry.call.is_swarm("join")
+            {
+                context.place = Some(PagePlace::unknown(&PagePlace::of(&stated, machines).name));
+            }
+            if !block.fails
+                && context.error.is_none()
+                && context.shell != Some(PageShell::Container)
+            {
+                self.files.follow(entry, &mut context);
+            }
             let remote = entry
                 .call
                 .remote
@@ -164,30 +240,24 @@ impl<'p> ContextReader<'p> {
                     .retain(|&it| chosen != Some(it) && !nodes.contains(&Some(it)));
             }
             self.note_names(entry);
-            for (turn, node) in nodes.into_iter().enumerate() {
-                let is_manager = remote
-                    .or(marked)
-                    .or(node)
-                    .is_some_and(|it| machines[it].is_manager);
-                let finder = PlaceholderFinder {
-                    entry,
-                    machines,
-                    printed: &self.printed,
-                    is_given: &|it| self.given.contains(it),
-                    joins_as_manager: self.joins_as_manager(entry).unwrap_or(is_manager),
-                    is_literal: block.fails
-                        || context
-                            .error
-                            .as_ref()
-                            .is_some_and(|it| it.contains("token")),
-                };
-                block.commands.push(finder.pieces());
-                let node = node.map(|it| machines[it].name.clone());
-                block.contexts.push(CommandContext {
-                    node,
-                    is_repeat: turn > 0,
-                    ..context.clone()
-                });
+            let finder = PlaceholderFinder {
+                entry,
+                machines,
+                printed: &self.printed,
+                is_given: &|it| self.given.contains(it),
+                joins_as_manager: false,
+                is_literal: block.fails
+                    || context
+                        .error
+                        .as_ref()
+                        .is_some_and(|it| it.contains("token")),
+                is_exact: false,
+                marked: &marked_texts,
+            };
+            if block.is_exact {
+                exact::add(&mut block, &draft.marks, &finder, &context, &self.files)?;
+            } else {
+                self.add(&mut block, finder, &context, &nodes, remote.or(marked));
             }
             self.printed
                 .learn(&entry.call, &entry.output, &|it| self.given.contains(it));
@@ -198,12 +268,91 @@ impl<'p> ContextReader<'p> {
             }
             is_logged_in |= entry.call.changes_machine();
         }
+        self.files.add_block(&block);
         block.is_file_guessed &= block.file.is_some();
         if block.node.is_none() {
             block.node = block.contexts.first().and_then(|it| it.node.clone());
             block.is_node_guessed = block.node.is_some();
         }
-        block
+        Ok(block)
+    }
+
+    /// Adds a command to `block` once for each of `nodes`. `named` is the machine that the command or a mark names.
+    fn add(
+        &self,
+        block: &mut PageBlock,
+        mut finder: PlaceholderFinder<'_>,
+        context: &CommandContext,
+        nodes: &[Option<usize>],
+        named: Option<usize>,
+    ) {
+        let entry = finder.entry;
+        let stated_ns = if entry.call.word(0) == "sleep" {
+            0
+        } else {
+            waits::stated_ns(&entry.comment)
+        };
+        for (turn, &node) in nodes.iter().enumerate() {
+            let is_manager = named
+                .or(node)
+                .is_some_and(|it| self.machines[it].is_manager);
+            finder.joins_as_manager = self.joins_as_manager(entry).unwrap_or(is_manager);
+            let usual_ns = if block.commands.is_empty() {
+                0
+            } else {
+                waits::TYPING_NS
+            };
+            block.commands.push(finder.pieces(&MarkedTexts::default()));
+            block.contexts.push(CommandContext {
+                node: node.map(|it| self.machines[it].name.clone()),
+                is_repeat: turn > 0,
+                delay_ns: if turn == 0 {
+                    usual_ns.max(stated_ns)
+                } else {
+                    usual_ns
+                },
+                ..context.clone()
+            });
+        }
+    }
+
+    /// Returns where the fence or the text before a block says to type it. `guess` is the machine taken from them.
+    fn place_of_block(&self, draft: &DraftBlock, guess: Option<usize>) -> Option<PagePlace> {
+        let guess = guess.map(|it| PagePlace::of(&[it], self.machines));
+        if self.machines.is_empty() {
+            return None;
+        } else if let Some(number) = places::terminal(draft) {
+            let is_known = number < self.machines.len();
+            return guess
+                .filter(|_| is_known)
+                .or_else(|| Some(PagePlace::unknown(&draft.language)));
+        }
+        // A name that the page's commands use is that of a container or a service.
+        let is_other =
+            |name: &str| self.given.contains(name) || names(draft.text()).any(|it| it == name);
+        let said = places::said(&draft.passage, self.machines);
+        said.filter(|it| !it.machines.is_empty() || !is_other(&it.name))
+            .or(guess)
+    }
+
+    /// Updates `place` for the next command of its block. `guess` is the machine taken from its prompt or comment.
+    fn follow_place(
+        &self,
+        entry: &TranscriptEntry,
+        guess: Option<usize>,
+        place: &mut Option<PagePlace>,
+    ) {
+        let guess = guess.map(|it| PagePlace::of(&[it], self.machines));
+        if entry.call.changes_machine() || entry.call.word(0) == "exit" || self.machines.is_empty()
+        {
+            *place = None;
+        } else if let Some(host) = entry.host().filter(|_| !entry.has_container_prompt()) {
+            *place = guess.or_else(|| self.has_several_hosts.then(|| PagePlace::unknown(host)));
+        } else if let Some(own) = places::said(&entry.comment, self.machines).or(guess) {
+            *place = Some(own);
+        } else if !places::mentioned(&entry.comment, self.machines, true).is_empty() {
+            *place = None;
+        }
     }
 
     fn context(&mut self, entry: &TranscriptEntry, is_marked: bool) -> CommandContext {
@@ -215,16 +364,13 @@ impl<'p> ContextReader<'p> {
             ["node", _] => !self.has_left,
             _ => false,
         };
-        let content = entry.output.trim_start_matches(['-', '\n']);
+        let is_file = PrintedFiles::printed_under(entry).is_some();
         let context = CommandContext {
+            line: entry.line(),
             shell: self.shell(entry, is_marked),
-            error: printed::error(&entry.output).map(str::to_owned),
-            file: (call.word(0) == "cat" && call.words.len() == 2 && is_stack_file(content)).then(
-                || PageFile {
-                    name: call.word(1).to_owned(),
-                    text: content.to_owned(),
-                },
-            ),
+            error: printed::error(&entry.output)
+                .filter(|_| !is_file)
+                .map(str::to_owned),
             needs_nodes: needs_nodes && !awaits_join,
             stray_address: self.stray_address(call),
             awaits_join,

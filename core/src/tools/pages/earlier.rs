@@ -2,6 +2,7 @@
 
 use super::call::blanked;
 use super::draft::DraftBlock;
+use super::files::begins_as_stack_file;
 use super::transcript::FenceKind;
 use crate::shell::{self, Paste};
 
@@ -9,10 +10,14 @@ use crate::shell::{self, Paste};
 pub(super) fn number(blocks: &mut [DraftBlock]) {
     let counted = blocks
         .iter_mut()
-        .filter(|it| !it.marks.is_skipped && (it.is_file() || had_commands(it)));
+        .filter(|it| !it.marks.is_skipped && (was_file(it) || had_commands(it)));
     for (index, block) in (0..).zip(counted) {
         block.marks.block.earlier_index = Some(index);
     }
+}
+
+fn was_file(block: &DraftBlock) -> bool {
+    block.is_declared_file() || (block.language.is_empty() && begins_as_stack_file(block.text()))
 }
 
 fn had_commands(block: &DraftBlock) -> bool {
@@ -22,7 +27,7 @@ fn had_commands(block: &DraftBlock) -> bool {
     words
         .find(|it| *it != "sudo")
         .is_some_and(|word| match block.fence() {
-            FenceKind::Marked | FenceKind::Shell => true,
+            FenceKind::Exact | FenceKind::Marked | FenceKind::Shell => true,
             FenceKind::Plain => {
                 block.text().trim_start().starts_with("$ ")
                     || matches!(word, "ssh" | "for" | "while")

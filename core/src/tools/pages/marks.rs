@@ -1,14 +1,19 @@
 //! The marks of a page: comments such as `<!-- swarmlab on=worker1 fails -->`, which other renderers do not show.
 
+use std::ops::Range;
+
 use serde::{Deserialize, Serialize};
 
 use super::{MarkdownPage, PageBlock};
+use crate::base::collections::BTreeMap;
 use crate::base::diagnostic::nearest;
-use crate::base::time::{HOUR, SECOND, parse_duration};
-use crate::shell::split;
+use crate::base::time::{HOUR, SECOND, format_duration, parse_duration};
+use crate::shell::{quoted, split};
 
 /// The default pause after a block, which is about the time that a reader needs to get to the next one.
 const PAUSE_NS: u64 = 5 * SECOND;
+/// The maximum number of files in the mark for a line.
+const LINE_FILE_COUNT_MAX: usize = 8;
 
 /// A part of the playground that is hidden until it is needed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -28,6 +33,13 @@ pub enum PagePane {
 pub(super) struct BlockMarks {
     pub(super) block: PageBlock,
     pub(super) is_skipped: bool,
+    pub(super) has_pause: bool,
+    /// Whether the block is added to its file instead of replacing it.
+    pub(super) is_addition: bool,
+    /// The lines of each command, counted from 0, if a mark lists them. The mark `output` lists none.
+    pub(super) commands: Option<Vec<Range<usize>>>,
+    /// The marks for single commands.
+    pub(super) lines: Vec<LineMarks>,
     /// The line of the last `<!-- swarmlab ... -->` comment that sets something for the block.
     pub(super) line: Option<u32>,
 }
@@ -40,9 +52,164 @@ impl Default for BlockMarks {
                 ..PageBlock::default()
             },
             is_skipped: false,
+            has_pause: false,
+            is_addition: false,
+            commands: None,
+            lines: Vec::new(),
             line: None,
         }
     }
+}
+
+/// What happens before a line is typed.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct LineApproach {
+    /// The time that passes, if it is not the usual one.
+    pub(super) wait_ns: Option<u64>,
+    /// The machine to go to.
+    pub(super) node: Option<String>,
+}
+
+/// A mark that begins with `line=N`. It says how the command in that line of the block is typed once.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct LineMarks {
+    pub(super) line: u32,
+    /// The lines that are typed first, although the page does not show them.
+    pub(super) added: Vec<(LineApproach, String)>,
+    pub(super) approach: LineApproach,
+    /// The files to write first, each with its text unless the page prints that.
+    pub(super) files: Vec<(String, Option<String>)>,
+    /// The texts to replace, each in angle brackets, with their values. An empty value is for the reader to choose.
+    pub(super) values: BTreeMap<String, String>,
+    pub(super) fails: bool,
+}
+
+impl LineMarks {
+    pub(super) fn of_line(line: u32) -> Self {
+        Self {
+            line,
+            ..Self::default()
+        }
+    }
+
+    pub(super) fn approaches(&self) -> impl Iterator<Item = &LineApproach> {
+        self.added.iter().map(|(it, _)| it).chain([&self.approach])
+    }
+
+    fn read(line: &str, words: &[String]) -> Result<Self, String> {
+        let line = line
+            .parse()
+            .map_err(|_| format!("{line:?} is no line of the block; write one such as line=1"))?;
+        let (mut marks, mut replaced) = (Self::of_line(line), None);
+        for word in words {
+            match word.split_once('=').unwrap_or((word, "")) {
+                ("fails", "") => marks.fails = true,
+                ("wait", time) => marks.approach.wait_ns = Some(duration(time)?),
+                ("with", text) if let Some(key) = replaced.take() => {
+                    marks.values.insert(key, unescaped(text));
+                }
+                (key, value) if is_placeholder(key) => {
+                    marks.values.insert(key.to_owned(), value.to_owned());
+                }
+                ("text", text) if let Some((_, own)) = marks.files.last_mut() => {
+                    *own = Some(unescaped(text))
+                }
+                ("on", node) if !node.is_empty() => marks.approach.node = Some(node.to_owned()),
+                ("file", name) if !name.is_empty() && marks.files.len() < LINE_FILE_COUNT_MAX => {
+                    marks.files.push((name.to_owned(), None))
+                }
+                ("before", line) if !line.is_empty() => marks
+                    .added
+                    .push((std::mem::take(&mut marks.approach), unescaped(line))),
+                ("replace", text) if !text.is_empty() && replaced.is_none() => {
+                    replaced = Some(format!("<{}>", unescaped(text)))
+                }
+                (key, _) => {
+                    return Err(format!(
+                        "{key:?} is no mark for a line in this form; there are on=NODE, wait=5s, before=COMMAND, fails, \
+                         '<PLACEHOLDER>=VALUE', replace=TEXT with=TEXT, and up to {LINE_FILE_COUNT_MAX} times file=NAME with an optional text=TEXT"
+                    ));
+                }
+            }
+        }
+        match replaced {
+            Some(_) => Err("replace=TEXT lacks its new text; add with=TEXT".to_owned()),
+            None => Ok(marks),
+        }
+    }
+
+    /// Returns the words from which [`Self::read`] makes these marks again.
+    pub(super) fn words(&self) -> Vec<String> {
+        let mut words = vec![format!("line={}", self.line)];
+        let added = self.added.iter().map(|(_, line)| Some(line));
+        for (approach, line) in self.approaches().zip(added.chain([None])) {
+            words.extend(
+                approach
+                    .wait_ns
+                    .map(|it| word("wait", &format_duration(it))),
+            );
+            words.extend(approach.node.iter().map(|it| word("on", it)));
+            words.extend(line.map(|it| word("before", &escaped(it))));
+        }
+        for (name, text) in &self.files {
+            words.push(word("file", name));
+            words.extend(text.iter().map(|it| word("text", &escaped(it))));
+        }
+        for (key, value) in &self.values {
+            if key.contains(['=', '\n']) || value.contains('\n') {
+                words.push(word("replace", &escaped(&key[1..key.len() - 1])));
+                words.push(word("with", &escaped(value)));
+            } else {
+                words.push(value_word(key, value));
+            }
+        }
+        words.extend(self.fails.then(|| "fails".to_owned()));
+        words
+    }
+}
+
+fn is_placeholder(key: &str) -> bool {
+    key.starts_with('<') && key.ends_with('>')
+}
+
+/// Returns the key under which a mark gives a value to a text of a command. That is the text in angle brackets.
+pub(super) fn value_key(text: &str) -> String {
+    if is_placeholder(text) {
+        text.to_owned()
+    } else {
+        format!("<{text}>")
+    }
+}
+
+/// Returns the word that gives a text of a command a value, such as `'<NODE>=worker1'`.
+pub(super) fn value_word(text: &str, value: &str) -> String {
+    quoted(&format!("{}={value}", value_key(text)))
+}
+
+pub(super) fn word(key: &str, value: &str) -> String {
+    format!("{key}={}", quoted(value))
+}
+
+/// Returns the comment with these words. Empty quotes keep a word from ending the comment.
+pub(super) fn comment(words: &[String]) -> String {
+    let body = words
+        .join(" ")
+        .replace("-->", "--''>")
+        .replace("--!>", "--''!>");
+    format!("<!-- swarmlab {body} -->")
+}
+
+fn escaped(text: &str) -> String {
+    text.replace('\\', "\\\\").replace('\n', "\\n")
+}
+
+/// Replaces `\n` by a line break, and `\\` by a backslash.
+fn unescaped(text: &str) -> String {
+    let parts: Vec<String> = text
+        .split("\\\\")
+        .map(|it| it.replace("\\n", "\n"))
+        .collect();
+    parts.join("\\")
 }
 
 /// Returns the text after the word `swarmlab` in an HTML comment, or `None` if the comment begins otherwise.
@@ -104,8 +271,15 @@ impl BlockMarks {
             split(&format!("swarmlab {}", body.replace(['\r', '\n'], " "))).map_err(|why| {
                 format!("this mark cannot be read: {why}; put values in single quotes")
             })?;
-        for word in words.iter().skip(1) {
+        for (index, word) in words.iter().enumerate().skip(1) {
             match word.split_once('=').unwrap_or((word, "")) {
+                ("line", number) => {
+                    self.lines
+                        .push(LineMarks::read(number, &words[index + 1..])?);
+                    self.line = Some(line);
+                    break;
+                }
+                ("exact", "") => page.is_exact = true,
                 ("example", name) if !name.is_empty() => page.example = Some(name.to_owned()),
                 ("begins", time) => page.begins_ns = duration(time)?,
                 (key, value) => {
@@ -124,18 +298,22 @@ impl BlockMarks {
             ("skip", true) => self.is_skipped = true,
             ("on", false) => block.node = Some(value.to_owned()),
             ("file", false) => block.file = Some(value.to_owned()),
+            ("add-to", false) => (block.file, self.is_addition) = (Some(value.to_owned()), true),
+            ("output", true) => self.commands = Some(Vec::new()),
+            ("commands", _) => self.commands = Some(line_ranges(value)?),
+            ("ignore-output", true) => block.ignores_output = true,
             ("label", false) => block.label = Some(value.to_owned()),
-            ("pause", _) => block.pause_ns = duration(value)?,
+            ("pause", _) => (block.pause_ns, self.has_pause) = (duration(value)?, true),
             ("highlight", false) => block.highlight.extend(value.split(',').map(str::to_owned)),
             ("show", _) => block.show = value.split(',').map(pane).collect::<Result<_, _>>()?,
-            (_, false) if key.starts_with('<') && key.ends_with('>') => {
+            (_, false) if is_placeholder(key) => {
                 block.values.insert(key.to_owned(), value.to_owned());
             }
             _ => {
                 return Err(format!(
                     "{key:?} is no mark in this form; there are on=NODE, fails, skip, pause=5s, highlight=NAME, \
-                     file=NAME, label=TEXT, show=PANE, '<PLACEHOLDER>=VALUE', example=NAME, begins=5s, and cluster \
-                     with a scenario in the lines below it"
+                     file=NAME, add-to=NAME, commands=1,3-4, output, ignore-output, label=TEXT, show=PANE, \
+                     '<PLACEHOLDER>=VALUE', line=N, exact, example=NAME, begins=5s, and cluster with a scenario in the lines below it"
                 ));
             }
         }
@@ -146,6 +324,21 @@ impl BlockMarks {
 fn duration(text: &str) -> Result<u64, String> {
     let found = parse_duration(text).ok().filter(|&ns| ns <= HOUR);
     found.ok_or_else(|| format!("{text:?} is not a duration of up to 1h; write 5s or 1m30s"))
+}
+
+/// Reads a list such as `1,3-4`.
+fn line_ranges(text: &str) -> Result<Vec<Range<usize>>, String> {
+    let mut end = 0;
+    let ranges = text.split(',').map(|part| {
+        let (first, last) = part.split_once('-').unwrap_or((part, part));
+        let range = (first.parse::<u32>().ok()?.checked_sub(1)? as usize)
+            ..(last.parse::<u32>().ok()? as usize);
+        (std::mem::replace(&mut end, range.end) <= range.start && !range.is_empty())
+            .then_some(range)
+    });
+    ranges.collect::<Option<_>>().ok_or_else(|| {
+        format!("{text:?} is no list of lines; give those of each command in their order, as in commands=1,3-4")
+    })
 }
 
 fn pane(word: &str) -> Result<PagePane, String> {

@@ -5,20 +5,26 @@
 //!
 //! Reading a page needs no simulation. `content` reads the Markdown, and `marks` the `<!-- swarmlab ... -->` comments.
 //! `draft` classifies the code blocks, and `transcript` splits a block into commands and output, which `call` and
-//! `printed` parse. `cluster` infers the machines. `context` then gives each command its machine (`places`) and its
-//! `placeholders`.
+//! `printed` parse. `cluster` infers the machines. `context` then gives each command its machine (`places`), its
+//! `placeholders`, its `files` and its `waits`. For a block that is `exact`, all of these come from marks.
 //!
-//! Running a page needs a console. `step` decides where and with which values (`choices`) a command is typed, and
-//! `repairs` lists the steps that a page leaves out. Both the playground and `play` use `step` and `repairs`.
+//! Running a page needs a console. `step` decides where and with which values (`choices`) a command is typed, `compare`
+//! checks the `facts` in its output against the page, and `repairs` lists the steps that a page leaves out. Both the
+//! playground and `play` use these. From the result of `play`, `suggest` finds the repairs that help, and `copy` writes
+//! an exact page.
 
-mod additions;
 mod call;
 mod choices;
 mod cluster;
+mod compare;
 mod content;
 mod context;
+mod copy;
 mod draft;
 mod earlier;
+mod exact;
+mod facts;
+mod files;
 mod marks;
 mod members;
 mod placeholders;
@@ -28,7 +34,9 @@ mod printed;
 mod repairs;
 mod result;
 mod step;
+mod suggest;
 mod transcript;
+mod waits;
 
 use std::fmt;
 
@@ -36,19 +44,24 @@ use serde::{Deserialize, Serialize};
 
 pub use choices::{PlaceholderChoice, PlaceholderKind};
 pub use content::{PageNode, PageTag};
-pub use context::{CommandContext, PageFile, PageShell};
+pub use context::{CommandContext, PageShell};
+pub use files::{CarriedFile, PageFile};
 pub use marks::PagePane;
 pub use placeholders::{CommandPiece, PlaceholderTarget};
+pub use places::PagePlace;
 pub use repairs::{PageRepair, PageRepairKind};
 pub use result::{BlockFailure, BlockRun, TypedCommand, has_failed};
 pub use step::PageStep;
 
-use crate::base::collections::BTreeMap;
+use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _};
 use crate::base::diagnostic::nearest;
 use crate::run::console::course_beginning;
+use crate::run::report::mask::KnownValues;
 use crate::run::scenario::ParsedScenario;
+use crate::state::message::{Message, page};
 use crate::state::model::NodeRole;
 use cluster::PageMachine;
+use draft::DraftBlock;
 
 const BYTES_MAX: usize = 256 << 10;
 const COMMAND_COUNT_MAX: usize = 1_000;
@@ -80,6 +93,8 @@ pub struct MarkdownPage {
     pub is_cluster_inferred: bool,
     /// The lines that look like commands, but are not run.
     pub shown: Vec<ShownLine>,
+    /// Whether the page has the mark `exact`, so that nothing is inferred for its blocks.
+    pub is_exact: bool,
 }
 
 /// A line in a block of code that is not run.
@@ -94,6 +109,8 @@ pub struct ShownLine {
     /// The first two words of the line, up to any `=`. The rest is dropped, because secret values can be masked only in
     /// commands that run.
     pub beginning: String,
+    /// The warning, if a reader would carry out what is left out here.
+    pub warning: Option<Message>,
 }
 
 impl ShownLine {
@@ -104,14 +121,21 @@ impl ShownLine {
             .unwrap_or_default()
             .split_whitespace();
         let beginning = words
-            .filter(|it| *it != "#")
+            .filter(|it| !["#", "sudo"].contains(it))
             .take(2)
             .collect::<Vec<_>>()
             .join(" ");
+        let warning = match reason {
+            ShownReason::NotSimulated => Some(page::block_dropped(&beginning)),
+            ShownReason::Dropped => Some(page::command_dropped(&beginning)),
+            ShownReason::Excerpt => Some(page::excerpt_dropped(&beginning)),
+            _ => None,
+        };
         Self {
             line,
             reason,
             beginning,
+            warning,
         }
     }
 }
@@ -136,10 +160,19 @@ pub enum ShownReason {
     Installation,
     /// The block is not declared as a script, and needs a program that is not simulated.
     NotSimulated,
+    /// The line is a part of a drawing.
+    Drawing,
+    /// The line is a docker command in a block of another language, among output, or in HTML.
+    Dropped,
+    /// The block is only a part of a stack file that the page has printed before. The line is the name of that file.
+    Excerpt,
 }
 
 impl fmt::Display for ShownLine {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if let Some(warning) = &self.warning {
+            return warning.fmt(f);
+        }
         let why = match self.reason {
             ShownReason::Usage => "it is a usage line",
             ShownReason::Comment => "it is a comment",
@@ -147,7 +180,10 @@ impl fmt::Display for ShownLine {
             ShownReason::Editor => "the next block is saved as its file",
             ShownReason::Machine => "the machine exists from the start",
             ShownReason::Installation => "the program is installed already",
-            ShownReason::NotSimulated => "its block needs a program that is not simulated",
+            ShownReason::Drawing => "it is a part of a drawing",
+            ShownReason::NotSimulated | ShownReason::Dropped | ShownReason::Excerpt => {
+                "it is only shown"
+            }
         };
         write!(f, "`{} ...` is not run, because {why}", self.beginning)
     }
@@ -157,6 +193,10 @@ impl fmt::Display for ShownLine {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "each is an independent fact about the block"
+)]
 pub struct PageBlock {
     /// The line of the page at which the block begins.
     pub line: u32,
@@ -190,6 +230,61 @@ pub struct PageBlock {
     pub earlier_index: Option<u32>,
     /// The whole resulting file, if the page says to add this block to a file that it has shown before.
     pub extended_file: Option<String>,
+    /// Whether the block runs only as its marks say: its page has the mark `exact`, or it has a mark `line=N`.
+    #[serde(default)]
+    pub is_exact: bool,
+    /// Whether `pause_ns` is a wait that the text after the block states.
+    #[serde(default)]
+    pub is_pause_guessed: bool,
+    /// Whether a mark says not to compare the output that the page prints.
+    #[serde(default)]
+    pub ignores_output: bool,
+    /// The values that placeholders have had in earlier commands of the page. The caller collects them from
+    /// [`PageStep::remembered`].
+    #[serde(default)]
+    pub earlier_values: BTreeMap<String, String>,
+}
+
+impl PageBlock {
+    /// Returns the command at `index` with its placeholders.
+    fn written(&self, index: usize) -> String {
+        let pieces = self.commands.get(index).into_iter().flatten();
+        pieces.map(|it| it.text.as_str()).collect()
+    }
+
+    /// Returns whether a mark or the reader has chosen the machine of the block.
+    fn is_placed(&self) -> bool {
+        self.node.is_some() && !self.is_node_guessed
+    }
+
+    /// Returns the value that a mark or the reader has given to a placeholder of the command at `index`.
+    fn value(&self, index: usize, placeholder: &str) -> Option<&String> {
+        let keys = [placeholder.to_owned(), format!("<{placeholder}>")];
+        let own = self.contexts.get(index).map(|it| &it.values);
+        let values = own.into_iter().chain([&self.values]);
+        let mut found = values.flat_map(|values| keys.iter().filter_map(|it| values.get(it)));
+        found.find(|it| !it.is_empty())
+    }
+
+    /// Returns the keys of the marks that give a value to a text which no command of the block has.
+    pub fn unused_marks(&self) -> Vec<&str> {
+        let pieces = self
+            .commands
+            .iter()
+            .flatten()
+            .filter(|it| it.placeholder.is_some());
+        let used: BTreeSet<String> = pieces
+            .flat_map(|it| [it.text.clone(), format!("<{}>", it.text)])
+            .collect_tree();
+        let keys = self
+            .contexts
+            .iter()
+            .flat_map(|it| it.values.keys())
+            .chain(self.values.keys());
+        keys.filter(|it| !used.contains(*it))
+            .map(String::as_str)
+            .collect()
+    }
 }
 
 /// A mistake in a page.
@@ -242,7 +337,40 @@ impl MarkdownPage {
             .then(|| Self::read(text, Some(course_beginning()), false).ok())?
     }
 
+    /// Keeps the paths and the words of the shell in the page's commands from being masked. A sample password may
+    /// consist of such words, and the page shows them to everybody.
+    pub fn show_in(&self, values: &mut KnownValues) {
+        const KEYWORDS: [&str; 10] = [
+            "case", "do", "done", "elif", "else", "esac", "for", "then", "until", "while",
+        ];
+        let texts = self
+            .blocks
+            .iter()
+            .flat_map(|it| it.commands.iter().flatten());
+        let words = texts.flat_map(|it| {
+            it.text
+                .split(|it: char| !it.is_alphanumeric() && !"/._-".contains(it))
+        });
+        let is_path =
+            |it: &str| it.starts_with('/') && !it.starts_with("//") && it.rfind('/') > Some(0);
+        let kept = words
+            .filter(|it| is_path(it) || KEYWORDS.contains(it) || crate::shell::find(it).is_some());
+        let kept: BTreeSet<&str> = kept.collect_tree();
+        for word in kept {
+            values.keep(word);
+        }
+    }
+
     fn read(text: &str, stored: Option<String>, is_earlier: bool) -> Result<Self, PageError> {
+        Self::read_with_drafts(text, stored, is_earlier).map(|(page, ..)| page)
+    }
+
+    /// Returns the page, all its code blocks, and whether a mark gives its cluster.
+    fn read_with_drafts(
+        text: &str,
+        stored: Option<String>,
+        is_earlier: bool,
+    ) -> Result<(Self, Vec<DraftBlock>, bool), PageError> {
         let is_stored = stored.is_some();
         if text.len() > BYTES_MAX {
             let limit = BYTES_MAX >> 10;
@@ -262,12 +390,12 @@ impl MarkdownPage {
         if is_earlier {
             earlier::number(&mut drafts);
         }
-        page.shown = draft::read(&mut drafts)?;
+        page.shown.extend(draft::read(&mut drafts)?);
         let mut machines = Vec::new();
         if page.example.is_none() {
             if cluster_line.is_none() {
                 page.scenario = stored
-                    .or_else(|| cluster::infer(&drafts, text))
+                    .or_else(|| cluster::infer(&drafts, text).filter(|_| !page.is_exact))
                     .unwrap_or_else(course_beginning);
                 page.is_cluster_inferred = page.scenario != course_beginning();
             }
@@ -278,8 +406,11 @@ impl MarkdownPage {
         for draft in &mut drafts {
             page.shown.extend(draft.leave_out_creation(&machines));
         }
+        if !page.is_exact {
+            waits::keep_stated(&mut drafts);
+        }
         content::number_blocks(&mut page.content, &drafts, &mut 0);
-        page.blocks = context::blocks(&drafts, &machines[..count]);
+        page.blocks = context::blocks(&drafts, &machines[..count])?;
         page.text_block_count = u32::try_from(drafts.len() - page.blocks.len()).unwrap_or(u32::MAX);
         for block in &page.blocks {
             if page.example.is_none() {
@@ -289,7 +420,8 @@ impl MarkdownPage {
                 check_placeholders(block)?;
             }
         }
-        Ok(page)
+        let has_cluster = cluster_line.is_some() || page.example.is_some();
+        Ok((page, drafts, has_cluster))
     }
 }
 
@@ -314,23 +446,18 @@ fn machines_of(yaml: &str, line: u32) -> Result<Vec<PageMachine>, PageError> {
 /// Rejects a command with too many unfilled placeholders. Also rejects a `<!-- swarmlab ... -->` comment that misspells
 /// a placeholder, because the intended placeholder would get a guessed value.
 fn check_placeholders(block: &PageBlock) -> Result<(), PageError> {
-    let is_open =
-        |it: &&CommandPiece| it.placeholder.is_some() && !block.values.contains_key(&it.text);
-    if block
-        .commands
-        .iter()
-        .any(|it| it.iter().filter(is_open).count() > PLACEHOLDER_COUNT_MAX)
-    {
+    let open = |index: usize| {
+        let pieces = block.commands[index].iter();
+        pieces.filter(move |it| it.placeholder.is_some() && block.value(index, &it.text).is_none())
+    };
+    if (0..block.commands.len()).any(|it| open(it).count() > PLACEHOLDER_COUNT_MAX) {
         let why = format!(
             "a command is over the limit of {PLACEHOLDER_COUNT_MAX} placeholders; split it"
         );
         return Err(mistake(block.line, why));
     }
-    let open = block
-        .commands
-        .iter()
-        .flatten()
-        .filter(is_open)
+    let open = (0..block.commands.len())
+        .flat_map(open)
         .find(|it| it.text.starts_with('<'));
     let is_unused = |key: &&String| !block.text.contains(key.trim_matches(['<', '>']));
     match open.and_then(|open| Some((&open.text, block.values.keys().find(is_unused)?))) {
@@ -344,8 +471,12 @@ fn check_placeholders(block: &PageBlock) -> Result<(), PageError> {
 
 fn check_node(block: &PageBlock, machines: &[PageMachine]) -> Result<(), PageError> {
     let names = || machines.iter().map(|it| it.name.as_str());
-    match &block.node {
-        Some(node) if !names().any(|name| name == node) => {
+    let mut nodes = block
+        .node
+        .iter()
+        .chain(block.contexts.iter().flat_map(|it| &it.node));
+    match nodes.find(|node| !names().any(|name| name == *node)) {
+        Some(node) => {
             let near = nearest(node, names()).or_else(|| names().find(|it| it.ends_with(node)));
             let near = near.or_else(|| names().next()).unwrap_or_default();
             Err(mistake(
@@ -353,6 +484,6 @@ fn check_node(block: &PageBlock, machines: &[PageMachine]) -> Result<(), PageErr
                 format!("the cluster has no machine {node:?}; write one such as on={near}"),
             ))
         }
-        _ => Ok(()),
+        None => Ok(()),
     }
 }

@@ -8,7 +8,7 @@ use super::call::{WrittenWord, addresses, angled, bracketed};
 use super::cluster::{PageMachine, sounds_like_manager};
 use super::printed::{self, PrintedObjects, TOKEN_PREFIX, is_id};
 use super::transcript::TranscriptEntry;
-use super::{PlaceholderKind, places};
+use super::{COMMAND_COUNT_MAX, PlaceholderKind, places};
 use crate::base::collections::StableSort as _;
 
 /// A part of a command: literal text, or something that the reader has to replace.
@@ -22,6 +22,56 @@ pub struct CommandPiece {
     pub placeholder: Option<PlaceholderKind>,
     /// Which object the placeholder means, if the page shows that.
     pub target: Option<PlaceholderTarget>,
+}
+
+impl CommandPiece {
+    pub(super) fn literal(text: &str) -> Self {
+        Self {
+            text: text.to_owned(),
+            placeholder: None,
+            target: None,
+        }
+    }
+}
+
+/// The texts to which marks give a value. `'<NODE>=a'` means `<NODE>`, or the word `NODE` if its block has no `<NODE>`.
+#[derive(Default)]
+pub(super) struct MarkedTexts<'m>(Vec<(&'m str, &'m str)>);
+
+impl<'m> MarkedTexts<'m> {
+    pub(super) fn new(keys: impl Iterator<Item = &'m String>, block: &str) -> Self {
+        let texts = keys.take(COMMAND_COUNT_MAX).map(|key| {
+            let text = if block.contains(key) {
+                key
+            } else {
+                &key[1..key.len() - 1]
+            };
+            (text, key.as_str())
+        });
+        Self(texts.filter(|(text, _)| !text.is_empty()).collect())
+    }
+
+    /// Returns the places of these texts in a command, in order and apart, each with the key of its mark.
+    pub(super) fn find(all: &[&Self], command: &str) -> Vec<(Range<usize>, &'m str)> {
+        let is_in_word = |it: char| it.is_alphanumeric() || it == '_' || it == '-';
+        let is_border = |at: usize| {
+            !(command[..at].ends_with(is_in_word) && command[at..].starts_with(is_in_word))
+        };
+        let mut found = Vec::new();
+        for (text, key) in all.iter().flat_map(|it| &it.0) {
+            let places = command
+                .match_indices(text)
+                .map(|(at, _)| at..at + text.len());
+            found.extend(
+                places
+                    .filter(|it| is_border(it.start) && is_border(it.end))
+                    .map(|it| (it, *key)),
+            );
+        }
+        found.order_by_key(|(range, _)| (range.start, usize::MAX - range.end));
+        found.dedup_by(|(next, _), (range, _)| next.start < range.end);
+        found
+    }
 }
 
 /// Which object a placeholder means.
@@ -55,6 +105,7 @@ pub(super) fn is_descriptive(word: &str) -> bool {
 }
 
 /// Finds the placeholders of one command.
+#[derive(Clone, Copy)]
 pub(super) struct PlaceholderFinder<'p> {
     pub(super) entry: &'p TranscriptEntry,
     pub(super) machines: &'p [PageMachine],
@@ -65,13 +116,18 @@ pub(super) struct PlaceholderFinder<'p> {
     pub(super) joins_as_manager: bool,
     /// Whether the command has wrong values on purpose, so that only explicit placeholders like `<NAME>` are replaced.
     pub(super) is_literal: bool,
+    /// Whether only marked texts and `<NAME>` are placeholders.
+    pub(super) is_exact: bool,
+    /// The texts to which the marks of the block give a value.
+    pub(super) marked: &'p MarkedTexts<'p>,
 }
 
 impl PlaceholderFinder<'_> {
-    pub(super) fn pieces(&self) -> Vec<CommandPiece> {
+    /// Splits the command at its placeholders. `of_line` has the texts to which the mark for its line gives a value.
+    pub(super) fn pieces(&self, of_line: &MarkedTexts<'_>) -> Vec<CommandPiece> {
         let (text, call) = (&self.entry.text, &self.entry.call);
         let mut written = angled(text);
-        if !call.path.is_empty() {
+        if !call.path.is_empty() && !self.is_exact {
             // Brackets in an `--env` or `--label` value or in a container's command, as in `-e LIST=[a]` or `echo {b}`,
             // are not placeholders.
             let has_program = matches!(call.path.last(), Some(&("exec" | "run" | "create")));
@@ -95,7 +151,7 @@ impl PlaceholderFinder<'_> {
             .into_iter()
             .map(|it| (it.clone(), self.described(&it)))
             .collect();
-        if !self.is_literal {
+        if !self.is_literal && !self.is_exact {
             found.extend(
                 call.flags
                     .iter()
@@ -118,7 +174,10 @@ impl PlaceholderFinder<'_> {
                     .map(|it| (it, self.token())),
             );
         }
-        found.order_by_key(|(range, _)| range.start);
+        for (range, _) in MarkedTexts::find(&[of_line, self.marked], text) {
+            found.push((range.clone(), self.described(&range)));
+        }
+        found.order_by_key(|(range, _)| (range.start, usize::MAX - range.end));
         let (mut pieces, mut at) = (Vec::new(), 0);
         let mut push = |range: Range<usize>, placeholder, target| {
             let text = text[range].to_owned();
@@ -206,6 +265,18 @@ impl PlaceholderFinder<'_> {
         let kind = match (flag, &call.path[..]) {
             (_, ["swarm", _]) if before.ends_with(':') => {
                 return (Kind::Port, Some(PlaceholderTarget::Leader));
+            }
+            (None, []) if call.logs_in() && text[range.end..].starts_with('@') => {
+                return (
+                    Kind::Other,
+                    Some(PlaceholderTarget::Named("root".to_owned())),
+                );
+            }
+            // The port of a container is the one that its example image listens on.
+            (Some("publish" | "publish-add"), _)
+                if before.ends_with(':') || before.ends_with("target=") =>
+            {
+                return (Kind::Port, Some(PlaceholderTarget::Named("80".to_owned())));
             }
             (Some("token"), _) => return self.token(),
             (Some("advertise-addr" | "listen-addr" | "data-path-addr"), _) => {

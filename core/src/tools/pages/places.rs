@@ -1,7 +1,9 @@
 //! Infers the machine on which a command runs from its code fence, prompt, comment or the text before its block.
 
+use serde::{Deserialize, Serialize};
+
 use super::call::names;
-use super::cluster::PageMachine;
+use super::cluster::{PageMachine, is_numbered_machine};
 use super::draft::DraftBlock;
 use super::printed;
 use super::transcript::TranscriptEntry;
@@ -11,6 +13,39 @@ use crate::base::collections::BTreeSet;
 pub(super) const WORD_COUNT_MAX: usize = 100;
 /// The maximum number of bytes of a text that are searched for the names of machines.
 const TEXT_BYTES_MAX: usize = 4 << 10;
+/// The maximum number of sentences before a block that are searched for its machine.
+const SENTENCE_COUNT_MAX: usize = 8;
+
+/// Where a page says to type a command. It is a warning if the command runs anywhere else.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct PagePlace {
+    /// The place in the page's words.
+    pub name: String,
+    /// The machines that those words can mean. Empty if the cluster has no such machine.
+    pub machines: Vec<String>,
+}
+
+impl PagePlace {
+    pub(super) fn of(indices: &[usize], machines: &[PageMachine]) -> Self {
+        let machines: Vec<String> = indices
+            .iter()
+            .map(|&it| machines[it].name.clone())
+            .collect();
+        Self {
+            name: machines.join(" and "),
+            machines,
+        }
+    }
+
+    pub(super) fn unknown(name: &str) -> Self {
+        Self {
+            name: name.to_owned(),
+            machines: Vec::new(),
+        }
+    }
+}
 
 /// Returns the index of the machine that `name` means. `name` is a hostname, with or without its domain, or an address.
 pub(super) fn named(name: &str, machines: &[PageMachine]) -> Option<usize> {
@@ -61,30 +96,117 @@ pub(super) fn mentioned(text: &str, machines: &[PageMachine], takes_roles: bool)
     found.collect()
 }
 
+/// Returns the sentences at the end of a text in lower case, the last one first.
+fn last_sentences(text: &str) -> Vec<String> {
+    let text = &text[text.floor_char_boundary(text.len().saturating_sub(TEXT_BYTES_MAX))..];
+    let sentences = text.trim().rsplit('\n').flat_map(|it| it.rsplit(". "));
+    sentences
+        .map(|it| it.trim().to_lowercase())
+        .take(SENTENCE_COUNT_MAX)
+        .collect()
+}
+
+pub(super) fn last_sentence(text: &str) -> String {
+    last_sentences(text).into_iter().next().unwrap_or_default()
+}
+
+fn has_word(phrase: &str, words: &[&str]) -> bool {
+    words.iter().any(|word| {
+        if word.is_ascii() {
+            names(phrase).any(|it| it == *word)
+        } else {
+            phrase.contains(word)
+        }
+    })
+}
+
+/// Returns the first name such as `worker3` or `node 3` in a text that no machine has.
+fn unknown_machine(text: &str, machines: &[PageMachine]) -> Option<String> {
+    let text = text
+        .replace("워커", " worker")
+        .replace("매니저", " manager");
+    let words: Vec<&str> = names(&text).take(WORD_COUNT_MAX).collect();
+    let mut names = words.iter().enumerate().map(|(index, word)| {
+        let number = words
+            .get(index + 1)
+            .filter(|it| it.len() == 1 && it.parse::<u8>().is_ok());
+        format!("{}{}", word.trim_matches('_'), number.unwrap_or(&""))
+    });
+    names.find(|it| is_numbered_machine(it) && mentioned(it, machines, false).is_empty())
+}
+
+/// Returns where the last sentence about a machine in `text` says to type. Unlike [`stated`], this keeps a place that
+/// is not understood, so that the run can warn of it.
+pub(super) fn said(text: &str, machines: &[PageMachine]) -> Option<PagePlace> {
+    for (index, sentence) in last_sentences(text).iter().enumerate() {
+        let named = mentioned(sentence, machines, true);
+        let Some(phrase) = place_phrase(sentence) else {
+            match unknown_machine(sentence, machines) {
+                Some(name) if index == 0 && mentioned(sentence, machines, false).is_empty() => {
+                    return Some(PagePlace::unknown(&name));
+                }
+                None if named.is_empty() => continue,
+                _ => return None,
+            }
+        };
+        let those = |is_meant: &dyn Fn(usize) -> bool| PagePlace {
+            name: phrase
+                .trim_matches(|it: char| !it.is_alphanumeric())
+                .to_owned(),
+            ..PagePlace::of(
+                &(0..machines.len())
+                    .filter(|&it| is_meant(it))
+                    .collect::<Vec<_>>(),
+                machines,
+            )
+        };
+        let explicit = mentioned(phrase, machines, false);
+        let others = [
+            "another",
+            "except",
+            "other",
+            "remaining",
+            "second",
+            "third",
+            "나머지",
+            "다른",
+            "제외",
+        ];
+        return if let Some(name) = unknown_machine(phrase, machines) {
+            Some(PagePlace::unknown(&name))
+        } else if has_word(phrase, &others) {
+            Some(those(&|it| it > 0))
+        } else if !explicit.is_empty() {
+            Some(PagePlace::of(&explicit, machines))
+        } else if has_word(phrase, &["worker", "workers", "워커"])
+            && !has_word(phrase, &["manager", "매니저"])
+        {
+            Some(those(&|it| !machines[it].is_manager))
+        } else {
+            lone_name(phrase, sentence).map(PagePlace::unknown)
+        };
+    }
+    None
+}
+
+/// Returns the name in "On cedar, run", unless it is a word for something other than one machine.
+fn lone_name<'p>(phrase: &'p str, sentence: &str) -> Option<&'p str> {
+    const OTHER_WORDS: &str = "both centos completion debian error failure fedora host it leader linux localhost mac macos \
+        manager managers master nodes osx startup success them ubuntu windows";
+    let name = phrase.trim().trim_end_matches([',', ':', '.']);
+    let stands_alone = name.len() < phrase.trim().len() || sentence.ends_with(name);
+    let is_name = names(name).next() == Some(name) && name.starts_with(char::is_alphabetic);
+    (stands_alone && is_name && !OTHER_WORDS.split(' ').any(|it| it == name)).then_some(name)
+}
+
 /// The machines at which a text tells its reader to type, as in "On both workers:" or "Run this on node2 and node3".
 pub(super) fn stated(text: &str, machines: &[PageMachine]) -> Vec<usize> {
-    let text =
-        text[text.floor_char_boundary(text.len().saturating_sub(TEXT_BYTES_MAX))..].to_lowercase();
-    let sentence = text
-        .trim()
-        .rsplit('\n')
-        .flat_map(|it| it.rsplit(". "))
-        .next()
-        .unwrap_or_default()
-        .trim();
-    let Some(phrase) = place_phrase(sentence) else {
+    let sentence = last_sentence(text);
+    let Some(phrase) = place_phrase(&sentence) else {
         return Vec::new();
     };
     let mut found = mentioned(phrase, machines, false);
-    let has = |words: &[&str]| {
-        words.iter().any(|word| {
-            if word.is_ascii() {
-                names(phrase).any(|it| it == *word)
-            } else {
-                phrase.contains(word)
-            }
-        })
-    };
+    let has = |words: &[&str]| has_word(phrase, words);
     if has(&["except", "but", "other", "remaining", "제외", "나머지"]) {
         return Vec::new();
     }
@@ -158,7 +280,7 @@ fn place_phrase(sentence: &str) -> Option<&str> {
         let word = word.trim_matches(|it: char| !it.is_alphanumeric());
         word.contains(char::is_numeric)
             || ["work", "manag", "master", "node", "machine", "host"].iter().any(|it| word.contains(it))
-            || "a all and any both but each either every except of one or other remaining swarm the three two your".split(' ').any(|it| it == word)
+            || "a all and another any both but each either every except of one or other remaining second swarm the third three two your".split(' ').any(|it| it == word)
     });
     // Always include the first word in the phrase, because it can be any hostname.
     let first = rest.find(' ').unwrap_or(rest.len());
@@ -194,14 +316,16 @@ fn is_local(entry: &TranscriptEntry) -> bool {
     crate::shell::find(program).is_some() || matches!(program, "systemctl" | "service" | "reboot")
 }
 
+/// Returns the terminal, counted from 0, that a fence such as `term1` names. The site "Play with Docker" has those.
+pub(super) fn terminal(block: &DraftBlock) -> Option<usize> {
+    let number = block.language.strip_prefix("term")?;
+    usize::from(number.parse::<u8>().ok()?).checked_sub(1)
+}
+
 /// Returns the machine that the fence or the preceding prose names for a whole block.
 pub(super) fn of_block(block: &DraftBlock, machines: &[PageMachine]) -> Option<usize> {
-    // The site "Play with Docker" marks blocks with the number of their terminal, as in `term1`.
-    let terminal = block
-        .language
-        .strip_prefix("term")
-        .and_then(|it| it.parse::<usize>().ok()?.checked_sub(1));
-    let terminal = terminal.map(|it| named(&format!("node{}", it + 1), machines).unwrap_or(it));
+    let terminal =
+        terminal(block).map(|it| named(&format!("node{}", it + 1), machines).unwrap_or(it));
     terminal.filter(|&it| it < machines.len()).or_else(|| {
         let mut entries = block.entries.iter();
         if !entries.clone().any(is_local)

@@ -20,10 +20,18 @@ pub(super) fn is_id(word: &str) -> bool {
 }
 
 /// Returns the lines of an output without leading `#` and blanks, because some authors put output into comments.
-fn lines(output: &str) -> impl Iterator<Item = &str> {
+pub(super) fn lines(output: &str) -> impl Iterator<Item = &str> {
     output
         .lines()
         .map(|it| it.trim_start_matches(['#', ' ', '\t']))
+}
+
+/// Returns whether a line stands for lines that the author has left out.
+pub(super) fn is_ellipsis(line: &str) -> bool {
+    let inner = line.trim_matches(|it: char| it.is_whitespace() || "#[]()<>-".contains(it));
+    let word = inner.trim_matches(['.', '…', ' ']).to_lowercase();
+    !inner.is_empty()
+        && ["", "snip", "truncated", "output truncated", "생략", "중략"].contains(&word.as_str())
 }
 
 /// The rows of docker's lists in an output, each with the kind of its object and at least two words.

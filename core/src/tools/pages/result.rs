@@ -3,9 +3,10 @@
 use std::fmt;
 
 use super::PageRepair;
+use super::marks::{LineMarks, value_word, word};
 use crate::base::mask::ValueMask;
+use crate::base::time::format_duration;
 use crate::run::console::state::{GAVE_UP, QUIET_NOTE, follow_note};
-use crate::shell::quoted;
 
 /// The result of running a block.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -31,16 +32,36 @@ pub struct BlockRun {
     pub waited_seconds: u32,
     /// Whether a command has failed with the error that the page prints under it.
     pub fails_as_printed: bool,
-    /// What would surprise a reader, although it does not fail the block.
+    /// The ways in which the run is not what the page says, although they do not fail the block.
     pub warnings: Vec<String>,
+    /// The commands that have failed without failing the block, because they only list machines or show an address.
+    pub excused: Vec<String>,
+    /// The line of the block that needs the joins among `repairs`, after [`MarkdownPage::suggest_repairs`].
+    ///
+    /// [`MarkdownPage::suggest_repairs`]: super::MarkdownPage::suggest_repairs
+    pub needed_by: Option<u32>,
+    /// The marks that would repeat each command that was reached, with the line that was typed for it, if any.
+    pub(super) lines: Vec<(LineMarks, Option<String>)>,
 }
 
-/// Returns the `<!-- swarmlab ... -->` setting that gives a placeholder a value, such as `'<NODE>=worker1'`.
-fn value_mark(placeholder: &str, value: &str) -> String {
-    quoted(&format!(
-        "<{}>={value}",
-        placeholder.trim_matches(['<', '>'])
-    ))
+impl super::PageBlock {
+    /// Returns the words of a mark for the file and the pause that were inferred from the text around the block.
+    pub(super) fn guessed_marks(&self) -> Vec<String> {
+        let key = if self.extended_file.is_some() {
+            "add-to"
+        } else {
+            "file"
+        };
+        let file = self
+            .file
+            .iter()
+            .filter(|_| self.is_file_guessed)
+            .map(|it| word(key, it));
+        let pause = self
+            .is_pause_guessed
+            .then(|| word("pause", &format_duration(self.pause_ns)));
+        file.chain(pause).collect()
+    }
 }
 
 impl BlockRun {
@@ -49,21 +70,16 @@ impl BlockRun {
         let mut marks = Vec::new();
         if let [node] = &self.nodes[..]
             && self.has_moved
+            && !block.is_exact
             && (block.node.is_none() || block.is_node_guessed)
         {
             marks.push(format!("on={node}"));
         }
-        marks.extend(
-            block
-                .file
-                .iter()
-                .filter(|_| block.is_file_guessed && block.extended_file.is_none())
-                .map(|it| format!("file={}", quoted(it))),
-        );
+        marks.extend(block.guessed_marks());
         marks.extend(self.fails_as_printed.then(|| "fails".to_owned()));
         for (name, values) in self.values() {
             if let [value] = values[..] {
-                marks.push(value_mark(name, value));
+                marks.push(value_word(name, value));
             }
         }
         marks
@@ -83,8 +99,10 @@ impl BlockRun {
         all
     }
 
-    /// Masks hidden values in the commands, their output and the other texts of the result.
+    /// Masks hidden values in the commands, their output and the other texts of the result. A marked copy has to be
+    /// made before that.
     pub fn hide_values(&mut self, mask: &ValueMask) {
+        self.lines.clear();
         for command in &mut self.commands {
             mask.edit(&mut command.line);
             mask.edit(&mut command.text);
@@ -101,10 +119,12 @@ impl BlockRun {
         self.shown_files
             .iter_mut()
             .chain(&mut self.warnings)
+            .chain(&mut self.excused)
             .for_each(|it| mask.edit(it));
         if let Some(
             BlockFailure::Fails(line)
             | BlockFailure::NotSimulated(line)
+            | BlockFailure::Impossible(line)
             | BlockFailure::Unfilled(line),
         ) = &mut self.failure
         {
@@ -150,7 +170,7 @@ impl fmt::Display for BlockFailure {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Unfilled(name) => {
-                let mark = value_mark(name, "VALUE");
+                let mark = value_word(name, "VALUE");
                 write!(
                     f,
                     "{name} is not filled in; put <!-- swarmlab {mark} --> before the block"

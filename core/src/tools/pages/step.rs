@@ -5,27 +5,32 @@
 use serde::Serialize;
 
 use super::call::WrittenCall;
-use super::choices::ChoiceFinder;
+use super::choices::{ChoiceFinder, are_distinct};
+use super::facts::OutputKind;
 use super::{
     CommandContext, CommandPiece, PageBlock, PageFile, PageShell, PlaceholderChoice,
     PlaceholderKind, members,
 };
 use crate::base::budget::Expense;
 use crate::base::collections::BTreeMap;
+use crate::base::time::SECOND;
 use crate::run::console::Console;
 use crate::shell::{COMMAND_BYTES_MAX, quoted};
+use crate::state::message::{Message, page};
 use crate::state::model::NodeRole;
 
-/// The pauses, in seconds, that are tried in turn until a command succeeds. The last one outlasts the three missed
-/// heartbeats after which a node is down.
-const WAIT_SECONDS: [u32; 3] = [0, 5, 20];
+/// The pauses, in seconds, that are tried in turn until a command does what the page shows. The third one outlasts the
+/// three missed heartbeats after which a node is down.
+const WAIT_SECONDS: [u32; 4] = [0, 5, 20, 60];
+/// The maximum number of earlier placeholders that a placeholder is compared with.
+const EARLIER_COUNT_MAX: usize = 200;
 
 /// How to type a command.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[non_exhaustive]
 pub struct PageStep {
-    /// The seconds to `sleep` first, if the command fails only because it comes sooner than a person could type it.
+    /// The seconds to wait first, if the command fails or contradicts the page only because it comes too early.
     pub wait_seconds: u32,
     /// Whether `exit` has to leave a container first.
     pub leaves_container: bool,
@@ -35,8 +40,10 @@ pub struct PageStep {
     pub home: String,
     /// The machine to go to. The console returns at the end of the block.
     pub node: Option<String>,
-    /// A file to write first.
+    /// A file to write first, unless the caller has one of that name.
     pub file: Option<PageFile>,
+    /// The files of the page that the command reads, and that its machine lacks or has in an earlier version.
+    pub carried: Vec<PageFile>,
     /// The line to type.
     pub line: String,
     /// The placeholders that have only one sensible value, each with that value.
@@ -47,11 +54,15 @@ pub struct PageStep {
     pub open: Option<CommandPiece>,
     /// The possible values for `open`, the most likely first.
     pub choices: Vec<PlaceholderChoice>,
+    /// The values that placeholders keep through the page. The caller adds them to `earlier_values` of later commands.
+    pub remembered: BTreeMap<String, String>,
+    /// The ways in which the step differs from what the page says.
+    pub warnings: Vec<Message>,
 }
 
 impl PageBlock {
     /// Prepares the command at `index`, or finds the machine for a file. If the reader has chosen a machine or values
-    /// for placeholders, put them into `node` and `values` first.
+    /// for placeholders, put them into `node` and `values` first. The `delay_ns` of the command has to be over.
     pub fn step(&self, index: usize, console: &Console) -> PageStep {
         self.metered_step(index, console, &mut Expense::default())
     }
@@ -73,16 +84,19 @@ impl PageBlock {
         if simulation.is_settled() || !step.choices.is_empty() || !self.may_wait(index, &step) {
             return step;
         }
-        let waited = WAIT_SECONDS.into_iter().find_map(|wait_seconds| {
+        let mut first_working = None;
+        for wait_seconds in WAIT_SECONDS {
             let mut copy = console.clone();
             if wait_seconds > 0 {
-                copy.type_line(&format!("sleep {wait_seconds}"));
+                let moment = simulation.moment().time + u64::from(wait_seconds) * SECOND;
+                copy.state_mut().skip_to(moment);
             }
+            let is_settled = copy.simulation().is_settled();
             let step = PageStep {
                 wait_seconds,
                 ..prepare(&copy, expense)
             };
-            let works = step.works_in(&mut copy);
+            let is_as_printed = self.try_step(index, &step, &mut copy);
             let work = copy
                 .simulation()
                 .swarm()
@@ -90,13 +104,35 @@ impl PageBlock {
                 .meter
                 .work_bytes_since(simulation.swarm().kernel.meter.spent());
             expense.add(Expense::work(work + simulation.record_count() as u64));
-            works.then_some(step)
-        });
-        waited.unwrap_or(step)
+            match is_as_printed {
+                Some(true) => return step,
+                Some(false) => first_working = first_working.or(Some(step)),
+                None => {}
+            }
+            if is_settled {
+                break;
+            }
+        }
+        first_working.unwrap_or(step)
     }
 
-    /// Returns whether a command may have to wait for the previous one to take effect. The first command of a block
-    /// already follows a pause, which is too short only for `docker node rm`, where the node has to be down.
+    /// Tries a step in `copy`. Returns whether its output agrees with the page, or `None` if it fails. If the reader has
+    /// yet to fill a placeholder, it is enough that there are values to choose from.
+    fn try_step(&self, index: usize, step: &PageStep, copy: &mut Console) -> Option<bool> {
+        if step.open.is_some() {
+            return (!step.choices.is_empty()).then_some(true);
+        }
+        if step.leaves_container {
+            copy.type_line("exit");
+        }
+        copy.type_line(&format!("on {}", quoted(step.machine())));
+        let output = copy.type_line(&step.line).text;
+        (!copy.has_failed()).then(|| self.compare(index, copy, &output).is_empty())
+    }
+
+    /// Returns whether a command may have to wait for an earlier one to take effect. The first command of a block
+    /// already follows a pause. That is too short only for `docker node rm`, where the node has to be down, and for a
+    /// command whose printed output shows that its author has waited.
     fn may_wait(&self, index: usize, step: &PageStep) -> bool {
         let call = WrittenCall::of(&step.line);
         let depends = match call.path[..] {
@@ -104,12 +140,12 @@ impl PageBlock {
             ["node", _] | ["swarm", "leave"] | [.., "exec" | "cp" | "rm"] => index > 0,
             _ => index > 0 && matches!(call.word(0), "curl" | "wget"),
         };
-        depends
-            && !self.fails
-            && self
-                .contexts
-                .get(index)
-                .is_some_and(|it| it.error.is_none())
+        let looks = OutputKind::of(&call).is_some_and(OutputKind::only_looks);
+        !self.fails
+            && !self.is_exact
+            && self.contexts.get(index).is_some_and(|it| {
+                it.error.is_none() && (depends || (looks && it.printed.is_some()))
+            })
     }
 
     /// Returns whether a placeholder stands for a node in all commands of the block. Its value is then kept even if the
@@ -126,33 +162,38 @@ impl PageBlock {
         let console = finder.console;
         let pieces = self.commands.get(index).map_or(&[][..], Vec::as_slice);
         let context = self.contexts.get(index).cloned().unwrap_or_default();
-        let call = WrittenCall::of(&pieces.iter().map(|it| it.text.as_str()).collect::<String>());
-        let is_marked = self.node.is_some() && !self.is_node_guessed;
-        let is_free = !is_marked && !self.fails && !context.is_logged_in && call.remote.is_none();
+        let (call, is_marked) = (WrittenCall::of(&self.written(index)), self.is_placed());
+        let is_free = !is_marked
+            && !self.is_exact
+            && !self.fails
+            && !context.is_logged_in
+            && call.remote.is_none();
         let mut step = PageStep {
             home: console.machine().to_owned(),
             ..PageStep::default()
         };
-        step.node = if is_marked {
-            self.node.clone().filter(|_| index == 0)
-        } else {
-            context.node.clone()
-        };
+        let marked = self.node.clone().filter(|_| is_marked && index == 0);
+        step.node = context
+            .node
+            .clone()
+            .filter(|_| self.is_exact || !is_marked)
+            .or(marked);
         // Do not switch to the current machine: switching back after the block would undo an `ssh` in it.
-        step.node.take_if(|it| !is_marked && *it == step.home);
+        step.node
+            .take_if(|it| !is_marked && !self.is_exact && *it == step.home);
         if is_free && context.error.is_none() {
             let machine = suitable(console, &call, &context, step.machine());
             step.node = machine.map(str::to_owned).or(step.node);
         }
         for piece in pieces {
-            let marked = self
-                .values
-                .get(&piece.text)
-                .or_else(|| self.values.get(&format!("<{}>", piece.text)));
-            let value = match piece.placeholder {
-                Some(_) => step.fill(piece, marked, finder, is_free),
-                None => None,
+            let value = match (piece.placeholder, self.value(index, &piece.text)) {
+                (None, _) => None,
+                (Some(_), Some(value)) if self.is_exact => Some(value.clone()),
+                (Some(_), chosen) => step.fill(self, piece, chosen, finder, is_free),
             };
+            if let Some(value) = value.as_ref().filter(|_| piece.target.is_none()) {
+                step.remembered.insert(piece.text.clone(), value.clone());
+            }
             step.line += value.as_ref().unwrap_or(&piece.text);
             if step.line.len() > COMMAND_BYTES_MAX || step.open.is_some() {
                 break;
@@ -164,9 +205,23 @@ impl PageBlock {
             .filter(|(name, _)| self.means_one_node(name))
             .cloned()
             .collect();
-        step.file = context
-            .file
-            .filter(|it| console.read_file_at(step.machine(), &it.name).is_none());
+        if !is_marked {
+            step.warn(console, &call, &context);
+        }
+        let stray = step
+            .filled
+            .iter()
+            .find(|(it, _)| context.stray_address.as_ref() == Some(it));
+        step.warnings
+            .extend(stray.map(|(written, used)| page::stray_address(written, used)));
+        let machine = step.machine().to_owned();
+        let present = |name: &str| console.read_file_at(&machine, name);
+        step.file = context.file.filter(|it| present(&it.name).is_none());
+        let carried = context
+            .carried
+            .into_iter()
+            .filter(|it| it.is_needed(present(&it.file.name).as_deref()));
+        step.carried = carried.map(|it| it.file).collect();
         match (context.shell, console.is_inside()) {
             (Some(PageShell::Container), false) => step.lacks_container = true,
             (Some(PageShell::Machine), true) => step.leaves_container = !self.fails || is_marked,
@@ -179,6 +234,11 @@ impl PageBlock {
     }
 }
 
+/// Returns whether docker commands go to the engine of another machine than the one at which they are typed.
+fn has_remote_engine(console: &Console) -> bool {
+    console.host().shell().value("DOCKER_HOST").is_some()
+}
+
 /// Returns the machine to switch to if a command makes no sense on `machine`, such as a manager for `docker node ls`.
 fn suitable<'c>(
     console: &'c Console,
@@ -187,12 +247,15 @@ fn suitable<'c>(
     machine: &str,
 ) -> Option<&'c str> {
     let role = members::role(console, machine);
-    if console.host().shell().value("DOCKER_HOST").is_some() {
+    if has_remote_engine(console) {
         None
-    } else if call.needs_manager() && role != Some(NodeRole::Manager) {
-        members::manager(console)
-    } else if call.needs_manager() && !console.simulation().has_engine(machine) {
-        members::with_role(console, role).find(|it| context.stated_node.as_deref() == Some(it))
+    } else if call.needs_manager() {
+        // "On the manager" does not say which one, so it moves a command only from a manager that is down.
+        let is_named = context.place.is_some() || !console.simulation().has_engine(machine);
+        let mut managers = members::with_role(console, Some(NodeRole::Manager));
+        let stated = managers.find(|it| is_named && context.stated_node.as_deref() == Some(it));
+        let other = || members::manager(console).filter(|_| role != Some(NodeRole::Manager));
+        stated.or_else(other).filter(|it| *it != machine)
     } else if context.node.is_some() || call.word(0) != "docker" {
         None
     } else if call.is_swarm("join") && role.is_some() {
@@ -211,18 +274,27 @@ fn suitable<'c>(
 }
 
 impl PageStep {
-    /// Returns whether the step succeeds in `copy`. If the reader has yet to fill a placeholder, returns whether there
-    /// are values to choose from.
-    fn works_in(&self, copy: &mut Console) -> bool {
-        if self.open.is_some() {
-            return !self.choices.is_empty();
-        }
-        if self.leaves_container {
-            copy.type_line("exit");
-        }
-        copy.type_line(&format!("on {}", quoted(self.machine())));
-        copy.type_line(&self.line);
-        !copy.has_failed()
+    /// Adds a warning if the command runs elsewhere than the page says.
+    fn warn(&mut self, console: &Console, call: &WrittenCall, context: &CommandContext) {
+        let machine = self.machine();
+        let is_in_container = console.is_inside() && context.shell.is_none();
+        let Some(place) = context.place.as_ref().filter(|it| {
+            !it.machines.iter().any(|it| it == machine)
+                && !is_in_container
+                && !has_remote_engine(console)
+        }) else {
+            return;
+        };
+        let is_manager = |it: &str| members::role(console, it) == Some(NodeRole::Manager);
+        let is_refused = call.needs_manager()
+            && is_manager(machine)
+            && !place.machines.iter().any(|it| is_manager(it));
+        let warning = if is_refused {
+            page::not_a_manager
+        } else {
+            page::runs_elsewhere
+        };
+        self.warnings.push(warning(&place.name, machine));
     }
 
     /// The machine at which the line runs.
@@ -234,6 +306,7 @@ impl PageStep {
     /// in which case `open` and `choices` are set.
     fn fill(
         &mut self,
+        block: &PageBlock,
         piece: &CommandPiece,
         chosen: Option<&String>,
         finder: &mut ChoiceFinder<'_>,
@@ -244,10 +317,35 @@ impl PageStep {
             return chosen.cloned();
         }
         let is_bracketed = piece.text.starts_with(['<', '[', '{']);
-        if chosen.is_none() && !is_bracketed && finder.exists(piece, self.machine()) {
+        if chosen.is_none()
+            && !is_bracketed
+            && !block.is_exact
+            && finder.exists(piece, self.machine())
+        {
             return None;
         }
-        let choices = finder.sensible(piece, self.machine(), is_free);
+        let mut choices = finder.sensible(piece, self.machine(), is_free);
+        if block.is_exact {
+            (self.open, self.choices) = (Some(piece.clone()), choices);
+            return None;
+        }
+        if chosen.is_none() && piece.target.is_none() {
+            let earlier = self.remembered.iter().chain(&block.earlier_values);
+            let earlier: Vec<_> = earlier.take(EARLIER_COUNT_MAX).collect();
+            let has_one = choices.len() == 1;
+            finder.follow(piece, &earlier, &mut choices);
+            if let [only] = &choices[..]
+                && has_one
+                && !only.is_invented
+                && !block.earlier_values.contains_key(&piece.text)
+                && let Some((other, value)) = earlier
+                    .iter()
+                    .find(|(text, value)| **value == only.value && are_distinct(text, &piece.text))
+            {
+                self.warnings
+                    .push(page::shared_value(other, &piece.text, value));
+            }
+        }
         let choice = match (chosen, &choices[..]) {
             (Some(value), _) => choices.iter().find(|it| it.value == *value),
             (None, [only]) if !only.is_invented => Some(only),

@@ -1,5 +1,7 @@
 //! Reads a block of code as a person does: which lines are typed, and which are prompts, comments and output.
 
+use std::ops::Range;
+
 use super::call::{WrittenCall, blanked, names};
 use super::printed::is_id;
 use super::{COMMAND_COUNT_MAX, ShownReason};
@@ -11,6 +13,8 @@ use crate::shell::{self, prompt_length};
 /// A command with its prompt, comments and output.
 #[derive(Clone, Debug, Default)]
 pub(super) struct TranscriptEntry {
+    /// The lines of the block that the command takes up, counted from 0.
+    pub(super) lines: Range<usize>,
     pub(super) prompt: String,
     /// The machine that the page has logged in to for this command, with `ssh` or, for Docker in Docker, `docker exec`.
     pub(super) login: Option<String>,
@@ -28,11 +32,16 @@ pub(super) struct BlockTranscript {
     pub(super) entries: Vec<TranscriptEntry>,
     /// The lines that look like commands, but are not run.
     pub(super) shown: Vec<(ShownReason, String)>,
+    has_drawing: bool,
+    /// The number of lines that have been read.
+    line_count: usize,
 }
 
 /// What the word after the fence says about a block.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum FenceKind {
+    /// The block is a script on an exact page. Its commands are the lines with a prompt, or else all but comments.
+    Exact,
     /// The block has a `<!-- swarmlab ... -->` comment before it, and is therefore taken to have commands.
     Marked,
     Shell,
@@ -81,10 +90,40 @@ fn is_known(line: &str) -> bool {
         || is_editor(word)
         || line.starts_with("sudo ")
         || shell::machine_tool(word).is_some()
+        || (["ifconfig", "ip", "ipconfig", "multipass", "vagrant"].contains(&word)
+            && WrittenCall::of(line).is_about_machines())
+}
+
+/// Returns whether a character draws a frame or an arrow.
+fn is_stroke(letter: char) -> bool {
+    matches!(letter, '←'..='⇿' | '─'..='◿')
+}
+
+/// Returns whether a line is a part of a drawing.
+fn is_drawn(line: &str) -> bool {
+    let (line, unquoted) = (line.trim(), line.split(['#', '"', '\'']).next());
+    unquoted.is_some_and(|it| it.contains(is_stroke))
+        || line.starts_with("+-")
+        || line == "|"
+        || is_framed(line)
+}
+
+/// Returns whether a line is inside a drawn box.
+fn is_framed(line: &str) -> bool {
+    let line = line.trim();
+    line.starts_with(['│', '┃', '║']) || (line.starts_with('|') && line.ends_with('|'))
+}
+
+/// Returns whether a line without a prompt belongs to a drawing, as its caption or as the label above a connector.
+fn is_in_drawing(line: &str, below: &str, has_drawing: bool) -> bool {
+    let is_connector =
+        |it: &str| it.starts_with(' ') && is_drawn(it) && !it.contains(char::is_alphanumeric);
+    has_drawing
+        && (is_drawn(line) || line.ends_with(':') || below.lines().next().is_some_and(is_connector))
 }
 
 /// Returns whether a line is a docker command, even if the word `docker` is mistyped.
-fn resembles_docker(line: &str) -> bool {
+pub(super) fn resembles_docker(line: &str) -> bool {
     let mut words = line.split_whitespace();
     words
         .next()
@@ -121,7 +160,7 @@ fn is_typed(line: &str, before: Option<&TranscriptEntry>) -> bool {
     let is_code = first.ends_with("()")
         || first
             .strip_prefix("--")
-            .is_some_and(|it| it.starts_with(char::is_alphabetic));
+            .is_some_and(|it| before.is_some() && it.starts_with(char::is_alphabetic));
     !is_data
         && (is_known(line)
             || resembles_docker(line)
@@ -168,7 +207,7 @@ pub(super) fn has_bare_lines(text: &str) -> bool {
 }
 
 /// Whether a docker command only shows its syntax.
-fn is_usage(call: &WrittenCall) -> bool {
+pub(super) fn is_usage(call: &WrittenCall) -> bool {
     const OPERANDS: [&str; 9] = [
         "COMMAND",
         "CONTAINER",
@@ -226,18 +265,65 @@ fn installs_docker(call: &WrittenCall) -> bool {
 /// Returns whether to run the commands of a block that is not declared as a shell script. A block that only sets up a
 /// machine, with programs that are not simulated, is not run.
 fn is_worth_running(entries: &[TranscriptEntry]) -> bool {
-    entries.first().is_some_and(|it| is_simulated(&it.text))
-        || entries.iter().all(|it| {
+    let mut entries = entries
+        .iter()
+        .filter(|it| is_simulated(&it.text) || !it.call.is_about_machines());
+    entries
+        .clone()
+        .next()
+        .is_some_and(|it| is_simulated(&it.text))
+        || entries.clone().all(|it| {
             is_simulated(&it.text) || is_editor(it.call.word(0)) && has_bare_lines(&it.output)
         })
-        || entries
-            .iter()
-            .any(|it| it.call.needs_manager() || it.call.path.first() == Some(&"swarm"))
+        || entries.any(|it| it.call.needs_manager() || it.call.path.first() == Some(&"swarm"))
+}
+
+fn normalized(text: &str) -> String {
+    text.replace("\r\n", "\n").replace(['\r', '\u{a0}'], " ")
+}
+
+/// Returns the commands in the given lines of a block. Each has the lines below it, up to the next prompt, as output.
+pub(super) fn read_lines(text: &str, ranges: &[Range<usize>]) -> Vec<TranscriptEntry> {
+    let text = normalized(text);
+    let lines: Vec<&str> = text.lines().collect();
+    let ends = ranges
+        .iter()
+        .skip(1)
+        .map(|it| it.start)
+        .chain([lines.len()]);
+    let entries = ranges.iter().zip(ends).filter_map(|(range, end)| {
+        let (first, rest) = lines.get(range.clone())?.split_first()?;
+        let signed = || after_sign(first, '#').or_else(|| after_sign(first, '>'));
+        let length = prompt_length(first).or_else(|| Some(first.len() - signed()?.len()));
+        let (prompt, start) = first.split_at(length.unwrap_or(0));
+        let plain = |line: &&str| {
+            format!(
+                "{}\n",
+                line.strip_prefix("> ")
+                    .filter(|_| length.is_some())
+                    .unwrap_or(line)
+            )
+        };
+        let text = format!("{start}\n{}", rest.iter().map(plain).collect::<String>());
+        let below = lines.get(range.end..end).unwrap_or_default().iter();
+        Some(TranscriptEntry {
+            lines: range.clone(),
+            prompt: prompt.trim().to_owned(),
+            call: WrittenCall::of(text.trim()),
+            text: text.trim().to_owned(),
+            output: below
+                .take_while(|it| prompt_length(it).is_none())
+                .map(plain)
+                .collect(),
+            ..TranscriptEntry::default()
+        })
+    });
+    entries.collect()
 }
 
 /// Splits a block into commands. `has_root_prompts` says whether its page writes `#` as a prompt.
 pub(super) fn read(text: &str, fence: FenceKind, has_root_prompts: bool) -> BlockTranscript {
-    let text = text.replace("\r\n", "\n").replace(['\r', '\u{a0}'], " ");
+    let text = normalized(text);
     let has_prose = || {
         text.lines()
             .any(|it| !it.trim().is_empty() && after_sign(it, '#').is_none())
@@ -245,15 +331,21 @@ pub(super) fn read(text: &str, fence: FenceKind, has_root_prompts: bool) -> Bloc
     let is_root = is_behind(&text, '#')
         && (has_bare_lines(&text)
             || (!has_prose() && (has_root_prompts || fence != FenceKind::Shell)));
-    let sign = if is_root {
+    let sign = if fence == FenceKind::Exact {
+        None
+    } else if is_root {
         Some('#')
     } else {
         is_behind(&text, '>').then_some('>')
     };
     let prompt = |line: &str| {
-        prompt_length(line).or_else(|| Some(line.len() - after_sign(line, sign?)?.len()))
+        let length = prompt_length(line).filter(|_| !is_framed(line));
+        length.or_else(|| Some(line.len() - after_sign(line, sign?)?.len()))
     };
-    let mut transcript = BlockTranscript::default();
+    let mut transcript = BlockTranscript {
+        has_drawing: fence != FenceKind::Exact && text.lines().any(is_drawn),
+        ..BlockTranscript::default()
+    };
     // Each prompt begins a part: one command, and its output.
     let mut parts = vec![("", String::new())];
     for line in text.lines() {
@@ -269,32 +361,42 @@ pub(super) fn read(text: &str, fence: FenceKind, has_root_prompts: bool) -> Bloc
     }
     let mut comment = String::new();
     for (prompt, part) in &parts {
-        let fence = if parts.len() > 1 {
-            FenceKind::Plain
-        } else {
-            fence
+        let fence = match fence {
+            FenceKind::Exact if parts.len() > 1 => FenceKind::Foreign,
+            _ if parts.len() > 1 => FenceKind::Plain,
+            _ => fence,
         };
         transcript.read_part(prompt, part, fence, &mut comment);
     }
     let is_run = match fence {
+        FenceKind::Exact => {
+            transcript.shown.clear();
+            return transcript;
+        }
         FenceKind::Marked | FenceKind::Shell => true,
         FenceKind::Plain => {
             text.trim_start().starts_with("$ ") || is_worth_running(&transcript.entries)
         }
         FenceKind::Foreign => return BlockTranscript::default(),
     };
-    if is_run && transcript.entries.len() > COMMAND_COUNT_MAX {
-        // Return the commands unfiltered, so that the caller rejects the page for having too many.
+    if !is_run {
+        let missing = transcript.entries.iter().find(|it| !is_simulated(&it.text));
+        let shown = missing.map(|it| (ShownReason::NotSimulated, it.text.clone()));
+        return BlockTranscript {
+            shown: Vec::from_iter(shown),
+            ..BlockTranscript::default()
+        };
+    } else if fence == FenceKind::Marked || transcript.entries.len() > COMMAND_COUNT_MAX {
+        // Too many commands stay unfiltered, so that the caller rejects the page.
         return transcript;
     }
     transcript.entries.retain(|it| {
-        let reason = match is_run {
-            false => ShownReason::NotSimulated,
-            true if fence != FenceKind::Marked && is_usage(&it.call) => ShownReason::Usage,
-            true if fence != FenceKind::Marked && installs_docker(&it.call) => {
-                ShownReason::Installation
-            }
-            true => return true,
+        let reason = if is_usage(&it.call) {
+            ShownReason::Usage
+        } else if installs_docker(&it.call) {
+            ShownReason::Installation
+        } else {
+            return true;
         };
         transcript.shown.push((reason, it.text.clone()));
         false
@@ -311,9 +413,13 @@ impl BlockTranscript {
         {
             let (line, before) = (whole.trim(), self.entries.last());
             let remark = line.strip_prefix('#').or_else(|| line.strip_prefix("//"));
+            let below = &part[at + whole.len()..];
+            let is_drawing = prompt.is_empty() && is_in_drawing(line, below, self.has_drawing);
             let is_command = match fence {
-                _ if line.is_empty() || remark.is_some() => false,
+                _ if line.is_empty() || remark.is_some() || is_drawing => false,
                 _ if !prompt.is_empty() => at == 0,
+                FenceKind::Exact => true,
+                FenceKind::Foreign => false,
                 FenceKind::Marked if before.is_none() => true,
                 FenceKind::Plain if before.is_none() => !is_in_output && is_known(line),
                 _ if is_in_output => {
@@ -328,7 +434,10 @@ impl BlockTranscript {
             if is_command {
                 let end = at + shell::command_length(&plain[at..]);
                 let text = part[at..end].trim().to_owned();
+                let first = self.line_count;
+                self.line_count += part[at..end].lines().count();
                 self.entries.push(TranscriptEntry {
+                    lines: first..first + text.lines().count(),
                     prompt: prompt.trim().to_owned(),
                     login: None,
                     comment: std::mem::take(comment),
@@ -352,9 +461,14 @@ impl BlockTranscript {
             } else if !line.is_empty() {
                 if !is_in_output
                     && prompt.is_empty()
-                    && (before.is_some() || fence == FenceKind::Shell || resembles_docker(line))
+                    && (before.is_some() || fence == FenceKind::Shell)
                 {
-                    self.shown.push((ShownReason::Output, line.to_owned()));
+                    let reason = match line {
+                        _ if is_drawing => ShownReason::Drawing,
+                        _ if before.is_none() && line.starts_with('-') => ShownReason::Usage,
+                        _ => ShownReason::Output,
+                    };
+                    self.shown.push((reason, line.to_owned()));
                 }
                 // A line after "command:" is still output: `docker swarm init` prints a command for another machine.
                 (is_in_output, is_quoted) = (true, line.ends_with("command:"));
@@ -362,12 +476,22 @@ impl BlockTranscript {
             if let Some(entry) = self.entries.last_mut() {
                 entry.output.push_str(whole);
             }
-            at += whole.len();
+            (at, self.line_count) = (at + whole.len(), self.line_count + 1);
         }
     }
 }
 
 impl TranscriptEntry {
+    /// Returns the line of the block in which the command begins, counted from 1.
+    pub(super) fn line(&self) -> u32 {
+        u32::try_from(self.lines.start + 1).unwrap_or(u32::MAX)
+    }
+
+    /// Replaces the command by one that does the same in the simulator.
+    pub(super) fn rewrite(&mut self, text: String) {
+        (self.call, self.text) = (WrittenCall::of(&text), text);
+    }
+
     /// Returns the machine that the page has logged in to for this command, or else the hostname in the prompt.
     pub(super) fn host(&self) -> Option<&str> {
         if self.login.is_some() {

@@ -1,0 +1,279 @@
+//! The files that a page prints: their names, their later versions, and the commands that read them.
+
+use serde::{Deserialize, Serialize};
+
+use super::call::{WrittenCall, names};
+use super::draft::DraftBlock;
+use super::printed::is_ellipsis;
+use super::transcript::TranscriptEntry;
+use super::{CommandContext, PageBlock, ShownLine, ShownReason};
+use crate::base::collections::{BTreeMap, BTreeSet};
+
+/// The size of the largest file that is extended, or carried to another machine. Each use keeps a copy of the file.
+const FILE_BYTES_MAX: usize = 16 << 10;
+/// The maximum number of files that are carried to one command.
+const FILE_COUNT_MAX: usize = 4;
+
+/// A file that is written before a command.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct PageFile {
+    /// The name of the file, as written in the command.
+    pub name: String,
+    /// The content of the file.
+    pub text: String,
+}
+
+/// A file of the page that a command reads, on whichever machine the command runs.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct CarriedFile {
+    /// The file as the page has printed it last.
+    pub file: PageFile,
+    /// The checksums of its earlier versions. Any other content on the machine is the reader's, and stays. If this is
+    /// absent, a mark asks for the file, and it replaces any content.
+    pub earlier: Option<Vec<u32>>,
+}
+
+impl CarriedFile {
+    /// Returns whether the file has to be written on a machine that has `present` under its name.
+    pub(super) fn is_needed(&self, present: Option<&str>) -> bool {
+        present.is_none_or(|it| {
+            let earlier = self.earlier.as_ref();
+            it != self.file.text && earlier.is_none_or(|all| all.contains(&checksum(it)))
+        })
+    }
+}
+
+/// Returns the FNV-1a hash of a text.
+fn checksum(text: &str) -> u32 {
+    text.bytes().fold(0x811c_9dc5, |sum, byte| {
+        (sum ^ u32::from(byte)).wrapping_mul(0x0100_0193)
+    })
+}
+
+fn top_level_key(line: &str) -> Option<&str> {
+    Some(line.split_once(':')?.0).filter(|it| it.starts_with(char::is_alphabetic))
+}
+
+fn has_services(text: &str) -> bool {
+    text.lines().any(|it| top_level_key(it) == Some("services"))
+}
+
+/// Returns whether a text begins as stack files usually do.
+pub(super) fn begins_as_stack_file(text: &str) -> bool {
+    text.starts_with("services:") || (text.starts_with("version:") && text.contains("\nservices:"))
+}
+
+/// Returns whether a text is a stack file, which may begin with comments or with another of its keys.
+pub(super) fn is_stack_file(text: &str) -> bool {
+    let is_yaml = |line: &str| {
+        line.trim().is_empty()
+            || line.starts_with([' ', '#', '-'])
+            || top_level_key(line).is_some_and(|it| !it.contains([' ', '@']))
+    };
+    begins_as_stack_file(text) || (has_services(text) && text.lines().all(is_yaml))
+}
+
+/// Returns the name of the file that a command only prints.
+pub(super) fn printed_by(call: &WrittenCall) -> Option<&str> {
+    (call.word(0) == "cat" && call.words.len() == 2).then(|| call.word(1))
+}
+
+/// Names each file block. The name comes from its first comment, from the prose before it, or from the next command
+/// that reads a YAML file. The default is `compose.yml`, or `Dockerfile` for a block in that language.
+pub(super) fn name(blocks: &mut [DraftBlock]) {
+    let is_yaml = |name: &&str| matches!(name.rsplit_once('.'), Some((stem, "yml" | "yaml")) if !stem.is_empty());
+    let commands = blocks.iter().flat_map(|it| &it.entries);
+    let read: Vec<String> = commands
+        .filter_map(|it| names(&it.text).find(is_yaml))
+        .map(str::to_owned)
+        .collect();
+    let mut next = "compose.yml".to_owned();
+    for block in blocks.iter_mut().rev().filter(|it| !it.marks.is_skipped) {
+        let is_inferred = !block.marks.block.is_exact && block.marks.commands.is_none();
+        if is_inferred
+            && (block.is_file() || (block.entries.is_empty() && is_stack_file(block.text())))
+        {
+            let comment = block.text().lines().next().filter(|it| it.starts_with('#'));
+            let own =
+                comment.and_then(|it| names(it).find(|name| read.iter().any(|it| it == name)));
+            let name = match block.language.as_str() {
+                "dockerfile" => "Dockerfile",
+                _ => own
+                    .or_else(|| names(&block.prose).rfind(is_yaml))
+                    .unwrap_or(&next),
+            };
+            let name = name.to_owned();
+            block.marks.block.file.get_or_insert(name);
+        } else if let Some(name) = names(block.text())
+            .find(is_yaml)
+            .filter(|_| block.is_active())
+        {
+            name.clone_into(&mut next);
+        }
+    }
+}
+
+/// Decides what a second block for a file does: it extends the file, replaces it, or is an excerpt. Returns the
+/// excerpts, which are only shown, because the stack would be lost if they replaced it.
+pub(super) fn follow_versions(drafts: &mut [DraftBlock]) -> Vec<ShownLine> {
+    let (mut files, mut excerpts) = (BTreeMap::<String, String>::new(), Vec::new());
+    for draft in drafts.iter_mut().filter(|it| it.is_active()) {
+        let block = &mut draft.marks.block;
+        let Some(name) = block.file.clone() else {
+            continue;
+        };
+        let says_add = draft.prose.contains("추가")
+            || names(&draft.prose.to_lowercase()).any(|it| matches!(it, "add" | "append"));
+        let is_added = draft.marks.is_addition || (says_add && block.is_file_guessed);
+        let earlier = files.get(&name);
+        block.extended_file = earlier
+            .filter(|it| is_added && it.len() <= FILE_BYTES_MAX)
+            .and_then(|it| extended(it, &block.text));
+        let text = block.extended_file.as_ref().unwrap_or(&block.text);
+        if block.is_file_guessed
+            && !has_services(text)
+            && earlier.is_some_and(|it| has_services(it))
+        {
+            block.file = None;
+            excerpts.push(ShownLine::new(block.line, ShownReason::Excerpt, &name));
+        } else {
+            files.insert(name, text.clone());
+        }
+    }
+    excerpts
+}
+
+/// Inserts `addition` at the end of the file's `services`. Returns `None` if `addition` repeats a top-level key, as a
+/// new version of the whole file does.
+fn extended(file: &str, addition: &str) -> Option<String> {
+    let keys: Vec<&str> = file.lines().filter_map(top_level_key).collect();
+    if addition
+        .lines()
+        .filter_map(top_level_key)
+        .any(|it| keys.contains(&it))
+    {
+        return None;
+    }
+    let mut lines = file.split_inclusive('\n');
+    lines.find(|it| top_level_key(it) == Some("services"))?;
+    let rest: String = lines.skip_while(|it| top_level_key(it).is_none()).collect();
+    Some([file.strip_suffix(&rest)?, addition, &rest].concat())
+}
+
+fn base_name(path: &str) -> &str {
+    path.rsplit('/').next().unwrap_or(path)
+}
+
+#[derive(Default)]
+struct FileVersions {
+    text: String,
+    /// The checksums of the earlier versions.
+    earlier: Vec<u32>,
+    /// Whether a command may have changed, moved or copied the file since. The page then looks after it itself.
+    is_handled: bool,
+}
+
+/// The files that a page has printed up to a command, by their names without a folder.
+#[derive(Default)]
+pub(super) struct PrintedFiles {
+    so_far: BTreeMap<String, FileVersions>,
+    /// The stack files that the page prints only after the last command that reads them.
+    afterwards: BTreeMap<String, String>,
+}
+
+impl PrintedFiles {
+    pub(super) fn new(drafts: &[DraftBlock]) -> Self {
+        let (mut files, mut read) = (Self::default(), BTreeSet::new());
+        for draft in drafts.iter().rev().filter(|it| it.is_active()) {
+            read.extend(draft.entries.iter().flat_map(|it| names(&it.text)));
+            let (name, text) = (draft.marks.block.file.as_deref(), draft.text());
+            if let Some(name) = name.map(base_name).filter(|it| !read.contains(it))
+                && has_services(text)
+                && text.len() <= FILE_BYTES_MAX
+            {
+                files.afterwards.insert(name.to_owned(), text.to_owned());
+            }
+        }
+        files
+    }
+
+    pub(super) fn add_block(&mut self, block: &PageBlock) {
+        if let Some(name) = &block.file {
+            self.add(name, block.extended_file.as_ref().unwrap_or(&block.text));
+        }
+    }
+
+    fn add(&mut self, name: &str, text: &str) {
+        let versions = self.so_far.entry(base_name(name).to_owned()).or_default();
+        let before = std::mem::replace(&mut versions.text, text.to_owned());
+        versions
+            .earlier
+            .extend((!before.is_empty()).then(|| checksum(&before)));
+        versions.is_handled = false;
+    }
+
+    /// Returns the text that the page prints for a file that a command reads.
+    pub(super) fn text<'f>(&'f self, name: &str, entry: &'f TranscriptEntry) -> Option<&'f str> {
+        let own = Self::printed_under(entry).filter(|(own, _)| *own == name);
+        let earlier = || self.so_far.get(base_name(name)).map(|it| it.text.as_str());
+        own.map(|(_, text)| text)
+            .or_else(|| earlier().filter(|it| it.len() <= FILE_BYTES_MAX))
+            .or_else(|| self.afterwards.get(base_name(name)).map(String::as_str))
+    }
+
+    /// Returns the name and the text of the stack file that the page prints under `cat`.
+    pub(super) fn printed_under(entry: &TranscriptEntry) -> Option<(&str, &str)> {
+        let text = entry.output.trim_start_matches(['-', '\n']);
+        Some((printed_by(&entry.call)?, text)).filter(|_| is_stack_file(text))
+    }
+
+    /// Follows a command, and notes in its context which files of the page it reads.
+    pub(super) fn follow(&mut self, entry: &TranscriptEntry, context: &mut CommandContext) {
+        let call = &entry.call;
+        let file = |name: &str, text: &str| PageFile {
+            name: name.to_owned(),
+            text: text.to_owned(),
+        };
+        if let Some((name, text)) = Self::printed_under(entry) {
+            context.file = Some(file(name, text));
+            if !text.lines().any(is_ellipsis) {
+                self.add(name, text);
+            }
+        }
+        let only_reads = (matches!(call.word(0), "cat" | "docker-compose")
+            || matches!(call.path[..], ["stack" | "config" | "secret", _]))
+            && call.remote.is_none()
+            && !entry.text.contains("<<")
+            && !call.words.iter().any(|it| it.text.starts_with('>'));
+        if !only_reads {
+            for name in names(&entry.text).filter(|_| call.word(0) != "ls") {
+                if let Some(versions) = self.so_far.get_mut(name) {
+                    versions.is_handled = true;
+                }
+            }
+            return;
+        }
+        let words = call.words.iter().flat_map(|it| it.text.split(['=', ',']));
+        for path in words.filter(|it| !it.contains(['~', '$', '<', '\\'])) {
+            match self.so_far.get(base_name(path)) {
+                Some(it) if it.is_handled || it.text.len() > FILE_BYTES_MAX => {}
+                // A file that only `cat` has printed yields to the one in the page's folder, which may be more complete.
+                Some(it) if it.earlier.is_empty() && context.file.is_some() => {}
+                Some(it) if context.carried.len() < FILE_COUNT_MAX => {
+                    context.carried.push(CarriedFile {
+                        file: file(path, &it.text),
+                        earlier: Some(it.earlier.clone()),
+                    });
+                }
+                None if let Some(text) = self.afterwards.get(base_name(path)) => {
+                    context.file.get_or_insert_with(|| file(path, text));
+                }
+                _ => {}
+            }
+        }
+    }
+}
