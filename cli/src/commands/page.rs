@@ -361,7 +361,7 @@ fn suggestions(block: &PageBlock, run: &BlockRun) -> impl Iterator<Item = String
         .zip(is_join)
         .map(|(text, is_join)| match run.needed_by {
             Some(line) if is_join && line != block.line => {
-                format!("{text}, which line {line} needs to happen before this block")
+                format!("the block in line {line} needs a step before this one: {text}")
             }
             _ => text,
         })

@@ -25,6 +25,7 @@ mod merge;
 mod outputs;
 mod pages;
 mod pages_as_written;
+mod pages_warnings;
 mod plan;
 mod playground;
 #[cfg(unix)]

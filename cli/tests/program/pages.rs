@@ -47,18 +47,18 @@ fn a_page_without_marks_says_what_was_guessed_and_left_out() {
 
         [0s] swarm-manager$ hostname -i
         192.168.56.10
-        [0.001s] swarm-manager$ cat beside.txt
+        [2s] swarm-manager$ cat beside.txt
         from the disk
 
-        [5.002s] swarm-worker1$ echo "<b>$HOSTNAME</b>"
+        [7.001s] swarm-worker1$ echo "<b>$HOSTNAME</b>"
         <b>swarm-worker1</b>
 
-        [10.002s] swarm-manager$ docker node update --availability drain swarm-worker2
+        [12.001s] swarm-manager$ docker node update --availability drain swarm-worker2
         swarm-worker2
 
         a.md:25: saved as shop.yml
 
-        [20.002s] swarm-manager$ docker stack deploy -d -c shop.yml shop
+        [22.001s] swarm-manager$ docker stack deploy -d -c shop.yml shop
         Creating network shop_default
         Creating service shop_web
 
@@ -84,23 +84,23 @@ fn a_block_that_is_not_as_marked_fails_the_page() {
     expect![[r#"
         [0s] swarm-manager$ docker service rm web
         Error response from daemon: service web not found
-        [0s] swarm-manager$ echo on
+        [2s] swarm-manager$ echo on
         on
         ✗ a.md:1: `docker service rm web` fails; if it should, put <!-- swarmlab fails --> before the block
 
-        [10.001s] swarm-manager$ true
+        [12s] swarm-manager$ true
         ✗ a.md:10: the block is marked with `fails`, but succeeds; remove the mark
 
         ✗ a.md:13: <the node> is not filled in; put <!-- swarmlab '<the node>=VALUE' --> before the block
           → --repair chooses swarm-worker2 for <the node>
 
-        [25.001s] swarm-manager$ docker node promote node2
+        [27s] swarm-manager$ docker node promote node2
         Error response from daemon: node node2 not found
         ✗ a.md:25: `docker node promote node2` fails; if it should, put <!-- swarmlab fails --> before the block
 
         ✗ a.md:28: a page cannot `save` or `load`; mark the block with `skip`
 
-        [35.001s] swarm-manager$ docker service create -q --name db --constraint node.labels.a==b -e PASSWORD=*** redis
+        [37s] swarm-manager$ docker service create -q --name db --constraint node.labels.a==b -e PASSWORD=*** redis
         bwjt7vhofk0d5qkaswvjgipwz
         (Ctrl-C: the command would never return)
         ! db: db.1 waits for a node: no suitable node (scheduling constraints not satisfied on 3 nodes)
@@ -140,7 +140,7 @@ fn mistakes_have_a_line_and_a_remedy() {
     expect![[r#"
         swarmlab: a.md: line 4: the cluster has no machine "worker1"; write one such as on=swarm-worker1
         swarmlab: a.md: line 3: "soon" is not a duration of up to 1h; write 5s or 1m30s
-        swarmlab: a.md: line 3: "fail" is no mark in this form; there are on=NODE, fails, skip, pause=5s, highlight=NAME, file=NAME, label=TEXT, show=PANE, '<PLACEHOLDER>=VALUE', example=NAME, begins=5s, and cluster with a scenario in the lines below it
+        swarmlab: a.md: line 3: "fail" is no mark in this form; there are on=NODE, fails, skip, pause=5s, highlight=NAME, file=NAME, add-to=NAME, commands=1,3-4, output, ignore-output, label=TEXT, show=PANE, '<PLACEHOLDER>=VALUE', line=N, exact, example=NAME, begins=5s, and cluster with a scenario in the lines below it
         swarmlab: a.md: line 3: this comment looks like a mistyped mark; begin it with `<!-- swarmlab` and a space
         swarmlab: a.md: line 3: this comment looks like a mistyped mark; begin it with `<!-- swarmlab` and a space
         swarmlab: a.md: line 4: the block has no placeholder <NDOE>; did you mean <NODE>?
@@ -164,7 +164,7 @@ fn mistakes_have_a_line_and_a_remedy() {
         swarmlab: a.md: line 1: the page is over the limit of 30000 elements; split it
         swarmlab: a.md: line 1: the page is over the limit of 256 KiB; split it
         swarmlab: a.md: line 1: the page is over the limit of 1000 commands; split it
-        swarmlab: a.md: --what-if is for scenarios; a page takes --quiet, --repair, --strict, --seed, --set and --budget
+        swarmlab: a.md: --what-if is for scenarios; a page takes --quiet, --repair, --strict, --write-marked, --seed, --set and --budget
     "#]].assert_eq(&outs);
     assert!(codes.iter().all(|it| *it == Some(2)), "{codes:?}");
 }

@@ -205,9 +205,7 @@ fn a_command_waits_as_long_as_a_person_would_have() {
     ];
     expect![[r#"
         Inferred from the page; a mark in the page wins:
-        a.md:1: the block waits 5s, because a command would come too early
         a.md:5: <!-- swarmlab '<name/id>=e0e0204403ca' '<eager_turing>=brave_babbage' -->
-        a.md:5: the block waits 5s, because a command would come too early
         a.md:10: <!-- swarmlab on=swarm-worker1 -->
         a.md:13: the block waits 5s, because a command would come too early
 
@@ -338,8 +336,8 @@ fn a_page_that_passes_warns_of_what_its_reader_would_see_go_wrong() {
     ];
     let out = passed(&blocks, &[]);
     for warning in [
-        "elm is not a manager",
-        "under a command that has succeeded",
+        "on elm, but only a manager accepts it",
+        "the page shows `Error response from daemon: service web not found`",
         "at the end of the page, web has 0 of 1",
         "(3 with warnings)",
     ] {
@@ -423,10 +421,7 @@ fn an_addition_to_a_stack_file_keeps_the_rest_of_it() {
         Add to it:\n```yaml\n  db: {image: redis, networks: [back]}\n```\n\
         ```sh\ndocker stack deploy -c s.yml a\ndocker service ps a_db a_web\n```";
     let (out, code) = play(markdown, &[]);
-    assert!(
-        code == Some(0) && out.contains("is added to s.yml"),
-        "{out}"
-    );
+    assert!(code == Some(0) && out.contains("add-to=s.yml"), "{out}");
 }
 
 #[test]

@@ -19,6 +19,8 @@ messages! {
     nothing() = "nothing";
     /// The page shows a task on a machine that the swarm lacks.
     not_in_swarm(machines: &[String]) = "the page shows tasks on {machines}, which {machines?is|are} not in the swarm of the run";
+    /// A service is created although machines that the page names have not joined the swarm.
+    never_joined(machines: &[String]) = "{machines} {machines?has|have} not joined the swarm, so this runs on fewer nodes than the page has";
     /// A command has run on another machine than the page names.
     runs_elsewhere(place: &str, machine: &str) = "the page types this on {place}, but it ran on {machine}";
     /// The page sends its reader to a worker for a command that needs a manager.

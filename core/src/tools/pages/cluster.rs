@@ -114,7 +114,14 @@ impl<'p> ClusterReader<'p> {
         places::named(name, &self.machines)
     }
 
+    /// Adds a machine, unless `name` is the short or the long form of another one's.
     fn add(&mut self, name: &str, is_manager: bool) {
+        if self.find(name).is_none() {
+            self.add_exactly(name, is_manager);
+        }
+    }
+
+    fn add_exactly(&mut self, name: &str, is_manager: bool) {
         let is_name = name.len() < 64
             && name.starts_with(char::is_alphabetic)
             && names(name).next() == Some(name);
@@ -122,7 +129,10 @@ impl<'p> ClusterReader<'p> {
             && !["self", "localhost"].contains(&name)
             && !placeholders::is_descriptive(name)
             && self.machines.len() < MACHINE_COUNT_MAX
-            && self.find(name).is_none()
+            && self
+                .machines
+                .iter()
+                .all(|it| !it.name.eq_ignore_ascii_case(name))
         {
             self.machines.push(PageMachine {
                 name: name.to_owned(),
@@ -171,7 +181,7 @@ impl<'p> ClusterReader<'p> {
             .collect();
         for row in self.rows(PlaceholderKind::Node) {
             let is_follower = row.contains(&"Reachable") || row.contains(&"Unreachable");
-            self.add(
+            self.add_exactly(
                 row[1],
                 row.contains(&"Leader") || (is_follower && !promoted.contains(&row[1])),
             );

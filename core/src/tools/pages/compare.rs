@@ -25,7 +25,12 @@ impl PageBlock {
         let written = self.written(index);
         let (call, command) = (WrittenCall::of(&written), first_line(&written));
         if console.has_failed() {
-            let is_meant = self.fails || context.fails || context.error.is_some();
+            let is_meant = self.fails
+                || context.fails
+                || context
+                    .error
+                    .as_ref()
+                    .is_some_and(|it| printed::has_error(output, it));
             let is_lost = call.logs_in() && !is_meant;
             return Vec::from_iter(
                 is_lost.then(|| page::not_logged_in(command, console.machine())),
@@ -100,7 +105,9 @@ fn answers(kind: OutputKind, call: &WrittenCall, page: &str, run: &str) -> Optio
     let error = match kind {
         OutputKind::Answer => printed::error(run),
         // A loop or a pipeline hides the exit code of a command that the cluster has refused.
-        _ => run.lines().find(|it| it.starts_with("Error")),
+        OutputKind::Text => run.lines().find(|it| it.starts_with("Error response")),
+        _ => printed::error(first_line(run))
+            .or_else(|| run.lines().find(|it| it.starts_with("Error response"))),
     };
     let is_saved = call
         .words

@@ -6,6 +6,7 @@ use serde::Serialize;
 use super::draft::{self, DraftBlock};
 use super::marks::{self, BlockMarks};
 use super::{MarkdownPage, PageError, ShownLine, ShownReason, mistake};
+use crate::shell::prompt_length;
 
 const DEPTH_MAX: usize = 40;
 /// The maximum number of elements in a page. A few bytes of a table can make many cells for a browser to render.
@@ -92,6 +93,8 @@ struct PageReader {
     prose: String,
     /// The earlier paragraphs, list items and headings since the previous code block, a line each.
     passage: String,
+    /// The byte of `passage` at which its last heading begins.
+    section_start: usize,
     /// The byte at which the last code block has begun, and whether it has a fence.
     code_start: (usize, bool),
     /// The line in which the last element has begun.
@@ -118,11 +121,19 @@ pub(super) fn read(
         .trim_matches(['"', '\''])
         .clone_into(&mut reader.page.title);
     let breaks: Vec<usize> = text.match_indices('\n').map(|it| it.0).collect();
+    let mut text_line = 0;
     for (event, range) in Parser::new_ext(rest, options).into_offset_iter() {
         let line = breaks.partition_point(|&at| at < matter.len() + range.start) + 1;
         reader.line = u32::try_from(line).unwrap_or(u32::MAX);
         if let Event::Start(Tag::CodeBlock(kind)) = &event {
             reader.code_start = (matter.len() + range.start, kind.is_fenced());
+        }
+        if matches!(event, Event::Text(_)) && std::mem::replace(&mut text_line, line) != line {
+            let end = breaks.get(line - 1).copied().unwrap_or(text.len());
+            reader.check_prose(
+                text.get(matter.len() + range.start..end)
+                    .unwrap_or_default(),
+            );
         }
         reader.see(event).map_err(|why| mistake(reader.line, why))?;
     }
@@ -193,6 +204,7 @@ impl PageReader {
         }
         let plain = match tag {
             Tag::Heading { level, .. } => {
+                self.section_start = self.passage.len();
                 return PageNode::new(PageTag::Heading, "", *level as usize);
             }
             Tag::List(Some(first)) => {
@@ -292,6 +304,22 @@ impl PageReader {
         Ok(())
     }
 
+    /// Notes a docker command with a prompt in a line of prose. A broken fence has put it there.
+    fn check_prose(&mut self, line: &str) {
+        let is_prose = self
+            .open
+            .last()
+            .is_some_and(|it| matches!(it.tag, PageTag::P | PageTag::Li));
+        if is_prose
+            && prompt_length(line).is_some()
+            && let Some(command) = draft::docker_command(line)
+        {
+            self.page
+                .shown
+                .push(ShownLine::new(self.line, ShownReason::Dropped, command));
+        }
+    }
+
     /// Notes a docker command that is lost with a piece of HTML. Returns whether the piece has any content.
     fn leave_out(&mut self, html: &str) -> bool {
         let texts = html.split("<pre>").flat_map(|it| it.split("<code>"));
@@ -315,6 +343,7 @@ impl PageReader {
             language: language.trim_start_matches('.').to_ascii_lowercase(),
             passage: std::mem::take(&mut self.passage) + &self.prose,
             prose: std::mem::take(&mut self.prose),
+            section_start: std::mem::take(&mut self.section_start),
             start,
             is_fenced,
             ..DraftBlock::default()

@@ -54,6 +54,9 @@ pub struct CommandContext {
     pub printed: Option<String>,
     /// Where the page says to type the command.
     pub place: Option<PagePlace>,
+    /// The machines that the page names, and that have to be in the swarm by now because the command creates tasks.
+    #[serde(default)]
+    pub counts_on: Vec<String>,
     /// The files that the page has printed earlier, and that the command reads.
     #[serde(default)]
     pub carried: Vec<CarriedFile>,
@@ -95,6 +98,8 @@ struct ContextReader<'p> {
     /// The indices in `machines` of those that have yet to join the swarm that the page created last.
     outside: Vec<usize>,
     files: PrintedFiles,
+    /// The inferred machines that start outside of the swarm, and whose names are in the page.
+    awaited: &'p [String],
     /// Whether the prompts of the page name several machines. The only name in all prompts can mean any machine.
     has_several_hosts: bool,
     has_opened_shell: bool,
@@ -104,9 +109,11 @@ struct ContextReader<'p> {
 }
 
 /// Returns the blocks that have commands or a file. If `machines` is empty, no machine is inferred for them.
+/// `awaited` has the machines that the page has to let join before it creates a service.
 pub(super) fn blocks(
     drafts: &[DraftBlock],
     machines: &[PageMachine],
+    awaited: &[String],
 ) -> Result<Vec<PageBlock>, PageError> {
     let entries: Vec<_> = drafts.iter().flat_map(|it| &it.entries).collect();
     let hosts = entries
@@ -116,6 +123,7 @@ pub(super) fn blocks(
     let hosts: BTreeSet<&str> = hosts.collect_tree();
     let mut reader = ContextReader {
         machines,
+        awaited,
         files: PrintedFiles::new(drafts),
         has_several_hosts: hosts.len() > 1,
         later: &entries,
@@ -160,6 +168,16 @@ fn printed_output(draft: &DraftBlock, index: usize) -> Option<String> {
     (!output.trim().is_empty()).then(|| output.clone())
 }
 
+/// Notes in a finished block whether its file and its machine are inferred.
+fn with_guesses(mut block: PageBlock) -> PageBlock {
+    block.is_file_guessed &= block.file.is_some();
+    if block.node.is_none() {
+        block.node = block.contexts.first().and_then(|it| it.node.clone());
+        block.is_node_guessed = block.node.is_some();
+    }
+    block
+}
+
 /// Returns whether it matters that a command is typed in a place. Every manager gives the same answer, so a manager's
 /// command may run on any if the place is not known.
 fn applies(place: &PagePlace, entry: &TranscriptEntry) -> bool {
@@ -171,10 +189,8 @@ fn applies(place: &PagePlace, entry: &TranscriptEntry) -> bool {
 impl<'p> ContextReader<'p> {
     fn block(&mut self, draft: &'p DraftBlock) -> Result<PageBlock, PageError> {
         let (mut block, machines) = (draft.marks.block.clone(), self.machines);
-        let marked = block
-            .node
-            .as_ref()
-            .and_then(|it| places::named(it, machines));
+        let marked = block.node.as_ref();
+        let marked = marked.and_then(|it| places::named(it, machines));
         let marked_texts = MarkedTexts::new(draft.marks.block.values.keys(), draft.text());
         let around = places::of_block(draft, machines).filter(|_| block.file.is_none());
         let mut is_logged_in = false;
@@ -226,11 +242,8 @@ impl<'p> ContextReader<'p> {
             {
                 self.files.follow(entry, &mut context);
             }
-            let remote = entry
-                .call
-                .remote
-                .as_ref()
-                .and_then(|it| places::named(it, machines));
+            let remote = entry.call.remote.as_ref();
+            let remote = remote.and_then(|it| places::named(it, machines));
             if entry.call.is_swarm("join") && !block.fails && context.error.is_none() {
                 let chosen = remote.or(marked).or(named).or(around);
                 if chosen.is_none() && !is_logged_in && entry.call.word(0) == "docker" {
@@ -269,12 +282,7 @@ impl<'p> ContextReader<'p> {
             is_logged_in |= entry.call.changes_machine();
         }
         self.files.add_block(&block);
-        block.is_file_guessed &= block.file.is_some();
-        if block.node.is_none() {
-            block.node = block.contexts.first().and_then(|it| it.node.clone());
-            block.is_node_guessed = block.node.is_some();
-        }
-        Ok(block)
+        Ok(with_guesses(block))
     }
 
     /// Adds a command to `block` once for each of `nodes`. `named` is the machine that the command or a mark names.
@@ -330,7 +338,7 @@ impl<'p> ContextReader<'p> {
         // A name that the page's commands use is that of a container or a service.
         let is_other =
             |name: &str| self.given.contains(name) || names(draft.text()).any(|it| it == name);
-        let said = places::said(&draft.passage, self.machines);
+        let said = places::said(&draft.passage[draft.section_start..], self.machines);
         said.filter(|it| !it.machines.is_empty() || !is_other(&it.name))
             .or(guess)
     }
@@ -364,9 +372,17 @@ impl<'p> ContextReader<'p> {
             ["node", _] => !self.has_left,
             _ => false,
         };
+        let counts_on_all = matches!(call.path[..], ["service", "create"] | ["stack", "deploy"])
+            && !awaits_join
+            && !self.has_left;
         let is_file = PrintedFiles::printed_under(entry).is_some();
         let context = CommandContext {
             line: entry.line(),
+            counts_on: if counts_on_all {
+                self.awaited.to_vec()
+            } else {
+                Vec::new()
+            },
             shell: self.shell(entry, is_marked),
             error: printed::error(&entry.output)
                 .filter(|_| !is_file)

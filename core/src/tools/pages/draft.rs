@@ -7,7 +7,8 @@ use super::cluster::PageMachine;
 use super::marks::BlockMarks;
 use super::transcript::{self, FenceKind, TranscriptEntry};
 use super::{
-    COMMAND_COUNT_MAX, PageError, ShownLine, ShownReason, exact, files, mistake, places, printed,
+    COMMAND_COUNT_MAX, PageError, ShownLine, ShownReason, exact, facts, files, mistake, places,
+    printed,
 };
 use crate::shell::{prompt_length, quoted};
 
@@ -21,6 +22,8 @@ pub(super) struct DraftBlock {
     pub(super) prose: String,
     /// All the text since the previous code block, with a line for each paragraph. It ends with `prose`.
     pub(super) passage: String,
+    /// The byte of `passage` at which its last heading begins. What comes before it is about another step.
+    pub(super) section_start: usize,
     /// The byte of the page at which the block begins.
     pub(super) start: usize,
     pub(super) is_fenced: bool,
@@ -46,7 +49,8 @@ impl DraftBlock {
 
     /// Returns whether the block is a file. Unless its marks are all that counts, its language or its text can show that.
     pub(super) fn is_file(&self) -> bool {
-        if self.marks.block.is_exact || self.marks.commands.is_some() {
+        if self.marks.block.is_exact || self.marks.commands.is_some() || facts::is_list(self.text())
+        {
             return self.marks.block.file.is_some();
         }
         self.is_declared_file() || (self.language.is_empty() && files::is_stack_file(self.text()))
@@ -196,7 +200,7 @@ fn open_editors(entries: &mut [TranscriptEntry]) {
     }
 }
 
-/// Returns the docker command in a line, unless the line is a caption, a row of a table or a usage line.
+/// Returns the docker command in a line, unless the line is a caption, a row of a table or a drawing, or a usage line.
 pub(super) fn docker_command(line: &str) -> Option<&str> {
     let command = line[prompt_length(line).unwrap_or(0)..].trim();
     let command = command.strip_prefix("sudo ").unwrap_or(command);
@@ -204,7 +208,10 @@ pub(super) fn docker_command(line: &str) -> Option<&str> {
         .split('#')
         .next()
         .is_some_and(|it| it.trim_end().contains("   "));
-    let is_command = transcript::resembles_docker(command) && !command.ends_with(':') && !is_row;
+    let is_command = transcript::resembles_docker(command)
+        && !command.ends_with(':')
+        && !is_row
+        && !transcript::is_framed(line);
     (is_command && !transcript::is_usage(&WrittenCall::of(command))).then_some(command)
 }
 
@@ -236,7 +243,7 @@ pub(super) fn dropped_command(block: &DraftBlock) -> Option<&str> {
             .map(|it| &block.entries[it])
             .is_some_and(|it| it.lines.contains(&index) || prints_text(it));
         let is_indented = line.starts_with([' ', '\t']);
-        let command = docker_command(line).filter(|_| !is_read && !(is_file && is_indented))?;
+        let command = docker_command(line).filter(|_| !(is_read || (is_file && is_indented)))?;
         let is_printed = (is_quoted || is_indented) && WrittenCall::of(command).is_swarm("join");
         (!is_printed).then_some(command)
     })

@@ -317,13 +317,11 @@ impl OutputFacts {
                     ),
                 }
             }
-            (OutputKind::Stacks, [name, count] | [name, count, "Swarm"])
-                if count.parse::<u32>().is_ok() =>
-            {
+            (OutputKind::Stacks, [name, count, ..]) if count.parse::<u32>().is_ok() => {
                 self.add(Listed, name, &format!("with {count} services"), &[]);
             }
             (OutputKind::Networks, [_, name, "overlay", ..]) => {
-                self.add(Listed, name, "overlay", &[])
+                self.add(Listed, name, "overlay", &[]);
             }
             (OutputKind::Networks, [_, _, _, _]) => {}
             (
@@ -442,6 +440,12 @@ impl OutputFacts {
             self.add(FactAspect::Field, "", &states.join(" "), &[]);
         }
     }
+}
+
+/// Returns whether a text begins with the heading of one of docker's lists.
+pub(super) fn is_list(text: &str) -> bool {
+    let first = text.trim_start().lines().next().unwrap_or_default();
+    OutputFacts::heading(&first.split_whitespace().collect::<Vec<_>>()).is_some()
 }
 
 /// Returns whether two texts can name the same image. An ID, or a digest in place of a tag, leaves that part open.

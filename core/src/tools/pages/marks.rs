@@ -112,17 +112,17 @@ impl LineMarks {
                     marks.values.insert(key.to_owned(), value.to_owned());
                 }
                 ("text", text) if let Some((_, own)) = marks.files.last_mut() => {
-                    *own = Some(unescaped(text))
+                    *own = Some(unescaped(text));
                 }
                 ("on", node) if !node.is_empty() => marks.approach.node = Some(node.to_owned()),
                 ("file", name) if !name.is_empty() && marks.files.len() < LINE_FILE_COUNT_MAX => {
-                    marks.files.push((name.to_owned(), None))
+                    marks.files.push((name.to_owned(), None));
                 }
                 ("before", line) if !line.is_empty() => marks
                     .added
                     .push((std::mem::take(&mut marks.approach), unescaped(line))),
                 ("replace", text) if !text.is_empty() && replaced.is_none() => {
-                    replaced = Some(format!("<{}>", unescaped(text)))
+                    replaced = Some(format!("<{}>", unescaped(text)));
                 }
                 (key, _) => {
                     return Err(format!(
@@ -156,7 +156,7 @@ impl LineMarks {
             words.extend(text.iter().map(|it| word("text", &escaped(it))));
         }
         for (key, value) in &self.values {
-            if key.contains(['=', '\n']) || value.contains('\n') {
+            if key[1..].contains(['=', '\n', '<']) || value.contains('\n') {
                 words.push(word("replace", &escaped(&key[1..key.len() - 1])));
                 words.push(word("with", &escaped(value)));
             } else {

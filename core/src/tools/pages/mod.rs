@@ -162,7 +162,7 @@ pub enum ShownReason {
     NotSimulated,
     /// The line is a part of a drawing.
     Drawing,
-    /// The line is a docker command in a block of another language, among output, or in HTML.
+    /// The line is a docker command in a block of another language, among output, in prose or in HTML.
     Dropped,
     /// The block is only a part of a stack file that the page has printed before. The line is the name of that file.
     Excerpt,
@@ -349,10 +349,13 @@ impl MarkdownPage {
             .flat_map(|it| it.commands.iter().flatten());
         let words = texts.flat_map(|it| {
             it.text
-                .split(|it: char| !it.is_alphanumeric() && !"/._-".contains(it))
+                .split(|it: char| !it.is_alphanumeric() && !"/._-~".contains(it))
         });
-        let is_path =
-            |it: &str| it.starts_with('/') && !it.starts_with("//") && it.rfind('/') > Some(0);
+        let is_path = |it: &str| {
+            it.trim_start_matches(['.', '~'])
+                .strip_prefix('/')
+                .is_some_and(|it| !it.is_empty() && !it.starts_with('/'))
+        };
         let kept = words
             .filter(|it| is_path(it) || KEYWORDS.contains(it) || crate::shell::find(it).is_some());
         let kept: BTreeSet<&str> = kept.collect_tree();
@@ -410,7 +413,11 @@ impl MarkdownPage {
             waits::keep_stated(&mut drafts);
         }
         content::number_blocks(&mut page.content, &drafts, &mut 0);
-        page.blocks = context::blocks(&drafts, &machines[..count])?;
+        let awaited = machines[..count]
+            .iter()
+            .filter(|it| page.is_cluster_inferred && it.is_outside && text.contains(&it.name));
+        let awaited: Vec<String> = awaited.map(|it| it.name.clone()).collect();
+        page.blocks = context::blocks(&drafts, &machines[..count], &awaited)?;
         page.text_block_count = u32::try_from(drafts.len() - page.blocks.len()).unwrap_or(u32::MAX);
         for block in &page.blocks {
             if page.example.is_none() {

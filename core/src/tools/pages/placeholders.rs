@@ -262,6 +262,12 @@ impl PlaceholderFinder<'_> {
             .first()
             .is_some_and(|it| it.range.start == range.start);
         let own = Kind::named(name);
+        let mut machine = places::mentioned(name, self.machines, false);
+        machine.extend(places::mentioned(
+            &name.replace(['-', '_'], " "),
+            self.machines,
+            false,
+        ));
         let kind = match (flag, &call.path[..]) {
             (_, ["swarm", _]) if before.ends_with(':') => {
                 return (Kind::Port, Some(PlaceholderTarget::Leader));
@@ -272,6 +278,8 @@ impl PlaceholderFinder<'_> {
                     Some(PlaceholderTarget::Named("root".to_owned())),
                 );
             }
+            // The address also reaches a machine that is outside of the swarm.
+            (None, []) if call.logs_in() && !machine.is_empty() => Kind::Address,
             // The port of a container is the one that its example image listens on.
             (Some("publish" | "publish-add"), _)
                 if before.ends_with(':') || before.ends_with("target=") =>
@@ -309,7 +317,6 @@ impl PlaceholderFinder<'_> {
         ) {
             return (kind, None);
         }
-        let machine = places::mentioned(&name.replace(['-', '_'], " "), self.machines, false);
         let target = match machine.first() {
             Some(&index) => Some(PlaceholderTarget::Named(self.machines[index].name.clone())),
             None => (kind == Kind::Address && sounds_like_manager(name))
@@ -324,7 +331,8 @@ impl PlaceholderFinder<'_> {
             || variable(word).map_or_else(|| word.contains('$'), self.is_given)
     }
 
-    /// Finds a host to replace: the public address of a machine, or a word such as `machinename` after `ssh`.
+    /// Finds a host to replace: the public address of a machine or, after `ssh`, another form of its name or a word
+    /// such as `machinename`.
     fn foreign_host(&self, word: &WrittenWord) -> Option<(Range<usize>, Meaning)> {
         let call = &self.entry.call;
         if call.remote.as_ref() == Some(&word.text)
@@ -332,6 +340,20 @@ impl PlaceholderFinder<'_> {
             && !word.text.contains('$')
         {
             return Some((word.range.clone(), (PlaceholderKind::Node, None)));
+        }
+        if let Some(host) = call
+            .remote
+            .as_ref()
+            .filter(|it| call.word(0) == "ssh" && word.text.rsplit('@').next() == Some(it))
+            && let Some(machine) = places::named(host, self.machines).map(|it| &self.machines[it])
+            && machine.name != *host
+            && addresses(host).next().is_none()
+        {
+            let target = PlaceholderTarget::Named(machine.name.clone());
+            return Some((
+                word.range.end - host.len()..word.range.end,
+                (PlaceholderKind::Address, Some(target)),
+            ));
         }
         let address = addresses(&word.text)
             .next()

@@ -47,13 +47,26 @@ impl PagePlace {
     }
 }
 
-/// Returns the index of the machine that `name` means. `name` is a hostname, with or without its domain, or an address.
+/// Returns the short name that prompts and prose use for a machine: `lab2` for `lab2-7f3a` and for `lab2.example.com`.
+fn short_name(name: &str) -> &str {
+    let host = name.split('.').next().unwrap_or(name);
+    let first = host.split('-').next();
+    first
+        .filter(|it| it.ends_with(char::is_numeric))
+        .unwrap_or(host)
+}
+
+/// Returns the index of the machine that `name` means. `name` is an address, or a hostname in its short or long form.
 pub(super) fn named(name: &str, machines: &[PageMachine]) -> Option<usize> {
-    let address = name.parse().ok();
-    machines.iter().position(|it| {
-        it.name.eq_ignore_ascii_case(name)
-            || it.name.split('.').next() == Some(name)
-            || (address.is_some() && it.address == address)
+    let (address, host) = (name.parse().ok(), name.split('.').next());
+    let same = machines.iter().position(|it| {
+        it.name.eq_ignore_ascii_case(name) || (address.is_some() && it.address == address)
+    });
+    same.or_else(|| {
+        machines.iter().position(|it| {
+            [it.name.split('.').next(), Some(short_name(&it.name))].contains(&Some(name))
+                || host == Some(&it.name)
+        })
     })
 }
 
@@ -65,10 +78,11 @@ pub(super) fn mentioned(text: &str, machines: &[PageMachine], takes_roles: bool)
         .replace("워커", " _worker")
         .replace("매니저", " _manager");
     let words: Vec<&str> = names(&text).take(WORD_COUNT_MAX).collect();
-    let forms: Vec<[String; 2]> = (machines.iter())
+    let forms: Vec<[String; 3]> = (machines.iter())
         .map(|it| {
             [
                 &it.name,
+                short_name(&it.name),
                 it.name
                     .rsplit('-')
                     .next()
@@ -140,7 +154,8 @@ fn unknown_machine(text: &str, machines: &[PageMachine]) -> Option<String> {
 pub(super) fn said(text: &str, machines: &[PageMachine]) -> Option<PagePlace> {
     for (index, sentence) in last_sentences(text).iter().enumerate() {
         let named = mentioned(sentence, machines, true);
-        let Some(phrase) = place_phrase(sentence) else {
+        let Some(phrase) = place_phrase(sentence).or_else(|| destination(sentence, machines))
+        else {
             match unknown_machine(sentence, machines) {
                 Some(name) if index == 0 && mentioned(sentence, machines, false).is_empty() => {
                     return Some(PagePlace::unknown(&name));
@@ -187,6 +202,35 @@ pub(super) fn said(text: &str, machines: &[PageMachine]) -> Option<PagePlace> {
         };
     }
     None
+}
+
+/// Returns the machine to which a sentence sends its reader, as "Log in to worker2" and the heading "worker2" do.
+fn destination<'s>(sentence: &'s str, machines: &[PageMachine]) -> Option<&'s str> {
+    const VERBS: [&str; 9] = [
+        "back to ",
+        "go to ",
+        "log in to ",
+        "log into ",
+        "login to ",
+        "move to ",
+        "ssh into ",
+        "ssh to ",
+        "switch to ",
+    ];
+    let rest = VERBS
+        .iter()
+        .filter_map(|it| sentence.rsplit_once(it))
+        .map(|(_, rest)| rest)
+        .min_by_key(|it| it.len());
+    let is_one_name = sentence
+        .split(' ')
+        .skip(1)
+        .all(|it| it.starts_with(char::is_numeric));
+    let rest = rest.or(is_one_name.then_some(sentence))?;
+    let phrase = &rest[..rest.split_inclusive(' ').take(3).map(str::len).sum()];
+    let is_machine = !mentioned(phrase, machines, true).is_empty()
+        || unknown_machine(phrase, machines).is_some();
+    is_machine.then_some(phrase)
 }
 
 /// Returns the name in "On cedar, run", unless it is a word for something other than one machine.

@@ -337,7 +337,9 @@ impl<'p> PagePlayer<'p> {
                 self.remembered.append(&mut step.remembered);
                 return Ok(step);
             };
-            let first = step.choices.into_iter().next().filter(|_| !block.is_exact);
+            // A login to some machine would move all later commands there.
+            let may_choose = !block.is_exact && !WrittenCall::of(&block.written(index)).logs_in();
+            let first = step.choices.into_iter().next().filter(|_| may_choose);
             self.run
                 .chosen
                 .extend(first.iter().map(|it| (open.text.clone(), it.value.clone())));

@@ -94,7 +94,7 @@ impl PageRepair {
                     .node_of(machine)
                     .map(|_| leaving(machine)),
             );
-            // Discard the output of `join`, which would list all events since the page began.
+            // Discard the output of `join`, which lists events of the simulator.
             lines.push(format!("join {} >/dev/null", quoted(machine)));
             Self::new(PageRepairKind::Join, machine, lines)
         });

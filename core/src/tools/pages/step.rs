@@ -208,6 +208,12 @@ impl PageBlock {
         if !is_marked {
             step.warn(console, &call, &context);
         }
+        let mut absent = context.counts_on.clone();
+        absent.retain(|it| {
+            members::manager(console).is_some() && members::role(console, it).is_none()
+        });
+        step.warnings
+            .extend((!absent.is_empty()).then(|| page::never_joined(&absent)));
         let stray = step
             .filled
             .iter()

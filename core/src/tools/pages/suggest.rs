@@ -60,7 +60,11 @@ impl MarkdownPage {
             let best = &with_joins.unwrap_or(&alone)[index];
             let (fails, warning_count, _) = rank(best);
             let before = (runs[index].failure.is_some(), runs[index].warnings.len());
-            if fails || (fails, warning_count) >= before {
+            // The suggestion names `--repair`, which takes all joins.
+            let fails_with_all = joined
+                .as_ref()
+                .is_some_and(|it| it[index].failure.is_some());
+            if fails || fails_with_all || (fails, warning_count) >= before {
                 continue;
             }
             let own = best.repairs.iter().filter(|it| !is_join(it));

@@ -109,7 +109,7 @@ fn is_drawn(line: &str) -> bool {
 }
 
 /// Returns whether a line is inside a drawn box.
-fn is_framed(line: &str) -> bool {
+pub(super) fn is_framed(line: &str) -> bool {
     let line = line.trim();
     line.starts_with(['│', '┃', '║']) || (line.starts_with('|') && line.ends_with('|'))
 }
