@@ -151,6 +151,7 @@ impl Console {
         }
         let node = self.state.node.clone();
         let write = writing(name, content).line();
+        self.steps.command = Some(format!("cat > {name}").into());
         let (_, exit_code) = self.undoable(|console| console.state.docker(&node, write));
         exit_code == 0
     }

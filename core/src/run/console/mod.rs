@@ -29,6 +29,7 @@ mod ports;
 mod programs;
 mod route;
 mod script;
+mod slips;
 pub(crate) mod state;
 #[cfg(test)]
 mod tests;
@@ -211,8 +212,12 @@ impl Console {
         };
         // YAML treats these as line breaks, shells do not, so a saved file would lose them.
         let line = line.replace(['\u{85}', '\u{2028}', '\u{2029}'], " ");
-        self.tips
-            .begin(&line, from, self.state.host(&self.state.node));
+        self.tips.begin(
+            &line,
+            from,
+            &self.state.node,
+            self.state.host(&self.state.node),
+        );
         let (mut text, mut exit_code) = (String::new(), 0);
         let commands = self.commands_of(line.trim().into()).unwrap_or_else(|why| {
             (text, exit_code) = (why + "\n", 1);
@@ -238,6 +243,7 @@ impl Console {
             if let Some(terminal) = self.state.terminal() {
                 terminal.show(&std::mem::take(&mut text), false);
             }
+            self.steps.command = Some(command.text().clone());
             let (more, code) = self
                 .answer(last.insert(command))
                 .unwrap_or_else(|refusal| (format!("{refusal}\n"), 1));
@@ -250,7 +256,7 @@ impl Console {
             has_failed = code != 0;
             (exit_code, self.exit_code) = (code, code);
         }
-        self.state.ending.exit_code = exit_code;
+        (self.state.ending.exit_code, self.steps.command) = (exit_code, None);
         self.tips.has_failed =
             exit_code != 0 && exit_code != crate::shell::INTERRUPTED && !text.contains("stopped: ");
         self.tips.was_silent = text.is_empty() || text.starts_with("(Ctrl-C");
@@ -285,6 +291,7 @@ impl Console {
                     .map_err(render)
             });
         let loaded = loaded.and_then(|state| {
+            self.steps.command = Some(format!("load {name}").into());
             self.undoable(|console| console.replace_state(state));
             self.steps.excess.take().map_or(Ok(()), Err)
         });

@@ -9,6 +9,9 @@ use crate::run::report::why;
 use crate::run::scenario::{Operand, ParsedScenario, Verb};
 use crate::shell::{self, Call};
 
+/// The maximum number of lines about earlier events that a command which lets time pass reports.
+const EARLIER_LINE_COUNT_MAX: usize = 12;
+
 impl Console {
     /// Runs a call: here if the table has its program, or else at the current node.
     pub(super) fn call(&mut self, call: &Call) -> Called {
@@ -54,7 +57,10 @@ impl Console {
 
     pub(super) fn go_to(&mut self, it: &ConsoleCall<'_>) -> Said {
         self.detach_steps();
-        self.moving(|state| state.go_to(it.text))
+        if moment(it.text)? < self.now() {
+            return self.moving(|state| state.go_to(it.text));
+        }
+        self.passing(|state| state.go_to(it.text))
     }
 
     /// `save` and `load`
@@ -102,8 +108,19 @@ impl Console {
         }
         self.moving(|state| {
             state.find_free_moment();
+            let earlier = state.leave_out_earlier_events(0);
             state.simulation.act(action);
-            Ok(state.new_events())
+            Ok(earlier.to_owned() + &state.new_events())
+        })
+    }
+
+    /// Lets time pass. The events that it reports begin with those of the commands before, if these are few.
+    pub(super) fn passing(&mut self, act: impl FnOnce(&mut ConsoleState) -> Said) -> Said {
+        self.moving(|state| {
+            let reported_count = state.reported_count;
+            let earlier = state.leave_out_earlier_events(EARLIER_LINE_COUNT_MAX);
+            let said = act(state).inspect_err(|_| state.reported_count = reported_count)?;
+            Ok(earlier.to_owned() + &said)
         })
     }
 
@@ -188,7 +205,7 @@ pub(super) fn unknown(word: &str) -> String {
     let words: Vec<String> = words::listed().map(ConsoleProgram::name).collect();
     let programs = shell::PROGRAMS.iter().map(|program| program.name);
     let near = nearest(word, words.iter().map(String::as_str).chain(programs));
-    match near {
+    match near.filter(|_| word.contains(char::is_alphabetic)) {
         Some(near) => format!("unknown command {word:?}; did you mean `{near}`?"),
         None => format!("unknown command {word:?}; `help` lists all commands"),
     }

@@ -611,6 +611,17 @@ impl ConsoleState {
         timeline::text(&lines)
     }
 
+    /// Counts the events since the last report as reported if they take more than so many lines, and returns the note
+    /// that stands for them.
+    pub(super) fn leave_out_earlier_events(&mut self, line_count_max: usize) -> &'static str {
+        let reported_count = self.reported_count;
+        if self.new_events().lines().count() > line_count_max {
+            return "(earlier events are left out; `timeline` shows them)\n";
+        }
+        self.reported_count = reported_count;
+        ""
+    }
+
     /// All events.
     pub(super) fn all_events(&mut self) -> String {
         let records = self.simulation.records();

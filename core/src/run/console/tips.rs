@@ -3,7 +3,7 @@
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
-use super::Console;
+use super::{Console, slips};
 use crate::base::collections::FlatSet;
 use crate::base::time::{SECOND, SimTime};
 use crate::run::simulation::{ConvergenceWatch, Simulation};
@@ -31,6 +31,8 @@ const PROFILES: [&str; 4] = [
 pub(super) struct TipMemory {
     /// The last line, and when it began.
     pub(super) last: Option<(Arc<str>, SimTime)>,
+    /// The machine at which it was typed.
+    pub(super) machine: String,
     /// Whether it has printed nothing of its own.
     pub(super) was_silent: bool,
     pub(super) has_failed: bool,
@@ -47,7 +49,8 @@ pub(super) struct TipMemory {
 }
 
 impl TipMemory {
-    pub(super) fn begin(&mut self, line: &str, at: SimTime, hosts: HostShells) {
+    pub(super) fn begin(&mut self, line: &str, at: SimTime, machine: &str, hosts: HostShells) {
+        machine.clone_into(&mut self.machine);
         (self.last, self.hosts) = (Some((line.into(), at)), Some(hosts));
         self.has_running_clock = false;
     }
@@ -101,7 +104,10 @@ impl Console {
             tips.push(tip::empty_log());
         }
         tips.extend(self.unread_file(&line));
+        tips.extend(slips::of_pasted(&line, self.tips.has_failed));
+        tips.extend(self.variable_of_other_machine(&line));
         if self.tips.has_failed {
+            tips.extend(self.container_meant(&line));
             tips.extend(self.unknown_address(&line));
         }
         if self.tips.has_running_clock {

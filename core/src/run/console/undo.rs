@@ -31,11 +31,15 @@ pub(super) struct UndoSteps {
     pub(super) has_changed: bool,
     /// If the last command has ended over the budget: what the user is told.
     pub(super) excess: Option<String>,
+    /// The command that is about to run, as `undo` will name it.
+    pub(super) command: Option<Arc<str>>,
 }
 
 /// A state of a console.
 #[derive(Clone, Debug)]
 struct Bookmark {
+    /// The command between this state and the next or, for `redo`, the previous one.
+    command: Option<Arc<str>>,
     position: HistoryPosition,
     /// A simulation that has passed the position. None for that of the console.
     simulation: Option<Arc<Simulation>>,
@@ -106,17 +110,21 @@ impl Console {
     }
 
     pub(super) fn undo(&mut self) -> Said {
-        self.turn("undo", |steps| (&mut steps.undo, &mut steps.redo))
+        self.turn(["undo", "undid"], |steps| {
+            (&mut steps.undo, &mut steps.redo)
+        })
     }
 
     pub(super) fn redo(&mut self) -> Said {
-        self.turn("redo", |steps| (&mut steps.redo, &mut steps.undo))
+        self.turn(["redo", "redid"], |steps| {
+            (&mut steps.redo, &mut steps.undo)
+        })
     }
 
     /// Returns to the last state of one list, and adds the current state to the other.
     fn turn(
         &mut self,
-        word: &str,
+        [word, done]: [&str; 2],
         lists: fn(&mut UndoSteps) -> (&mut Vec<Bookmark>, &mut Vec<Bookmark>),
     ) -> Said {
         self.close_step();
@@ -126,17 +134,30 @@ impl Console {
             .0
             .pop()
             .ok_or_else(|| format!("there is nothing to {word}"))?;
-        let here = self.steps.open.take();
+        let command = target.command.clone();
+        let here = self.steps.open.take().map(|it| Bookmark {
+            command: command.clone(),
+            ..it
+        });
         lists(&mut self.steps).1.extend(here);
         self.return_to(target);
         self.open_step();
-        Ok(format!("at {}\n", short(self.now())))
+        let what = match command.as_deref().map(|it| it.split_once('\n').ok_or(it)) {
+            Some(Ok((first, _))) => format!("`{} ...`", first.trim_end_matches([' ', '\\'])),
+            Some(Err(line)) => format!("`{line}`"),
+            None => "the last change".to_owned(),
+        };
+        Ok(format!(
+            "{done} {what}; the time is {}\n",
+            short(self.now())
+        ))
     }
 
     fn open_step(&mut self) {
         let (state, simulation) = (&self.state, &self.state.simulation);
         self.steps.has_changed = false;
         self.steps.open = Some(Bookmark {
+            command: self.steps.command.take(),
             position: simulation.position(),
             // The next input discards those.
             simulation: simulation

@@ -11,6 +11,18 @@ messages! {
     too_early(seconds: u64) = "this fails only because the clock is paused between commands; it works after `tick {seconds}s`";
     /// A command has failed with an address in the network of the machines that none of them has.
     no_such_address(address: &str, machines: &str) = "no machine has the address {address}; there are {machines}";
+    /// A line begins with the prompt of the page that it was copied from.
+    pasted_prompt(prompt: &str) = "`{prompt}` is a prompt, and no part of the command; type the line without it";
+    /// An option begins with a dash from a word processor.
+    typographic_dash(word: &str) = "`{word}` begins with a typographic dash, so it is no option; type `-` or `--` instead";
+    /// A word has quotation marks from a word processor.
+    typographic_quotes(word: &str) = "`{word}` has typographic quotes, which the shell takes for letters; type \" or ' instead";
+    /// Two words are joined by a no-break space.
+    no_break_space(word: &str) = "`{word}` has a no-break space, so the shell takes it for one word; type the space again";
+    /// A command for containers has got the name of a task or a service, or of a container on another machine.
+    container_of_task(name: &str, container: &str, node: &str) = "this command needs a container of its own machine; for {name}, type it on {node} with the name {container}";
+    /// A line has used a variable that only another machine has.
+    foreign_variable(name: &str, machine: &str, owner: &str) = "${name} is empty on {machine}, because each machine has its own shell; it is set on {owner}, where `ssh {machine} COMMAND` fills it in";
     /// A command has changed a file that a real machine acts on.
     unread_file(path: &str) = "changing {path} has no effect: the simulated machine does not read it";
     /// A command has changed a file that a shell reads at a login.

@@ -5,6 +5,7 @@ mod lines;
 mod live;
 mod options;
 mod scripts;
+mod slips;
 mod spelling;
 mod system_files;
 mod undo;
@@ -140,20 +141,20 @@ fn undo_and_redo() {
             [1.1s] manager1$ docker service scale -d web=3
             web scaled to 3
             [1.101s] manager1$ undo
-            at 1.1s
+            undid `docker service scale -d web=3`; the time is 1.1s
             [1.1s] manager1$ status
             service web                  1/1 running
             node    manager1             ready, active, 1 task
             node    worker1              ready, active, 0 tasks
             node    worker2              ready, active, 0 tasks
             [1.1s] manager1$ redo
-            at 1.101s
+            redid `docker service scale -d web=3`; the time is 1.101s
             [1.101s] manager1$ undo
-            at 1.1s
+            undid `docker service scale -d web=3`; the time is 1.1s
             [1.1s] manager1$ undo
-            at 0s
+            undid `run until converged`; the time is 0s
             [0s] manager1$ undo
-            at 0s
+            undid `docker service create -d --name web app`; the time is 0s
             [0s] manager1$ undo
             there is nothing to undo
             [1]
@@ -469,20 +470,20 @@ fn another_seed() {
     check(
         "seed\nseed 7\nseed\nseed x\nundo\nseed",
         &expect![[r#"
-        [0s] manager1$ seed
-        1
-        [0s] manager1$ seed 7
-        started over with seed 7
-        [0s] manager1$ seed
-        7
-        [0s] manager1$ seed x
-        `x` is not a seed: expected a whole number
-        [1]
-        [0s] manager1$ undo
-        at 0s
-        [0s] manager1$ seed
-        1
-    "#]],
+            [0s] manager1$ seed
+            1
+            [0s] manager1$ seed 7
+            started over with seed 7
+            [0s] manager1$ seed
+            7
+            [0s] manager1$ seed x
+            `x` is not a seed: expected a whole number
+            [1]
+            [0s] manager1$ undo
+            undid `seed 7`; the time is 0s
+            [0s] manager1$ seed
+            1
+        "#]],
     );
 }
 
