@@ -218,3 +218,24 @@ steps: [{run: docker service create -d --name web bad}]";
     assert_eq!(value["life"]["state"], "failed");
     assert_eq!(value["verdict"]["verdict"], "placed");
 }
+
+#[test]
+fn an_update_that_replaces_a_failed_task_is_not_the_restart_policy_giving_up() {
+    let text = "cluster: {managers: 1}
+images: {bad: {missing: true}, short: {exits: {code: 3, after: 1s}}}
+until: 30s
+steps:
+- run: docker service create -d --name web bad
+- run: docker service create -d --name once --restart-condition none short
+- {at: 8s, run: docker service update -d --image nginx web}
+- {at: 8s, run: docker service update -d --image nginx once}";
+    let report = Lab::new(text).run().expect("it runs");
+    let ends = ["web.1", "once.1"].map(|task| {
+        let life = report.end.explain(task).expect("it exists").life;
+        let before = life.expect("the task has records").predecessors.remove(0);
+        before.why.expect("it has ended")
+    });
+    expect![[r#"
+        replaced by ayaz78jyl8y6n8vuiyijjzfvg in an update or rollback
+        not restarted (the restart condition is none), and later replaced by 1xkbeujc99f1bf4iftinfkovo in an update or rollback"#]].assert_eq(&ends.join("\n"));
+}

@@ -127,19 +127,21 @@ fn read(records: &[Record], task: TaskId, ids: &IdTexts) -> Option<(LifeReader, 
     }
     let last = Arc::clone(reader.place.get(&task)?);
     let mut chapters = std::mem::take(&mut reader.chapters);
-    // Count the slot's next task as a restart only if it has the same spec or was created within a second of this
-    // task's end. A later service update also refills a slot that the restart policy has given up.
-    let is_restart = |id: &TaskId| {
-        reader.place.get(id).is_some_and(|it| {
-            it.spec == last.spec || it.meta.created_at <= last.status_time() + SECOND
-        })
-    };
-    let successor = reader
-        .successor(task)
-        .filter(is_restart)
-        .map(|id| ids.text(id));
+    let successor = reader.successor(task).and_then(|id| reader.place.get(&id));
     if let Some(chapter) = reader.ended_at.and_then(|ended| chapters.get_mut(ended)) {
-        chapter.set_cause(Some(after_the_end(&last, successor.as_deref())));
+        let policy = restart_policy(&last);
+        chapter.set_cause(Some(match successor {
+            Some(next) if reader.is_restart(&last, next) => {
+                let delay_ns = last.spec.restart.unwrap_or_default().delay_ns;
+                message::replaced(&ids.text(next.id), Duration(delay_ns), policy)
+            }
+            Some(next) if may_give_up(&last) => {
+                message::updated_after_giving_up(&ids.text(next.id), policy)
+            }
+            Some(next) => message::replaced_in_update(&ids.text(next.id)),
+            None if may_give_up(&last) => message::given_up(policy),
+            None => message::not_replaced_yet(),
+        }));
         chapter.is_end = true;
     }
     Some((reader, chapters))
@@ -186,9 +188,20 @@ struct LifeReader {
     chapters: Vec<Chapter>,
     /// The index of the event in which the task ended by itself.
     ended_at: Option<usize>,
+    /// The service as it was at that event.
+    service_at_end: Option<Arc<Service>>,
 }
 
 impl LifeReader {
+    /// Returns whether the restart policy has created `next` for the task that has ended, and not an update. A restart
+    /// takes the current spec of the service, so another spec counts only if it is from that very moment.
+    fn is_restart(&self, ended: &Task, next: &Task) -> bool {
+        let version = self.service_at_end.as_ref().map(|it| it.spec_version);
+        let at_once = ended.status_time()..=ended.status_time() + SECOND;
+        next.spec == ended.spec
+            || (next.spec_version == version && at_once.contains(&next.meta.created_at))
+    }
+
     /// Returns the task that came after `task` in its slot, or on its node for a global service.
     fn successor(&self, task: TaskId) -> Option<TaskId> {
         let mut after = self.place.range(task..);
@@ -283,6 +296,10 @@ impl LifeReader {
             );
             if by_itself && old.desired_state <= TaskState::Running {
                 self.ended_at = Some(self.chapters.len() - 1);
+                self.service_at_end = new
+                    .service_id
+                    .and_then(|id| self.services.get(&id))
+                    .cloned();
             }
         } else if old.status.err != new.status.err && !err.is_empty() {
             self.push(at, with_error(message::state(state)), None);
@@ -360,16 +377,15 @@ fn is_same_place(a: &Task, b: &Task) -> bool {
         && a.job_iteration == b.job_iteration
 }
 
-/// Returns a message that says that an ended task was replaced by `successor`, or that its restart policy gave up.
-fn after_the_end(task: &Task, successor: Option<&str>) -> Message {
-    let policy = restart_policy(task);
-    match successor {
-        Some(successor) => {
-            let delay_ns = task.spec.restart.unwrap_or_default().delay_ns;
-            message::replaced(successor, Duration(delay_ns), policy)
+/// Returns whether the restart policy of a task can leave it without a replacement.
+pub(super) fn may_give_up(task: &Task) -> bool {
+    let policy = task.spec.restart.unwrap_or_default();
+    policy.max_attempts > 0
+        || match policy.condition {
+            RestartCondition::Any => false,
+            RestartCondition::OnFailure => task.status.state == TaskState::Complete,
+            RestartCondition::None => true,
         }
-        None => message::given_up(policy),
-    }
 }
 
 /// Describes the restart policy of a task, as in `restart condition is any, with at most 3 attempts`.

@@ -8,7 +8,7 @@ use super::past::{SwarmPast, TaskPast};
 use super::triggers::Trigger;
 use crate::base::ids::NodeId;
 use crate::base::time::{MILLISECOND, SECOND, SimTime};
-use crate::run::report::life::restart_policy;
+use crate::run::report::life::{may_give_up, restart_policy};
 use crate::state::message::{Message, cause as message};
 use crate::state::model::{SlotKey, TaskState};
 use crate::swarm::TaskObstacle;
@@ -227,7 +227,7 @@ impl<'p, 's> WaitList<'p, 's> {
             message::had_wrong_port()
         } else if let Some((_, error)) = old.unplaced().filter(|_| old.assigned_at().is_none()) {
             message::was_pending(error)
-        } else if old.given_up_at().is_some_and(|it| it + SECOND < at) {
+        } else if old.given_up_at().is_some_and(|it| it + SECOND < at) && may_give_up(old.task) {
             message::was_given_up(restart_policy(old.task))
         } else if old
             .last_change(at)
