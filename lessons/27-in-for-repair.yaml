@@ -3,7 +3,7 @@ version: 1
 title: Maintenance on a node
 lesson:
   id: in-for-repair
-  revision: 3
+  revision: 4
   chapter: 6
   chapter_title: {en: "Nodes come and go", ko: "노드가 떠나고 돌아올 때"}
   minutes: 7
@@ -27,8 +27,8 @@ lesson:
     en: A node without tasks can be switched off without harm. Setting a drained node to `active` makes it a candidate for new tasks again, but brings no task back.
     ko: 태스크가 없는 노드는 꺼도 문제가 없습니다. 드레인한 노드를 `active`로 바꾸면 다시 배치 후보가 되지만 태스크가 돌아오지는 않습니다.
   task:
-    en: When the simulated clock shows 90 seconds, `swarm-worker2` is shut down; at 2 minutes it starts again. No task may go down with it. From 80 seconds to 2 minutes, at least three replicas of the service `web` must answer, and at least two at any other time. At the end, at 3 minutes, `swarm-worker2` must accept new tasks again. In this simulator, `tick 10s` lets 10 seconds pass.
-    ko: 시뮬레이션 시각 90초에 `swarm-worker2`의 전원이 끊기고, 2분에 다시 들어옵니다. 노드와 함께 꺼지는 태스크가 있으면 안 됩니다. 80초부터 2분까지는 서비스 `web`의 레플리카가 세 개 이상 응답해야 하고, 다른 때에도 항상 두 개 이상 응답해야 합니다. 마지막인 3분에는 `swarm-worker2`가 다시 새 태스크를 받을 수 있어야 합니다. 이 시뮬레이터에서는 `tick 10s`를 실행하면 10초가 지나갑니다.
+    en: When the simulated clock shows 90 seconds, `swarm-worker2` is shut down; at 2 minutes it starts again. No task may go down with it, and it must stay out of service until it is back. From 80 seconds to 2 minutes, at least three replicas of the service `web` must answer, and at least two at any other time. At the end, at 3 minutes, `swarm-worker2` must accept new tasks again. In this simulator, `tick 10s` lets 10 seconds pass.
+    ko: 시뮬레이션 시각 90초에 `swarm-worker2`의 전원이 끊기고, 2분에 다시 들어옵니다. 노드와 함께 꺼지는 태스크가 있으면 안 되고, 노드는 다시 켜질 때까지 서비스에서 빠져 있어야 합니다. 80초부터 2분까지는 서비스 `web`의 레플리카가 세 개 이상 응답해야 하고, 다른 때에도 항상 두 개 이상 응답해야 합니다. 마지막인 3분에는 `swarm-worker2`가 다시 새 태스크를 받을 수 있어야 합니다. 이 시뮬레이터에서는 `tick 10s`를 실행하면 10초가 지나갑니다.
   closed: true
   free: [node swarm-worker2 availability]
   hints:
@@ -115,3 +115,12 @@ expect:
   why:
     en: "`swarm-worker2` must be empty when it is shut down. Requests to a task there would fail until the managers notice."
     ko: 전원이 끊길 때 `swarm-worker2`는 비어 있어야 합니다. 그곳의 태스크로 간 요청은 매니저가 알아챌 때까지 실패합니다.
+- always: {from: 89s, to: 120s}
+  node: swarm-worker2
+  availability: drain
+  goal:
+    en: The node stays out of service until it is back
+    ko: 노드가 다시 켜질 때까지 서비스에서 빠져 있음
+  why:
+    en: From its shutdown until it is back, `swarm-worker2` must stay out of service. Otherwise the scheduler could give a new task to a machine that is being repaired.
+    ko: 전원이 끊길 때부터 다시 들어올 때까지 `swarm-worker2`는 서비스에서 빠져 있어야 합니다. 그러지 않으면 스케줄러가 점검 중인 서버에 새 태스크를 배치할 수 있습니다.

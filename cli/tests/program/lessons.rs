@@ -16,6 +16,7 @@ fn every_lesson_holds_what_it_promises() {
     let (text, error, code) = run(&["lesson", "test", "--seeds", "5"], "");
     let lessons = text.lines().filter(|line| line.starts_with('✓')).count();
     assert_eq!((lessons, error.as_str(), code), (44, "", Some(0)), "{text}");
+    assert!(!text.contains("which is off"), "{text}");
 }
 
 #[test]
@@ -418,5 +419,37 @@ fn one_more_variable_is_harmless_unless_it_changes_the_program() {
             is_solved,
             "{variable}"
         );
+    }
+}
+
+#[test]
+fn a_missed_goal_is_told_once_and_a_later_step_is_not_called_a_mistake() {
+    let typed = "docker node update --availability drain swarm-worker2\ndocker node ls\nssh swarm-worker1\nexit\n\
+        tick 100s\ndocker node ls\n";
+    let (text, _, _) = run(&["learn", "in-for-repair", "--language", "en"], typed);
+    let told: Vec<&str> = text
+        .lines()
+        .filter(|line| line.starts_with(['·', '✗', '✓']))
+        .collect();
+    expect![[r#"
+        · `swarm-worker2` is right for now. Leave it so until 120s; one more step follows after that.
+        · The availability of `swarm-worker2` is `drain`; the goal is `active`."#]].assert_eq(&told.join("\n"));
+}
+
+#[test]
+fn a_teacher_learns_of_steps_in_another_order_and_of_a_start_on_a_machine_that_is_off() {
+    for (name, expected) in [
+        ("in-for-repair.3", "a wrong answer solves it (other-order)"),
+        (
+            "no-majority.3",
+            "the learner begins on manager1, which is off",
+        ),
+    ] {
+        let path = format!(
+            "{}/../lessons/earlier/{name}.yaml",
+            env!("CARGO_MANIFEST_DIR")
+        );
+        let (text, _, _) = run(&["lesson", "test", "--seeds", "1", &path], "");
+        assert!(text.contains(expected), "{text}");
     }
 }

@@ -37,6 +37,8 @@ struct OpenLesson {
     hint_count: u32,
     /// The goals whose reason the learner has read.
     explained: Vec<usize>,
+    /// The missed goal that the learner was told last. It is not repeated while it stays the same.
+    missed: Option<Goal>,
     /// Whether its question waits for an answer.
     is_asking: bool,
     is_solved: bool,
@@ -64,6 +66,7 @@ impl OpenLesson {
             start,
             hint_count: 0,
             explained: Vec::new(),
+            missed: None,
             told: Vec::new(),
             is_solved: false,
         })
@@ -209,6 +212,7 @@ impl Teacher {
             text += &prose(&format!("  {sign} "), &goal.title);
         }
         self.open.explained.clear();
+        self.open.missed = None;
         text + &self.tell(&goals, console)
     }
 
@@ -219,15 +223,23 @@ impl Teacher {
         self.open.is_solved = verdict.is_solved();
         let Phrases { undo, astray, .. } = self.phrases();
         let harm = self.harm(console);
+        let told = self.open.missed.take();
+        if let LessonVerdict::Open(goal) | LessonVerdict::Lost(goal) = &verdict {
+            self.open.missed = Some(goal.clone());
+        }
         let text = match verdict {
             LessonVerdict::Solved => self.congratulate(console),
             LessonVerdict::Open(goal) if has_changed && !self.exercise().is_repairable(console) => {
                 self.missed("· ", &goal) + &prose("  ", &format!("{astray} {undo}"))
             }
+            _ if told == self.open.missed => String::new(),
             LessonVerdict::Open(goal) => self.missed("· ", &goal),
             LessonVerdict::Lost(goal) => self.missed("✗ ", &goal) + &prose("  ", undo),
         };
-        format!("\n{harm}{text}")
+        match harm + &text {
+            nothing if nothing.is_empty() => nothing,
+            text => format!("\n{text}"),
+        }
     }
 
     /// How the swarm differs from a goal. The lesson's own text about it is said once.
@@ -338,6 +350,7 @@ impl Teacher {
             "exercise" | "task" | "reset" => {
                 if line == "reset" {
                     *console = self.start();
+                    self.open.missed = None;
                     (self.open.is_solved, self.open.undo_counts) = (false, console.undo_counts());
                 }
                 self.open.is_asking = false;

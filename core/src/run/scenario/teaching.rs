@@ -61,6 +61,7 @@ pub(crate) enum AnswerKind {
     TimeTravel,
     OtherImage,
     MissingLine,
+    OtherOrder,
     Leaving,
     Detach,
     Looking,
@@ -74,13 +75,14 @@ pub(crate) enum AnswerKind {
 }
 
 impl AnswerKind {
-    pub(crate) const ALL: [Self; 16] = [
+    pub(crate) const ALL: [Self; 17] = [
         Self::Waiting,
         Self::LateMistake,
         Self::Fault,
         Self::TimeTravel,
         Self::OtherImage,
         Self::MissingLine,
+        Self::OtherOrder,
         Self::Leaving,
         Self::Detach,
         Self::Looking,
@@ -102,6 +104,7 @@ impl AnswerKind {
             Self::TimeTravel => "time-travel",
             Self::OtherImage => "other-image",
             Self::MissingLine => "missing-line",
+            Self::OtherOrder => "other-order",
             Self::Leaving => "leaving",
             Self::Detach => "detach",
             Self::Looking => "looking",

@@ -6,7 +6,7 @@ use super::judge::{Judge, LearnerWork};
 use super::{Exercise, LessonReport, commands, spoilers};
 use crate::base::time::{SimTime, format_duration};
 use crate::run::console::Console;
-use crate::run::scenario::{AnswerKind, Lesson, Operand, Verb};
+use crate::run::scenario::{AnswerKind, Lesson, Operand, Verb, When};
 use crate::state::engine::split_name;
 use crate::state::registry::familiar;
 
@@ -145,6 +145,9 @@ fn answers(
         lines.remove(index);
         add(AnswerKind::MissingLine, lines);
     }
+    for lines in in_other_order(exercise, start, &solution, &changing) {
+        add(AnswerKind::OtherOrder, lines);
+    }
     if let Some(&last) = changing.last()
         && let Some(detached) = detached(&solution[last])
     {
@@ -206,6 +209,45 @@ fn play_solution(start: &Console, solution: &[String]) -> (Console, Vec<usize>) 
         }
     }
     (console, changing)
+}
+
+/// Returns copies of the solution in which two steps are exchanged whose order the lesson is about: a change and the
+/// wait for one of the lesson's own steps, or any two changes if a goal has to be reached on the way.
+fn in_other_order(
+    exercise: &Exercise,
+    start: &Console,
+    solution: &[String],
+    changing: &[usize],
+) -> Vec<Vec<String>> {
+    let (scenario, mut console) = (&exercise.scenario, start.clone());
+    let now = |it: &Console| it.simulation().moment().time;
+    let mut steps = Vec::new();
+    for (index, line) in solution.iter().enumerate() {
+        let from = now(&console);
+        console.type_line(line);
+        let passes_step = scenario
+            .steps
+            .iter()
+            .any(|it| from < it.at && it.at <= now(&console));
+        let is_change = changing.contains(&index);
+        steps.extend((is_change || passes_step).then_some((index, is_change)));
+    }
+    let has_stages = scenario
+        .expectations
+        .iter()
+        .any(|it| matches!(it.when, When::Eventually(_) | When::Within { .. }));
+    let pairs = steps
+        .windows(2)
+        .filter(|it| it[0].1 != it[1].1 || (it[0].1 && has_stages))
+        .filter(|it| solution[it[0].0] != solution[it[1].0]);
+    let exchanged = pairs.map(|it| {
+        let mut lines = solution.to_vec();
+        lines.swap(it[0].0, it[1].0);
+        // A learner takes a moment, in which the step before the two takes effect.
+        lines.insert(it[0].0, "tick 5s".to_owned());
+        lines
+    });
+    exchanged.collect()
 }
 
 /// Returns copies of the solution with a wrong image, one for each service image that both the solution and the text of

@@ -99,7 +99,14 @@ impl Exercise {
             self.begin(budget)?,
             Judge::new(self, rules, budget.for_lesson()),
         );
-        Ok(law::wrong_verdicts(self, self.lesson()?, &start, judge))
+        let mut report = law::wrong_verdicts(self, self.lesson()?, &start, judge);
+        if !start.simulation().is_up(start.machine()) {
+            report.notes.push(format!(
+                "the learner begins on {}, which is off; list a manager first that stays up",
+                start.machine()
+            ));
+        }
+        Ok(report)
     }
 
     fn faults(&self, seed_count: u64, budget: Budget) -> Result<Vec<String>, Error> {

@@ -4,11 +4,11 @@
 //! with `stacks` has another: deploying the stack files alone must reach all goals.
 
 use super::inventory::{Breach, LessonInventory};
-use super::words::{quotes, say, term};
+use super::words::{moment, quotes, say, term};
 use super::{Goal, GoalState, GoalView, diagnosis, difference};
 use crate::base::time::SimTime;
 use crate::docker::cli::stack::LABEL_NAMESPACE;
-use crate::run::scenario::{Claim, ParsedScenario, Teaching};
+use crate::run::scenario::{Claim, Expectation, ParsedScenario, Teaching, When};
 use crate::run::simulation::Simulation;
 
 /// The maximum number of differences listed for a goal of `closed` or `stacks`, and of causes listed for another goal.
@@ -93,7 +93,14 @@ impl PlayedLesson {
                     why => why.to_owned(),
                 };
                 let mut differences = Vec::new();
-                if state != GoalState::Reached {
+                if let Some((node, until)) = self.earlier_stage(lesson, it).filter(|_| state == GoalState::Open) {
+                    let until = moment(until);
+                    differences.push(say!(
+                        language,
+                        "`{node}` is right for now. Leave it so until {until}; one more step follows after that.",
+                        "`{node}` 노드는 지금 상태가 맞습니다. {until}까지 그대로 두세요. 그 뒤에 할 일이 하나 남아 있습니다."
+                    ));
+                } else if state != GoalState::Reached {
                     differences = difference::of(it, judgement, &self.run, self.present, language);
                     differences.extend(self.causes(&it.claim, language));
                 }
@@ -126,6 +133,46 @@ impl PlayedLesson {
             self.withhold_guessed(&mut goals, language);
         }
         goals
+    }
+
+    /// If `goal` is for the end, and a goal that is reached wants the same node to be otherwise until a moment that is
+    /// still to come, returns the node and that moment. To name the difference now would ask the learner to spoil it.
+    fn earlier_stage<'l>(
+        &self,
+        lesson: &'l ParsedScenario,
+        goal: &Expectation,
+    ) -> Option<(&'l str, SimTime)> {
+        let (When::End, Claim::Node(last)) = (goal.when, &goal.claim) else {
+            return None;
+        };
+        let reached = lesson
+            .expectations
+            .iter()
+            .zip(&self.states)
+            .filter(|(_, it)| **it == GoalState::Reached);
+        reached.into_iter().find_map(|(earlier, _)| {
+            let (
+                When::At(until)
+                | When::Always {
+                    to: Some(until), ..
+                },
+                Claim::Node(own),
+            ) = (earlier.when, &earlier.claim)
+            else {
+                return None;
+            };
+            let differs = own
+                .availability
+                .zip(last.availability)
+                .is_some_and(|(a, b)| a != b)
+                || own
+                    .role
+                    .as_ref()
+                    .zip(last.role.as_ref())
+                    .is_some_and(|(a, b)| a != b);
+            (own.node == last.node && differs && self.present? <= until)
+                .then_some((own.node.as_str(), until))
+        })
     }
 
     /// Returns up to `DIFFERENCE_COUNT_MAX` reasons for a missed goal: problems of the services that the learner has
