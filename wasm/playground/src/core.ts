@@ -100,6 +100,14 @@ export interface BugExposure {
   what: string;
 }
 
+/** A file of the page that a command reads, on whichever machine the command runs. */
+export interface CarriedFile {
+  /** The checksums of its earlier versions. Any other content on the machine is the reader's, and stays. If this is absent, a mark asks for the file, and it replaces any content. */
+  earlier: number[] | null;
+  /** The file as the page has printed it last. */
+  file: PageFile;
+}
+
 /** The explanation of a problem such as an outage: the events that caused it, and what the swarm waited for meanwhile. */
 export interface CauseChain {
   /** The kind of problem that the chain explains. */
@@ -211,24 +219,42 @@ export interface ClientRemedy {
 export interface CommandContext {
   /** Whether this command or a later one is `docker swarm join`. */
   awaits_join: boolean;
+  /** The files that the page has printed earlier, and that the command reads. */
+  carried: CarriedFile[] | null;
+  /** The machines that the page names, and that have to be in the swarm by now because the command creates tasks. */
+  counts_on: string[] | null;
+  /** The time that passes before the command. */
+  delay_ns: number | null;
   /** The error that the page prints under the command. */
   error: string | null;
-  /** The stack file that the command prints with `cat`, which has to be written to the machine first. */
+  /** Whether the mark for the command's line says that it fails. */
+  fails: boolean | null;
+  /** The stack file that the page prints under or after the command. It is written first, unless the machine has it. */
   file: PageFile | null;
+  /** Whether the command is in a mark, and not in the text of the block. */
+  is_added: boolean | null;
   /** Whether an earlier command of the same block has chosen the machine, as `ssh` does. */
   is_logged_in: boolean;
   /** Whether the command repeats the previous one on another machine. */
   is_repeat: boolean;
+  /** The line of the block in which the command begins, counted from 1. */
+  line: number | null;
   /** Whether the command assumes that all machines have joined the swarm, and the page has no later join. */
   needs_nodes: boolean;
   /** The machine that the page names for the command. */
   node: string | null;
+  /** Where the page says to type the command. */
+  place: PagePlace | null;
+  /** The output that the page prints for the command, if it has facts to compare. */
+  printed: string | null;
   /** The shell in which the command is typed, if the page shows that. */
   shell: PageShell | null;
   /** The machine on which a comment or the prose says to run the command, even if that cannot work. */
   stated_node: string | null;
   /** The address in `docker swarm join`, if the page has advertised other addresses and no machine has this one. */
   stray_address: string | null;
+  /** The values that the mark for the command's line gives. An empty one is for the reader to choose. */
+  values: Record<string, string> | null;
 }
 
 /** A part of a command: literal text, or something that the reader has to replace. */
@@ -647,6 +673,8 @@ export interface MarkdownPage {
   example: string | null;
   /** Whether the scenario was inferred from the page's prompts, commands and output. */
   is_cluster_inferred: boolean;
+  /** Whether the page has the mark `exact`, so that nothing is inferred for its blocks. */
+  is_exact: boolean;
   /** The number of images and pieces of HTML that are left out. */
   left_out_count: number;
   /** The scenario on which the page starts, as YAML; empty if `example` is set. */
@@ -2439,6 +2467,15 @@ export interface MessageArgs {
   /** It ended, and another task follows.
    * @example replaced by {successor} after a delay of {delay_ns}; the {policy} */
   "task.replaced": { successor: string; delay_ns: number; policy: Message };
+  /** It ended, and an update has replaced it before a restart did.
+   * @example replaced by {successor} in an update or rollback */
+  "task.replaced_in_update": { successor: string };
+  /** It ended and was not restarted. An update has replaced it later.
+   * @example not restarted (the {policy}), and later replaced by {successor} in an update or rollback */
+  "task.updated_after_giving_up": { successor: string; policy: Message };
+  /** It ended, and its restart policy allows another task, which has not been created.
+   * @example no task has replaced it so far */
+  "task.not_replaced_yet": Record<never, never>;
   /** It ended, and no other task follows.
    * @example not replaced; the {policy} */
   "task.given_up": { policy: Message };
@@ -2688,6 +2725,24 @@ export interface MessageArgs {
   /** A command has failed with an address in the network of the machines that none of them has.
    * @example no machine has the address {address}; there are {machines} */
   "tip.no_such_address": { address: string; machines: string };
+  /** A line begins with the prompt of the page that it was copied from.
+   * @example `{prompt}` is a prompt, and no part of the command; type the line without it */
+  "tip.pasted_prompt": { prompt: string };
+  /** An option begins with a dash from a word processor.
+   * @example `{word}` begins with a typographic dash, so it is no option; type `-` or `--` instead */
+  "tip.typographic_dash": { word: string };
+  /** A word has quotation marks from a word processor.
+   * @example `{word}` has typographic quotes, which the shell takes for letters; type " or ' instead */
+  "tip.typographic_quotes": { word: string };
+  /** Two words are joined by a no-break space.
+   * @example `{word}` has a no-break space, so the shell takes it for one word; type the space again */
+  "tip.no_break_space": { word: string };
+  /** A command for containers has got the name of a task or a service, or of a container on another machine.
+   * @example this command needs a container of its own machine; for {name}, type it on {node} with the name {container} */
+  "tip.container_of_task": { name: string; container: string; node: string };
+  /** A line has used a variable that only another machine has.
+   * @example ${name} is empty on {machine}, because each machine has its own shell; it is set on {owner}, where `ssh {machine} COMMAND` fills it in */
+  "tip.foreign_variable": { name: string; machine: string; owner: string };
   /** A command has changed a file that a real machine acts on.
    * @example changing {path} has no effect: the simulated machine does not read it */
   "tip.unread_file": { path: string };
@@ -3381,6 +3436,51 @@ export interface MessageArgs {
   /** Whether an expectation holds.
    * @example The expectation "{claim}" {result} */
   "answer.expectation": { claim: Message; result: Message };
+  /** The output of a command contradicts the output that the page prints under it.
+   * @example `{command}`: the page shows {page}, but the run shows {run} */
+  "page.output_differs": { command: string; page: Message; run: Message };
+  /** One side of such a difference has these facts, which are in docker's words.
+   * @example {facts} */
+  "page.facts": { facts: string[] };
+  /** One side lists only these objects, and lacks those of the other side.
+   * @example only {names} */
+  "page.only": { names: string[] };
+  /** One side begins with this line.
+   * @example `{text}` */
+  "page.line": { text: string };
+  /** One side has no output, or an empty list.
+   * @example nothing */
+  "page.nothing": Record<never, never>;
+  /** The page shows a task on a machine that the swarm lacks.
+   * @example the page shows tasks on {machines}, which {machines?is|are} not in the swarm of the run */
+  "page.not_in_swarm": { machines: string[] };
+  /** A service is created although machines that the page names have not joined the swarm.
+   * @example {machines} {machines?has|have} not joined the swarm, so this runs on fewer nodes than the page has */
+  "page.never_joined": { machines: string[] };
+  /** A command has run on another machine than the page names.
+   * @example the page types this on {place}, but it ran on {machine} */
+  "page.runs_elsewhere": { place: string; machine: string };
+  /** The page sends its reader to a worker for a command that needs a manager.
+   * @example the page types this on {place}, but only a manager accepts it, so it ran on {machine} */
+  "page.not_a_manager": { place: string; machine: string };
+  /** A command that logs in to a machine has failed.
+   * @example `{command}` has not logged in, so the next commands run on {machine} */
+  "page.not_logged_in": { command: string; machine: string };
+  /** `docker swarm join` names an address that no machine has.
+   * @example no machine has the address {written}, so the block joined {used} */
+  "page.stray_address": { written: string; used: string };
+  /** Two placeholders have got the same value, because the cluster has no other.
+   * @example {first} and {second} both stand for {value}, because the cluster has nothing else that fits */
+  "page.shared_value": { first: string; second: string; value: string };
+  /** A block that is not declared as a script needs a program that is not simulated.
+   * @example the block is not run, because `{beginning} ...` is not simulated; mark it with `skip` if that is right */
+  "page.block_dropped": { beginning: string };
+  /** A docker command is in a place where nothing is run.
+   * @example `{beginning} ...` is not run; put it into a block of the language sh, or mark its block with `skip` */
+  "page.command_dropped": { beginning: string };
+  /** A block shows only a part of a stack file.
+   * @example the block is only a part of {file}, so that file is not changed; print the whole file, or mark the block with `skip` */
+  "page.excerpt_dropped": { file: string };
 }
 
 /** Something to tell a user: in English, and as data for other languages. */
@@ -3549,6 +3649,8 @@ export interface PageBlock {
   contexts: CommandContext[];
   /** The index of the block in version 0.3, if [`MarkdownPage::parse_stored`] has read a page of that version. */
   earlier_index: number | null;
+  /** The values that placeholders have had in earlier commands of the page. The caller collects them from [`PageStep::remembered`]. */
+  earlier_values: Record<string, string> | null;
   /** The whole resulting file, if the page says to add this block to a file that it has shown before. */
   extended_file: string | null;
   /** Whether one of the block's commands is meant to fail. */
@@ -3557,10 +3659,16 @@ export interface PageBlock {
   file: string | null;
   /** The nodes and services to highlight in the playground's picture of the swarm. */
   highlight: string[];
+  /** Whether a mark says not to compare the output that the page prints. */
+  ignores_output: boolean | null;
+  /** Whether the block runs only as its marks say: its page has the mark `exact`, or it has a mark `line=N`. */
+  is_exact: boolean | null;
   /** Whether `file` was inferred from the page instead of set by a `<!-- swarmlab ... -->` comment. */
   is_file_guessed: boolean;
   /** Whether `node` was inferred from the page instead of set by a `<!-- swarmlab ... -->` comment. */
   is_node_guessed: boolean;
+  /** Whether `pause_ns` is a wait that the text after the block states. */
+  is_pause_guessed: boolean | null;
   /** The text of the button that runs the block. */
   label: string | null;
   /** The line of the page at which the block begins. */
@@ -3600,6 +3708,14 @@ export interface PageNode {
 /** A part of the playground that is hidden until it is needed. */
 export type PagePane = "services" | "timeline" | "console";
 
+/** Where a page says to type a command. It is a warning if the command runs anywhere else. */
+export interface PagePlace {
+  /** The machines that those words can mean. Empty if the cluster has no such machine. */
+  machines: string[];
+  /** The place in the page's words. */
+  name: string;
+}
+
 /** A step that a page leaves out, and that one of its commands needs. */
 export interface PageRepair {
   /** The file to write before the command. */
@@ -3622,9 +3738,11 @@ export type PageShell = "container" | "machine" | "second";
 
 /** How to type a command. */
 export interface PageStep {
+  /** The files of the page that the command reads, and that its machine lacks or has in an earlier version. */
+  carried: PageFile[];
   /** The possible values for `open`, the most likely first. */
   choices: PlaceholderChoice[];
-  /** A file to write first. */
+  /** A file to write first, unless the caller has one of that name. */
   file: PageFile | null;
   /** The placeholders that have only one sensible value, each with that value. */
   filled: unknown[][];
@@ -3642,8 +3760,12 @@ export interface PageStep {
   node: string | null;
   /** The first placeholder for which the reader has to choose. The line cannot be typed before that. */
   open: CommandPiece | null;
-  /** The seconds to `sleep` first, if the command fails only because it comes sooner than a person could type it. */
+  /** The values that placeholders keep through the page. The caller adds them to `earlier_values` of later commands. */
+  remembered: Record<string, string>;
+  /** The seconds to wait first, if the command fails or contradicts the page only because it comes too early. */
   wait_seconds: number;
+  /** The ways in which the step differs from what the page says. */
+  warnings: Message[];
 }
 
 /** The kinds of elements. Most have their names in HTML. */
@@ -4078,10 +4200,12 @@ export interface ShownLine {
   line: number;
   /** Why the line is not run. */
   reason: ShownReason;
+  /** The warning, if a reader would carry out what is left out here. */
+  warning: Message | null;
 }
 
 /** Why a line is not run. */
-export type ShownReason = "usage" | "comment" | "output" | "editor" | "machine" | "installation" | "not-simulated";
+export type ShownReason = "usage" | "comment" | "output" | "editor" | "machine" | "installation" | "not-simulated" | "drawing" | "dropped" | "excerpt";
 
 /** A moment of simulated time, in nanoseconds since the start of the run. */
 export type SimTime = number;

@@ -208,6 +208,8 @@ export interface Questions {
   storedPage(markdown: string, scenario: string | undefined): MarkdownPage;
   /** How to type a command of a block at a moment. */
   step(block: PageBlock, index: number, at: number): PageStep;
+  /** How the line that was just typed for a command of a block contradicts the page. */
+  pageWarnings(block: PageBlock, index: number, output: string, at: number): Message[];
   /** The ways to get on with a line that fails at a machine. */
   repairs(machine: string, line: string, at: number): PageRepair[];
   /** The ways into the swarm for the machines outside of it. */

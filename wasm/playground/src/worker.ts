@@ -371,6 +371,8 @@ const questions: { [M in Method]: (...args: Parameters<Questions[M]>) => ReturnT
   page: (markdown) => JSON.parse(readPage(markdown)),
   storedPage: (markdown, scenario) => JSON.parse(readStoredPage(markdown, scenario)),
   step: (block, index, at) => JSON.parse(standing(at).pageStep(JSON.stringify(block), index)),
+  pageWarnings: (block, index, output, at) =>
+    JSON.parse(standing(at).pageWarnings(JSON.stringify(block), index, output)),
   repairs: (machine, line, at) => JSON.parse(standing(at).pageRepairs(machine, line)),
   joins: (at) => JSON.parse(standing(at).pageJoins()),
   lesson: (yaml, language) => JSON.parse(lesson(yaml, language)),

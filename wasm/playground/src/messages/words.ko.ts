@@ -444,6 +444,10 @@ export const ko: Wording = {
   "task.not_wanted_on_node": ({ service, node }) => `${josa(service, "은/는")} 더 이상 ${node}에서 실행될 수 없습니다`,
   "task.replaced": ({ successor, delay_ns, policy }) =>
     `${duration(delay_ns)} 뒤에 ${josa(successor, "이/가")} 교체합니다. ${say(policy)}`,
+  "task.replaced_in_update": ({ successor }) => `업데이트나 롤백으로 ${josa(successor, "이/가")} 교체합니다`,
+  "task.updated_after_giving_up": ({ successor, policy }) =>
+    `재시작되지 않았고(${say(policy)}), 나중에 업데이트나 롤백으로 ${josa(successor, "이/가")} 교체합니다`,
+  "task.not_replaced_yet": () => "아직 이 태스크를 교체한 태스크가 없습니다",
   "task.given_up": ({ policy }) => `교체되지 않습니다. ${say(policy)}`,
 
   "traffic.idle": ({ requests }) => `요청 ${requests}건이 900초 동안 패킷이 없어 IPVS에서 만료된 연결을 사용했습니다`,
@@ -818,6 +822,17 @@ export const ko: Wording = {
     "명령 사이에는 시간이 멈춰 있습니다. `tick 5s`로 시간을 보내거나 `run until converged`로 서비스를 기다리세요",
   "tip.too_early": ({ seconds }) => `명령 사이에 시간이 멈춰 있어서 실패했습니다. \`tick ${seconds}s\` 뒤에는 됩니다`,
   "tip.no_such_address": ({ address, machines }) => `주소가 ${address}인 머신은 없습니다. 있는 머신: ${machines}`,
+  "tip.pasted_prompt": ({ prompt }) => `${code(prompt)} 부분은 명령이 아니라 프롬프트입니다. 빼고 입력하세요`,
+  "tip.typographic_dash": ({ word }) =>
+    `${code(word)}: 워드 프로세서의 대시로 시작해서 옵션이 아닙니다. ${code("-")} 또는 ${code("--")}로 입력하세요`,
+  "tip.typographic_quotes": ({ word }) =>
+    `${code(word)}: 셸은 둥근 따옴표를 일반 글자로 읽습니다. " 또는 '로 입력하세요`,
+  "tip.no_break_space": ({ word }) =>
+    `${code(word)}: 줄 바꿈 없는 공백이 있어서 셸이 한 단어로 읽습니다. 공백을 다시 입력하세요`,
+  "tip.container_of_task": ({ name, container, node }) =>
+    `이 명령에는 같은 머신에 있는 컨테이너가 필요합니다. ${name}의 경우 ${node}에서 ${container} 이름으로 실행하세요`,
+  "tip.foreign_variable": ({ name, machine, owner }) =>
+    `머신마다 셸이 따로 있어서 ${machine}에서는 $${name} 변수가 비어 있습니다. 변수가 있는 ${owner}에서 ${code(`ssh ${machine} 명령`)}을 실행하면 값이 채워집니다`,
   "tip.unread_file": ({ path }) => `${path}: 시뮬레이션된 머신은 이 경로를 읽지 않으므로 바꿔도 효과가 없습니다`,
   "tip.swarm_exists": () => "이 스웜은 처음부터 만들어져 있습니다.",
   "tip.no_internet": ({ host }) => `${host}: 인터넷은 시뮬레이션하지 않습니다. 클러스터의 머신과 컨테이너만 응답합니다`,
@@ -838,6 +853,29 @@ export const ko: Wording = {
     `${service}: ${josa(image, "은/는")} 데이터를 ${path}에 저장합니다. 여기에 볼륨이 없으면 새 태스크는 빈 상태로 시작합니다`,
   "tip.not_pushed": ({ service, image }) =>
     `${service}: ${josa(image, "은/는")} 레지스트리에 없어서 빌드한 노드에서만 실행됩니다. \`docker push\`를 하면 모든 노드가 받을 수 있습니다`,
+  "page.output_differs": ({ command, page, run }) =>
+    `${code(command)}: 문서와 실행 결과가 다릅니다. 문서: ${say(page)}. 실행 결과: ${say(run)}`,
+  "page.facts": ({ facts }) => list(facts),
+  "page.only": ({ names }) => `${list(names)}만 있음`,
+  "page.line": ({ text }) => code(text),
+  "page.nothing": () => "없음",
+  "page.not_in_swarm": ({ machines }) =>
+    `문서에는 ${list(machines)}에 태스크가 있지만, 실행 중인 스웜에는 그런 노드가 없습니다`,
+  "page.never_joined": ({ machines }) => `${list(machines)}: 스웜에 참여하지 않아서 문서보다 적은 노드에서 실행됩니다`,
+  "page.runs_elsewhere": ({ place, machine }) => `문서에서는 ${place}에서 입력하지만 ${machine}에서 실행했습니다`,
+  "page.not_a_manager": ({ place, machine }) =>
+    `문서에서는 ${place}에서 입력하지만, 매니저만 받는 명령이어서 ${machine}에서 실행했습니다`,
+  "page.not_logged_in": ({ command, machine }) =>
+    `${code(command)} 명령으로 접속하지 못해서 다음 명령은 ${machine}에서 실행됩니다`,
+  "page.stray_address": ({ written, used }) => `주소가 ${written}인 머신이 없어서 ${used} 주소로 참여했습니다`,
+  "page.shared_value": ({ first, second, value }) =>
+    `클러스터에 맞는 값이 하나뿐이어서 ${first}, ${second} 모두 ${value} 값을 씁니다`,
+  "page.block_dropped": ({ beginning }) =>
+    `${code(`${beginning} ...`)} 명령은 시뮬레이션하지 않으므로 이 블록은 실행하지 않습니다. 맞다면 ${code("skip")}으로 표시하세요`,
+  "page.command_dropped": ({ beginning }) =>
+    `${code(`${beginning} ...`)} 명령은 실행하지 않습니다. sh 블록에 넣거나 블록을 ${code("skip")}으로 표시하세요`,
+  "page.excerpt_dropped": ({ file }) =>
+    `이 블록은 ${file}의 일부일 뿐이어서 파일을 바꾸지 않습니다. 파일 전체를 싣거나 블록을 ${code("skip")}으로 표시하세요`,
   "check.failures": ({ first, others }) => `${say(first)}, ${say(others)}`,
   "check.at": ({ at }) => `${at}에`,
   "check.subject_at": ({ subject, at }) => `${subject}, ${at}에`,

@@ -69,13 +69,15 @@
   function proceed(more: Record<string, string>) {
     if (reader.isBusy) return;
     values = { ...values, ...more };
-    const place = chosen === null ? {} : { node: chosen || null, is_node_guessed: false };
+    const contexts = block.contexts.map((one) => ({ ...one, node: null }));
+    const place = chosen === null ? {} : { node: chosen || null, is_node_guessed: false, contexts };
+    const earlier_values = reader.valuesBefore(index);
     const from = stop;
     [stop, failure] = [undefined, ""];
     // The picker goes away, and must not take the focus with it.
     if (from) button?.focus({ preventScroll: true });
     void reader.record(index, async (keyboard) => {
-      stop = await typeSteps(player, keyboard, { ...block, ...place, values }, from);
+      stop = await typeSteps(player, keyboard, { ...block, ...place, values, earlier_values }, from);
       if (stop?.step.lacks_container) failure = texts.noContainer;
       return true;
     });

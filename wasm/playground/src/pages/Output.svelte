@@ -62,7 +62,7 @@
   let tips = $derived(commands.flatMap(({ tips }) => tips).filter((tip) => !isAboutClock(tip)));
 
   let failedAt = $derived(commands.findIndex(({ hasFailed }) => hasFailed));
-  let isMeant = $derived(block.fails || block.contexts.some(({ error }) => error !== null));
+  let isMeant = $derived(block.fails || block.contexts.some(({ error, fails }) => error !== null || fails));
 
   const findRepairs = (place: number) =>
     untrack(() => player.inTurn(() => player.sim.ask("repairs", machine, commands[place]?.line ?? "", reader.moment)));
@@ -102,6 +102,9 @@
     <button class="outlined" onclick={() => player.seek(end)}>{texts.skip}</button>
   {:else}
     {#if isMeant && failedAt >= 0}<p>{block.fails ? texts.meant : texts.printsError}</p>{/if}
+    {#each run.warnings ?? [] as warning, place (place)}
+      <p class="warning" role="note"><strong>{texts.warning}</strong> <Prose text={warning} /></p>
+    {/each}
     {#each tips as tip, place (place)}<p class="muted"><Prose text={words(tip.text, tip)} /></p>{/each}
     {#if isLast && !isMeant && failedAt >= 0}
       {#await findRepairs(failedAt) then repairs}
@@ -133,6 +136,11 @@
   .echo {
     max-height: none;
     white-space: pre-wrap;
+  }
+  .warning {
+    padding: 0.2em 0.6em;
+    border-left: 3px solid var(--drain-line);
+    background: var(--drain-wash);
   }
   .failed {
     color: var(--trouble);

@@ -1,7 +1,8 @@
 <script lang="ts">
   /** The column with a page: how far it is read, and the way back into the swarm for a machine that has left. */
   import { untrack } from "svelte";
-  import { t } from "../messages";
+  import { t, words } from "../messages";
+  import Prose from "../parts/Prose.svelte";
   import Article from "./Article.svelte";
   import type { Reader } from "./reader.svelte";
   import { texts } from "./texts";
@@ -46,6 +47,14 @@
       </details>{/if}
     {#if page.blocks.length === 0}<p class="muted">{texts.noBlocks}</p>{/if}
     {#if page.left_out_count > 0}<p class="muted">{texts.leftOut(page.left_out_count)}</p>{/if}
+    {#each page.shown as { line, warning }, place (place)}
+      {#if warning}
+        <p class="warning" role="note">
+          <strong>{texts.dropped(line)}</strong>
+          <Prose text={words(warning.text, warning)} />
+        </p>
+      {/if}
+    {/each}
     <Article {reader} {prefill} />
   </div>
   {#await joins then [join]}
@@ -91,6 +100,11 @@
     overflow: auto;
     padding: 0 1.4rem 4rem;
     outline-offset: -2px;
+  }
+  .warning {
+    padding: 0.2em 0.6em;
+    border-left: 3px solid var(--drain-line);
+    background: var(--drain-wash);
   }
   .outside {
     position: sticky;

@@ -68,6 +68,11 @@ export function isReading(it: unknown): it is Reading {
         [one?.at, one?.to].every(Number.isFinite) &&
         [one.line, one.text ?? ""].every((text) => typeof text === "string"),
     ) &&
-    runs.every((one) => [one?.block, one?.start, one?.end].every(Number.isInteger))
+    runs.every(
+      (one) =>
+        [one?.block, one?.start, one?.end].every(Number.isInteger) &&
+        Array.isArray(one.warnings ?? []) &&
+        [...(one.warnings ?? []), ...Object.values(one.values ?? {})].every((text) => typeof text === "string"),
+    )
   );
 }

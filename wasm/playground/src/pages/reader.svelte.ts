@@ -16,6 +16,10 @@ export interface Run {
   line?: number | undefined;
   start: number;
   end: number;
+  /** The ways in which the run is not what the page says, in the language in which it was read. */
+  warnings?: string[];
+  /** The values that its placeholders keep in later blocks. */
+  values?: Record<string, string>;
 }
 
 /** What a link or the browser's store keeps of a page. */
@@ -31,7 +35,11 @@ export interface Reading {
 export interface Keyboard {
   /** When the next line is typed. */
   now(): number;
-  enter(line: string): Promise<void>;
+  /** Lets time pass before the next line. */
+  wait(ns: number): void;
+  enter(line: string): Promise<Answer>;
+  /** What is kept with the run. */
+  notes: Required<Pick<Run, "warnings" | "values">>;
 }
 
 /** The name of the page that is shown step by step, with only the panes that it needs. */
@@ -99,6 +107,12 @@ export class Reader {
     return { source: this.source, scenario: this.page.scenario, log: this.player.log, runs: this.runs };
   }
 
+  /** The values that placeholders have had in other blocks. A block that runs again asks for its own again. */
+  valuesBefore(block: number): Record<string, string> {
+    const others = this.runs.filter((run) => run.block !== block);
+    return Object.fromEntries(others.flatMap(({ values }) => Object.entries(values ?? {})));
+  }
+
   shows(pane: PagePane): boolean {
     const isNeeded = this.runs.some(({ block }) => this.page.blocks[block]?.show.includes(pane));
     return this.panes[pane] ?? (isNeeded || (!this.isTour && pane !== "console"));
@@ -128,17 +142,21 @@ export class Reader {
     if (this.isBusy) return;
     const { player, runs, moment } = this;
     const [start, line] = [player.log.length, this.page.blocks[block]?.line];
-    const now = () => Math.max(moment, player.log.at(-1)?.to ?? 0);
+    let earliest = moment;
+    const now = () => Math.max(earliest, player.log.at(-1)?.to ?? 0);
+    const wait = (ns: number) => void (earliest = now() + ns);
+    const notes: Keyboard["notes"] = { warnings: [], values: {} };
     const enter = async (typed: string) => {
       const { answer } = await player.enter(typed, now());
       this.answers[player.log.length - 1] = answer;
+      return answer;
     };
     this.isBusy = true;
     return player.inTurn(async () => {
       try {
         player.pause();
-        const isRun = (await type({ now, enter })) && player.log.length > start;
-        if (isRun) this.#runs = [...runs, { block, line, start, end: player.log.length }];
+        const isRun = (await type({ now, wait, enter, notes })) && player.log.length > start;
+        if (isRun) this.#runs = [...runs, { block, line, start, end: player.log.length, ...notes }];
         // A line from before the block replaces the block, as it does any later line.
         player.onstep = async (at) => (at < moment ? undefined : this.#resumeBlock(at));
         // In a lesson, a line waits for the one before it, as in a terminal.
@@ -162,14 +180,16 @@ export class Reader {
     if (cut < 0) return;
     const [start, move] = [player.log.length, own.slice(0, cut).findLast(isMove)];
     let now = own[cut]?.at ?? at;
-    for (const { line, text } of [...(move ? [move] : []), ...own.slice(cut)]) {
+    for (const { line, text, at: typedAt } of [...(move ? [move] : []), ...own.slice(cut)]) {
+      // The waits between the commands stay.
+      now = Math.max(now, typedAt);
       if (text === undefined) {
         const { answer } = await player.enter(line, now);
         this.answers[player.log.length - 1] = answer;
       } else await player.put({ name: line, text }, now);
       now = player.log.at(-1)?.to ?? now;
     }
-    const done = cut > 0 ? [{ ...run, end: run.start + cut }] : [];
+    const done = cut > 0 ? [{ ...run, end: run.start + cut, warnings: [] }] : [];
     this.#runs = [...runs.slice(0, -1), ...done, { ...run, start, end: player.log.length }];
   }
 

@@ -1,5 +1,6 @@
 /** Types the commands of a block as the core prepares them. `swarmlab run` follows the same steps. */
-import type { PageBlock, PageStep } from "../core";
+import type { Message, PageBlock, PageStep } from "../core";
+import { words } from "../messages";
 import type { Player } from "../player.svelte";
 import type { Keyboard } from "./reader.svelte";
 
@@ -20,6 +21,10 @@ export async function typeSteps(player: Player, keyboard: Keyboard, block: PageB
     home ??= here;
     if (node !== here) await keyboard.enter(`on ${node}`);
   }
+  function warn(messages: Message[]) {
+    const { warnings } = keyboard.notes;
+    warnings.push(...messages.map((one) => words(one.text, one)).filter((text) => !warnings.includes(text)));
+  }
   const prepare = (index: number) => player.sim.ask("step", block, index, keyboard.now());
   // The console has returned while the reader was choosing.
   if (from?.index) {
@@ -27,20 +32,25 @@ export async function typeSteps(player: Player, keyboard: Keyboard, block: PageB
     if (here !== from.step.home) await go(from.step.home, here);
   }
   for (let index = from?.index ?? 0; index < block.commands.length; index += 1) {
+    const context = block.contexts[index];
     // The reader has chosen one machine for a block that the page runs on several.
-    if (block.contexts[index]?.is_repeat && !block.is_node_guessed && block.node !== null) continue;
+    if (context?.is_repeat && !block.is_node_guessed && block.node !== null) continue;
+    if (index !== from?.index) keyboard.wait(context?.delay_ns ?? 0);
     const step = await prepare(index);
     Object.assign(block.values, step.kept);
-    if (step.wait_seconds > 0) await keyboard.enter(`sleep ${step.wait_seconds}`);
+    keyboard.wait(step.wait_seconds * 1e9);
     if (step.open || step.lacks_container) {
       stop = { index, step };
       break;
     }
+    Object.assign(keyboard.notes.values, step.remembered);
+    block.earlier_values = { ...block.earlier_values, ...step.remembered };
     if (step.leaves_container) await keyboard.enter("exit");
     await go(step.node, step.home);
-    if (step.file) await player.put(step.file, keyboard.now());
-    await keyboard.enter(step.line);
+    for (const file of [...step.carried, ...(step.file ? [step.file] : [])]) await player.put(file, keyboard.now());
+    const { text } = await keyboard.enter(step.line);
     player.remember(step.line);
+    warn([...step.warnings, ...(await player.sim.ask("pageWarnings", block, index, text, keyboard.now()))]);
   }
   if (home) await keyboard.enter(`on ${home}`);
   return stop;

@@ -225,3 +225,25 @@ test("a page that version 0.3 has stored keeps its cluster and its output", asyn
   await open(page, `#${await pack({ yaml: "cluster: {managers: 1}", at: 1e9, page: reading })}`);
   await expect(block(page, 1)).toContainText("swarm-worker2");
 });
+
+test("a block says where its run is not what the page prints, also after a reload", async ({ page }) => {
+  await open(page);
+  const listed = (replicas: string) =>
+    sh(
+      `$ docker service ls\nID  NAME  MODE  REPLICAS  IMAGE\nq1w2e3r4t5y6  web  replicated  ${replicas}  nginx:latest`,
+    );
+  const dropped = "\n```ruby\ndocker service scale web=3\n```\n";
+  await drop(page, {
+    "a.md": sh("docker service create --name web --replicas 2 nginx") + listed("2/2") + dropped + listed("3/3"),
+  });
+  await expect(page.getByRole("note").filter({ hasText: "is not run" })).toContainText("docker service");
+  for (const number of [1, 2, 3]) await run(page, number);
+  const warning = block(page, 3).getByRole("note");
+  await expect(warning).toContainText("the page shows web 3/3 nginx:latest, but the run shows web 2/2 nginx:latest");
+  await expect(block(page, 2).getByRole("note")).toHaveCount(0);
+  await pause(page);
+  expect(await violations(page)).toEqual([]);
+  await expect.poll(() => page.evaluate(() => localStorage.getItem("swarmlab.works") ?? "")).toContain("the run shows");
+  await page.reload();
+  await expect(warning).toContainText("web 3/3");
+});
