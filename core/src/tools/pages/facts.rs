@@ -146,7 +146,7 @@ struct ListedTasks<'o> {
 }
 
 /// A row of `docker service ps`.
-struct TaskRow<'o> {
+struct ListedTask<'o> {
     service: &'o str,
     image: &'o str,
     node: Option<&'o str>,
@@ -154,7 +154,7 @@ struct TaskRow<'o> {
     state: &'o str,
 }
 
-impl<'o> TaskRow<'o> {
+impl<'o> ListedTask<'o> {
     fn read(words: &[&'o str]) -> Option<Self> {
         let is_desired =
             |it: &str| matches!(it, "Running" | "Ready" | "Shutdown" | "Complete" | "Remove");
@@ -236,7 +236,7 @@ impl OutputFacts {
         }
         let mut tasks: BTreeMap<&str, ListedTasks<'_>> = BTreeMap::new();
         for words in &rows {
-            let is_read = match (kind, TaskRow::read(words)) {
+            let is_read = match (kind, ListedTask::read(words)) {
                 (OutputKind::Tasks | OutputKind::Containers, Some(row)) => {
                     self.add_task(&row, &mut tasks);
                     true
@@ -335,7 +335,11 @@ impl OutputFacts {
         true
     }
 
-    fn add_task<'o>(&mut self, row: &TaskRow<'o>, tasks: &mut BTreeMap<&'o str, ListedTasks<'o>>) {
+    fn add_task<'o>(
+        &mut self,
+        row: &ListedTask<'o>,
+        tasks: &mut BTreeMap<&'o str, ListedTasks<'o>>,
+    ) {
         if !row.is_wanted {
             return;
         }
