@@ -223,17 +223,17 @@ fn a_file_of_the_first_version_is_finished_with_a_warning() {
         assert!(folder.read("1").starts_with(old));
 
         folder.run(command, "--shard 2/2 --resume 2");
-        let (all, warning, _) = folder.run("merge", "1 2");
-        assert!(warning.contains("mixes two models"), "{warning}");
-        folder.write("all", all);
-        let (report, warning, code) = folder.run(command, "--resume all");
+        let (all, warning, code) = folder.run("merge", "1 2");
         if command == CHECK {
-            // The new shard has pairs of faults that 0.1.0 did not try.
+            // The new shard leaves some of its runs to other timings and to random runs.
             assert!(
-                code == Some(2) && warning.contains("has other faults"),
+                code == Some(2) && warning.contains("with the same version"),
                 "{warning}"
             );
         } else {
+            assert!(warning.contains("mixes two models"), "{warning}");
+            folder.write("all", all);
+            let (report, warning, _) = folder.run(command, "--resume all");
             assert!(warning.contains("mixes two models"), "{warning}");
             // Old records have no facts, so their table has the columns of the CSV.
             let fresh = folder.run(command, "").0;

@@ -35,9 +35,15 @@ impl<P: Clone + fmt::Display> Merge<P> {
             .first
             .get_or_insert_with(|| (header.clone(), place.clone()));
         let RunOrigin { run, run_count, .. } = header;
-        if header.job() != first.job() || run_count != first.run_count {
+        if header.job() != first.job() {
             return Err(format!(
                 "this run is from another batch than {first_place}: {WHAT_DIFFERS}"
+            ));
+        }
+        if run_count != first.run_count {
+            return Err(format!(
+                "this batch has {run_count} runs, but that of {first_place} has {}: write all shards with the same version of swarmlab",
+                first.run_count
             ));
         }
         if run >= run_count {
