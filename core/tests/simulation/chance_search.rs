@@ -172,12 +172,16 @@ fn the_last_line_says_what_was_tried() {
         last(&untested, 1_000),
     ];
     expect![[r#"
+        ✓ No requirement broke in 14 directed runs (every placement, earliest and latest timings) and 220
           random runs
+        ✓ No requirement broke in 7 directed runs (every placement, earliest and latest timings) and 80
           random runs
         ! No requirement broke in 6 directed runs (a sample of placements and timings) and 2 random runs
         ! No requirement broke in 6 directed runs (a sample of placements and timings) and 2 random runs
-        ✗ 1 of 1 requirements break
-        ✗ 1 of 1 requirements break
+        ✗ 1 of 1 requirements break. The search played 11 directed runs (a sample of placements and timings)
+          and 0 random runs
+        ✗ 1 of 1 requirements break. The search played 7 directed runs (every placement, earliest and latest
+          timings) and 80 random runs
         ! No requirement broke in a sample of 1 seed
         ! No requirement broke in a sample of 1 seed
         ✗ No requirement was tested: not decided
@@ -224,7 +228,8 @@ expect: [{always: {from: 10s}, service: web, serving: {at_least: 1}}]",
 
         Only single failures were tried. `--depth 2` also tries one operation after another.
 
-        ✗ 1 of 1 requirements break
+        ✗ 1 of 1 requirements break. The search played 90 directed runs (every placement, earliest and
+          latest timings) and 60 random runs
     "#]].assert_eq(&text(&document(&findings, "", Extent::SHORT), 100));
 }
 

@@ -334,7 +334,8 @@ expect: [{always: {from: 30s}, service: web, serving: {at_least: 3}}]
 
             Only single failures were tried. `--depth 2` also tries one operation after another.
 
-            ✗ 1 of 1 requirements break
+            ✗ 1 of 1 requirements break. The search played 17 directed runs (every placement, earliest and
+              latest timings) and 80 random runs
         "#]],
     );
     wanted.kinds = vec![Kind::Zone];
@@ -484,7 +485,8 @@ expect: [{at: end, service: app, serving: 1}]
             16 runs, 3 of them with one failure that lasts 1m0s, 12 with several; 150 directed runs in all,
             counting other ties and timings
 
-            ✗ 1 of 1 requirements break
+            ✗ 1 of 1 requirements break. The search played 150 directed runs (a sample of placements and
+              timings) and 80 random runs
         "#]],
     );
 }

@@ -501,18 +501,18 @@ fn a_check_sends_clients_to_the_routes() {
         What breaks if something fails
 
           ✗ If manager1 fails
-              shop_db is down for 1m32.5s (in 29 of 71 random runs), shop_traefik is down for 1m32.5s [stop,
+              shop_db is down for 1m32.5s (in 25 of 60 random runs), shop_traefik is down for 1m32.5s [stop,
                 data, gossip]
               requests fail for shop.example.com (186 of 389 fail) [stop, data, gossip]
           ✗ If worker1 fails
-              shop_db is down for 1m0s (in 16 of 71 random runs), shop_web is down for 1m0s (in 51 of 71
+              shop_db is down for 1m0s (in 11 of 60 random runs), shop_web is down for 1m0s (in 48 of 60
                 random runs) [stop, data, gossip]
-              requests fail for shop.example.com (111 of 389 fail) (in 51 of 71 random runs) [stop, data,
+              requests fail for shop.example.com (111 of 389 fail) (in 48 of 60 random runs) [stop, data,
                 gossip]
           ✗ If worker2 fails
-              shop_db is down for 1m0s (in 26 of 71 random runs), shop_web is down for 1m0s (in 20 of 71
+              shop_db is down for 1m0s (in 24 of 60 random runs), shop_web is down for 1m0s (in 12 of 60
                 random runs) [stop, data, gossip]
-              requests fail for shop.example.com (111 of 389 fail) (in 20 of 71 random runs) [stop, data,
+              requests fail for shop.example.com (111 of 389 fail) (in 12 of 60 random runs) [stop, data,
                 gossip]
 
         Also found:

@@ -205,7 +205,8 @@ fn it_says_so_if_no_remedy_helps() {
         outage m, w1, w2, new-node; update web; rollback web; join new-node. A node is drained or down for
         1m0s.
 
-        ✗ 1 of 1 requirements break
+        ✗ 1 of 1 requirements break. The search played 9 directed runs (a sample of placements and timings)
+          and 0 random runs
     "#]].assert_eq(&findings.to_string());
 }
 
