@@ -334,7 +334,7 @@ impl<'p> PagePlayer<'p> {
             let Some(open) = step.open.take() else {
                 self.run.filled.extend(step.filled.iter().cloned());
                 block.values.extend(std::mem::take(&mut step.kept));
-                self.remembered.append(&mut step.remembered);
+                self.remembered.extend(std::mem::take(&mut step.remembered));
                 return Ok(step);
             };
             // A login to some machine would move all later commands there.
