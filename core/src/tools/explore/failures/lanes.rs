@@ -1,4 +1,4 @@
-//! Ranks the cases of a check for the [`Scheduler`], and keeps what their turns have played.
+//! Ranks the cases of a check for the [`RunScheduler`], and keeps what their turns have played.
 //!
 //! The loss of a zone, and then that of a node, is the cheapest test of a placement, so these get most draws. Each
 //! failure is tried at one moment before any is tried at a second, and its further moments get ever fewer draws.
@@ -15,7 +15,7 @@ use crate::base::rng::Stream;
 use crate::tools::explore::requirements::fault::{Case, Kind, Mishap, Target, TimedFault};
 use crate::tools::explore::scheduler::GoOn;
 use crate::tools::explore::scheduler::rounds::{
-    DrawBudget, Lane, LaneOutlook, LaneSource, RANK_STEP, Scheduler, rank_of,
+    DrawBudget, Lane, LaneOutlook, LaneSource, RANK_STEP, RunScheduler, rank_of,
 };
 
 /// The state of a check that tries ties and timings. Lane 0 is the set-up, and the others are cases with faults.
@@ -23,7 +23,7 @@ use crate::tools::explore::scheduler::rounds::{
 pub(crate) struct CaseLanes {
     pub(crate) states: InitialStates,
     pub(crate) random: RandomCases,
-    scheduler: Scheduler,
+    scheduler: RunScheduler,
     /// The case of each lane, with what its turns have played.
     lanes: Vec<(Case, Option<Box<CaseProgress>>)>,
     numbers: BTreeMap<Case, usize>,
@@ -31,7 +31,7 @@ pub(crate) struct CaseLanes {
     finish_count: Option<usize>,
 }
 
-/// Gives the [`Scheduler`] all lanes of a check at once.
+/// Gives the [`RunScheduler`] all lanes of a check at once.
 struct CaseSource {
     lanes: Vec<Lane>,
     is_sample: bool,
@@ -141,7 +141,7 @@ impl Check {
         self.draws = Some(CaseLanes {
             states: InitialStates::new(self),
             random,
-            scheduler: Scheduler::new(1, budget),
+            scheduler: RunScheduler::new(1, budget),
             numbers: cases.iter().cloned().zip(0..).collect_tree(),
             lanes: cases.iter().map(|it| (it.clone(), None)).collect(),
             finish_count: None,

@@ -21,7 +21,7 @@ use crate::tools::batch::{
     Batch, BatchIds, BatchInput, Header, Invalid, from_line, is_of_other_list, to_line,
 };
 use crate::tools::explore::scheduler::GoOn;
-use crate::tools::explore::scheduler::rounds::Scheduler;
+use crate::tools::explore::scheduler::rounds::RunScheduler;
 
 /// The runs of a search for sequences: the directed ones, shortest first, and then the random ones.
 #[derive(Clone, Debug)]
@@ -29,7 +29,7 @@ pub struct SequenceBatch {
     ids: BatchIds,
     pub(crate) space: SearchSpace,
     pub(crate) tree: SequenceTree,
-    scheduler: Scheduler,
+    scheduler: RunScheduler,
     /// The mask that hides sensitive values. Stored records may be masked, so comparisons have to allow for it.
     mask: ValueMask,
 }
@@ -216,7 +216,7 @@ impl SequenceBatch {
         budget.count_max -= space.random_budget().reserved_count;
         let mut batch = Self {
             ids: input.ids(&json!({ "sequences": space.search })),
-            scheduler: Scheduler::new(space.search.depth, budget),
+            scheduler: RunScheduler::new(space.search.depth, budget),
             tree: SequenceTree::new(&space),
             mask,
             space,

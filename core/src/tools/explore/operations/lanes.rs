@@ -1,4 +1,4 @@
-//! Ranks the runs of a [`SequenceTree`] for the [`Scheduler`].
+//! Ranks the runs of a [`SequenceTree`] for the [`RunScheduler`].
 //!
 //! The states of a level are admitted in the order of their [turns](super::tree::StateTurn), and each later one gets
 //! fewer draws. A state that the default choices reach gets its first draws several rounds early, so that a search

@@ -289,8 +289,7 @@ impl SequenceTree {
     pub(crate) fn close(&mut self, space: &SearchSpace, spent_count: usize) {
         let breaking_length = self.breaking_length(space);
         self.depth = breaking_length.unwrap_or(space.search.depth);
-        let is_over = self.is_interrupted || breaking_length.is_some() && space.ends_early();
-        if is_over {
+        if self.is_interrupted || breaking_length.is_some() && space.ends_early() {
             for run in &mut self.runs {
                 run.granted_count = run.progress.result.draws;
             }
@@ -322,7 +321,7 @@ impl SequenceTree {
         for run in self.runs.iter_mut().filter(|it| it.is_played()) {
             run.progress.close();
         }
-        if !is_over {
+        if !self.is_interrupted && breaking_length.is_none() {
             let random = space.random_runs(spent_count).into_iter();
             self.runs.extend(random.map(|recipe| TreeRun {
                 seed: recipe.seed,

@@ -57,7 +57,7 @@ pub(crate) struct LaneOutlook {
     pub(crate) waiting_count: usize,
 }
 
-/// A search, as the [`Scheduler`] sees it. Its lanes are numbered in the order of their admission.
+/// A search, as the [`RunScheduler`] sees it. Its lanes are numbered in the order of their admission.
 pub(crate) trait LaneSource {
     /// Returns the lanes that join a level in this round.
     fn admit(&mut self, round: u32, level: usize) -> Vec<Lane>;
@@ -70,7 +70,7 @@ pub(crate) trait LaneSource {
     }
 }
 
-/// The limits of a [`Scheduler`], in draws.
+/// The limits of a [`RunScheduler`], in draws.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct DrawBudget {
     pub(crate) count_max: usize,
@@ -82,7 +82,7 @@ pub(crate) struct DrawBudget {
 
 /// Decides which lanes get the next draws.
 #[derive(Clone, Debug)]
-pub(crate) struct Scheduler {
+pub(crate) struct RunScheduler {
     pub(crate) budget: DrawBudget,
     lanes: Vec<Lane>,
     last_level: usize,
@@ -132,7 +132,7 @@ pub(crate) const fn rank_of(index: usize) -> u32 {
     index.saturating_add(1).ilog2()
 }
 
-impl Scheduler {
+impl RunScheduler {
     pub(crate) fn new(last_level: usize, budget: DrawBudget) -> Self {
         Self {
             budget,
