@@ -88,7 +88,8 @@ test("a lesson goes on after a reload, with undo, and its hand-in names the help
   await expect(terminal(page)).toContainText("--replicas 3 nginx");
   await expect(verdict(page)).toContainText("Not solved yet");
   await page.getByRole("banner").getByRole("button", { name: "Undo" }).click();
-  await expect(terminal(page)).not.toContainText("--replicas 3 nginx");
+  await expect(terminal(page)).toContainText(/undid .*--replicas 3 nginx/);
+  await expect(terminal(page)).not.toContainText("$ docker service create");
   await type(page, "docker service create --detach --name web --replicas 2 nginx");
   await expect(verdict(page)).toContainText("Solved");
   const file = page.waitForEvent("download");

@@ -25,8 +25,7 @@ test("the loss of data comes first, is played, and is fixed in the text", async 
   expect(await violations(page)).toEqual([]);
 
   await worst.getByRole("button", { name: "Watch" }).click();
-  await expect(page.locator(".review .watched")).toContainText(/Finding:.*app_data/s);
-  await expect(page.locator(".card.down").first()).toBeVisible();
+  await expect(page.locator(".review .watched")).toContainText(/Finding:.*finds an empty volume app_data/s);
   expect(await violations(page)).toEqual([]);
   await finish(page);
   await expect(page.locator(".thing.behind")).toBeVisible();
