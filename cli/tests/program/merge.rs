@@ -259,7 +259,8 @@ fn a_file_of_the_first_version_is_finished_with_a_warning() {
                 numbers("--format csv")
             );
         }
-        assert_eq!(folder.run(command, "--seed 9 --resume all").2, Some(2));
+        let other = folder.run(command, "--seed 9 --shard 1/2 --resume 1");
+        assert_eq!(other.2, Some(2));
     }
 }
 
