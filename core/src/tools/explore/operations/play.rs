@@ -36,7 +36,7 @@ pub struct SequenceResult {
     /// How often the last operation was simulated, each time with other ties, timing or failures.
     #[serde(default = "one")]
     pub draws: usize,
-    /// Whether the last operation was tried with every tie, timing and failure.
+    /// Whether the last operation was tried with all of the search's choices and failures.
     #[serde(default)]
     pub is_whole: bool,
     /// Whether, in any simulation, a worker lost the connection to its manager without failing itself.

@@ -246,7 +246,7 @@ pub(crate) fn scattered(count: u64, offset: u64, index: u64) -> u64 {
     u64::try_from(number % u128::from(count)).unwrap_or(0)
 }
 
-/// Estimates how many runs cover every tie and timing, assuming that each run meets as many options as the one that
+/// Estimates how many runs cover the search's choices, assuming that each run meets as many options as the one that
 /// `tape` recorded (Knuth's estimate).
 fn guess(tape: &Tape) -> u64 {
     let rests = tape
