@@ -51,16 +51,16 @@ messages! {
     service_updated(service: &str) = "{service} was updated, and a new task replaces it";
     /// Its node does not suit it any more.
     not_wanted_on_node(service: &str, node: &str) = "{service} must not run on {node} any more";
-    /// It ended, and another task follows.
+    /// The task ended, and another task follows.
     replaced(successor: &str, delay_ns: Duration, policy: Message) =
         "replaced by {successor} after a delay of {delay_ns}; the {policy}";
-    /// It ended, and an update has replaced it before a restart did.
+    /// The task ended, and an update replaced it before a restart did.
     replaced_in_update(successor: &str) = "replaced by {successor} in an update or rollback";
-    /// It ended and was not restarted. An update has replaced it later.
+    /// The task ended and was not restarted. An update replaced it later.
     updated_after_giving_up(successor: &str, policy: Message) =
         "not restarted (the {policy}), and later replaced by {successor} in an update or rollback";
-    /// It ended, and its restart policy allows another task, which has not been created.
+    /// The task ended, and its restart policy allows another task, which has not been created.
     not_replaced_yet() = "no task has replaced it so far";
-    /// It ended, and no other task follows.
+    /// The task ended, and no other task follows.
     given_up(policy: Message) = "not replaced; the {policy}";
 }
