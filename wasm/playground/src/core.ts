@@ -2466,19 +2466,19 @@ export interface MessageArgs {
   /** Its node does not suit it any more.
    * @example {service} must not run on {node} any more */
   "task.not_wanted_on_node": { service: string; node: string };
-  /** It ended, and another task follows.
+  /** The task ended, and another task follows.
    * @example replaced by {successor} after a delay of {delay_ns}; the {policy} */
   "task.replaced": { successor: string; delay_ns: number; policy: Message };
-  /** It ended, and an update has replaced it before a restart did.
+  /** The task ended, and an update replaced it before a restart did.
    * @example replaced by {successor} in an update or rollback */
   "task.replaced_in_update": { successor: string };
-  /** It ended and was not restarted. An update has replaced it later.
+  /** The task ended and was not restarted. An update replaced it later.
    * @example not restarted (the {policy}), and later replaced by {successor} in an update or rollback */
   "task.updated_after_giving_up": { successor: string; policy: Message };
-  /** It ended, and its restart policy allows another task, which has not been created.
+  /** The task ended, and its restart policy allows another task, which has not been created.
    * @example no task has replaced it so far */
   "task.not_replaced_yet": Record<never, never>;
-  /** It ended, and no other task follows.
+  /** The task ended, and no other task follows.
    * @example not replaced; the {policy} */
   "task.given_up": { policy: Message };
   /** A period in which requests of a client failed, with the ways in which they failed.
