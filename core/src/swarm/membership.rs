@@ -75,6 +75,9 @@ impl Swarm {
     /// The second half: the manager starts as the only member.
     pub(crate) fn force_new_cluster(&mut self, node: NodeId) {
         let known = self.kernel.raft.member_on(node);
+        if let Some(member) = known {
+            self.write_lock.discard_stranded(member);
+        }
         let is_cut_off = |&member: &_| {
             self.kernel
                 .raft

@@ -81,6 +81,11 @@ impl WriteLock {
         (member == leader).then_some(node)
     }
 
+    /// Forgets the entry that only this member has. A forced cluster starts from the committed entries.
+    pub(super) fn discard_stranded(&mut self, member: MemberId) {
+        self.stranded.take_if(|it| it.0 == member);
+    }
+
     /// Drops all waiting writers: the leader is gone.
     pub(super) fn clear(&mut self) {
         *self = Self {
