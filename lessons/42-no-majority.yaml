@@ -3,7 +3,7 @@ version: 1
 title: Recover from losing the quorum
 lesson:
   id: no-majority
-  revision: 3
+  revision: 4
   chapter: 9
   chapter_title: {en: "Managers", ko: "매니저"}
   minutes: 6
@@ -23,8 +23,8 @@ lesson:
     en: With `--force-new-cluster`, a manager keeps its copy of the state and becomes the only member of a new Raft group. A worker that is slow to find it is marked as `Down`, and its tasks are replaced. One manager tolerates no failure, so add or promote two more. Before you promote a worker, check that no service depends on its role.
     ko: "`--force-new-cluster`를 쓰면 매니저는 자신의 상태 사본을 가지고 새 Raft 그룹의 유일한 구성원이 됩니다. 이 매니저를 늦게 찾은 워커는 `Down`으로 표시되고 태스크가 교체됩니다. 매니저 한 대로는 고장을 견딜 수 없으니 두 대를 추가하거나 승격하세요. 워커를 승격하기 전에는 그 역할을 조건으로 쓰는 서비스가 없는지 확인하세요."
   task:
-    en: "Two of the three managers are lost for good; only `manager3` is left. The service `web` has four replicas. At the end, exactly six must answer, and until then at least four at every moment. Run your commands on `manager3`: in this simulator, `on manager3` takes you there."
-    ko: 매니저 세 대 중 두 대를 영영 잃었고 `manager3`만 남았습니다. 서비스 `web`의 레플리카는 네 개입니다. 마지막에는 정확히 여섯 개가 응답해야 하고, 그동안에도 항상 네 개 이상 응답해야 합니다. 명령은 `manager3`에서 입력하세요. 이 시뮬레이터에서는 `on manager3`을 실행하면 그 서버로 옮겨 갑니다.
+    en: "Two of the three managers are lost for good; only `manager3` is left. The service `web` has four replicas. At the end, exactly six must answer, and until then at least four at every moment. You are on `manager3`."
+    ko: 매니저 세 대 중 두 대를 영영 잃었고 `manager3`만 남았습니다. 서비스 `web`의 레플리카는 네 개입니다. 마지막에는 정확히 여섯 개가 응답해야 하고, 그동안에도 항상 네 개 이상 응답해야 합니다. 지금 접속해 있는 서버는 `manager3`입니다.
   closed: true
   free:
   - node manager1
@@ -40,9 +40,9 @@ lesson:
   - en: Run `docker swarm init --force-new-cluster` on `manager3`. Then scale `web` to six replicas.
     ko: "`manager3`에서 `docker swarm init --force-new-cluster`를 실행하세요. 그다음 `web`의 레플리카를 여섯 개로 늘리세요."
   solution: |
-    @manager3 docker swarm init --force-new-cluster
-    @manager3 docker service scale web=6
-  wrong: "@manager3 docker service scale web=6"
+    docker swarm init --force-new-cluster
+    docker service scale web=6
+  wrong: docker service scale web=6
   mistake:
     en: Learners scale `web` as usual. `manager3` refuses, because one of three managers is not a majority. Some then make it leave the swarm and create a new one, which knows nothing about `web`.
     ko: 평소처럼 `web`의 레플리카를 늘리려고 합니다. 세 대 중 한 대는 과반수가 아니므로 `manager3`이 거부합니다. 그러면 스웜을 떠나 새로 만들기도 하는데, 새 스웜은 `web`을 전혀 모릅니다.
@@ -67,7 +67,11 @@ lesson:
         ko: 하나도 없습니다
       when: {at: 80s, service: web, serving: 0}
 cluster:
-  managers: [{name: manager, count: 3, availability: drain}]
+  # The learner begins on the first manager, so that is the one which survives.
+  managers:
+  - {name: manager3, availability: drain}
+  - {name: manager1, availability: drain}
+  - {name: manager2, availability: drain}
   workers: 2
 steps:
 - {at: 1s, run: "docker service create --detach --name web --replicas 4 nginx"}

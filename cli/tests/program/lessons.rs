@@ -16,6 +16,7 @@ fn every_lesson_holds_what_it_promises() {
     let (text, error, code) = run(&["lesson", "test", "--seeds", "5"], "");
     let lessons = text.lines().filter(|line| line.starts_with('✓')).count();
     assert_eq!((lessons, error.as_str(), code), (44, "", Some(0)), "{text}");
+    assert!(!text.contains("which is off"), "{text}");
 }
 
 #[test]
@@ -438,16 +439,16 @@ fn a_missed_goal_is_told_once_and_a_later_step_is_not_called_a_mistake() {
 #[test]
 fn a_teacher_learns_of_steps_in_another_order_and_of_a_start_on_a_machine_that_is_off() {
     for (name, expected) in [
+        ("in-for-repair.3", "a wrong answer solves it (other-order)"),
         (
-            "earlier/in-for-repair.3",
-            "a wrong answer solves it (other-order)",
-        ),
-        (
-            "42-no-majority",
+            "no-majority.3",
             "the learner begins on manager1, which is off",
         ),
     ] {
-        let path = format!("{}/../lessons/{name}.yaml", env!("CARGO_MANIFEST_DIR"));
+        let path = format!(
+            "{}/../lessons/earlier/{name}.yaml",
+            env!("CARGO_MANIFEST_DIR")
+        );
         let (text, _, _) = run(&["lesson", "test", "--seeds", "1", &path], "");
         assert!(text.contains(expected), "{text}");
     }
