@@ -224,7 +224,7 @@ fn a_console_takes_the_line_back_and_goes_on() {
         stopped: the run is over its budget of memory, 2 MiB
         the command is taken back
         stopped: the run is over its budget of work, 20000 steps
-        the last command is undone; undid `docker service create -d alpine sh -c 'while true; do i=$((i+1)); done'`; the time is 7200.001s
+        undid `docker service create -d alpine sh -c 'while true; do i=$((i+1)); done'`; the time is 7200.001s
         loop
     "#]].assert_eq(&text);
 }

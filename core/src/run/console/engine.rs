@@ -43,7 +43,7 @@ impl Console {
             return text;
         };
         match self.undoable(Self::undo) {
-            Ok(at) => format!("{text}stopped: {why}\nthe last command is undone; {at}"),
+            Ok(undone) => format!("{text}stopped: {why}\n{undone}"),
             Err(_) => format!("{text}stopped: {why}\n"),
         }
     }
