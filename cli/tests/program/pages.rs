@@ -43,6 +43,7 @@ fn a_page_without_marks_says_what_was_guessed_and_left_out() {
     expect![[r#"
         Inferred from the page; a mark in the page wins:
         a.md:12: <!-- swarmlab on=swarm-worker1 -->
+        a.md:19: the list `ID NAME ...` is not compared with the run, because no command of the block prints it
         a.md:25: <!-- swarmlab file=shop.yml -->
 
         [0s] swarm-manager$ hostname -i

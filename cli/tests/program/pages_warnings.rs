@@ -522,3 +522,34 @@ fn a_repair_does_not_log_in_to_some_machine() {
         "{out}"
     );
 }
+
+#[test]
+fn a_node_that_a_page_promotes_begins_as_a_worker() {
+    let listed = format!("{NODES}\nq1w2 *  oak  Ready  Active  Leader\ne3r4  elm  Ready  Active");
+    let commands = "me@oak:~$ docker node promote elm\nme@elm:~$ docker service ls";
+    let page = sh(&format!("me@oak:~$ docker node ls\n{listed}\n{commands}"));
+    assert_eq!(warnings(&page), "");
+}
+
+#[test]
+fn a_node_in_the_prose_of_a_managers_command_is_not_its_machine() {
+    let drain = sh("docker node update --availability drain worker1");
+    assert_eq!(
+        warnings(&format!("{CLUSTER}This drains wroker-worker1:\n\n{drain}")),
+        ""
+    );
+    let told = warnings(&format!("{CLUSTER}On worker7, run:\n\n{drain}"));
+    assert!(told.contains("types this on worker7"), "{told}");
+}
+
+#[test]
+fn a_list_without_its_command_is_said_not_to_be_compared() {
+    let listed = format!("{NODES}\ne3r4  worker1  Ready  Pause");
+    let drain = sh("$ docker node update --availability drain worker1");
+    let (out, code) = play(&format!("{CLUSTER}{drain}\n```\n{listed}\n```\n"), &[]);
+    assert!(
+        out.contains("the list `ID HOSTNAME ...` is not compared"),
+        "{out}"
+    );
+    assert_eq!(code, Some(0));
+}

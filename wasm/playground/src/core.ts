@@ -4207,7 +4207,7 @@ export interface ShownLine {
 }
 
 /** Why a line is not run. */
-export type ShownReason = "usage" | "comment" | "output" | "editor" | "machine" | "installation" | "not-simulated" | "drawing" | "dropped" | "excerpt";
+export type ShownReason = "usage" | "comment" | "output" | "editor" | "machine" | "installation" | "not-simulated" | "drawing" | "dropped" | "excerpt" | "stray-list";
 
 /** A moment of simulated time, in nanoseconds since the start of the run. */
 export type SimTime = number;

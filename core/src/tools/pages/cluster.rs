@@ -168,17 +168,20 @@ impl<'p> ClusterReader<'p> {
         })
     }
 
-    /// Adds the nodes of each `docker node ls` that the page prints. Returns whether there is more than one node.
-    fn add_listed(&mut self) -> bool {
-        let promotions = self
-            .commands
-            .iter()
-            .filter(|it| it.call.path == ["node", "promote"]);
-        let promoted: Vec<&str> = promotions
-            .flat_map(|it| &it.call.operands)
+    /// Returns the nodes that the page promotes. They start as workers, whatever they do later.
+    fn promoted(&self) -> Vec<&'p str> {
+        let commands = self.commands.iter().copied();
+        let promotions = commands.filter(|it| it.call.path == ["node", "promote"]);
+        let names = promotions.flat_map(|it| &it.call.operands);
+        names
             .map(|it| it.text.as_str())
             .take(MACHINE_COUNT_MAX)
-            .collect();
+            .collect()
+    }
+
+    /// Adds the nodes of each `docker node ls` that the page prints. Returns whether there is more than one node.
+    fn add_listed(&mut self) -> bool {
+        let promoted = self.promoted();
         for row in self.rows(PlaceholderKind::Node) {
             let is_follower = row.contains(&"Reachable") || row.contains(&"Unreachable");
             self.add_exactly(
@@ -273,8 +276,10 @@ impl<'p> ClusterReader<'p> {
                 let is_founding = |it: &&DraftBlock| it.working().any(|it| it.call.founds());
                 names(&self.blocks.iter().find(is_founding)?.prose).find_map(|it| self.find(it))
             });
+        let promoted = self.promoted();
         for &index in managing.iter().filter(|_| self.founding.is_none()) {
-            self.machines[index].is_manager = true;
+            let machine = &mut self.machines[index];
+            machine.is_manager |= !promoted.contains(&machine.name.as_str());
         }
         let machine = match first {
             Some(index) => self.machines.remove(index),

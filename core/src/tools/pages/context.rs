@@ -338,7 +338,11 @@ impl<'p> ContextReader<'p> {
         // A name that the page's commands use is that of a container or a service.
         let is_other =
             |name: &str| self.given.contains(name) || names(draft.text()).any(|it| it == name);
-        let said = places::said(&draft.passage[draft.section_start..], self.machines);
+        let said = places::said(
+            &draft.passage[draft.section_start..],
+            &draft.entries,
+            self.machines,
+        );
         said.filter(|it| !it.machines.is_empty() || !is_other(&it.name))
             .or(guess)
     }
@@ -356,7 +360,9 @@ impl<'p> ContextReader<'p> {
             *place = None;
         } else if let Some(host) = entry.host().filter(|_| !entry.has_container_prompt()) {
             *place = guess.or_else(|| self.has_several_hosts.then(|| PagePlace::unknown(host)));
-        } else if let Some(own) = places::said(&entry.comment, self.machines).or(guess) {
+        } else if let Some(own) =
+            places::said(&entry.comment, std::slice::from_ref(entry), self.machines).or(guess)
+        {
             *place = Some(own);
         } else if !places::mentioned(&entry.comment, self.machines, true).is_empty() {
             *place = None;

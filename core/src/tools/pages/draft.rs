@@ -136,6 +136,7 @@ pub(super) fn read(blocks: &mut [DraftBlock]) -> Result<Vec<ShownLine>, PageErro
     }
     for block in blocks.iter_mut() {
         open_editors(&mut block.entries);
+        shown.extend(stray_list(block));
     }
     follow_logins(blocks);
     files::name(blocks);
@@ -213,6 +214,24 @@ pub(super) fn docker_command(line: &str) -> Option<&str> {
         && !is_row
         && !transcript::is_framed(line);
     (is_command && !transcript::is_usage(&WrittenCall::of(command))).then_some(command)
+}
+
+/// Returns the heading of a list under a block whose commands only change the swarm. Its author has left out a command.
+fn stray_list(block: &DraftBlock) -> Option<ShownLine> {
+    let only_changes = |it: &TranscriptEntry| {
+        let verb = it.call.path.last();
+        matches!(
+            verb,
+            Some(&("create" | "demote" | "deploy" | "promote" | "rm" | "scale" | "update"))
+        )
+    };
+    let last = block
+        .entries
+        .last()
+        .filter(|_| block.entries.iter().all(only_changes))?;
+    let heading = last.output.lines().find(|it| facts::is_list(it))?;
+    let own = &block.marks.block;
+    (!own.ignores_output).then(|| ShownLine::new(own.line, ShownReason::StrayList, heading))
 }
 
 /// Returns whether the lines below a command may be any text, such as a script.

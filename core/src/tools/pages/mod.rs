@@ -166,6 +166,8 @@ pub enum ShownReason {
     Dropped,
     /// The block is only a part of a stack file that the page has printed before. The line is the name of that file.
     Excerpt,
+    /// The line is the heading of one of docker's lists, under commands that print no such list.
+    StrayList,
 }
 
 impl fmt::Display for ShownLine {
@@ -181,6 +183,13 @@ impl fmt::Display for ShownLine {
             ShownReason::Machine => "the machine exists from the start",
             ShownReason::Installation => "the program is installed already",
             ShownReason::Drawing => "it is a part of a drawing",
+            ShownReason::StrayList => {
+                return write!(
+                    f,
+                    "the list `{} ...` is not compared with the run, because no command of the block prints it",
+                    self.beginning
+                );
+            }
             ShownReason::NotSimulated | ShownReason::Dropped | ShownReason::Excerpt => {
                 "it is only shown"
             }

@@ -150,14 +150,22 @@ fn unknown_machine(text: &str, machines: &[PageMachine]) -> Option<String> {
 }
 
 /// Returns where the last sentence about a machine in `text` says to type. Unlike [`stated`], this keeps a place that
-/// is not understood, so that the run can warn of it.
-pub(super) fn said(text: &str, machines: &[PageMachine]) -> Option<PagePlace> {
+/// is not understood, so that the run can warn of it. `entries` are the commands that the text is about.
+pub(super) fn said(
+    text: &str,
+    entries: &[TranscriptEntry],
+    machines: &[PageMachine],
+) -> Option<PagePlace> {
     for (index, sentence) in last_sentences(text).iter().enumerate() {
         let named = mentioned(sentence, machines, true);
         let Some(phrase) = place_phrase(sentence).or_else(|| destination(sentence, machines))
         else {
             match unknown_machine(sentence, machines) {
-                Some(name) if index == 0 && mentioned(sentence, machines, false).is_empty() => {
+                Some(name)
+                    if index == 0
+                        && mentioned(sentence, machines, false).is_empty()
+                        && !entries.iter().any(is_about_others) =>
+                {
                     return Some(PagePlace::unknown(&name));
                 }
                 None if named.is_empty() => continue,
