@@ -11,7 +11,7 @@ use super::order::OrderKey;
 use super::placement::{Keys, spreads_of};
 use super::tree::DecisionTree;
 use super::view::SchedulerView;
-use crate::base::collections::{FlatMap, StableSort as _};
+use crate::base::collections::{FlatMap, StableSort as _, order_hot};
 use crate::base::go_map::GoMap;
 use crate::base::ids::{IdTexts, NodeId};
 use crate::base::rng::Stream;
@@ -73,7 +73,12 @@ pub(super) fn node_order(
             }
         }
     }
-    order.order_by_key(|&index| ranks.get(listed[index].index()).copied());
+    let rank = |index: usize| ranks.get(listed[index].index()).copied();
+    let mut ranked: Vec<_> = order.iter().map(|&it| (rank(it), it)).collect();
+    order_hot(&mut ranked);
+    for (place, (_, index)) in order.iter_mut().zip(ranked) {
+        *place = index;
+    }
 }
 
 /// Draws the order of a pass over some branches, as indices into `visits`, which are indices into `branches`.
