@@ -29,6 +29,8 @@ pub(crate) struct Forecast {
     /// For each pipeline, the words of the program with which it begins, without `sudo`. There are none if it
     /// begins with a compound command, a script, or another program that calls one.
     pub(crate) heads: Vec<Vec<String>>,
+    /// Every word and input that its commands may get, after expansion. What comes through a pipe is [`UNKNOWN`].
+    pub(crate) texts: Vec<String>,
 }
 
 impl Forecast {
@@ -107,7 +109,10 @@ impl LineReader<'_> {
             for (index, command) in item.commands.iter().enumerate() {
                 self.place.is_certain &=
                     item.joint == ListOperator::Then && item.commands.len() == 1;
-                self.place.has_input |= index > 0;
+                if index > 0 {
+                    self.place.has_input = true;
+                    self.found.texts.push(UNKNOWN.to_owned());
+                }
                 let words = self.command(command);
                 if index == 0 {
                     heads.push(if item.is_negated { Vec::new() } else { words });
@@ -147,7 +152,7 @@ impl LineReader<'_> {
         for redirection in &command.redirections {
             match &redirection.target {
                 Target::Read(word) | Target::Text(word) => {
-                    self.substitutions(word);
+                    self.expand(word, false);
                     self.place.has_input = true;
                 }
                 Target::Write(word) | Target::Append(word) => {
@@ -337,10 +342,11 @@ impl LineReader<'_> {
         };
         // `${NAME:=value}` assigns.
         known.has_variables &= expander.finish() == known.shell;
-        if expanded.is_ok() && (known.has_variables || word.literal().is_some()) {
-            return fields;
+        if expanded.is_err() || !known.has_variables && word.literal().is_none() {
+            fields = vec![UNKNOWN.to_owned()];
         }
-        vec![UNKNOWN.to_owned()]
+        self.found.texts.extend_from_slice(&fields);
+        fields
     }
 
     /// Reads the commands inside a word, and counts them.

@@ -115,6 +115,14 @@ pub struct Invocation {
     pub matches: Matches,
 }
 
+impl Invocation {
+    /// Returns the command of a call, if that is a valid one of docker.
+    pub(crate) fn of_call(call: &shell::Call) -> Option<Self> {
+        let is_docker = call.program == Some(shell::Outside::Docker);
+        invocation(call.words.get(1..).filter(|_| is_docker)?).ok()
+    }
+}
+
 /// Parses a line of a test.
 #[cfg(test)]
 fn parse_line(line: &str) -> Result<DockerCommand, CommandOutput> {

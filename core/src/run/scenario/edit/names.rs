@@ -7,10 +7,10 @@ use super::{EditError, EditKind, ScenarioEdit};
 use crate::base::collections::FlatSet;
 use crate::base::diagnostic::quoted_list;
 use crate::docker::call::DryRun;
-use crate::docker::cli::{self, Invocation};
+use crate::docker::cli::Invocation;
 use crate::docker::compose::{StackOutline, scoped};
 use crate::run::scenario::{Action, ParsedScenario};
-use crate::shell::{Call, Files, HostShells, Line, Outside, Shell};
+use crate::shell::{Call, Files, HostShells, Line, Shell};
 use crate::state::context::{AwaitedKind, AwaitedName};
 use crate::state::model::{LABEL_NAMESPACE, TaskName};
 
@@ -44,7 +44,7 @@ impl DeclaredServices {
     }
 
     fn add_call(&mut self, call: &Call, client: &HostShells) {
-        let Some(Invocation { path, matches }) = docker_invocation(call) else {
+        let Some(Invocation { path, matches }) = Invocation::of_call(call) else {
             return;
         };
         match (path.as_slice(), matches.args.first()) {
@@ -173,20 +173,12 @@ impl ParsedScenario {
     }
 }
 
-fn docker_invocation(call: &Call) -> Option<Invocation> {
-    let words = call
-        .words
-        .get(1..)
-        .filter(|_| call.program == Some(Outside::Docker))?;
-    cli::invocation(words).ok()
-}
-
 /// Returns the services and nodes that the docker commands of a line need. A name that the line does not spell out is
 /// left out, because it depends on a variable or on the output of a command.
 fn names_in(line: &str) -> Vec<(AwaitedKind, &str)> {
     let names = RefCell::new(Vec::new());
     let note = |call: &Call| {
-        let Some(Invocation { path, matches }) = docker_invocation(call) else {
+        let Some(Invocation { path, matches }) = Invocation::of_call(call) else {
             return false;
         };
         let kind = match path.as_slice() {

@@ -4,12 +4,15 @@
 //! When in doubt, nodes count as different: a name that occurs anywhere sets a node apart, and so does a command that
 //! may compute a name.
 
+use std::cell::Cell;
 use std::sync::Arc;
 
 use super::unrelated::Unrelated;
 use crate::base::collections::FlatSet;
+use crate::docker::cli::Invocation;
 use crate::run::scenario::{Action, Claim, NodeSetup, ParsedScenario, PlacementClaim};
 use crate::run::simulation::RunOptions;
+use crate::shell::{Call, Line, UNKNOWN};
 use crate::state::chance::Likeness;
 use crate::state::context::Ties;
 use crate::state::facts::{digest, digest_all};
@@ -37,25 +40,59 @@ pub(crate) fn sees_unlisted_chance(claim: &Claim) -> bool {
     matches!(claim.strict(), Claim::Traffic(_) | Claim::Page(_))
 }
 
-/// Substitutes the scenario's variables in the texts. A variable that the texts may also assign is left as it is.
-fn expanded<'t>(texts: impl Iterator<Item = &'t str>, scenario: &ParsedScenario) -> Vec<String> {
-    let mut all: Vec<String> = texts.map(str::to_owned).collect();
-    let goes_on = |it: &str| it.starts_with(|c: char| c.is_alphanumeric() || c == '_');
-    for (name, value) in &scenario.environment {
-        let (plain, braced) = (format!("${name}"), format!("${{{name}}}"));
-        if all.iter().any(|it| it.split(&plain).skip(1).any(goes_on)) {
-            continue;
-        }
-        let replaced = |with: &str| -> Vec<String> {
-            let all = all.iter();
-            all.map(|it| it.replace(&braced, with).replace(&plain, with))
-                .collect()
+/// What the commands of a scenario can tell apart.
+struct CommandReach {
+    /// The commands as they are written, and their words as the shell expands them.
+    texts: Vec<String>,
+    /// Whether a word or an input is only known in a run, so that it may name any node.
+    is_open: bool,
+    /// Whether a service may be scaled down. Slot numbers then decide which tasks are removed.
+    may_scale: bool,
+}
+
+impl CommandReach {
+    fn of(scenario: &ParsedScenario) -> Self {
+        let lines = scenario.steps.iter().filter_map(|it| match &it.action {
+            Action::Run { line, .. } => Some(line.as_str()),
+            _ => None,
+        });
+        // Read all steps as one script, because a variable lasts into the later ones.
+        let text = lines.collect::<Vec<_>>().join("\n");
+        let has_stack = Cell::new(!scenario.existing.services.is_empty());
+        let may_scale = Cell::new(false);
+        let note = |call: &Call| {
+            let scales = Invocation::of_call(call).is_some_and(|it| match it.path[..] {
+                ["service", "scale"] => true,
+                ["service", "update"] => it.matches.changed("replicas"),
+                ["stack", "deploy"] => has_stack.replace(true),
+                _ => false,
+            });
+            may_scale.set(may_scale.get() || scales);
+            false
         };
-        if !replaced("").iter().any(|it| it.contains(name)) {
-            all = replaced(value);
+        let (line, client) = (Line::from(text.as_str()), scenario.client());
+        let mut forecast = line.forecast((client.shell(), client.files()), false, &note);
+        let is_open = line.script().is_err()
+            || forecast.may_call
+            || forecast.texts.iter().any(|it| it.contains(UNKNOWN));
+        forecast.texts.push(text);
+        Self {
+            texts: forecast.texts,
+            is_open,
+            may_scale: may_scale.get(),
         }
     }
-    all
+}
+
+/// Returns the scenario's files with the values of its variables, as a stack file gets them.
+fn interpolated_files(scenario: &ParsedScenario) -> Vec<String> {
+    let files = scenario.files.values().map(|file| {
+        let variables = scenario.environment.iter();
+        variables.fold(file.clone(), |text, (name, value)| {
+            text.replace(&format!("${{{name}}}"), value)
+        })
+    });
+    files.collect()
 }
 
 /// Returns the scenario's remedies and what-if changes as `docker service update` flags, which may name nodes.
@@ -77,20 +114,15 @@ pub(crate) fn of(
     lasting_ns: u64,
     unrelated: &Unrelated,
 ) -> Arc<Likeness> {
-    let lines = scenario.steps.iter().filter_map(|it| match &it.action {
-        Action::Run { line, .. } => Some(line.as_str()),
-        _ => None,
-    });
-    let lines = expanded(lines, scenario);
-    let files = expanded(scenario.files.values().map(String::as_str), scenario);
-    let mut sees_all = lines.iter().any(|it| it.contains(['$', '`', '|']))
+    let (commands, files) = (CommandReach::of(scenario), interpolated_files(scenario));
+    let mut sees_all = commands.is_open
         || (files.iter().flat_map(|it| it.lines()))
             .any(|it| it.contains("node.hostname") && it.contains('$'))
         || scenario.operations.commands().next().is_some()
         || !scenario.traffic.is_empty()
         || !scenario.choices.is_empty();
     let mut names: Vec<String> = scenario.operations.subjects().map(str::to_owned).collect();
-    let mut names_slots = false;
+    let mut names_slots = commands.may_scale;
     for step in &scenario.steps {
         names.extend(step.action.nodes());
         match &step.action {
@@ -133,21 +165,12 @@ pub(crate) fn of(
             .collect::<Vec<_>>()
     });
     let texts: Vec<String> = edits.chain(files).chain(existing).chain(names).collect();
-    let texts = texts.iter().chain(&lines);
+    let texts = texts.iter().chain(&commands.texts);
     let words = texts.flat_map(|it| it.split(|c: char| !c.is_alphanumeric() && !"._-".contains(c)));
     let words: FlatSet<String> = words.map(str::to_lowercase).collect();
-    // Slot numbers matter if a service may be scaled down, because they decide which tasks are removed.
-    let deploy_count = lines
-        .iter()
-        .map(|it| it.matches("deploy").count())
-        .sum::<usize>();
     names_slots |= words
         .iter()
-        .any(|it| it.contains("task.slot") || it.contains("task.name"))
-        || deploy_count + usize::from(!scenario.existing.services.is_empty()) > 1
-        || lines
-            .iter()
-            .any(|it| it.contains("scale") || it.contains("update") && it.contains(" --replicas"));
+        .any(|it| it.contains("task.slot") || it.contains("task.name"));
     sees_all |= words.contains("node.id") || words.contains("node.ip");
     let is_named = |it: &NodeSetup| {
         sees_all || words.contains(&it.name.to_lowercase()) || words.contains(&it.address)
