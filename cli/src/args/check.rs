@@ -92,7 +92,7 @@ pub(crate) struct Check {
     /// Check only the scenario's own expectations
     #[arg(long, help_heading = SEARCH)]
     pub(crate) only_expected: bool,
-    /// Write a scenario for each finding into this directory
+    /// Write a scenario for each broken requirement into this directory
     #[arg(long, value_name = "DIRECTORY", help_heading = REPORT)]
     pub(crate) keep: Option<PathBuf>,
     /// Let --keep replace files that are not scenarios

@@ -236,3 +236,45 @@ steps: [run: docker service create -d --name web --replicas 2 --replicas-max-per
         assert_eq!(own, Some(code), "{out}");
     }
 }
+
+/// Returns the report of a check on two replicas of `api`, without its line breaks. One has to serve from 20s on.
+fn report_on_api(workers: &str, step: &str, options: &str) -> String {
+    let scenario = format!(
+        "cluster: {{managers: [{{availability: drain}}], workers: {workers}}}
+images: {{api: {{warm_up: 3s}}}}
+expect: [{{always: {{from: 20s}}, service: api, serving: {{at_least: 1}}}}]
+steps:
+- {{at: 1s, run: docker service create -d --name api --replicas 2 api}}
+{step}"
+    );
+    let arguments = format!("check - --only-expected {options}");
+    let (report, _, code) = run(&arguments.split(' ').collect::<Vec<_>>(), &scenario);
+    assert_eq!(code, Some(1), "{report}");
+    report.split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+#[test]
+fn a_counterexample_without_a_failure_begins_before_its_outage() {
+    let drain = "- {at: 30s, run: 'for i in 3 4; do docker node update --availability drain worker$i; done'}";
+    let report = report_on_api("4", drain, "--faults 0 --no-remedies");
+    assert!(
+        report.contains("at first api on worker3 worker4"),
+        "{report}"
+    );
+}
+
+#[test]
+fn an_effect_says_that_it_adds_up_several_outages() {
+    let updates = "- {at: 30s, run: docker service update -d --force --update-parallelism 2 api}
+- {at: 60s, run: docker service update -d --force api}";
+    let report = report_on_api("2", updates, "--faults 0 --no-remedies");
+    assert!(report.contains("s in all api was down for"), "{report}");
+}
+
+#[test]
+fn a_fix_names_the_outage_that_its_command_causes() {
+    let zones = "[{name: a, count: 2, labels: {zone: a}}, {name: b, count: 2, labels: {zone: b}}]";
+    let report = report_on_api(zones, "", "--kind zone");
+    let cost = "Cost: while the command takes effect, api is down for";
+    assert!(report.contains(cost), "{report}");
+}

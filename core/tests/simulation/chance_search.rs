@@ -279,6 +279,9 @@ fn a_variable_tells_nodes_apart_only_if_it_may_name_one() {
     );
     assert!(run_count("N: '1'", &format!("{create} --label near=w$N nginx")) > plain);
     assert!(run_count("N: '7'", &format!("N=1; {create} --label near=w$N nginx")) > plain);
+    assert!(run_count("", &format!("{create} --label near=$(hostname) nginx")) > plain);
+    let quoted = format!("{create} --label 'price=$5|scale' nginx");
+    assert_eq!(run_count("", &quoted), plain);
 }
 
 /// Both states look like the start, but have another future.
@@ -383,6 +386,7 @@ operations: {only: [outage]}\n";
         In a stack file, that is `deploy: {restart_policy: {max_attempts: 0}}`.
         To try it in the simulator, add:
         --set web.restart-max-attempts=0
+        Cost: while the command takes effect, web is down for 600ms.
         The fix assumes that web may start again and again, unlike a migration."#]].assert_eq(&all.join("\n\n"));
 }
 

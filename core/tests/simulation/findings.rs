@@ -320,7 +320,7 @@ steps: [{{at: 1s, run: 'docker service create -d --name db --mount src=rows,dst=
               db was down for 550ms because worker1 was drained at 3s.
               550ms until db.1 had started on worker2
               → No fix was found. Tried: update db after each maintenance and outage (`maintain worker1`
-                still breaks it).
+                still breaks it, or that update does).
           ✗ db leaves its data behind
               at first db on worker1
               1. maintain worker1, then db on worker2

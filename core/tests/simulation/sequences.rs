@@ -199,7 +199,7 @@ fn it_says_so_if_no_remedy_helps() {
                 available for new tasks; scheduling constraints not satisfied on 1 node)"
               900ms until web.1 had started on w1
               → No fix was found. Tried: update web after each maintenance and outage (`maintain w1` still
-                breaks it).
+                breaks it, or that update does).
 
         The search covers all 8 sequences of up to 1 operation. Its operations: maintain w1, w2, new-node;
         outage m, w1, w2, new-node; update web; rollback web; join new-node. A node is drained or down for

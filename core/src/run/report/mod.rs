@@ -39,7 +39,7 @@ pub mod picture;
 pub(crate) mod pitfalls;
 pub mod problems;
 mod races;
-mod ranking;
+pub(crate) mod ranking;
 pub mod reasons;
 pub mod requests;
 pub mod rooms;

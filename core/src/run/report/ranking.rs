@@ -8,7 +8,7 @@ use crate::base::collections::{FlatSet, StableSort as _};
 use crate::state::message::Message;
 
 /// At most this many groups of similar findings are explained in a short report, and get tested remedies.
-pub(super) const WORST_COUNT: usize = 3;
+pub(crate) const WORST_COUNT: usize = 3;
 
 impl RatedFinding {
     /// Whether this finding is important enough to lead a short report. A failing one always is. Others are not if they

@@ -70,9 +70,13 @@ impl ServiceProbe {
     }
 }
 
-/// Whether a command succeeds on a copy of the running cluster without leaving more tasks waiting for a node.
-pub(super) fn takes(start: &Simulation, command: String) -> bool {
-    trouble_count(&after(start, command)) <= trouble_count(start)
+/// Types a command on a copy of the running cluster, and returns the outages that it causes. None if it fails, or leaves
+/// more tasks waiting for a node.
+pub(super) fn outages_of(start: &Simulation, command: String) -> Option<Vec<SwarmFinding>> {
+    let typed = after(start, command);
+    let mut found = SwarmObserver::of(&typed).new_findings(start);
+    found.retain(|it| it.kind == FindingKind::Outage);
+    (trouble_count(&typed) <= trouble_count(start)).then_some(found)
 }
 
 fn after(start: &Simulation, command: String) -> Simulation {

@@ -174,14 +174,13 @@ impl TrialCluster<'_> {
             ));
         } else if has_gap && matches!(finding.kind, Kind::UpdateGap | Kind::UpdateStopsAll) {
             return Err(TrialFailure::Rejected);
-        } else if change
-            .command()
-            .is_some_and(|it| !probe::takes(self.settled, it))
-        {
-            return Err(TrialFailure::RejectedFor(
-                "the running cluster does not take it".to_owned(),
-            ));
         }
+        let typed = change
+            .command()
+            .map(|it| probe::outages_of(self.settled, it));
+        let outages = typed.unwrap_or(Some(Vec::new())).ok_or_else(|| {
+            TrialFailure::RejectedFor("the running cluster does not take it".to_owned())
+        })?;
         let old = ServiceProbe::of(self.settled, service);
         // Name the labelled node: other side effects mention it, and it may differ from the node in the finding.
         let pinned = settled
@@ -214,6 +213,9 @@ impl TrialCluster<'_> {
                 "it needs more machines, so the test had a cluster of {count} nodes"
             ));
         }
+        // With stack files, the change is deployed and not typed.
+        let outages = outages.iter().filter(|_| self.input.takes_settings());
+        costs.extend(outages.map(|it| format!("while the command takes effect, {it}")));
         let added = new
             .of_update
             .iter()

@@ -6,10 +6,10 @@ use serde::Serialize;
 
 use super::remarks;
 use crate::base::collections::{BTreeMap, CollectTree as _, StableSort as _};
-use crate::base::time::{SimTime, briefly, format_duration};
+use crate::base::time::{SECOND, SimTime, briefly, format_duration};
 use crate::run::report::cause::CauseChain;
 use crate::run::report::verdict::{Odds, Verdict};
-use crate::run::scenario::{Operation, ParsedScenario, Scenario, When};
+use crate::run::scenario::{Expectation, Operation, ParsedScenario, Scenario, When};
 use crate::run::simulation::{Budget, RunLimit, RunOptions, Simulation};
 use crate::state::chance::Choice;
 use crate::state::message::{Message, listed};
@@ -17,6 +17,7 @@ use crate::state::model::TaskName;
 use crate::swarm::Swarm;
 use crate::tools::explore::requirements::fault::Mishap;
 use crate::tools::explore::requirements::requirement::{MonitoredRequirement, Requirement};
+use crate::tools::explore::scheduler::recipe::RunRecipe;
 
 /// A counterexample shows at most this many services besides those that the requirement names.
 const OTHERS_SHOWN: usize = 3;
@@ -250,6 +251,15 @@ impl Counterexample {
                     .collect::<Vec<_>>(),
             );
         }
+        // Without an operation or a failure, the only placement would be the one at the end, after the tasks were replaced.
+        if let ([only], When::Always { from, .. }) = (&mut steps[..], monitored.when())
+            && only.faults.is_empty()
+            && monitored.counts_tasks()
+            && let Ok(mut before) = Simulation::start(&scenario, &budget.into())
+        {
+            before.run_until(from);
+            *only = StoryStep::of(before.swarm(), None);
+        }
         if pending.is_none() && !named.is_empty() {
             // No task was pending, so hide the other services. They are only shown to explain why a task found no node.
             for step in &mut steps {
@@ -257,15 +267,23 @@ impl Counterexample {
                     .retain(|name, _| named.contains(&name.as_str()));
             }
         }
-        let effect = match (&cost, steps.len() - 1, monitored.when()) {
+        let mut effect = match (&cost, steps.len() - 1, monitored.when()) {
             (None, ..) => LOST.to_owned(),
             (Some(cost), 0, _) if !steps[0].faults.is_empty() => cost.text.clone(),
             (Some(cost), 0, _) => format!("without any operation or failure: {}", cost.text),
             (Some(cost), last, When::End) => format!("after step {last}: {}", cost.text),
             (Some(cost), last, _) => format!("during step {last}: {}", cost.text),
         };
+        let cause = cost.as_ref().and_then(|_| monitored.chain_in(&run));
+        // The effect adds up all periods in which the requirement was broken, and the cause explains the first.
+        if let Some((cause, cost)) = cause.as_ref().zip(cost.as_ref())
+            && cause.is_over
+            && cause.lasting_ns + SECOND < cost.size
+        {
+            effect += " in all";
+        }
         Self {
-            cause: cost.as_ref().and_then(|_| monitored.chain_in(&run)),
+            cause,
             choices: choices.iter().map(ToString::to_string).collect(),
             cost: cost.map(|it| it.message),
             pending,
@@ -340,6 +358,24 @@ fn placement(service: &str, nodes: &[Option<String>]) -> String {
 impl fmt::Display for Counterexample {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.lines().join("\n"))
+    }
+}
+
+impl RunRecipe {
+    /// Turns a scenario that has the steps of this recipe into the file of a counterexample. `causes` names those steps,
+    /// and `broken` says in words what `expectation` judges.
+    pub(crate) fn keep_in(
+        &self,
+        scenario: &mut ParsedScenario,
+        causes: &[String],
+        (expectation, broken): (Option<Expectation>, &dyn fmt::Display),
+    ) {
+        self.fix_draws(scenario);
+        scenario.title = (!causes.is_empty()).then(|| causes.join(", "));
+        scenario.description = Some(format!("What this breaks: {broken}"));
+        scenario.expectations = Vec::from_iter(expectation);
+        // Drop the variants, because the search did not run them.
+        scenario.variants.clear();
     }
 }
 

@@ -36,7 +36,7 @@ use crate::tools::explore::failures::runner::CaseRunner;
 use crate::tools::explore::operations::batch::SequenceBatch;
 use crate::tools::explore::operations::play::SequenceResult;
 use crate::tools::explore::scheduler::GoOn;
-use crate::tools::remedy::{RemedyInput, RemedyNeed, ScenarioInput};
+use crate::tools::remedy::RemedyInput;
 
 /// The caller's options for a report, and hooks with which the caller adds to the report.
 pub trait ReportRequest {
@@ -148,7 +148,7 @@ pub fn conclude_in_full<S: PlayedSearch>(
     findings
 }
 
-struct FullRequest<'f>(Option<GoOn<'f>>);
+pub(crate) struct FullRequest<'f>(pub(crate) Option<GoOn<'f>>);
 
 impl ReportRequest for FullRequest<'_> {
     type Error = Infallible;
@@ -200,16 +200,7 @@ impl PlayedSearch for Check {
             findings.explain();
         }
         if request.tries_remedies() {
-            let Some(ReviewedInput(input)) = request.input() else {
-                return findings.try_remedies(&|done, known| request.goes_on(done, known));
-            };
-            let worst = findings.verdict.curable();
-            let all = request.each_remedy(worst.len(), &|index, go_on| {
-                findings.trials(input, RemedyNeed::of(&worst[index]), go_on)
-            });
-            for (finding, trials) in worst.iter().zip(all) {
-                findings.note_trials(finding, trials);
-            }
+            findings.add_remedies(request);
         }
     }
 }
@@ -269,26 +260,7 @@ impl PlayedSearch for SequenceBatch {
             self.explain(findings);
         }
         if request.tries_remedies() {
-            let (input, worst): (&dyn RemedyInput, _) = match request.input() {
-                Some(ReviewedInput(input)) => (input, findings.verdict.curable()),
-                None => (&ScenarioInput, Vec::new()),
-            };
-            let all = request.each_remedy(worst.len(), &|index, go_on| {
-                self.trials(input, findings, &worst[index], go_on)
-            });
-            for (finding, trials) in worst.iter().zip(all) {
-                findings.note_trials(finding, trials);
-            }
-            // In a detailed report on a scenario, also test remedies for the violated requirements that have none yet.
-            let is_whole = request.extent().has_details;
-            let others = request.each_remedy(findings.requirements.len(), &|index, go_on| {
-                let is_open = is_whole
-                    && findings.requirements[index].remedy.is_none()
-                    && !findings.requirements[index].is_outline;
-                (is_open && findings.finding_of(index)?.place.is_none())
-                    .then(|| self.remedy(findings, index, go_on))?
-            });
-            findings.set_remedies(others);
+            self.add_remedies(findings, request);
         }
     }
 }

@@ -1,102 +1,210 @@
-//! Tests a remedy for a finding of a search: replays the counterexample with the change, and then searches again.
+//! Tests remedies for the findings of either search: replays the counterexample with a change, and then searches again.
 
+use super::{ReportRequest, ReviewedInput};
 use crate::base::time::{SECOND, SimTime};
-use crate::run::report::finding::{FindingKind, RatedFinding, SwarmObserver};
+use crate::run::report::finding::{Advice, FindingKind, RatedFinding, SwarmObserver};
+use crate::run::report::ranking::WORST_COUNT;
 use crate::run::report::verdict::Verdict;
 use crate::run::scenario::{ParsedScenario, Step, When};
 use crate::run::simulation::{Budget, End, ExpectationOutcome, RunOptions, Simulation};
+use crate::swarm::Swarm;
+use crate::tools::explore::operations::tree::Coverage;
+use crate::tools::explore::requirements::requirement::{MonitoredRequirement, Requirement};
+use crate::tools::explore::scheduler::GoOn;
 use crate::tools::rehearse::{PATIENCE_NS, SettledCluster, next_second};
 use crate::tools::remedy::{
-    RemedyChange, RemedyInput, RemedyNeed, TrialCluster, TrialFailure, Trials,
+    RemedyChange, RemedyInput, RemedyNeed, ScenarioInput, TrialCluster, TrialFailure, Trials,
 };
 
-/// Repeats a search on a changed scenario, with all of its options.
-type SearchAgain<'a> =
-    &'a mut dyn FnMut(&ParsedScenario, &RemedyChange) -> Result<Verdict, TrialFailure>;
+/// A finished search with its findings, as the test of a remedy needs them.
+pub(crate) trait RemedySearch: Sync {
+    /// Returns the user's scenario and the budget of a run. None if the search was interrupted, or wants no remedies.
+    fn subject(&self) -> Option<(&ParsedScenario, Budget)>;
 
-/// The input of a search, with its cluster after all steps have run and the swarm has settled.
-pub(crate) struct SearchedCluster<'s> {
-    input: &'s dyn RemedyInput,
+    fn verdict(&self) -> &Verdict;
+
+    fn run_count_max(&self) -> usize;
+
+    /// Returns the broken requirements with their indexes, in the order of the report.
+    fn broken(&self) -> Vec<(usize, &MonitoredRequirement)>;
+
+    /// Whether the requirement with this index breaks in every run, without any failure or operation.
+    fn always_breaks(&self, index: usize) -> bool;
+
+    /// Adds to `need` what has led to its finding, and returns a scenario that repeats that. `index` is that of the
+    /// finding's requirement, and `settled` is the cluster after the scenario's steps.
+    fn cause<'n>(
+        &'n self,
+        need: &mut RemedyNeed<'n>,
+        index: Option<usize>,
+        settled: &Swarm,
+    ) -> Option<ParsedScenario>;
+
+    /// Repeats the search, with all of its options, on a scenario that has a change. Stops as soon as `requirement` breaks.
+    fn search_again(
+        &self,
+        changed: (&ParsedScenario, &RemedyChange),
+        requirement: Option<&Requirement>,
+        go_on: GoOn<'_>,
+    ) -> Result<(Verdict, Option<Coverage>), TrialFailure>;
+
+    /// Returns the broken requirement for which `finding` is the main finding, the one that carries its ID.
+    fn reported_as(&self, finding: &RatedFinding) -> Option<(usize, &MonitoredRequirement)> {
+        let mut broken = self.broken().into_iter();
+        broken.find(|it| it.1.requirement.is_reported_as(finding))
+    }
+}
+
+/// The changes that were tested against one finding.
+pub(crate) struct FindingTrials {
+    pub(crate) finding: RatedFinding,
+    /// The index of the finding's requirement.
+    pub(crate) requirement: Option<usize>,
+    pub(crate) trials: Trials,
+    /// The sequences that were searched with the change that helps.
+    pub(crate) coverage: Option<Coverage>,
+    /// A time at which the cluster is idle, so that the change can be made.
+    pub(crate) idle_at: SimTime,
+}
+
+impl FindingTrials {
+    pub(crate) fn advice(&self) -> Option<&Advice> {
+        self.trials.found.as_ref().map(|it| &it.1)
+    }
+}
+
+/// Tests remedies for the findings that a report explains. Those are the worst ones of the reviewed input. A report with
+/// details goes on with the broken requirements, as far as `--runs` has room for a search for each.
+pub(crate) fn try_remedies(
+    search: &impl RemedySearch,
+    request: &impl ReportRequest,
+) -> Vec<FindingTrials> {
+    let verdict = search.verdict();
+    let mut wanted: Vec<(RatedFinding, &dyn RemedyInput)> = Vec::new();
+    if let Some(ReviewedInput(input)) = request.input() {
+        wanted.extend(verdict.curable().into_iter().map(|it| (it, input)));
+    }
+    if request.extent().has_details || request.input().is_none() {
+        let spent = verdict.certainty.map_or(0, |it| it.runs + it.random_runs);
+        let room = search.run_count_max() as u64 / spent.max(1);
+        for (_, monitored) in search.broken() {
+            let own = verdict.findings.iter().find(|it| {
+                monitored.requirement.is_reported_as(it)
+                    && it.place.is_none()
+                    && wanted.iter().all(|(known, _)| known.id != it.id)
+            });
+            let has_room = wanted.len() < WORST_COUNT || (wanted.len() as u64) < room;
+            wanted.extend(
+                own.filter(|_| has_room)
+                    .map(|it| (it.clone(), &ScenarioInput as _)),
+            );
+        }
+    }
+    let all = request.each_remedy(wanted.len(), &|index, go_on| {
+        let (finding, input) = &wanted[index];
+        try_changes(search, *input, RemedyNeed::of(finding), go_on)
+    });
+    all.into_iter().flatten().collect()
+}
+
+/// Tests the changes that may remove the finding in `need`. None if no change can be tested.
+pub(crate) fn try_changes<'n>(
+    search: &'n impl RemedySearch,
+    input: &dyn RemedyInput,
+    mut need: RemedyNeed<'n>,
+    go_on: GoOn<'_>,
+) -> Option<FindingTrials> {
+    let (finding, broken) = (need.finding, search.reported_as(need.finding));
+    let (index, monitored) = broken.unzip();
+    // An expectation that always fails is a mistake in the scenario, which `swarmlab run` explains.
+    if finding.kind == FindingKind::Expected && index.is_some_and(|it| search.always_breaks(it)) {
+        return None;
+    }
+    let (scenario, budget) = search.subject()?;
+    let cluster = SearchedCluster::new(scenario, budget)?;
+    let settled = &cluster.settled;
+    need.claim = monitored.and_then(MonitoredRequirement::claim);
+    let (kept, mut coverage) = (search.cause(&mut need, index, settled.swarm()), None);
+    let unchanged = TrialCluster {
+        input,
+        scenario,
+        settled,
+        before: settled.swarm(),
+        verdict: search.verdict(),
+    };
+    let trials = unchanged.try_changes(&need, &mut |change, probe| {
+        if let Some(kept) = &kept {
+            cluster.replay(kept, (change, input), finding)?;
+        }
+        let changed = input
+            .changed(scenario, change)
+            .ok_or(TrialFailure::Rejected)?;
+        let settled = SettledCluster::of(&changed, &cluster.options)
+            .or(Err(TrialFailure::Rejected))?
+            .simulation;
+        probe(&settled)?;
+        let requirement = monitored.map(|it| &it.requirement);
+        let (mut verdict, own) = search.search_again((&changed, change), requirement, go_on)?;
+        coverage = own;
+        input.complete(&mut verdict, &changed, &settled);
+        Ok(verdict)
+    });
+    Some(FindingTrials {
+        finding: finding.clone(),
+        requirement: index,
+        trials,
+        coverage,
+        idle_at: next_second(settled),
+    })
+}
+
+/// The scenario of a search, with its cluster after all steps have run and the swarm has settled.
+struct SearchedCluster<'s> {
     scenario: &'s ParsedScenario,
     options: RunOptions,
-    pub(crate) settled: Simulation,
+    settled: Simulation,
 }
 
 impl<'s> SearchedCluster<'s> {
-    pub(crate) fn new(
-        input: &'s dyn RemedyInput,
-        scenario: &'s ParsedScenario,
-        budget: Budget,
-    ) -> Option<Self> {
+    /// Returns None if the set-up alone exceeds the budget. Every run would then use the whole budget and decide nothing.
+    fn new(scenario: &'s ParsedScenario, budget: Budget) -> Option<Self> {
         let options = RunOptions {
             untraced: true,
             forget_past: true,
             ..budget.into()
         };
         let settled = SettledCluster::of(scenario, &options).ok()?.simulation;
-        // Test no remedies if the set-up alone exceeds the budget. Every run would use the whole budget and decide
-        // nothing.
-        if settled.is_over_budget() {
-            return None;
-        }
-        Some(Self {
-            input,
+        (!settled.is_over_budget()).then_some(Self {
             scenario,
             options,
             settled,
         })
     }
 
-    /// Tests changes that may remove the finding in `need`, and returns which one works and which were rejected. `kept`
-    /// is a scenario that reproduces the finding, if there is one.
-    pub(crate) fn try_changes(
+    /// Rejects a change with which the counterexample `kept` still has the finding.
+    fn replay(
         &self,
-        verdict: &Verdict,
-        need: &RemedyNeed<'_>,
-        kept: Option<&ParsedScenario>,
-        search: SearchAgain<'_>,
-    ) -> Trials {
-        let Self {
-            input,
-            scenario,
-            ref options,
-            ref settled,
-        } = *self;
-        let cluster = TrialCluster {
-            input,
-            scenario,
-            settled,
-            before: settled.swarm(),
-            verdict,
-        };
-        cluster.try_changes(need, &mut |change, probe| {
-            // Replay the counterexample with the change first. Skip that for a forced update, which the search repeats
-            // after its operations and which a counterexample cannot express.
-            let replay = kept
-                .filter(|_| !matches!(change, RemedyChange::ForcedUpdate(_)))
-                .and_then(|it| change.applied_to(it));
-            if replay.is_some_and(|it| self.shows(&it, need.finding, SimTime::ZERO)) {
-                return Err(TrialFailure::Rejected);
-            }
-            // Also test the change as a docker command on the running cluster. The other tests have the change from the
-            // start, but here tasks are already placed, and may hold the room that the change needs.
-            let typed = kept.filter(|_| input.takes_settings());
-            let typed = typed.and_then(|it| self.with_command(it, change));
-            if typed.is_some_and(|(it, since)| self.shows(&it, need.finding, since)) {
-                let why = "it helps a new cluster, but not the running one";
-                return Err(TrialFailure::RejectedFor(why.to_owned()));
-            }
-            let changed = input
-                .changed(scenario, change)
-                .ok_or(TrialFailure::Rejected)?;
-            let settled = SettledCluster::of(&changed, options)
-                .or(Err(TrialFailure::Rejected))?
-                .simulation;
-            probe(&settled)?;
-            let mut verdict = search(&changed, change)?;
-            input.complete(&mut verdict, &changed, &settled);
-            Ok(verdict)
-        })
+        kept: &ParsedScenario,
+        (change, input): (&RemedyChange, &dyn RemedyInput),
+        finding: &RatedFinding,
+    ) -> Result<(), TrialFailure> {
+        // The search repeats a forced update after its operations, which a counterexample cannot express.
+        if !matches!(change, RemedyChange::ForcedUpdate(_))
+            && let Some(changed) = change.applied_to(kept)
+            && self.shows(&changed, finding, SimTime::ZERO)
+        {
+            return Err(TrialFailure::Rejected);
+        }
+        // Also test the change as a docker command on the running cluster. The other tests have the change from the
+        // start, but here tasks are already placed, and may hold the room that the change needs.
+        if input.takes_settings()
+            && let Some((typed, since)) = self.with_command(kept, change)
+            && self.shows(&typed, finding, since)
+        {
+            let why = "it helps a new cluster, but not the running one";
+            return Err(TrialFailure::RejectedFor(why.to_owned()));
+        }
+        Ok(())
     }
 
     /// Returns a copy of the counterexample `kept` that runs the docker command of a change once the cluster has

@@ -4,6 +4,7 @@
 use crate::run::report::document::{
     Document, DocumentPart, FileLocation, ListItem, Rating, TestCase,
 };
+use crate::run::report::finding::{FindingKind, RatedFinding};
 use crate::run::report::verdict::{CertaintyKind, Verdict};
 use crate::state::message::listed;
 use crate::tools::explore::requirements::requirement::Requirement;
@@ -55,8 +56,19 @@ pub(crate) struct SearchSummary<'r> {
     pub(crate) verdict: &'r Verdict,
     pub(crate) requirements: Vec<RequirementResult<'r>>,
     pub(crate) is_interrupted: bool,
-    /// What has broken, and what the search has tried.
-    pub(crate) parts: Vec<DocumentPart>,
+    /// What is wrong without any failure or operation.
+    pub(crate) problems: Vec<ListItem>,
+    pub(crate) violations: Vec<ListItem>,
+    /// The chains of causes and the remedies, unless they stand with their violations.
+    pub(crate) causes: Vec<ListItem>,
+    pub(crate) remedies: Vec<ListItem>,
+    /// The paragraphs that say what the search has tried.
+    pub(crate) scope: Vec<String>,
+}
+
+/// Whether a finding that violates no requirement is one of the scenario's problems.
+pub(crate) fn is_problem(finding: &RatedFinding) -> bool {
+    finding.fails && finding.kind != FindingKind::DataLeftBehind
 }
 
 /// Returns the list item for the requirements that only rare ties and timings break. None if `titles` is empty.
@@ -77,7 +89,24 @@ impl RequirementResult<'_> {
 
 impl SearchSummary<'_> {
     /// Returns the report. `file` is the path of the scenario.
-    pub(crate) fn document(self, file: &str) -> Document {
+    pub(crate) fn document(mut self, file: &str, extent: Extent) -> Document {
+        let section = |heading: Option<&str>, items: &mut Vec<ListItem>| {
+            let is_shown = !items.is_empty() && (heading.is_none() || extent.has_details);
+            let heading = heading.map(|it| DocumentPart::Heading(it.to_owned()));
+            let list = DocumentPart::List(std::mem::take(items));
+            heading.into_iter().chain([list]).filter(move |_| is_shown)
+        };
+        let is_listed = |finding: &RatedFinding| {
+            let mut broken = self.requirements.iter().filter(|it| it.is_broken());
+            is_problem(finding) || broken.any(|it| it.requirement.is_violated_by(finding))
+        };
+        let parts = section(None, &mut self.problems)
+            .chain(section(None, &mut self.violations))
+            .chain(section(Some("Causes in the worst runs"), &mut self.causes))
+            .chain(self.verdict.other_findings(is_listed, extent.has_details))
+            .chain(section(Some("What helps"), &mut self.remedies))
+            .chain(self.scope.drain(..).map(DocumentPart::Paragraph));
+        let parts = parts.collect();
         self.verdict.append_to(Document {
             headline: self.headline(),
             cases: self.cases(file),
@@ -87,7 +116,7 @@ impl SearchSummary<'_> {
                 Rating::Good
             },
             title: self.title,
-            parts: self.parts,
+            parts,
         })
     }
 

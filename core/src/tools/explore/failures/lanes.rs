@@ -5,13 +5,15 @@
 
 use std::ops::Range;
 
-use super::cases::combinations;
+use super::cases::{CaseList, combinations};
 use super::check::Check;
 use super::initial_states::InitialStates;
 use super::player::{CaseProgress, CheckPlayer};
 use super::random_runs::RandomCases;
 use crate::base::collections::{BTreeMap, CollectTree as _, FlatMap, StableSort as _};
+use crate::base::diagnostic::Diagnostics;
 use crate::base::rng::Stream;
+use crate::run::scenario::ParsedScenario;
 use crate::tools::explore::requirements::fault::{Case, Kind, Mishap, Target, TimedFault};
 use crate::tools::explore::scheduler::GoOn;
 use crate::tools::explore::scheduler::rounds::{
@@ -61,12 +63,6 @@ impl CaseLanes {
             Some(&lane) => self.scheduler.granted_count(lane),
             None => 0,
         }
-    }
-
-    /// Returns the `finish_count` for the test of a fix, if the user has set no limit. A fix can multiply the choices, as
-    /// more managers do, so its test may only take twice the runs of this check.
-    pub(crate) fn trial_finish_count(&self) -> Option<usize> {
-        self.finish_count.map(|_| 2 * self.scheduler.spent_count())
     }
 
     /// Whether the runs have not reached for any of the cases with several faults.
@@ -239,6 +235,18 @@ impl Check {
             let played = numbers.map(|it| self.play_turn(&mut player, it)).collect();
             self.add_turns(played);
         }
+    }
+
+    /// Begins the same check on a scenario that has a fix. A fix can multiply the choices, as more managers do. So if the
+    /// user has set no limit, the new check may only take twice the runs of this one to try them all.
+    pub(crate) fn begin_again(&self, scenario: &ParsedScenario) -> Result<Self, Diagnostics> {
+        let (options, draws) = (self.options.budget.into(), self.draws.as_ref());
+        let asked = draws.and_then(|it| it.random.budget.asked);
+        let mut check = Self::begin(scenario, &options, &self.search, CaseList::Current, asked)?;
+        if let Some(draws) = draws.filter(|it| it.finish_count.is_some()) {
+            check.lift_limit(2 * draws.scheduler.spent_count());
+        }
+        Ok(check)
     }
 
     /// Lets the check exceed its limit: to give each failure its random runs, and to try every choice if `finish_count`

@@ -43,15 +43,8 @@ impl Findings {
         let (case, monitored) = (recipe.case(), &self.check.requirements[requirement]);
         let failures: Vec<String> = case.faults.iter().map(|it| it.mishap.to_string()).collect();
         let mut scenario = self.check.scenario(&case);
-        recipe.fix_draws(&mut scenario);
-        scenario.expectations = monitored.expectation.iter().cloned().collect();
-        scenario.title = (!failures.is_empty()).then(|| failures.join(", "));
-        // Drop the variants, because the search did not run them.
-        scenario.variants.clear();
-        scenario.description = Some(format!(
-            "What this breaks: {}",
-            monitored.requirement.title()
-        ));
+        let (expectation, title) = (monitored.expectation.clone(), monitored.requirement.title());
+        recipe.keep_in(&mut scenario, &failures, (expectation, &title));
         scenario
     }
 

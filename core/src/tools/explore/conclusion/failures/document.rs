@@ -8,12 +8,11 @@ use super::odds::WayIndex;
 use crate::base::collections::{FlatMap, FlatSet};
 use crate::base::time::{briefly, format_duration};
 use crate::run::report::certainty::grouped;
-use crate::run::report::document::{Document, DocumentPart, ListItem, Rating};
-use crate::run::report::finding::{FindingKind, RatedFinding};
+use crate::run::report::document::{Document, ListItem, Rating};
 use crate::run::report::problems::ProblemSeverity;
 use crate::state::message::{NAME_COUNT_MAX, listed};
 use crate::tools::explore::conclusion::report::{
-    Extent, RequirementResult, SearchSummary, rare_item,
+    Extent, RequirementResult, SearchSummary, is_problem, rare_item,
 };
 use crate::tools::explore::requirements::fault::{Kind, Mishap};
 use crate::tools::explore::requirements::requirement::Requirement;
@@ -177,44 +176,12 @@ fn failures(findings: &Findings, extent: Extent) -> Vec<ListItem> {
 
 /// The findings as a document. `file` is the path of the scenario.
 pub fn document(findings: &Findings, file: &str, extent: Extent) -> Document {
-    let mut parts = Vec::new();
-    let problems = problems(findings, extent);
-    if !problems.is_empty() {
-        parts.push(DocumentPart::List(problems));
-    }
-    let items = failures(findings, extent);
-    if !items.is_empty() {
-        parts.push(DocumentPart::List(items));
-    }
-    let is_reported = |it: &RatedFinding| {
-        let mut broken = findings.promises.iter().filter(|it| !it.ways.is_empty());
-        // A finding is already shown if it violates a requirement. Other failing findings, except lost data, are shown
-        // among the scenario's problems.
-        broken.any(|one| one.promise.is_violated_by(it))
-            || it.fails && it.kind != FindingKind::DataLeftBehind
-    };
-    if extent.has_details {
-        parts.extend(chains(findings, &is_reported, extent));
-    }
-    parts.extend(
-        findings
-            .verdict
-            .other_findings(is_reported, extent.has_details),
-    );
-
-    if extent.has_details {
-        let remedies: Vec<ListItem> = remedies(findings);
-        if !remedies.is_empty() {
-            parts.push(DocumentPart::Heading("What helps".to_owned()));
-            parts.push(DocumentPart::List(remedies));
-        }
-        parts.push(DocumentPart::Paragraph(tried(findings)));
-    }
+    let mut scope = Vec::from_iter(extent.has_details.then(|| tried(findings)));
     if findings.runs.len() == 2 && (extent.has_details || findings.hold()) {
-        parts.push(DocumentPart::Paragraph(
+        scope.push(
             "Only single failures were tried. `--depth 2` also tries one operation after another."
                 .to_owned(),
-        ));
+        );
     }
     let requirements = findings
         .promises
@@ -240,22 +207,19 @@ pub fn document(findings: &Findings, file: &str, extent: Extent) -> Document {
         verdict: &findings.verdict,
         requirements: requirements.collect(),
         is_interrupted: findings.missing > 0,
-        parts,
+        problems: problems(findings, extent),
+        violations: failures(findings, extent),
+        causes: chains(findings, extent),
+        remedies: remedies(findings),
+        scope,
     };
-    summary.document(file)
+    summary.document(file, extent)
 }
 
 /// Lists the chains of causes of the findings that violate a requirement.
-fn chains(
-    findings: &Findings,
-    is_violation: &dyn Fn(&RatedFinding) -> bool,
-    extent: Extent,
-) -> Vec<DocumentPart> {
-    let all = findings
-        .verdict
-        .findings
-        .iter()
-        .filter(|it| is_violation(it));
+fn chains(findings: &Findings, extent: Extent) -> Vec<ListItem> {
+    let all = findings.verdict.findings.iter();
+    let all = all.filter(|it| is_problem(it) || findings.violated_by(it).is_some());
     let mut items = Vec::new();
     for chain in all.filter_map(|it| it.cause.as_ref()) {
         let item = ListItem::new(format!("{}.", chain.message)).with(chain.part_lines());
@@ -264,13 +228,7 @@ fn chains(
             items.push(item);
         }
     }
-    if items.is_empty() {
-        return Vec::new();
-    }
-    vec![
-        DocumentPart::Heading("Causes in the worst runs".to_owned()),
-        DocumentPart::List(items),
-    ]
+    items
 }
 
 /// What is wrong without any failure.

@@ -1,26 +1,24 @@
-//! Checks again with each change that may remove a finding of a check.
+//! The remedies of a check: what has led to a finding, the check with a change, and the released form of the result.
 
 use serde::Serialize;
 
 use super::causes::groups;
 use super::findings::Findings;
-use crate::run::report::finding::{Advice, FindingKind, RatedFinding, trial_lines};
+use crate::base::collections::FlatSet;
+use crate::run::report::finding::{Advice, RatedFinding, trial_lines};
 use crate::run::report::verdict::{Certainty, Verdict};
 use crate::run::scenario::ParsedScenario;
+use crate::run::simulation::Budget;
 use crate::state::message::Message;
-use crate::tools::explore::conclusion::remedies::SearchedCluster;
-use crate::tools::explore::failures::cases::CaseList;
+use crate::swarm::Swarm;
+use crate::tools::explore::conclusion::remedies::{RemedySearch, try_changes, try_remedies};
+use crate::tools::explore::conclusion::{FullRequest, ReportRequest};
 use crate::tools::explore::failures::check::Check;
-use crate::tools::explore::failures::lanes::CaseLanes;
 use crate::tools::explore::failures::player::CheckPlayer;
-use crate::tools::explore::requirements::requirement::Requirement;
+use crate::tools::explore::operations::tree::Coverage;
+use crate::tools::explore::requirements::requirement::{MonitoredRequirement, Requirement};
 use crate::tools::explore::scheduler::GoOn;
-use crate::tools::remedy::{
-    RemedyChange, RemedyInput, RemedyNeed, ScenarioInput, TrialFailure, Trials,
-};
-
-/// Remedies are tested for this many of the worst findings.
-const FINDING_COUNT_MAX: usize = 3;
+use crate::tools::remedy::{RemedyChange, RemedyNeed, ScenarioInput, TrialFailure};
 
 /// The changes that were tested against a violated requirement.
 #[derive(Clone, Debug, Serialize)]
@@ -68,24 +66,25 @@ impl Findings {
     /// Tests changes against the worst findings, and puts them into [`Self::remedies`]. A change is tested by the whole
     /// check, with the same options.
     pub fn try_remedies(&mut self, go_on: GoOn<'_>) {
-        let mut worst: Vec<RatedFinding> = Vec::new();
-        for effect in groups(self).iter().flat_map(|it| &it.effects) {
-            let finding = self
-                .verdict
-                .findings
-                .iter()
-                .find(|it| effect.requirement.is_reported_as(it));
-            worst.extend(
-                finding
-                    .filter(|it| worst.len() < FINDING_COUNT_MAX && !worst.contains(it))
-                    .cloned(),
-            );
-        }
-        for finding in &worst {
-            self.note_trials(
-                finding,
-                self.trials(&ScenarioInput, RemedyNeed::of(finding), go_on),
-            );
+        self.add_remedies(&FullRequest(Some(go_on)));
+    }
+
+    pub(crate) fn add_remedies(&mut self, request: &impl ReportRequest) {
+        for tested in try_remedies(self, request) {
+            let (found, trials) = (tested.advice().cloned(), tested.trials);
+            let is_meant = |it: &RatedFinding| it.id == tested.finding.id;
+            (self.verdict).note_trial(&is_meant, found.as_ref(), &trials.rejected);
+            if let Some(promise) = tested.requirement
+                && (found.is_some() || !trials.rejected.is_empty() || !trials.untried.is_empty())
+            {
+                self.remedies.push(CheckRemedy {
+                    promise,
+                    certainty: found.as_ref().and_then(|it| it.certainty),
+                    found,
+                    rejected: trials.rejected,
+                    untried: trials.untried,
+                });
+            }
         }
     }
 
@@ -108,7 +107,9 @@ impl Findings {
             client: Some(client),
             ..RemedyNeed::of(finding)
         };
-        let found = self.trials(&ScenarioInput, need, &|_, _| true).found;
+        let found = try_changes(self, &ScenarioInput, need, &|_, _| true)?
+            .trials
+            .found;
         // A `ClientRemedy` has no field for side effects, so reject a change that adds findings.
         let (change, _) = found.filter(|(_, advice)| advice.adds.is_empty())?;
         let RemedyChange::Client {
@@ -160,144 +161,85 @@ impl Findings {
             .iter()
             .position(|it| !it.ways.is_empty() && it.promise.is_violated_by(finding))
     }
+}
 
-    /// Returns the index of the broken requirement for which `finding` is the main finding, the one that carries its
-    /// ID.
-    fn reported_as(&self, finding: &RatedFinding) -> Option<usize> {
-        self.promises
-            .iter()
-            .position(|it| it.promise.is_reported_as(finding))
+impl RemedySearch for Findings {
+    fn subject(&self) -> Option<(&ParsedScenario, Budget)> {
+        (self.missing == 0).then_some((&self.check.given, self.check.options.budget))
     }
 
-    /// Tests changes that may remove one finding of the verdict.
-    pub(crate) fn trials<'n>(
+    fn verdict(&self) -> &Verdict {
+        &self.verdict
+    }
+
+    fn run_count_max(&self) -> usize {
+        self.check.search.run_count_max
+    }
+
+    fn broken(&self) -> Vec<(usize, &MonitoredRequirement)> {
+        let listed = groups(self).into_iter().flat_map(|it| it.effects);
+        let (all, mut seen) = (0..self.promises.len(), FlatSet::new());
+        let indexes = listed.map(|it| it.worst.0).chain(all);
+        let broken = indexes.filter(|&it| self.promises[it].broken > 0 && seen.insert(it));
+        broken
+            .map(|it| (it, &self.check.requirements[it]))
+            .collect()
+    }
+
+    fn always_breaks(&self, index: usize) -> bool {
+        self.promises[index].ways[0].mishaps.is_empty() && self.odds_of((index, 0)).is_none()
+    }
+
+    fn cause<'n>(
         &'n self,
-        input: &dyn RemedyInput,
-        mut need: RemedyNeed<'n>,
-        go_on: GoOn<'_>,
-    ) -> Trials {
-        let Some(cluster) =
-            SearchedCluster::new(input, &self.check.given, self.check.options.budget)
-                .filter(|_| self.missing == 0)
-        else {
-            return Trials::default();
+        need: &mut RemedyNeed<'n>,
+        index: Option<usize>,
+        settled: &Swarm,
+    ) -> Option<ParsedScenario> {
+        let mut services = settled.kernel.store.services();
+        need.has_update |=
+            need.finding.cause.is_none() && services.any(|it| it.update_status.is_some());
+        let Some(index) = index else {
+            return self.kept_origin(need.finding);
         };
-        let (finding, index) = (need.finding, self.reported_as(need.finding));
-        if let Some(index) = index {
-            let ways = &self.promises[index].ways;
-            // Try no remedy for an expectation that always fails even without a failure. That is a mistake in the
-            // scenario, which `swarmlab run` explains.
-            if finding.kind == FindingKind::Expected
-                && ways[0].mishaps.is_empty()
-                && self.odds_of((index, 0)).is_none()
-            {
-                return Trials::default();
-            }
-            need.claim = self.check.requirements[index].claim();
-            need.lost = ways
-                .iter()
-                .flat_map(|it| &it.mishaps)
-                .map(|it| it.subject.as_str())
-                .collect();
-            need.has_failure |= !need.lost.is_empty();
-        }
-        if finding.cause.is_none() {
-            need.has_update = cluster
-                .settled
-                .swarm()
-                .kernel
-                .store
-                .services()
-                .any(|it| it.update_status.is_some());
-        }
-        let kept = match index {
-            Some(index) => self.kept(index, self.reported_way(index)),
-            None => self.kept_origin(finding),
-        };
-        cluster.try_changes(&self.verdict, &need, kept.as_ref(), &mut |changed, _| {
-            self.check_again(changed, index, go_on)
-        })
+        let failures = self.promises[index].ways.iter().flat_map(|it| &it.mishaps);
+        need.lost = failures.map(|it| it.subject.as_str()).collect();
+        need.has_failure |= !need.lost.is_empty();
+        self.kept(index, self.reported_way(index))
     }
 
-    /// Repeats the check on a changed scenario. Stops as soon as the requirement at `index` is violated.
-    fn check_again(
+    fn search_again(
         &self,
-        scenario: &ParsedScenario,
-        index: Option<usize>,
+        (scenario, _): (&ParsedScenario, &RemedyChange),
+        requirement: Option<&Requirement>,
         go_on: GoOn<'_>,
-    ) -> Result<Verdict, TrialFailure> {
-        let (options, draws) = (self.check.options.budget.into(), self.check.draws.as_ref());
-        let random_count = draws.and_then(|it| it.random.budget.asked);
-        let mut check = Check::begin(
-            scenario,
-            &options,
-            &self.check.search,
-            CaseList::Current,
-            random_count,
-        )
-        .or(Err(TrialFailure::Rejected))?;
-        if let Some(finish_count) = draws.and_then(CaseLanes::trial_finish_count) {
-            check.lift_limit(finish_count);
-        }
-        let index = index.and_then(|index| {
-            check
-                .requirements
-                .iter()
-                .position(|it| it.requirement == self.promises[index].promise)
-        });
+    ) -> Result<(Verdict, Option<Coverage>), TrialFailure> {
+        let mut check = (self.check.begin_again(scenario)).or(Err(TrialFailure::Rejected))?;
+        let index = (check.requirements.iter()).position(|it| Some(&it.requirement) == requirement);
+        let judge = |breaks: bool, number, count| {
+            if breaks {
+                return Err(TrialFailure::Rejected);
+            }
+            go_on(number, count)
+                .then_some(())
+                .ok_or(TrialFailure::Untried)
+        };
         let mut player = CheckPlayer::default();
         while let Some(turns) = check.turns() {
-            let played = turns
-                .clone()
-                .map(|number| match check.play_turn(&mut player, number) {
-                    progress if index.is_some_and(|it| progress.breaks(it)) => {
-                        Err(TrialFailure::Rejected)
-                    }
-                    progress => go_on(number, turns.end)
-                        .then_some(progress)
-                        .ok_or(TrialFailure::Untried),
-                });
+            let played = turns.clone().map(|number| {
+                let progress = check.play_turn(&mut player, number);
+                let breaks = index.is_some_and(|it| progress.breaks(it));
+                judge(breaks, number, turns.end).map(|()| progress)
+            });
             check.add_turns(played.collect::<Result<_, _>>()?);
         }
         let mut results = vec![None; check.cases.len()];
         for number in check.play_order() {
             let result = player.observe(&check, &check.cases[number]);
-            if result
-                .broken
-                .iter()
-                .any(|(broken, _)| Some(*broken) == index)
-            {
-                return Err(TrialFailure::Rejected);
-            } else if !go_on(number, results.len()) {
-                return Err(TrialFailure::Untried);
-            }
+            let breaks = result.broken.iter().any(|it| Some(it.0) == index);
+            judge(breaks, number, results.len())?;
             results[number] = Some(result);
         }
-        Ok(check.findings_without_odds(results).verdict)
-    }
-
-    /// Puts the changes that were tried against a finding into its verdict and into [`Self::remedies`].
-    pub(crate) fn note_trials(&mut self, finding: &RatedFinding, trials: Trials) {
-        let Trials {
-            found,
-            rejected,
-            untried,
-        } = trials;
-        let found = found.map(|(_, advice)| advice);
-        self.verdict
-            .note_trial(&|it| it.id == finding.id, found.as_ref(), &rejected);
-        if let Some(requirement) = self
-            .reported_as(finding)
-            .filter(|_| found.is_some() || !rejected.is_empty() || !untried.is_empty())
-        {
-            let certainty = found.as_ref().and_then(|it| it.certainty);
-            self.remedies.push(CheckRemedy {
-                promise: requirement,
-                found,
-                certainty,
-                rejected,
-                untried,
-            });
-        }
+        Ok((check.findings_without_odds(results).verdict, None))
     }
 }

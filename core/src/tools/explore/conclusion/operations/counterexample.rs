@@ -103,21 +103,14 @@ impl SearchSpace {
         } else {
             branch.run.moment().time
         };
-        let mut scenario = self.scenario.edited(|it| {
-            it.title = (!title.is_empty()).then(|| title.join(", "));
-            recipe.fix_draws(it);
-            let broken = monitored
-                .claim()
-                .map_or(monitored.requirement.to_string(), |it| {
-                    it.message().masked(&self.scenario.mask).to_string()
-                });
-            it.variants.clear();
-            it.description = Some(format!("What this breaks: {broken}"));
-            it.until = Some(until);
-            it.expectations = kept_expectation(monitored, &operations)
-                .into_iter()
-                .collect();
-        });
+        let broken = monitored
+            .claim()
+            .map_or(monitored.requirement.to_string(), |it| {
+                it.message().masked(&self.scenario.mask).to_string()
+            });
+        let mut scenario = self.scenario.edited(|it| it.until = Some(until));
+        let expectation = kept_expectation(monitored, &operations);
+        recipe.keep_in(&mut scenario, &title, (expectation, &broken));
         let is_refused = |at| branch.run.failed_lines().iter().any(|it| it.at_ns == at);
         scenario.steps.extend(branch.steps.iter().map(|step| Step {
             fails: is_refused(step.at),

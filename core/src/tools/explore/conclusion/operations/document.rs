@@ -7,43 +7,25 @@ use super::remedy::RemedyTrial;
 use crate::base::collections::StableSort as _;
 use crate::base::time::format_duration;
 use crate::run::report::certainty::grouped;
-use crate::run::report::document::{Document, DocumentPart, ListItem, Rating, text};
-use crate::run::report::finding::RatedFinding;
+use crate::run::report::document::{Document, ListItem, Rating, text};
 use crate::state::context::Ties;
 use crate::state::message::listed;
 use crate::tools::explore::conclusion::counterexample::Counterexample;
 use crate::tools::explore::conclusion::report::{
-    Extent, RequirementResult, SearchSummary, rare_item,
+    Extent, RequirementResult, SearchSummary, is_problem, rare_item,
 };
 use crate::tools::explore::requirements::requirement::Requirement;
 
 impl SequenceFindings {
     /// The report. `file` is the path of the scenario.
     pub fn document(&self, file: &str, extent: Extent) -> Document {
-        let has_counterexample = |it: &RatedFinding| {
-            let mut counterexamples = self
-                .requirements
-                .iter()
-                .filter(|it| it.counterexample.is_some());
-            counterexamples.any(|counterexample| counterexample.requirement.is_violated_by(it))
-        };
         let verdict = &self.verdict;
-        let others = verdict
-            .findings
-            .iter()
-            .filter(|it| it.fails && !has_counterexample(it));
-        let mut items = verdict.error_items();
-        items.extend(others.map(|it| ListItem::judged(Rating::Bad, &it.text)));
-        items.extend(self.counterexamples(extent));
-        let mut parts = Vec::from_iter((!items.is_empty()).then_some(DocumentPart::List(items)));
-        parts.extend(
-            verdict.other_findings(|it| it.fails || has_counterexample(it), extent.has_details),
-        );
-        parts.push(DocumentPart::Paragraph(if extent.has_details {
-            self.tried()
-        } else {
-            self.covered()
-        }));
+        let others = verdict.findings.iter().filter(|finding| {
+            let mut broken = self.requirements.iter().filter(|it| it.certainty.is_none());
+            is_problem(finding) && !broken.any(|it| it.requirement.is_violated_by(finding))
+        });
+        let mut problems = verdict.error_items();
+        problems.extend(others.map(|it| ListItem::judged(Rating::Bad, &it.text)));
         let requirements = self.requirements.iter().map(|it| RequirementResult {
             requirement: &it.requirement,
             is_tested: it.is_tested,
@@ -63,9 +45,17 @@ impl SequenceFindings {
             verdict,
             requirements: requirements.collect(),
             is_interrupted: self.is_interrupted,
-            parts,
+            problems,
+            violations: self.counterexamples(extent),
+            causes: Vec::new(),
+            remedies: Vec::new(),
+            scope: vec![if extent.has_details {
+                self.tried()
+            } else {
+                self.covered()
+            }],
         };
-        summary.document(file)
+        summary.document(file, extent)
     }
 
     /// Lists the broken requirements. A short report has one line for the built-in ones that no random run has broken.

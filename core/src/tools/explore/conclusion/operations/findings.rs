@@ -16,7 +16,7 @@ use crate::state::context::Ties;
 use crate::state::message::check;
 use crate::state::message::finding::after_operations;
 use crate::tools::explore::conclusion::chains::{self, FindingOrigin};
-use crate::tools::explore::conclusion::counterexample::Counterexample;
+use crate::tools::explore::conclusion::counterexample::{Counterexample, FindingDetails};
 use crate::tools::explore::conclusion::report::Extent;
 use crate::tools::explore::conclusion::{conclude_in_full, leading_findings};
 use crate::tools::explore::operations::batch::SequenceBatch;
@@ -92,6 +92,16 @@ impl SequenceFindings {
     /// Whether the search passes: no sequence breaks anything, the scenario has no errors, and nothing interrupted it.
     pub const fn hold(&self) -> bool {
         self.verdict.passes
+    }
+
+    /// Copies each counterexample and its odds to the findings that violate its requirement.
+    pub fn note_odds(&mut self) {
+        for finding in self.requirements.iter().filter(|it| !it.is_outline) {
+            if let Some(counterexample) = &finding.counterexample {
+                FindingDetails::of(counterexample, &finding.requirement)
+                    .attach(&mut self.verdict, &finding.requirement);
+            }
+        }
     }
 
     /// The requirements that break, with their indexes, in the order of reports.

@@ -1,4 +1,5 @@
-//! Searches again with each change that may remove a finding.
+//! The remedies of a search for sequences: what has led to a finding, the search with a change, and the released form of
+//! the result.
 
 use serde::Serialize;
 
@@ -6,23 +7,24 @@ use super::findings::SequenceFindings;
 use crate::base::time::{MINUTE, SimTime};
 use crate::run::report::finding::{Advice, RatedFinding, trial_lines};
 use crate::run::report::mask::ValueMask;
-use crate::run::report::verdict::Certainty;
+use crate::run::report::verdict::{Certainty, Verdict};
 use crate::run::scenario::{Operation, OperationKind, ParsedScenario};
-use crate::run::simulation::RunOptions;
+use crate::run::simulation::{Budget, RunOptions};
+use crate::swarm::Swarm;
 use crate::tools::batch::BatchInput;
-use crate::tools::explore::conclusion::counterexample::{Counterexample, FindingDetails};
-use crate::tools::explore::conclusion::remedies::SearchedCluster;
+use crate::tools::explore::conclusion::ReportRequest;
+use crate::tools::explore::conclusion::counterexample::Counterexample;
+use crate::tools::explore::conclusion::remedies::{
+    FindingTrials, RemedySearch, try_changes, try_remedies,
+};
 use crate::tools::explore::conclusion::report::Extent;
 use crate::tools::explore::operations::batch::SequenceBatch;
 use crate::tools::explore::operations::play::{SequencePlayer, SequenceResult};
 use crate::tools::explore::operations::space::SearchSpace;
 use crate::tools::explore::operations::tree::Coverage;
+use crate::tools::explore::requirements::requirement::{MonitoredRequirement, Requirement};
 use crate::tools::explore::scheduler::GoOn;
-use crate::tools::rehearse::next_second;
-use crate::tools::remedy::{RemedyChange, RemedyInput, RemedyNeed, ScenarioInput, TrialFailure};
-
-/// Remedies are tested for at least this many findings, and for more if `--runs` has room for a search for each.
-const FINDING_COUNT_MIN: usize = 3;
+use crate::tools::remedy::{RemedyChange, RemedyNeed, ScenarioInput, TrialFailure};
 
 /// The changes that were tried against a finding.
 #[derive(Clone, Debug, Default, Serialize)]
@@ -71,6 +73,27 @@ impl RemedyTrial {
     fn advice(&self) -> Option<&Advice> {
         self.found.as_ref().map(|it| &it.advice)
     }
+
+    fn of(tested: FindingTrials) -> Self {
+        let found = tested.trials.found.and_then(|(change, advice)| {
+            Some(TestedRemedy {
+                what: advice.what.clone(),
+                command: advice.command.clone(),
+                stack_line: advice.stack_line.clone(),
+                costs: advice.costs.clone(),
+                assumes: advice.assumes.clone(),
+                coverage: tested.coverage?,
+                certainty: advice.certainty?,
+                change: (change, tested.idle_at),
+                advice,
+            })
+        });
+        Self {
+            found,
+            rejected: tested.trials.rejected,
+            untried: tested.trials.untried,
+        }
+    }
 }
 
 impl TestedRemedy {
@@ -90,55 +113,28 @@ impl TestedRemedy {
 }
 
 impl SequenceFindings {
-    /// Copies each counterexample and its odds to the findings that violate its requirement.
-    pub fn note_odds(&mut self) {
-        for finding in self.requirements.iter().filter(|it| !it.is_outline) {
-            if let Some(counterexample) = &finding.counterexample {
-                FindingDetails::of(counterexample, &finding.requirement)
-                    .attach(&mut self.verdict, &finding.requirement);
-            }
-        }
-    }
-
     /// Takes the result of [`SequenceBatch::remedy`] for each requirement.
     pub fn set_remedies(&mut self, remedies: Vec<Option<RemedyTrial>>) {
         for (index, remedy) in remedies.into_iter().enumerate() {
-            if let Some(finding) = self.finding_of(index).filter(|_| remedy.is_some()).cloned() {
-                self.note_trials(&finding, remedy);
+            if let Some((finding, trial)) = self.finding_of(index).cloned().zip(remedy) {
+                self.note_trial(&finding, Some(index), trial);
             }
         }
     }
 
-    /// Records the changes that were tried against a finding, both in the verdict and on the requirement that it
-    /// violates.
-    pub(crate) fn note_trials(&mut self, finding: &RatedFinding, trial: Option<RemedyTrial>) {
-        if let Some(trial) = &trial {
-            self.verdict
-                .note_trial(&|it| it.id == finding.id, trial.advice(), &trial.rejected);
-        }
-        if let Some(index) = self.reported_as(finding) {
-            self.requirements[index].remedy = trial;
+    /// Records the changes that were tried against a finding, both in the verdict and on its requirement.
+    fn note_trial(&mut self, finding: &RatedFinding, index: Option<usize>, trial: RemedyTrial) {
+        (self.verdict).note_trial(&|it| it.id == finding.id, trial.advice(), &trial.rejected);
+        if let Some(index) = index {
+            self.requirements[index].remedy = Some(trial);
         }
     }
 
     /// Returns the finding of the requirement with an index, if that is violated.
-    pub(crate) fn finding_of(&self, index: usize) -> Option<&RatedFinding> {
-        let violated = self
-            .requirements
-            .get(index)
-            .filter(|it| it.counterexample.is_some())?;
-        self.verdict
-            .findings
-            .iter()
-            .find(|it| violated.requirement.is_reported_as(it))
-    }
-
-    /// Returns the index of the broken requirement for which `finding` is the main finding, the one that carries its
-    /// ID.
-    fn reported_as(&self, finding: &RatedFinding) -> Option<usize> {
-        self.requirements
-            .iter()
-            .position(|it| it.counterexample.is_some() && it.requirement.is_reported_as(finding))
+    fn finding_of(&self, index: usize) -> Option<&RatedFinding> {
+        let violated = (self.requirements.get(index)).filter(|it| it.counterexample.is_some())?;
+        let mut findings = self.verdict.findings.iter();
+        findings.find(|it| violated.requirement.is_reported_as(it))
     }
 }
 
@@ -150,126 +146,119 @@ impl SequenceBatch {
         index: usize,
         go_on: GoOn<'_>,
     ) -> Option<RemedyTrial> {
-        let count = (self.space.search.run_count_max / findings.coverage.runs.max(1))
-            .max(FINDING_COUNT_MIN);
-        let has_runs = !findings
-            .ranked()
-            .iter()
-            .skip(count)
-            .any(|(other, ..)| *other == index);
-        self.trials(
-            &ScenarioInput,
-            findings,
-            findings.finding_of(index)?,
-            &|done, all| has_runs && go_on(done, all),
-        )
+        let (space, need) = (&self.space, RemedyNeed::of(findings.finding_of(index)?));
+        let search = SearchedSequences { space, findings };
+        try_changes(&search, &ScenarioInput, need, go_on).map(RemedyTrial::of)
     }
 
-    /// Tests changes against a finding of the search.
-    pub(crate) fn trials(
+    pub(crate) fn add_remedies(
         &self,
-        input: &dyn RemedyInput,
-        findings: &SequenceFindings,
-        finding: &RatedFinding,
-        go_on: GoOn<'_>,
-    ) -> Option<RemedyTrial> {
-        let (space, index) = (&self.space, findings.reported_as(finding));
-        let counterexample = index.and_then(|it| findings.requirements[it].counterexample.as_ref());
-        // Try no remedy for a requirement that always fails in the set-up. That is a mistake in the scenario, which
-        // `swarmlab run` explains.
-        let is_of_setup = counterexample.is_some_and(|it| {
-            it.steps.len() == 1 && it.steps[0].faults.is_empty() && it.odds.is_none()
-        });
-        if is_of_setup || findings.is_interrupted || !space.search.tries_remedies {
-            return None;
+        findings: &mut SequenceFindings,
+        request: &impl ReportRequest,
+    ) {
+        let space = &self.space;
+        for tested in try_remedies(&SearchedSequences { space, findings }, request) {
+            let (finding, index) = (tested.finding.clone(), tested.requirement);
+            findings.note_trial(&finding, index, RemedyTrial::of(tested));
         }
-        let mut need =
-            counterexample.map_or_else(|| RemedyNeed::of(finding), |it| need_of(finding, it));
-        need.claim = index.and_then(|it| space.requirements[it].claim());
-        let (cluster, mut coverage) = (
-            SearchedCluster::new(input, &space.given, space.search.budget)?,
-            findings.coverage,
-        );
-        let trials = cluster.try_changes(
-            &findings.verdict,
-            &need,
-            counterexample.map(|it| &it.kept),
-            &mut |changed, change| {
-                let again = self.search_again(changed, change, index, go_on)?;
-                coverage = again.coverage;
-                Ok(again.verdict)
-            },
-        );
-        let found = trials.found.and_then(|(change, advice)| {
-            let Advice {
-                what,
-                command,
-                stack_line,
-                costs,
-                assumes,
-                certainty,
-                ..
-            } = advice.clone();
-            let change = (change, next_second(&cluster.settled));
-            Some(TestedRemedy {
-                what,
-                command,
-                stack_line,
-                costs,
-                assumes,
-                coverage,
-                certainty: certainty?,
-                change,
-                advice,
-            })
-        });
-        Some(RemedyTrial {
-            found,
-            rejected: trials.rejected,
-            untried: trials.untried,
+    }
+}
+
+struct SearchedSequences<'s> {
+    space: &'s SearchSpace,
+    findings: &'s SequenceFindings,
+}
+
+impl SearchedSequences<'_> {
+    fn counterexample(&self, index: usize) -> Option<&Counterexample> {
+        let finding = &self.findings.requirements[index];
+        (finding.counterexample.as_ref()).filter(|_| !finding.is_outline)
+    }
+}
+
+impl RemedySearch for SearchedSequences<'_> {
+    fn subject(&self) -> Option<(&ParsedScenario, Budget)> {
+        let SearchSpace { given, search, .. } = self.space;
+        (search.tries_remedies && !self.findings.is_interrupted).then_some((given, search.budget))
+    }
+
+    fn verdict(&self) -> &Verdict {
+        &self.findings.verdict
+    }
+
+    fn run_count_max(&self) -> usize {
+        self.space.search.run_count_max
+    }
+
+    fn broken(&self) -> Vec<(usize, &MonitoredRequirement)> {
+        let ranked = self.findings.ranked();
+        let repeated = ranked.iter().filter_map(|it| it.1.repeats);
+        let indexes = ranked.iter().map(|it| it.0).chain(repeated);
+        let broken = indexes.filter(|&it| self.counterexample(it).is_some());
+        broken
+            .map(|it| (it, &self.space.requirements[it]))
+            .collect()
+    }
+
+    fn always_breaks(&self, index: usize) -> bool {
+        self.counterexample(index).is_some_and(|it| {
+            it.steps.len() == 1 && it.steps[0].faults.is_empty() && it.odds.is_none()
         })
     }
 
-    /// Repeats the search on a changed scenario. Stops as soon as the requirement at `index` is violated.
+    fn cause<'n>(
+        &'n self,
+        need: &mut RemedyNeed<'n>,
+        index: Option<usize>,
+        _: &Swarm,
+    ) -> Option<ParsedScenario> {
+        use OperationKind::{Outage, Rollback, Run, Update};
+        let counterexample = self.counterexample(index?)?;
+        let Counterexample { steps, played, .. } = counterexample;
+        let outages = played.iter().filter(|it| it.kind == Outage);
+        let faults = steps.iter().flat_map(|it| &it.faults);
+        need.lost = outages.map(|it| it.subject.as_str()).collect();
+        need.lost
+            .extend(faults.map(|it| it.mishap.subject.as_str()));
+        need.others = steps[0].placement.keys().map(String::as_str).collect();
+        need.may_repeat = played.iter().any(Operation::is_on_nodes);
+        need.has_failure = need.may_repeat || !need.lost.is_empty();
+        need.has_update = (played.iter()).any(|it| matches!(it.kind, Update | Rollback | Run));
+        Some(counterexample.kept.clone())
+    }
+
     fn search_again(
         &self,
-        scenario: &ParsedScenario,
-        change: &RemedyChange,
-        index: Option<usize>,
+        (scenario, change): (&ParsedScenario, &RemedyChange),
+        requirement: Option<&Requirement>,
         go_on: GoOn<'_>,
-    ) -> Result<SequenceFindings, TrialFailure> {
+    ) -> Result<(Verdict, Option<Coverage>), TrialFailure> {
         let mut space = SearchSpace::new(scenario, &RunOptions::default(), &self.space.search)
             .or(Err(TrialFailure::Rejected))?;
         if let RemedyChange::ForcedUpdate(service) = change {
             space.afterwards = Some(Operation::update(service));
         }
-        let index = index.and_then(|index| {
-            space
-                .requirements
-                .iter()
-                .position(|it| it.requirement == self.space.requirements[index].requirement)
-        });
-        let judge = |batch: &Self, result: &SequenceResult, number: usize| match index {
-            Some(index) if result.broken.contains(&index) => {
-                Err(match &batch.run(number).operations()[..] {
+        let index = (space.requirements.iter()).position(|it| Some(&it.requirement) == requirement);
+        let judge = |batch: &SequenceBatch, result: &SequenceResult, number: usize| {
+            if index.is_some_and(|it| result.broken.contains(&it)) {
+                return Err(match &batch.run(number).operations()[..] {
                     [] => TrialFailure::Rejected,
-                    path => TrialFailure::RejectedFor(format!(
-                        "`{}` still breaks it",
-                        batch.space.name(path)
-                    )),
-                })
+                    path => TrialFailure::RejectedFor(match &batch.space.afterwards {
+                        Some(_) => format!(
+                            "`{}` still breaks it, or that update does",
+                            batch.space.name(path)
+                        ),
+                        None => format!("`{}` still breaks it", batch.space.name(path)),
+                    }),
+                });
             }
-            _ => go_on(
-                number,
-                batch.level().map_or(batch.tree.runs.len(), |it| it.end),
-            )
-            .then_some(())
-            .ok_or(TrialFailure::Untried),
+            let count = batch.level().map_or(batch.tree.runs.len(), |it| it.end);
+            go_on(number, count)
+                .then_some(())
+                .ok_or(TrialFailure::Untried)
         };
-        let (mut batch, mut player) = (
-            Self::of(&BatchInput::default(), ValueMask::default(), space),
-            SequencePlayer::default(),
-        );
+        let mut batch = SequenceBatch::of(&BatchInput::default(), ValueMask::default(), space);
+        let mut player = SequencePlayer::default();
         while let Some(level) = batch.level() {
             let runs = level.map(|number| {
                 let run = batch.play_level(&mut player, number);
@@ -278,45 +267,11 @@ impl SequenceBatch {
             let played = runs.collect::<Result<_, _>>()?;
             batch.add_level(played);
         }
-        let count = batch.tree.runs.len();
-        let results = (0..count).map(|number| {
+        let results = (0..batch.tree.runs.len()).map(|number| {
             let result = batch.result(&mut player, number);
             judge(&batch, &result, number).map(|()| result)
         });
-        Ok(batch.findings_for(&results.collect::<Result<Vec<_>, _>>()?, Extent::BRIEF))
-    }
-}
-
-fn need_of<'n>(finding: &'n RatedFinding, counterexample: &'n Counterexample) -> RemedyNeed<'n> {
-    let faults = counterexample
-        .steps
-        .iter()
-        .flat_map(|it| &it.faults)
-        .map(|it| it.mishap.subject.as_str());
-    let outages = counterexample
-        .played
-        .iter()
-        .filter(|it| it.kind == OperationKind::Outage);
-    let lost: Vec<&str> = outages
-        .map(|it| it.subject.as_str())
-        .chain(faults)
-        .collect();
-    let may_repeat = counterexample.operations().any(Operation::is_on_nodes);
-    RemedyNeed {
-        others: counterexample.steps[0]
-            .placement
-            .keys()
-            .map(String::as_str)
-            .collect(),
-        has_failure: may_repeat || !lost.is_empty(),
-        has_update: counterexample.operations().any(|it| {
-            matches!(
-                it.kind,
-                OperationKind::Update | OperationKind::Rollback | OperationKind::Run
-            )
-        }),
-        lost,
-        may_repeat,
-        ..RemedyNeed::of(finding)
+        let findings = batch.findings_for(&results.collect::<Result<Vec<_>, _>>()?, Extent::BRIEF);
+        Ok((findings.verdict, Some(findings.coverage)))
     }
 }

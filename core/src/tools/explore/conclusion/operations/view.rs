@@ -16,7 +16,6 @@ use crate::tools::explore::operations::SequenceSearch;
 use crate::tools::explore::operations::batch::SequenceBatch;
 use crate::tools::explore::operations::play::{SequencePlayer, SequenceResult};
 use crate::tools::explore::operations::tree::Coverage;
-use crate::tools::remedy::ScenarioInput;
 
 /// A search in progress.
 #[derive(Debug)]
@@ -150,13 +149,7 @@ impl StorySearch {
     /// Tests remedies for the requirement with this index. None if it holds or no remedy can be tested. Call
     /// [`Self::finish`] first.
     pub fn remedy(&self, index: usize) -> Option<RemedyView> {
-        let findings = self.findings.as_ref()?;
-        let trial = self.batch.trials(
-            &ScenarioInput,
-            findings,
-            findings.finding_of(index)?,
-            &|_, _| true,
-        )?;
+        let trial = (self.batch).remedy(self.findings.as_ref()?, index, &|_, _| true)?;
         let applied = trial
             .found
             .as_ref()
