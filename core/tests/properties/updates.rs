@@ -1,7 +1,7 @@
 //! Guarantees of updates in whole scenarios, with random settings, images and faults, as docker
 //! commands.
 //!
-//! `upstream_updater` checks the same guarantees for the updater alone; here the scheduler, agents
+//! `upstream/updater` checks the same guarantees for the updater alone; here the scheduler, agents
 //! and concurrent commands take part.
 
 use std::collections::BTreeSet;

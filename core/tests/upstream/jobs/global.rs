@@ -9,7 +9,7 @@ use swarmlab_core::model::{
 };
 use swarmlab_core::store::Transaction;
 
-use crate::support::{COMPLETE, Jobs, job, job_with, log_driver, node, nodes, spec, task};
+use super::support::{COMPLETE, Jobs, job, job_with, log_driver, node, nodes, spec, task};
 
 const NODES: [NodeId; 3] = [NodeId(0), NodeId(1), NodeId(2)];
 

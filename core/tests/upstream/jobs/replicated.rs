@@ -5,7 +5,7 @@ use swarmlab_core::model::{JobIteration, ServiceMode, TaskState};
 use swarmlab_core::orchestrator::jobs::replicated::{Underflow, reconcile};
 use swarmlab_core::orchestrator::restart::RestartSupervisor;
 
-use crate::support::{COMPLETE, JOB_10_OF_30, Jobs, job, log_driver, slots, task};
+use super::support::{COMPLETE, JOB_10_OF_30, Jobs, job, log_driver, slots, task};
 
 const RUNNING: TaskState = TaskState::Running;
 const SHUTDOWN: TaskState = TaskState::Shutdown;

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use swarmlab_core::model::{RestartCondition, ServiceMode, TaskState};
 use swarmlab_core::time::SECOND;
 
-use crate::support::{COMPLETE, JOB_10_OF_30, Jobs, job, job_with, node, spec, task};
+use super::support::{COMPLETE, JOB_10_OF_30, Jobs, job, job_with, node, spec, task};
 
 const fn replicated(max_concurrent: u64, total_completions: u64) -> ServiceMode {
     ServiceMode::ReplicatedJob {

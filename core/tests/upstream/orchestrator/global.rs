@@ -5,7 +5,7 @@ use std::sync::Arc;
 use swarmlab_core::ids::{NodeId, ServiceId, TaskId};
 use swarmlab_core::model::{Availability, NodeState, RestartCondition, ServiceMode, TaskState};
 
-use crate::support::{Scene, node, policy, service, task};
+use super::support::{Scene, node, policy, service, task};
 
 const ANY: RestartCondition = RestartCondition::Any;
 

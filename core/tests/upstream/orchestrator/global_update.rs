@@ -10,7 +10,7 @@ use swarmlab_core::model::{
 };
 use swarmlab_core::time::MILLISECOND;
 
-use crate::support::{Scene, node, policy, service, task};
+use super::support::{Scene, node, policy, service, task};
 
 const NODES: usize = 3;
 

@@ -8,7 +8,7 @@ use swarmlab_core::model::{
 };
 use swarmlab_core::time::{MILLISECOND, MINUTE};
 
-use crate::support::{Scene, config, obedient, set_restart, spec};
+use super::support::{Scene, config, obedient, set_restart, spec};
 
 fn driver(name: &str) -> Arc<DriverConfig> {
     Arc::new(DriverConfig {

@@ -4,7 +4,7 @@ use swarmlab_core::control;
 use swarmlab_core::model::{ServiceMode, Task, TaskState, UpdateConfig, UpdateOrder, UpdateState};
 use swarmlab_core::time::{MILLISECOND, SECOND};
 
-use crate::support::{Scene, config, obedient, spec};
+use super::support::{Scene, config, obedient, spec};
 
 fn slots_with(scene: &Scene, image: &str) -> Vec<u64> {
     let tasks = scene.live();

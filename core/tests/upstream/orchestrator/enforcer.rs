@@ -10,7 +10,7 @@ use swarmlab_core::model::{
 };
 use swarmlab_core::store::Transaction;
 
-use crate::support::{Scene, node, policy, service, task};
+use super::support::{Scene, node, policy, service, task};
 
 fn offer(tx: &mut Transaction<'_>, node: NodeId, memory_bytes: i64, generic: GenericResource) {
     let resources = Some(Resources {

@@ -9,4 +9,4 @@ mod behaviour;
 mod laws;
 mod replicated;
 mod support;
-mod updater;
+mod update;

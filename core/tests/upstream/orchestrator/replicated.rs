@@ -2,7 +2,7 @@
 
 use swarmlab_core::model::{Availability, NodeState, RestartCondition, ServiceMode, TaskState};
 
-use crate::support::{Scene, node, policy, scale, service, task};
+use super::support::{Scene, node, policy, scale, service, task};
 
 const ANY: RestartCondition = RestartCondition::Any;
 

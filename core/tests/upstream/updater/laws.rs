@@ -10,7 +10,7 @@ use swarmlab_core::model::{
 use swarmlab_core::rng::Stream;
 use swarmlab_core::time::MILLISECOND;
 
-use crate::support::{Scene, set_restart, spec};
+use super::support::{Scene, set_restart, spec};
 
 /// The interval at which agents check their tasks and sometimes advance them.
 const LOOK_MS: u64 = 100;

@@ -5,7 +5,7 @@ use swarmlab_core::control;
 use swarmlab_core::model::{JobIteration, JobStatus, ServiceMode, TaskState, UpdateConfig};
 use swarmlab_core::time::SECOND;
 
-use crate::support::{COMPLETE, Jobs, node, spec};
+use super::support::{COMPLETE, Jobs, node, spec};
 
 const JOB: ServiceMode = ServiceMode::ReplicatedJob {
     max_concurrent: 3,

@@ -6,7 +6,7 @@ use swarmlab_core::model::{
     FailureAction, RestartCondition, Task, TaskState, UpdateConfig, UpdateState,
 };
 
-use crate::support::{Scene, config, obedient, set_restart, spec};
+use super::support::{Scene, config, obedient, set_restart, spec};
 
 /// Every second task of the second image fails; those of the first image do once it is enabled.
 struct FailLoop {

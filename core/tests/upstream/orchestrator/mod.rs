@@ -1,7 +1,7 @@
 //! SwarmKit's tests of the orchestrators, rebuilt with the same cluster, events and results. Each
 //! test is named after the original in `manager/orchestrator`.
 //!
-//! Tests of updates of replicated services are in `upstream_updater`.
+//! Tests of updates of replicated services are in `updater`.
 
 mod enforcer;
 mod global;

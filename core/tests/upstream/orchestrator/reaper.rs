@@ -5,7 +5,7 @@ use std::sync::Arc;
 use swarmlab_core::ids::{ServiceId, TaskId};
 use swarmlab_core::model::{RestartCondition, ServiceMode, TaskState};
 
-use crate::support::{Scene, policy, scale, service, task};
+use super::support::{Scene, policy, scale, service, task};
 
 fn set_up(limit: i64) -> (Scene, ServiceId) {
     let mut scene = Scene::reaped(|tx| {
