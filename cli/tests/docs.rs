@@ -1,15 +1,19 @@
 //! The examples in the README and in `docs/` print what they show.
 //!
-//! `TRYCMD=overwrite` writes today's output into the `console` blocks. A line `...` stands for any lines.
+//! `TRYCMD=overwrite` writes today's output into their blocks. In a `console` block, a line `...` stands for any lines.
 
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
+use std::sync::Mutex;
 
 const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/..");
+/// Both tests may rewrite the same page.
+static PAGES: Mutex<()> = Mutex::new(());
 
 #[test]
 fn console_examples() {
+    let _pages = PAGES.lock();
     std::env::set_current_dir(ROOT).expect("the tests run in a checkout");
     // Examples write their files there.
     std::fs::create_dir_all("target").expect("a folder");
@@ -28,6 +32,7 @@ fn entries(folder: &Path) -> impl Iterator<Item = PathBuf> + use<> {
 /// The block after `<!-- session: swarmlab shell -->` is what that command prints for the lines at its prompts.
 #[test]
 fn shell_sessions() {
+    let _pages = PAGES.lock();
     let pages = entries(&Path::new(ROOT).join("docs")).flat_map(|it| entries(&it));
     let mut count = 0;
     for path in pages.filter(|it| it.extension().is_some_and(|it| it == "md")) {
@@ -49,12 +54,13 @@ fn shell_sessions() {
                 }
             }
             let printed = shell.wait_with_output().expect("it ends").stdout;
-            assert_eq!(
-                String::from_utf8_lossy(&printed),
-                shown,
-                "{}",
-                path.display()
-            );
+            let printed = String::from_utf8_lossy(&printed);
+            if printed != shown && std::env::var("TRYCMD").is_ok_and(|it| it == "overwrite") {
+                let page = std::fs::read_to_string(&path).expect("a page");
+                std::fs::write(&path, page.replacen(shown, &printed, 1)).expect("a written page");
+            } else {
+                assert_eq!(printed, shown, "{}", path.display());
+            }
             count += 1;
         }
     }

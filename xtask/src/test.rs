@@ -3,6 +3,7 @@
 //! Several stages run at a time, because most of them keep only one processor busy. Each shows its progress, and
 //! then prints one line with its time. A failure shows the output of its stage at once, and no further stage starts.
 
+mod changes;
 mod progress;
 mod schedule;
 mod stages;
@@ -17,11 +18,13 @@ use crate::playground;
 use crate::test_build::TestBuild;
 use crate::wasm::{self, Toolchain};
 
+use changes::SourceHashes;
 use progress::StageProgress;
-use stages::{QUICK, STAGES, Stage};
+use stages::{QUICK, STAGES, Stage, UPDATING};
 
 /// Set up everything that the tests need, and run all of them
 #[derive(clap::Args, Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "each is a flag")]
 pub struct Arguments {
     /// Run only these stages
     #[arg(long, value_name = "STAGE", value_delimiter = ',', value_parser = stage)]
@@ -29,12 +32,32 @@ pub struct Arguments {
     /// Run only the rules for the sources and the fast Rust tests
     #[arg(long, conflicts_with = "only")]
     quick: bool,
+    /// Run only the stages that can be affected by the changes since they last passed
+    #[arg(long, conflicts_with_all = ["only", "quick", "thorough"])]
+    changed: bool,
+    /// Rewrite the formatting, the generated files, the expected texts and the examples in the manual
+    #[arg(long, conflicts_with = "changed")]
+    update: bool,
     /// Also run what takes long: all cases of the property tests, and each way of installing
     #[arg(long, conflicts_with = "quick")]
     thorough: bool,
     /// List the stages
     #[arg(long)]
     list: bool,
+}
+
+impl Arguments {
+    fn wants(&self, stage: &Stage, sources: Option<&SourceHashes>) -> bool {
+        if !self.only.is_empty() {
+            self.only.iter().any(|it| it.name == stage.name)
+        } else if self.quick {
+            QUICK.contains(&stage.name)
+        } else if self.update {
+            UPDATING.contains(&stage.name)
+        } else {
+            !self.changed || !sources.is_some_and(|it| it.has_passed(stage))
+        }
+    }
 }
 
 fn stage(name: &str) -> Result<&'static Stage, String> {
@@ -79,6 +102,8 @@ struct Shared {
     extent: Extent,
     /// The seed of the property tests.
     seed: String,
+    /// Whether the stages rewrite the files that they otherwise compare.
+    updates: bool,
     build: TestBuild,
     toolchain: Mutex<Option<Toolchain>>,
     package: Mutex<Option<wasm::Package>>,
@@ -120,14 +145,20 @@ pub fn main(arguments: &Arguments) -> anyhow::Result<ExitCode> {
         }
         return Ok(ExitCode::SUCCESS);
     }
-    let is_wanted = |stage: &&Stage| {
-        if arguments.quick {
-            QUICK.contains(&stage.name)
-        } else {
-            arguments.only.is_empty() || arguments.only.iter().any(|it| it.name == stage.name)
-        }
+    // Without git, which the first stage may yet install, no result is recorded.
+    let sources = match SourceHashes::of_checkout() {
+        Err(error) if arguments.changed => return Err(error),
+        sources => sources.ok(),
     };
-    let stages: Vec<&Stage> = STAGES.iter().filter(is_wanted).collect();
+    let (stages, left_out): (Vec<&Stage>, Vec<&Stage>) =
+        (STAGES.iter()).partition(|it| arguments.wants(it, sources.as_ref()));
+    if arguments.changed && !left_out.is_empty() {
+        let names: Vec<&str> = left_out.iter().map(|it| it.name).collect();
+        let names = names.join(", ");
+        writeln!(out, "left out, because no change affects them: {names}")?;
+    }
+    // A quick run leaves out tests, and an update passes whatever the files were.
+    let sources = sources.filter(|_| !arguments.quick && !arguments.update);
     let extent = match (arguments.quick, arguments.thorough) {
         (true, _) => Extent::Quick,
         (_, true) => Extent::Thorough,
@@ -140,10 +171,11 @@ pub fn main(arguments: &Arguments) -> anyhow::Result<ExitCode> {
     let shared = Shared {
         extent,
         seed,
-        build: if stages.len() == STAGES.len() {
-            TestBuild::optimised()?
-        } else {
+        updates: arguments.update,
+        build: if arguments.quick {
             TestBuild::default()
+        } else {
+            TestBuild::optimised()?
         },
         ..Shared::default()
     };
@@ -151,6 +183,12 @@ pub fn main(arguments: &Arguments) -> anyhow::Result<ExitCode> {
     let results = schedule::run(&stages, |stage| {
         let start = Instant::now();
         let result = progress.during(stage.name, || (stage.run)(&shared));
+        if let Some(Err(error)) = sources.as_ref().map(|it| it.record(stage, result.is_ok())) {
+            progress.print(&format!(
+                "the result of {} is not recorded: {error}",
+                stage.name
+            ));
+        }
         let (name, time) = (stage.name, seconds(start.elapsed()));
         progress.print(&match &result {
             Ok(note) => format!("{name:<12} ok {time:>8}  {note}"),
@@ -164,7 +202,12 @@ pub fn main(arguments: &Arguments) -> anyhow::Result<ExitCode> {
     if !failed.is_empty() {
         let (names, passed) = (failed.join(" and "), results.len() - failed.len());
         writeln!(out, "{names} failed; {passed} of {count} stages passed")?;
-        writeln!(out, "again: cargo xtask test --only {}", failed.join(","))?;
+        let again = match extent {
+            Extent::Quick => "--quick".to_owned(),
+            Extent::Usual => format!("--only {}", failed.join(",")),
+            Extent::Thorough => format!("--thorough --only {}", failed.join(",")),
+        };
+        writeln!(out, "again: cargo xtask test {again}")?;
         return Ok(ExitCode::FAILURE);
     }
     let time = seconds(start.elapsed());

@@ -1,22 +1,23 @@
 //! The one build of the core that all test stages share.
 //!
 //! Compiling the core takes minutes, and cargo does it again for each set of features. So tests, installs and the wheel
-//! ask for the same features. A whole run also optimises the core: that saves more time than it takes.
+//! ask for the same features. All but `--quick` also optimise the core: that saves more time than it takes.
 
+use std::collections::BTreeSet;
 use std::ffi::OsString;
 use std::path::PathBuf;
 use std::process::{Command, ExitCode};
 
+use serde_json::Value;
+
 use crate::process;
 
-/// The packages with tests that use the core.
-const PACKAGES: [&str; 6] = [
-    "--workspace",
-    "--exclude=swarmlab-benches",
-    "--exclude=swarmlab-python",
-    "--exclude=swarmlab-wasm",
-    "--exclude=xtask",
-    "--all-features",
+/// The packages that have no tests which use the core.
+const EXCLUDED: [&str; 4] = [
+    "swarmlab-benches",
+    "swarmlab-python",
+    "swarmlab-wasm",
+    "xtask",
 ];
 
 /// Turns on the features of those tests in a build of the program or the wheel alone.
@@ -51,7 +52,10 @@ impl TestBuild {
     /// A command of cargo for the packages with tests.
     pub(crate) fn cargo(&self, subcommand: &[&str]) -> Command {
         let mut cargo = self.configure(process::cargo());
-        cargo.args(subcommand).args(PACKAGES).arg("--locked");
+        cargo
+            .args(subcommand)
+            .args(["--workspace", "--all-features", "--locked"]);
+        cargo.args(EXCLUDED.map(|it| format!("--exclude={it}")));
         cargo
     }
 
@@ -61,6 +65,19 @@ impl TestBuild {
         process::run(&mut self.cargo(&["build", "--test", "docs", "--bin", name]))?;
         Ok(process::executable("debug", name))
     }
+}
+
+/// Returns the names of the programs in the `tests` folders of the packages that [`TestBuild::cargo`] selects.
+pub(crate) fn test_programs() -> anyhow::Result<BTreeSet<String>> {
+    let arguments = ["metadata", "--format-version=1", "--no-deps", "--quiet"];
+    let metadata: Value = serde_json::from_str(&process::run(process::cargo().args(arguments))?)?;
+    let packages = metadata["packages"].as_array().into_iter().flatten();
+    let packages = packages.filter(|it| !EXCLUDED.iter().any(|name| it["name"] == *name));
+    let targets = packages.filter_map(|it| it["targets"].as_array()).flatten();
+    let tests = targets.filter(|it| it["kind"][0] == "test");
+    Ok(tests
+        .filter_map(|it| Some(it["name"].as_str()?.to_owned()))
+        .collect())
 }
 
 /// Runs rustc, if cargo has called this program to do so.
@@ -93,6 +110,15 @@ fn optimisations(arguments: &[OsString]) -> &'static [&'static str] {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_test_programs_of_each_package_are_found() {
+        let programs = test_programs().unwrap();
+        for name in ["conformance", "program", "properties", "simulation"] {
+            assert!(programs.contains(name), "{programs:?}");
+        }
+        assert!(!programs.contains("manual"), "{programs:?}");
+    }
 
     #[test]
     fn only_the_library_of_the_core_is_optimised() {

@@ -113,7 +113,15 @@ fn pages_show_the_files_that_they_run() {
         for (name, shown) in read(&path).files {
             count += 1;
             let real = std::fs::read_to_string(process::root().join(&name)).expect(&name);
-            assert_eq!(shown, real, "{} shows {name}", path.display());
+            if shown != real && std::env::var_os("UPDATE_EXPECT").is_some() {
+                let page = std::fs::read_to_string(&path).expect("a page");
+                let mark = page.find(&format!("<!-- file: {name} -->"));
+                let (before, rest) = page.split_at(mark.expect("its mark"));
+                let updated = format!("{before}{}", rest.replacen(&shown, &real, 1));
+                std::fs::write(&path, updated).expect("the page can be written");
+            } else {
+                assert_eq!(shown, real, "{} shows {name}", path.display());
+            }
         }
     }
     assert_ne!(count, 0);

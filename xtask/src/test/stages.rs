@@ -1,14 +1,16 @@
 //! The stages in the order in which they start: those that fail fast come first, then the long ones.
 //!
-//! The program embeds the page, so no stage compiles it while the page is being built. Browser tests
-//! take longer the less processor time they get, so few stages run beside them. `install` and `dist` replace
-//! the program in `target/debug`, so they come after the stages that run it.
+//! The program embeds the page, so no stage compiles or runs it while the page is being built. The Rust tests need no
+//! page, and come before it. Browser tests take longer the less processor time they get, so few stages run beside them.
+//! `install` and `dist` replace the program in `target/debug`, so they come after the stages that run it.
 
 use std::process::Command;
 
 use super::SEED_VARIABLE;
 use super::{Extent, Shared};
-use crate::{api, clients, dist, install, playground, process, python, system, tidy, wasm};
+use crate::{
+    api, clients, dist, install, playground, process, python, system, test_build, tidy, wasm,
+};
 
 /// A stage.
 #[derive(Debug)]
@@ -17,123 +19,161 @@ pub(super) struct Stage {
     pub(super) about: &'static str,
     /// The stages that end before it starts, if they run at all.
     pub(super) after: &'static [&'static str],
+    /// The beginnings of the paths that cannot affect it. Any other file can, also one in a new folder.
+    pub(super) ignores: &'static [&'static [&'static str]],
     /// Runs the stage and returns a note for its line.
     pub(super) run: fn(&Shared) -> anyhow::Result<String>,
 }
+
+const MANUAL: &[&str] = &["docs/", "README.md", "CHANGELOG.md", "CONTRIBUTING.md"];
+const PAGE: &[&str] = &["wasm/playground/"];
+const PYTHON: &[&str] = &["python/docker_swarmlab/", "python/src/", "python/tests/"];
+const PROGRAM: &[&str] = &["cli/src/", "cli/tests/"];
+const PROGRAM_TESTS: &[&str] = &["cli/tests/"];
+const CORE_TESTS: &[&str] = &["core/tests/"];
 
 pub(super) const STAGES: &[Stage] = &[
     Stage {
         name: "setup",
         about: "installs what is missing: the wasm32 target, rustfmt, clippy, git, node, Chromium, Python",
         after: &[],
+        ignores: &[],
         run: set_up,
     },
     Stage {
         name: "tidy",
         about: "rules about the text of the sources",
         after: &["setup"],
+        ignores: &[],
         run: |_| tidy::check().map(|count| format!("{count} files")),
     },
     Stage {
         name: "fmt",
         about: "rustfmt has nothing to change",
         after: &["setup"],
-        run: |_| process::run(process::cargo().args(["fmt", "--all", "--check"])),
+        ignores: &[],
+        run: check_format,
     },
     Stage {
-        name: "wasm",
-        about: "the core for browsers builds, and lets in neither clock nor entropy",
-        after: &["setup"],
-        run: build_wasm,
+        name: "generate",
+        about: "the generated files are current",
+        after: &["fmt"],
+        ignores: &[CORE_TESTS, PROGRAM_TESTS],
+        run: check_generated,
     },
     Stage {
         name: "clippy",
         about: "no lint has anything to say",
         after: &["fmt"],
+        ignores: &[MANUAL, PAGE],
         run: clippy,
     },
     Stage {
-        name: "page",
-        about: "the page for browsers builds, and is small",
-        after: &["wasm", "clippy"],
-        run: build_page,
+        name: "test",
+        about: "the tests of all crates, except the laws",
+        after: &["generate"],
+        ignores: &[PAGE, PYTHON],
+        run: tests,
+    },
+    Stage {
+        name: "wasm",
+        about: "the core for browsers builds, and lets in neither clock nor entropy",
+        after: &["clippy"],
+        ignores: &[MANUAL, PAGE, PYTHON, PROGRAM, CORE_TESTS],
+        run: build_wasm,
     },
     Stage {
         name: "api",
         about: "the core keeps the public API of its releases",
-        after: &["clippy"],
+        after: &["wasm"],
+        ignores: &[MANUAL, PAGE, PYTHON, PROGRAM, CORE_TESTS],
         run: |_| api::check(),
     },
     Stage {
-        name: "test",
-        about: "the tests of all crates",
-        after: &["page"],
-        run: tests,
+        name: "laws",
+        about: "the property tests of the core",
+        after: &["test"],
+        ignores: &[PAGE, PYTHON, PROGRAM],
+        run: laws,
+    },
+    Stage {
+        name: "page",
+        about: "the page for browsers builds, and is small",
+        after: &["wasm", "clippy", "test"],
+        ignores: &[MANUAL, PYTHON, PROGRAM, CORE_TESTS],
+        run: build_page,
     },
     Stage {
         name: "playground",
         about: "the page passes its lints, and works in a browser",
         after: &["page"],
+        ignores: &[PYTHON, PROGRAM, CORE_TESTS],
         run: check_playground,
+    },
+    Stage {
+        name: "conformance",
+        about: "everything is compared with what the real SwarmKit did, and nothing disagrees",
+        after: &["page"],
+        ignores: &[PAGE, PYTHON, PROGRAM, CORE_TESTS],
+        run: compare_with_swarmkit,
     },
     Stage {
         name: "clients",
         about: "the docker client, docker-py, bollard and dockerode work against serve",
         after: &["page", "playground"],
+        ignores: &[PAGE, PYTHON, CORE_TESTS, PROGRAM_TESTS],
         run: check_clients,
     },
     Stage {
         name: "python",
         about: "the wheel builds, installs, and passes its lints and tests",
         after: &["page", "playground"],
+        ignores: &[CORE_TESTS, PROGRAM_TESTS],
         run: |shared| python::check(&shared.build, shared.extent.environment()),
     },
     Stage {
         name: "stacks",
         about: "random stack files print what the real docker client prints",
-        after: &["test"],
+        after: &["page", "laws"],
+        ignores: &[MANUAL, PAGE, PYTHON, CORE_TESTS, PROGRAM_TESTS],
         run: |shared| clients::compare_stack_files(&shared.build),
     },
     Stage {
         name: "doctest",
         about: "the examples in the documentation",
-        after: &["test"],
+        after: &["page", "laws"],
+        ignores: &[PAGE, PYTHON, PROGRAM, CORE_TESTS],
         run: doc_tests,
-    },
-    Stage {
-        name: "generate",
-        about: "the generated files are current",
-        after: &["test"],
-        run: check_generated,
     },
     Stage {
         name: "fingerprint",
         about: "every scenario does the same natively and in WebAssembly",
-        after: &["test"],
+        after: &["page", "laws"],
+        ignores: &[MANUAL, PAGE, PYTHON, PROGRAM, CORE_TESTS],
         run: compare_fingerprints,
     },
     Stage {
         name: "install",
         about: "installing from source gives a program that runs",
-        after: &["test", "clients", "stacks"],
+        after: &["test", "laws", "clients", "stacks"],
+        ignores: &[PYTHON, CORE_TESTS, PROGRAM_TESTS],
         run: check_installs,
     },
     Stage {
         name: "dist",
         about: "each release file can be installed and used; the release recipes are linted",
         after: &["install", "fingerprint"],
+        ignores: &[PYTHON, CORE_TESTS, PROGRAM_TESTS],
         run: |shared| dist::check(&shared.build),
-    },
-    Stage {
-        name: "conformance",
-        about: "everything is compared with what the real SwarmKit did, and nothing disagrees",
-        after: &["test"],
-        run: compare_with_swarmkit,
     },
 ];
 
 /// The stages of `--quick`.
 pub(super) const QUICK: [&str; 3] = ["tidy", "fmt", "test"];
+/// The stages that `--update` lets rewrite what they otherwise compare.
+pub(super) const UPDATING: [&str; 5] = ["fmt", "generate", "test", "laws", "conformance"];
+/// The test program with the laws, which take most of the time of the Rust tests.
+const LAWS: &str = "properties";
 
 fn set_up(shared: &Shared) -> anyhow::Result<String> {
     let toolchain = shared.toolchain()?;
@@ -151,20 +191,25 @@ fn set_up(shared: &Shared) -> anyhow::Result<String> {
     ))
 }
 
+fn check_format(shared: &Shared) -> anyhow::Result<String> {
+    let check = (!shared.updates).then_some("--check");
+    process::run(process::cargo().args(["fmt", "--all"]).args(check))
+}
+
 fn clippy(_: &Shared) -> anyhow::Result<String> {
     let mut cargo = process::cargo();
+    // Cargo locks its build directory, so the tests would have to wait in the usual one.
+    cargo.env("CARGO_TARGET_DIR", process::target_dir().join("clippy"));
     cargo.args(["clippy", "--workspace", "--all-targets", "--all-features"]);
     cargo.args(["--locked", "--", "--deny", "warnings"]);
     process::run(&mut cargo).map(|_| String::new())
 }
 
-/// Runs the tests, with cargo-nextest if it is installed.
-fn tests(shared: &Shared) -> anyhow::Result<String> {
-    let targets: &[&str] = match shared.extent {
-        Extent::Quick => &["--lib", "--test", "simulation", "--test", "docs"],
-        Extent::Usual | Extent::Thorough => &["--lib", "--bins", "--tests"],
-    };
-    let runner: &[&str] = match process::version(process::cargo().arg("nextest"))? {
+/// Returns the command of cargo that runs tests: that of cargo-nextest if it is installed.
+fn runner(shared: &Shared) -> anyhow::Result<&'static [&'static str]> {
+    // nextest has a process for each test, and several of them cannot rewrite the expected texts of one file.
+    let nextest = process::version(process::cargo().arg("nextest"))?.filter(|_| !shared.updates);
+    Ok(match nextest {
         Some(_) => &[
             "nextest",
             "run",
@@ -172,13 +217,32 @@ fn tests(shared: &Shared) -> anyhow::Result<String> {
             "--hide-progress-bar",
         ],
         None => &["test", "--quiet"],
-    };
+    })
+}
+
+fn tests(shared: &Shared) -> anyhow::Result<String> {
+    let runner = runner(shared)?;
     // By itself, xtask needs only the libraries that it was just built with.
     let mut own = process::cargo();
     own.args(runner).args(["--package=xtask", "--locked"]);
     let own = run_tests(shared, own.args(["--lib", "--tests"]))?;
-    let others = run_tests(shared, shared.build.cargo(runner).args(targets))?;
+    let mut others = shared.build.cargo(runner);
+    if matches!(shared.extent, Extent::Quick) {
+        others.args(["--lib", "--test=simulation", "--test=docs"]);
+    } else {
+        let programs = test_build::test_programs()?
+            .into_iter()
+            .filter(|it| it != LAWS);
+        others.args(["--lib", "--bins"]);
+        others.args(programs.map(|it| format!("--test={it}")));
+    }
+    let others = run_tests(shared, &mut others)?;
     Ok(passed(&format!("{own}\n{others}")))
+}
+
+fn laws(shared: &Shared) -> anyhow::Result<String> {
+    let mut cargo = shared.build.cargo(runner(shared)?);
+    Ok(passed(&run_tests(shared, cargo.args(["--test", LAWS]))?))
 }
 
 fn check_clients(shared: &Shared) -> anyhow::Result<String> {
@@ -190,6 +254,9 @@ fn check_clients(shared: &Shared) -> anyhow::Result<String> {
 fn run_tests(shared: &Shared, cargo: &mut Command) -> anyhow::Result<String> {
     cargo.env(SEED_VARIABLE, &shared.seed);
     cargo.envs(shared.extent.environment());
+    if shared.updates {
+        cargo.envs([("UPDATE_EXPECT", "1"), ("TRYCMD", "overwrite")]);
+    }
     cargo.arg("--no-fail-fast");
     // It takes minutes, and the stage `conformance` makes the same comparison.
     cargo.args(["--", "--skip", "the_counts_and_the_page_are_current"]);
@@ -232,7 +299,8 @@ fn compare_fingerprints(shared: &Shared) -> anyhow::Result<String> {
 
 fn compare_with_swarmkit(shared: &Shared) -> anyhow::Result<String> {
     let mut conformance = process::program(shared.build.program("swarmlab-conformance")?);
-    let printed = process::run(conformance.args(["--strict", "--check"]))?;
+    let page = if shared.updates { "--write" } else { "--check" };
+    let printed = process::run(conformance.args(["--strict", page]))?;
     let sum = printed.lines().find(|line| line.starts_with("| all "));
     let cells: Vec<&str> = sum.unwrap_or_default().split('|').map(str::trim).collect();
     Ok(match cells[..] {
@@ -252,7 +320,8 @@ fn check_playground(shared: &Shared) -> anyhow::Result<String> {
 }
 
 fn check_generated(shared: &Shared) -> anyhow::Result<String> {
-    process::run(process::program(shared.build.program("swarmlab-generate")?).arg("--check"))
+    let mut generate = process::program(shared.build.program("swarmlab-generate")?);
+    process::run(generate.args((!shared.updates).then_some("--check"))).map(|_| String::new())
 }
 
 #[cfg(test)]
