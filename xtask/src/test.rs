@@ -157,6 +157,10 @@ pub fn main(arguments: &Arguments) -> anyhow::Result<ExitCode> {
         let names = names.join(", ");
         writeln!(out, "left out, because no change affects them: {names}")?;
     }
+    if stages.is_empty() {
+        writeln!(out, "nothing has changed since all stages passed")?;
+        return Ok(ExitCode::SUCCESS);
+    }
     // A quick run leaves out tests, and an update passes whatever the files were.
     let sources = sources.filter(|_| !arguments.quick && !arguments.update);
     let extent = match (arguments.quick, arguments.thorough) {
