@@ -78,6 +78,16 @@ pub fn run(command: &mut Command) -> anyhow::Result<String> {
     Ok(printed)
 }
 
+/// Returns the sorted names of the files in the checkout that git does not ignore, committed or not.
+pub fn checkout_files() -> anyhow::Result<Vec<String>> {
+    let arguments = ["ls-files", "-z", "-co", "--exclude-standard"];
+    let list = run(program("git").args(arguments))?;
+    let mut names: Vec<String> = list.split_terminator('\0').map(str::to_owned).collect();
+    // git lists new files first, so the order would change when one is committed.
+    names.sort_unstable();
+    Ok(names)
+}
+
 /// The output of cargo or nextest without the lines that only show that it is at work.
 fn without_progress(printed: &str) -> String {
     let starts = ["Checking ", "Compiling ", "Downloaded ", "PASS ["];

@@ -71,14 +71,12 @@ const PLACES_ALLOWED: [&str; 1] = [concat!("\"/ho", "me/\")")];
 
 /// Checks all tracked files. Returns their number, or an error with all violations.
 pub fn check() -> anyhow::Result<usize> {
-    let list =
-        process::run(process::program("git").args(["ls-files", "-co", "--exclude-standard"]))
-            .context("the rules are about the files that git knows")?;
+    let list = process::checkout_files().context("the rules are about the files that git knows")?;
     let mut wrong = Vec::new();
     let mut count = 0;
     let layers = layers::Layers::read(|name| std::fs::read_to_string(process::root().join(name)))?;
     let mut type_names = type_names::TypeNames::default();
-    for name in list.lines() {
+    for name in &list {
         let path = process::root().join(name);
         wrong.extend(stray(name).filter(|_| path.exists()));
         // Skip binary files, and files that are deleted but not committed yet.

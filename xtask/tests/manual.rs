@@ -49,17 +49,11 @@ fn read(path: &Path) -> MarkdownPage {
 
 /// The project's own Markdown files, without those of recordings and those whose links rustdoc resolves.
 fn pages() -> Vec<PathBuf> {
-    let arguments = [
-        "ls-files",
-        "--cached",
-        "--others",
-        "--exclude-standard",
-        "*.md",
-    ];
-    let names = process::run(process::program("git").args(arguments)).expect("a checkout");
-    let own = names
-        .lines()
-        .filter(|it| !it.contains("/recordings/") && !it.contains("/src/"));
+    let names = process::checkout_files().expect("a checkout").into_iter();
+    let own = names.filter(|it| {
+        let is_page = Path::new(it).extension().is_some_and(|it| it == "md");
+        is_page && !it.contains("/recordings/") && !it.contains("/src/")
+    });
     own.map(|it| process::root().join(it)).collect()
 }
 

@@ -19,21 +19,10 @@ pub(super) struct SourceHashes {
 
 impl SourceHashes {
     pub(super) fn of_checkout() -> anyhow::Result<Self> {
-        let arguments = [
-            "ls-files",
-            "-z",
-            "--cached",
-            "--others",
-            "--exclude-standard",
-        ];
-        let names = process::run(process::program("git").args(arguments))?;
-        let mut names: Vec<&str> = names.split('\0').collect();
-        // git lists new files first, so the order would change when one is committed.
-        names.sort_unstable();
         // A deleted file and a link to a folder cannot be read.
-        let files = names.into_iter().filter_map(|name| {
-            let bytes = std::fs::read(process::root().join(name)).ok()?;
-            Some((name.to_owned(), Sha256::digest(bytes).into()))
+        let files = process::checkout_files()?.into_iter().filter_map(|name| {
+            let bytes = std::fs::read(process::root().join(&name)).ok()?;
+            Some((name, Sha256::digest(bytes).into()))
         });
         Ok(Self {
             files: files.collect(),
