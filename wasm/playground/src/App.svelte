@@ -85,7 +85,7 @@
   });
 
   function move(direction: 1 | -1) {
-    if (!narrator) player.step(direction);
+    if (!narrator) player.clock.step(direction);
     else if (direction > 0) narrator.goOn();
     else narrator.goBack();
   }
@@ -140,7 +140,7 @@
   data-playing={active.isPlaying}
   data-at={active.frame?.now ?? ""}
   data-known={work !== undefined && (player.future?.complete ?? false)}
-  data-busy={active.typing > 0}
+  data-busy={active.clock.typing > 0}
   data-fingerprint={active.frame?.fingerprint ?? ""}
 >
   <Header {player} {opened} {title} bind:isAsking onhelp={() => (hasHelp = true)} />

@@ -123,7 +123,7 @@ export async function take(player: Player, brought: Brought, page: Page) {
   withdraw("page");
   const refused: string[] = [];
   const given = isText
-    ? [{ name: freeName(pastedName(brought), page.stack ? [] : player.active.files), text: brought }]
+    ? [{ name: freeName(pastedName(brought), page.stack ? [] : player.active.terminal.files), text: brought }]
     : await read(brought, refused);
   // Among the files of a project, a README is only a file.
   const markdown = given.find(

@@ -25,21 +25,21 @@ export function onKey(event: KeyboardEvent, player: Player, acts: Acts) {
     return;
   const isButton = (event.target as HTMLElement).closest("button, a, summary, [type=checkbox]") !== null;
   const move = (direction: 1 | -1) =>
-    event.shiftKey ? player.seek(player.now + direction * JUMP_NS) : acts.move(direction);
+    event.shiftKey ? player.clock.seek(player.now + direction * JUMP_NS) : acts.move(direction);
   const keys: Record<string, () => void> = {
-    ",": () => player.step(-1),
-    ".": () => player.step(1),
+    ",": () => player.clock.step(-1),
+    ".": () => player.clock.step(1),
     ArrowRight: () => move(1),
     ArrowLeft: () => move(-1),
-    Home: () => player.seek(0),
-    End: () => player.seek(player.end),
-    "[": () => player.faster(-1),
-    "]": () => player.faster(1),
+    Home: () => player.clock.seek(0),
+    End: () => player.clock.seek(player.clock.end),
+    "[": () => player.clock.faster(-1),
+    "]": () => player.clock.faster(1),
 
     "?": acts.help,
   };
   // These two keys also press a button.
-  if (!isButton) Object.assign(keys, { " ": () => player.toggle(), Enter: () => player.isLesson || move(1) });
+  if (!isButton) Object.assign(keys, { " ": () => player.clock.toggle(), Enter: () => player.isLesson || move(1) });
   // A presenter's remote control sends these.
   if (projector.isWhole) Object.assign(keys, { PageDown: () => move(1), PageUp: () => move(-1) });
   const act = keys[event.key];

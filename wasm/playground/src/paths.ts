@@ -5,7 +5,7 @@ const HOME = "/root";
 
 /** The directory of the console; null inside a container. */
 async function directory(player: Player): Promise<string | null> {
-  const at = Math.max(player.now, player.log.at(-1)?.to ?? 0);
+  const at = Math.max(player.now, player.terminal.log.at(-1)?.to ?? 0);
   const [isInside, text] = [/#\s*$/.test(player.frame?.prompt ?? ""), await player.sim.ask("peek", "pwd", at)];
   return isInside ? null : text.startsWith("/") ? text.trim() : HOME;
 }

@@ -36,7 +36,7 @@
   // The real one refreshes itself. A copy of the swarm is asked, so that this leaves no trace.
   $effect(() => {
     void player.rows;
-    if (!isVisualizer || !line || player.typing > 0) return;
+    if (!isVisualizer || !line || player.clock.typing > 0) return;
     const asked = line;
     const timer = setTimeout(
       async () => (answer = { text: await player.sim.ask("peek", asked, player.now), to: 0 }),

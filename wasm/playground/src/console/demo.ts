@@ -18,9 +18,11 @@ export const isDemoInTheWay = ({ view, yaml, isLesson, requests }: Player, line:
 /** Plays the same lines without the client, which would take turns at the load balancer with the reader's requests. */
 export const dismissClient = (player: Player) =>
   player.inTurn(async () => {
-    const { log, said, typed, isPlaying } = player;
+    const { isPlaying } = player;
+    const { log, said, typed } = player.terminal;
     const at = Math.max(player.now, player.clock.queuedUntil);
     player.isPlaying = false;
-    if (await player.load(player.yaml.replace(CLIENT, ""), at)) await player.repeat(log);
-    Object.assign(player, { said, typed, isPlaying });
+    if (await player.load(player.yaml.replace(CLIENT, ""), at)) await player.terminal.repeat(log);
+    Object.assign(player.terminal, { said, typed });
+    player.isPlaying = isPlaying;
   });

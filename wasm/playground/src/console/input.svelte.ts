@@ -2,7 +2,7 @@
 import { withdraw } from "../alerts.svelte";
 import { isFile } from "../files";
 import type { Player } from "../player.svelte";
-import { CLEAR_SCREEN } from "../terminal";
+import { CLEAR_SCREEN } from "../console/transcript";
 import { texts } from "../texts";
 import { isOpen, isCommands, placeholder } from "./lines";
 import { run } from "./run";
@@ -44,11 +44,11 @@ export class Input {
   }
 
   #inTurn(work: () => Promise<unknown>) {
-    this.#player.typing += 1;
+    this.#player.clock.typing += 1;
     this.#before = this.#before
       .then(work)
       .catch((why: unknown) => (this.note = String(why)))
-      .finally(() => (this.#player.typing -= 1));
+      .finally(() => (this.#player.clock.typing -= 1));
   }
 
   #run(lines: string[], isPasted: boolean) {
@@ -97,7 +97,7 @@ export class Input {
       if (!isDocument && isFile(text)) return this.#field.onfile(text);
       if (isNew && placeholder(line)) {
         // It cannot run as it is, and must not keep the next commands from running.
-        this.#player.remember(line);
+        this.#player.terminal.remember(line);
         this.note = texts.skipped(line.split("\n")[0] ?? "");
         await this.#split(text, true);
       } else if (isNew) await this.#split(`${line}\n${text}`, true);
@@ -169,7 +169,7 @@ export class Input {
   /** False if the key is left to the browser. */
   press({ key, code, shiftKey, ctrlKey }: KeyboardEvent): boolean {
     const count = this.words.length;
-    if (code === "KeyL" && ctrlKey) this.#player.say("", CLEAR_SCREEN);
+    if (code === "KeyL" && ctrlKey) this.#player.terminal.say("", CLEAR_SCREEN);
     else if (count === 0) return (key === "ArrowUp" || key === "ArrowDown") && this.#recall(key === "ArrowUp" ? -1 : 1);
     else if (key === "Escape") this.close();
     else if (key === "ArrowDown" || (key === "Tab" && !shiftKey)) this.chosen = (this.chosen + 1) % count;
@@ -181,7 +181,7 @@ export class Input {
 
   /** An earlier or a later line. In a text of several lines that is being edited, the arrows move the cursor. */
   #recall(direction: 1 | -1): boolean {
-    const [line, all] = [this.#field.text(), this.#player.typed];
+    const [line, all] = [this.#field.text(), this.#player.terminal.typed];
     if (this.#place < 0 && line.includes("\n")) return false;
     if (this.#place < 0) this.#draft = line;
     const to = Math.min(all.length, Math.max(0, (this.#place < 0 ? all.length : this.#place) + direction));

@@ -26,11 +26,11 @@ function caveat({ requests }: Player, line: string): string | undefined {
 async function answerHere(player: Player, line: string, page: Page): Promise<boolean> {
   const path = /^(?:sudo\s+)?(?:vi|vim|nano|edit)\s+([^\s;&|]+)$/.exec(line)?.[1];
   const name = path && (await fileName(player, path));
-  const told = player.guide?.(line) ?? (["hint", "solution"].includes(line) ? texts.onlyInLessons : null);
+  const told = player.terminal.guide?.(line) ?? (["hint", "solution"].includes(line) ? texts.onlyInLessons : null);
   if (name) page.edit(name);
   else if (told === null) return false;
-  else if (told) player.say(line, told);
-  player.remember(line);
+  else if (told) player.terminal.say(line, told);
+  player.terminal.remember(line);
   return true;
 }
 
@@ -47,7 +47,7 @@ export async function run(player: Player, lines: string[], isPasted: boolean, pa
     if (await answerHere(player, line.trim(), page)) continue;
     if (isDemoInTheWay(player, line)) {
       const isThere = player.view?.services.some(({ id, name }) => name === DEMO && id === player.series[0]?.id);
-      const isRemoved = player.log.some((one) => one.line.includes(`service rm ${DEMO}`));
+      const isRemoved = player.terminal.log.some((one) => one.line.includes(`service rm ${DEMO}`));
       // The file of a column belongs to its experiment.
       if (!("lead" in player)) await dismissClient(player);
       if (isThere && !isRemoved) await type(`docker service rm ${DEMO}`, true);
@@ -58,6 +58,8 @@ export async function run(player: Player, lines: string[], isPasted: boolean, pa
     await type(line, isPasted);
   }
   const [start, end] = [answers[0], answers.at(-1)];
+  // In an experiment, a clock that stands stays.
+  if ("lead" in player && !player.isPlaying) return;
   // A `goto` among the lines may have ended before their beginning.
-  if (start && end && start !== end && start.from <= end.from) player.playFrom(start.from);
+  if (start && end && start !== end && start.from <= end.from) player.clock.playFrom(start.from);
 }

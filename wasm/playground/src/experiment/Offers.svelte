@@ -16,14 +16,14 @@
 
   async function make(offer: Offer, time: Time) {
     const [swarm, wished] = [player, wish(player, offer, time)];
-    swarm.typing += 1;
+    swarm.clock.typing += 1;
     onclose();
     try {
       await (await import(".")).vary(swarm, wished);
     } catch (why) {
       alert("experiment", texts.refused(reason(why)));
     } finally {
-      swarm.typing -= 1;
+      swarm.clock.typing -= 1;
     }
   }
 </script>

@@ -3,7 +3,7 @@
   import { clock } from "../format";
   import { layout } from "../layout.svelte";
   import { eventText } from "../messages";
-  import { brief } from "../terminal";
+  import { brief } from "../console/transcript";
   import type { Experiment } from "./experiment.svelte";
   import { command } from "./steps";
   import { texts } from "./texts";
@@ -50,7 +50,7 @@
             <WhatIf player={columns[having[0] ?? 0] ?? lead} subject={{ step: line }} name={when} />
           </div>
         {/if}
-        {#if layout.showsAll}<button class="step {line.kind}" title={text} onclick={() => lead.seek(line.at_ns)}>
+        {#if layout.showsAll}<button class="step {line.kind}" title={text} onclick={() => lead.clock.seek(line.at_ns)}>
             {short}
           </button>
         {:else}<div class="step {line.kind}" title={text}>{short}</div>{/if}

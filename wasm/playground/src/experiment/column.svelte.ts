@@ -39,14 +39,10 @@ export class Column extends Player {
     return this.lead.write(file);
   }
 
-  override playFrom(at: number) {
-    if (this.isPlaying) super.playFrom(at);
-  }
-
-  override async enter(line: string, at: number) {
-    const entered = await super.enter(line, at);
-    this.refresh(false);
-    return entered;
+  /** The clock may stand still after a line, and the frame changes all the same. */
+  override changeAfter(at: number) {
+    super.changeAfter(at);
+    this.refresh();
   }
 
   /** Ends when the questions that are on their way are answered. */
@@ -56,7 +52,7 @@ export class Column extends Player {
   }
 
   protected override turn() {
-    if (this.#followed !== this.now) this.refresh(!this.isPlaying);
+    if (this.#followed !== this.now) this.refresh(this.isPlaying ? undefined : "jump");
     this.#followed = this.now;
   }
 }

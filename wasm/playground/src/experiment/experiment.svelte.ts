@@ -3,7 +3,8 @@ import type { Component } from "svelte";
 import { alert, withdraw } from "../alerts.svelte";
 import type { ExperimentEdit, ExperimentView, StoryView } from "../core";
 import type { Named } from "../files";
-import { Player, type Entered } from "../player.svelte";
+import { Player } from "../player.svelte";
+import type { Entered } from "../terminal.svelte";
 import type { Ahead } from "../protocol";
 import { settled } from "../sim";
 import { classroom } from "./classroom.svelte";
@@ -108,15 +109,15 @@ export class Experiment {
   start() {
     this.isCued = false;
     if (this.lead.now > 0) return;
-    this.lead.seek(this.opening);
+    this.lead.clock.seek(this.opening);
     this.lead.isPlaying = !this.isHidden;
   }
 
   /** Says in the file whether the outcomes are hidden. The pictures would show them too, and go back to the opening. */
   hide(hide: boolean) {
     if (hide) {
-      this.lead.pause();
-      this.lead.seek(this.opening);
+      this.lead.clock.pause();
+      this.lead.clock.seek(this.opening);
     }
     return this.edit({ hide });
   }
@@ -158,7 +159,7 @@ export class Experiment {
     this.#unseen = view.variants.slice(COLUMN_COUNT_MAX).map((one) => one.yaml);
     if (lead.experiment !== this) lead.experiment?.end();
     lead.experiment = this;
-    lead.stopAt = Infinity;
+    lead.clock.stopAt = Infinity;
     this.#take((this.#opened = yaml));
   }
 
@@ -166,7 +167,7 @@ export class Experiment {
   async #load({ variants }: ExperimentView, at: number): Promise<Column[]> {
     const loads = variants.slice(0, COLUMN_COUNT_MAX).map(async ({ yaml }, index) => {
       const column = this.columns[index] ?? new Column(this.lead, index);
-      column.typed = this.lead.typed;
+      column.terminal.typed = this.lead.terminal.typed;
       column.seed = null;
       return { column, isLoaded: await column.load(yaml, at) };
     });
@@ -192,7 +193,7 @@ export class Experiment {
   back() {
     this.end();
     this.lead.yaml = this.#leadYaml;
-    this.lead.seek(this.lead.now);
+    this.lead.clock.seek(this.lead.now);
   }
 
   /** Does something after the lines that were typed before, and tells the user if it fails. */
@@ -235,14 +236,14 @@ export class Experiment {
   replay(column: Column, seed: number | null) {
     return this.attempt(async () => {
       const { lead, opening } = this;
-      lead.pause();
+      lead.clock.pause();
       if (column.seed !== null) await this.#endReplays();
       const yaml = seed === null ? undefined : await this.outcomes.replay(column.index, seed);
       if (yaml && (await column.load(yaml, opening))) {
         column.replayedPeriods = await column.sim.ask("periods", yaml);
         column.seed = seed;
       }
-      lead.seek(opening);
+      lead.clock.seek(opening);
       lead.isPlaying = true;
     });
   }
@@ -259,7 +260,7 @@ export class Experiment {
 
   /** Gives a line to the chosen column, or to all at the same moment. It has returned when it has in all. */
   async enter(line: string, at: number): Promise<Entered> {
-    for (const column of this.columns) column.remember(line);
+    for (const column of this.columns) column.terminal.remember(line);
     const answer = {
       text: "",
       exitCode: 0,
@@ -276,7 +277,7 @@ export class Experiment {
       return { answer, isStep: false, now: this.lead.now };
     }
     const all = await this.#each(
-      (swarm) => swarm.enter(line, at),
+      (swarm) => swarm.terminal.enter(line, at),
       ({ isStep }) => isStep || /^seed\s/.test(line),
     );
     // An answer of one line to a step only confirms it.
@@ -300,12 +301,12 @@ export class Experiment {
 
   /** Writes a file where lines go. */
   async put(file: Named, at: number): Promise<boolean> {
-    return (await this.#each((swarm) => swarm.put(file, at), Boolean)).every(Boolean);
+    return (await this.#each((swarm) => swarm.terminal.put(file, at), Boolean)).every(Boolean);
   }
 
   async #turn(word: "undo" | "redo") {
     const file = this.#files[word].pop();
-    if (file === undefined) return this.active?.say(word, texts.nothingTo[word], true);
+    if (file === undefined) return this.active?.terminal.say(word, texts.nothingTo[word], true);
     this.#files[word === "undo" ? "redo" : "undo"].push(this.lead.yaml);
     await this.show(file);
     this.lead.changes += 1;
@@ -337,7 +338,7 @@ export class Experiment {
     const node = /(\S+)\$\s*$/.exec(this.active?.frame?.prompt ?? "")?.[1];
     for (const [index, yaml] of this.#unseen.entries()) {
       if (!(await spare.load(yaml, this.lead.now))) continue;
-      if (node) await spare.enter(`on ${node}`, this.lead.now);
+      if (node) await spare.terminal.enter(`on ${node}`, this.lead.now);
       await act(spare);
       this.#unseen[index] = await spare.file();
     }

@@ -65,7 +65,7 @@ export async function watch(lead: Player, base: string, run: string, at: number,
     ];
     await experiment.show(await lead.sim.ask("edit", base, edits), Math.max(0, at - LEAD_NS));
     experiment.watched = { story };
-    if (story) lead.speed = Math.max(lead.speed, STORY_SPEED);
+    if (story) lead.clock.speed = Math.max(lead.clock.speed, STORY_SPEED);
     lead.isPlaying = true;
   });
 }

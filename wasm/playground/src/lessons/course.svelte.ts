@@ -102,7 +102,7 @@ export class Course {
   /** The moment at which the learner is: now, or when the last line has returned. */
   get moment(): number {
     const player = this.#player();
-    const last = player.log.at(-1);
+    const last = player.terminal.log.at(-1);
     return Math.max(player.now, last ? Math.min(last.to, last.at + PATIENCE_NS) : 0);
   }
 
@@ -129,13 +129,13 @@ export class Course {
 
   /** Turns the clock back to before the event that the question is about. */
   async #showQuestion({ yaml }: Lesson) {
-    if (this.isAsking) this.#player().seek(await this.#player().sim.ask("questionAt", yaml));
+    if (this.isAsking) this.#player().clock.seek(await this.#player().sim.ask("questionAt", yaml));
   }
 
   /** Types an attempt again, and goes to where it was left. */
   async #resume({ log, at }: Attempt) {
-    await this.#player().repeat(log);
-    this.#player().seek(at);
+    await this.#player().terminal.repeat(log);
+    this.#player().clock.seek(at);
     // A lesson panel that was there already has judged the log before the clock was set.
     await this.#judge(this.moment);
   }
@@ -166,8 +166,8 @@ export class Course {
     player.isPlaying = false;
     player.isLesson = true;
     if (!(await player.open(lesson.yaml, lesson.begins_ns))) return false;
-    player.speed = 1;
-    player.guide = (line) => this.#guide(line);
+    player.clock.speed = 1;
+    player.terminal.guide = (line) => this.#guide(line);
     this.#changes = player.changes;
     this.current = lesson;
     this.guess = null;
@@ -264,7 +264,7 @@ export class Course {
     if (this.current !== lesson || this.demo) return;
     // The demonstration needs the cluster as the lesson gives it. The learner's work comes back afterwards.
     this.save();
-    if (player.log.length > 0) await player.change(() => this.#begin(lesson));
+    if (player.terminal.log.length > 0) await player.change(() => this.#begin(lesson));
     this.demo = new Reader(player, page, { markdown });
     await this.demo.run(0, null, lesson.demo.slice(0, 1));
   }
@@ -293,16 +293,16 @@ export class Course {
   /** The lesson goes on from here with a clock that waits. */
   stopRace() {
     this.race = "off";
-    this.#player().pause();
+    this.#player().clock.pause();
   }
 
   /** Called when the clock stands and no line is on its way. In a race it may only stand when the time is up. */
   async keepRacing() {
     const [player, deadline] = [this.#player(), this.current?.countdown_ns ?? 0];
     if (this.race !== "running") return;
-    if (player.now < deadline) return player.playUntil(deadline, Infinity);
+    if (player.now < deadline) return player.clock.playUntil(deadline, Infinity);
     this.race = "over";
-    player.playUntil(deadline + WATCH_NS, Infinity);
+    player.clock.playUntil(deadline + WATCH_NS, Infinity);
     await this.#judge(this.moment);
   }
 
@@ -314,7 +314,7 @@ export class Course {
     if (!found || this.current !== lesson) return;
     await player.change(() => player.open(found.yaml, player.now));
     this.guess = { ...found, chosen };
-    player.playUntil(found.ends_ns, SHOW_SECONDS);
+    player.clock.playUntil(found.ends_ns, SHOW_SECONDS);
   }
 
   /** The question is answered: the lesson begins. */
@@ -326,12 +326,12 @@ export class Course {
   /** Called when a line was typed: judges it. */
   async judgeLine() {
     const player = this.#player();
-    const [last, before] = player.log.toReversed();
+    const [last, before] = player.terminal.log.toReversed();
     if (!this.current || !last || this.isAsking || this.isShowing) return;
     const hasChanged = last.undoCount !== (before?.undoCount ?? 0);
-    if (player.isPlaying) player.returnsAt = this.moment;
+    if (player.isPlaying) player.clock.returnsAt = this.moment;
     if (player.isPlaying && this.race !== "running") {
-      player.playUntil(Math.max(this.moment + REST_NS, hasChanged ? last.at + WATCH_NS : 0), SHOW_SECONDS);
+      player.clock.playUntil(Math.max(this.moment + REST_NS, hasChanged ? last.at + WATCH_NS : 0), SHOW_SECONDS);
     }
     await this.#judge(this.moment);
   }
@@ -359,7 +359,8 @@ export class Course {
       return;
     }
     // In a race, the next line must not wait for this.
-    if (this.missed.state === "lost" || this.race === "running" || !this.#player().log.at(-1)?.undoCount) return;
+    if (this.missed.state === "lost" || this.race === "running" || !this.#player().terminal.log.at(-1)?.undoCount)
+      return;
     const isRepairable = await this.#player().sim.ask("isRepairable", at);
     if (mine === this.#judgement) this.isAstray = !isRepairable;
   }
@@ -367,34 +368,35 @@ export class Course {
   #solve(at: number) {
     const { name, ends_ns } = this.current as Lesson;
     this.isSolved = true;
-    this.solvedAt = this.#player().log.at(-1)?.at ?? at;
+    this.solvedAt = this.#player().terminal.log.at(-1)?.at ?? at;
     this.race = this.race === "running" ? "over" : "off";
     if (name && !this.progress.solved.includes(name)) {
       this.progress = { ...this.progress, solved: [...this.progress.solved, name] };
     }
     this.save();
     // The rest of the lesson shows that it holds.
-    this.#player().playUntil(Math.max(ends_ns, at + WATCH_NS), SHOW_SECONDS);
+    this.#player().clock.playUntil(Math.max(ends_ns, at + WATCH_NS), SHOW_SECONDS);
   }
 
   /** Back to where the goals can still be reached: takes back a line, or else turns back the clock. */
   async undo() {
     if (this.race === "over") this.race = "off";
     const player = this.#player();
-    const last = player.log.at(-1);
+    const last = player.terminal.log.at(-1);
     if (last && last.line !== "undo" && last.at >= this.#hopeAt && last.undoCount > 0) {
       await player.type("undo");
       return;
     }
     player.isPlaying = false;
-    player.seek(this.#hopeAt);
+    player.clock.seek(this.#hopeAt);
     await this.#judge(this.#hopeAt);
   }
 
   /** Keeps the progress in the browser. `isNew` if the lesson was begun again. */
   save(isNew = false) {
     const lesson = this.current;
-    const { log, changes } = this.#player();
+    const { changes } = this.#player();
+    const { log } = this.#player().terminal;
     if (lesson && !this.isAsking && !this.isShowing) {
       const [key, { revision }] = [keyOf(lesson), lesson];
       const stored = kept().attempts[key]?.log ?? log;

@@ -77,7 +77,7 @@
       dot.style.background = colour(task.service);
       dot.style.offsetPath = `path("${path}")`;
       overlay?.append(dot);
-      const duration = 900 / Math.max(1, Math.sqrt(player.speed));
+      const duration = 900 / Math.max(1, Math.sqrt(player.clock.speed));
       const delay = index * 60;
       const options = { duration, delay, easing: "cubic-bezier(.45,.05,.35,1)", fill: "both" as const };
       const done = () => dot.remove();

@@ -29,7 +29,9 @@
   let shown = $derived(notices.slice(0, isOpen || hasRoom ? COUNT_MAX : 1));
   /** The author's note on the step that has led here. It need not hold once the user has changed the run. */
   let note = $derived(
-    player.log.length > 0 || hasRoom ? undefined : noteAt(player.lines, player.turningPoints, player.frame?.now ?? 0),
+    player.terminal.log.length > 0 || hasRoom
+      ? undefined
+      : noteAt(player.lines, player.turningPoints, player.frame?.now ?? 0),
   );
   let title = $derived(player.view?.title ?? "");
   let description = $derived(player.view?.description ?? "");

@@ -1,9 +1,9 @@
 <script lang="ts">
   /** What one run of a block has printed up to the moment on the clock. */
   import { untrack } from "svelte";
-  import { isAboutClock } from "../player.svelte";
+  import { isAboutClock } from "../terminal.svelte";
   import Printed from "../console/Printed.svelte";
-  import { entries, hasFailed as endsBadly } from "../terminal";
+  import { entries, hasFailed as endsBadly } from "../console/transcript";
   import type { PageBlock, PageRepair } from "../core";
   import type { Named } from "../files";
   import { words } from "../messages";
@@ -24,7 +24,9 @@
 
   let { player } = $derived(reader);
   let typed = $derived(
-    player.log.slice(run.start, run.end).map((one, place) => ({ ...one, answer: reader.answers[run.start + place] })),
+    player.terminal.log
+      .slice(run.start, run.end)
+      .map((one, place) => ({ ...one, answer: reader.answers[run.start + place] })),
   );
   /** Without the lines that go to the block's machine and back. */
   let commands = $derived(
@@ -34,7 +36,7 @@
   );
   /** A line that has landed while a command ran can change how the command ends. The trace then has its output. */
   function revised({ from, to }: Answer): Partial<Answer> & { terminal?: number | null } {
-    if (!player.log.slice(run.end).some(({ at }) => from <= at && at < to)) return {};
+    if (!player.terminal.log.slice(run.end).some(({ at }) => from <= at && at < to)) return {};
     const entry = entries(player.lines).find(({ at }) => from <= at && at <= to);
     if (!entry) return {};
     const text = entry.said.flatMap((part) => (part.kind === "code" ? [] : part.text)).join("\n");
@@ -44,7 +46,7 @@
       text,
       terminal: entry.terminal,
       hasFailed: endsBadly(entry),
-      to: isWaiting && endsAt <= now ? player.end + 1 : endsAt,
+      to: isWaiting && endsAt <= now ? player.clock.end + 1 : endsAt,
     };
   }
   const screen = (own?: number | null) =>
@@ -99,7 +101,7 @@
     {/if}
   {/each}
   {#if !isOver}
-    <button class="outlined" onclick={() => player.seek(end)}>{texts.skip}</button>
+    <button class="outlined" onclick={() => player.clock.seek(end)}>{texts.skip}</button>
   {:else}
     {#if isMeant && failedAt >= 0}<p>{block.fails ? texts.meant : texts.printsError}</p>{/if}
     {#each run.warnings ?? [] as warning, place (place)}

@@ -1,6 +1,7 @@
 /** A Markdown page beside a swarm: which blocks have run, what they have printed, and the way back. */
 import type { MarkdownPage, PageBlock, PagePane } from "../core";
-import type { Player, Typed } from "../player.svelte";
+import type { Player } from "../player.svelte";
+import type { Typed } from "../terminal.svelte";
 import type { Answer } from "../protocol";
 
 /** How long a block may take on the screen. */
@@ -79,7 +80,8 @@ export class Reader {
     this.isTour = "name" in source && source.name === TOUR;
     this.runs = $derived(
       this.#runs.filter(
-        ({ end }) => (player.log[end - 1]?.undoCount ?? Infinity) <= (player.log.at(-1)?.undoCount ?? 0),
+        ({ end }) =>
+          (player.terminal.log[end - 1]?.undoCount ?? Infinity) <= (player.terminal.log.at(-1)?.undoCount ?? 0),
       ),
     );
   }
@@ -95,16 +97,16 @@ export class Reader {
 
   /** When the last block and its pause are over. */
   get #restsAt(): number {
-    return (this.player.log[(this.runs.at(-1)?.end ?? 0) - 1]?.to ?? 0) + (this.last?.pause_ns ?? 0);
+    return (this.player.terminal.log[(this.runs.at(-1)?.end ?? 0) - 1]?.to ?? 0) + (this.last?.pause_ns ?? 0);
   }
 
   /** When the next block would run. A reader who is faster than the clock skips ahead. */
   get moment(): number {
-    return Math.max(this.player.now, this.#restsAt, this.player.log.at(-1)?.to ?? 0);
+    return Math.max(this.player.now, this.#restsAt, this.player.terminal.log.at(-1)?.to ?? 0);
   }
 
   get reading(): Reading {
-    return { source: this.source, scenario: this.page.scenario, log: this.player.log, runs: this.runs };
+    return { source: this.source, scenario: this.page.scenario, log: this.player.terminal.log, runs: this.runs };
   }
 
   /** The values that placeholders have had in other blocks. A block that runs again asks for its own again. */
@@ -126,10 +128,10 @@ export class Reader {
     let isWritten = true;
     await this.record(block, async ({ now, enter }) => {
       if (isAway) await enter(`on ${machine}`);
-      isWritten = !file || (await player.put(file, now()));
+      isWritten = !file || (await player.terminal.put(file, now()));
       for (const line of isWritten ? lines : []) {
         await enter(line);
-        player.remember(line);
+        player.terminal.remember(line);
       }
       if (isAway && home) await enter(`on ${home}`);
       return isWritten;
@@ -141,29 +143,29 @@ export class Reader {
   async record(block: number, type: (keyboard: Keyboard) => Promise<boolean>) {
     if (this.isBusy) return;
     const { player, runs, moment } = this;
-    const [start, line] = [player.log.length, this.page.blocks[block]?.line];
+    const [start, line] = [player.terminal.log.length, this.page.blocks[block]?.line];
     let earliest = moment;
-    const now = () => Math.max(earliest, player.log.at(-1)?.to ?? 0);
+    const now = () => Math.max(earliest, player.terminal.log.at(-1)?.to ?? 0);
     const wait = (ns: number) => void (earliest = now() + ns);
     const notes: Keyboard["notes"] = { warnings: [], values: {} };
     const enter = async (typed: string) => {
-      const { answer } = await player.enter(typed, now());
-      this.answers[player.log.length - 1] = answer;
+      const { answer } = await player.terminal.enter(typed, now());
+      this.answers[player.terminal.log.length - 1] = answer;
       return answer;
     };
     this.isBusy = true;
     return player.inTurn(async () => {
       try {
-        player.pause();
-        const isRun = (await type({ now, wait, enter, notes })) && player.log.length > start;
-        if (isRun) this.#runs = [...runs, { block, line, start, end: player.log.length, ...notes }];
+        player.clock.pause();
+        const isRun = (await type({ now, wait, enter, notes })) && player.terminal.log.length > start;
+        if (isRun) this.#runs = [...runs, { block, line, start, end: player.terminal.log.length, ...notes }];
         // A line from before the block replaces the block, as it does any later line.
-        player.onstep = async (at) => (at < moment ? undefined : this.#resumeBlock(at));
+        player.terminal.onstep = async (at) => (at < moment ? undefined : this.#resumeBlock(at));
         // In a lesson, a line waits for the one before it, as in a terminal.
         player.clock.queuedUntil = player.isLesson ? now() : 0;
-        player.hurry(moment, this.#restsAt, SHOW_SECONDS);
+        player.clock.hurry(moment, this.#restsAt, SHOW_SECONDS);
         // In a lesson, time stands still while the learner reads.
-        if (player.isLesson) player.stopAt = this.#restsAt;
+        if (player.isLesson) player.clock.stopAt = this.#restsAt;
       } finally {
         this.isBusy = false;
       }
@@ -175,33 +177,33 @@ export class Reader {
     const { player, runs } = this;
     const run = runs.at(-1);
     if (!run) return;
-    const own = player.log.slice(run.start, run.end);
+    const own = player.terminal.log.slice(run.start, run.end);
     const cut = own.findIndex((one) => one.at > at && !isMove(one));
     if (cut < 0) return;
-    const [start, move] = [player.log.length, own.slice(0, cut).findLast(isMove)];
+    const [start, move] = [player.terminal.log.length, own.slice(0, cut).findLast(isMove)];
     let now = own[cut]?.at ?? at;
     for (const { line, text, at: typedAt } of [...(move ? [move] : []), ...own.slice(cut)]) {
       // The waits between the commands stay.
       now = Math.max(now, typedAt);
       if (text === undefined) {
-        const { answer } = await player.enter(line, now);
-        this.answers[player.log.length - 1] = answer;
-      } else await player.put({ name: line, text }, now);
-      now = player.log.at(-1)?.to ?? now;
+        const { answer } = await player.terminal.enter(line, now);
+        this.answers[player.terminal.log.length - 1] = answer;
+      } else await player.terminal.put({ name: line, text }, now);
+      now = player.terminal.log.at(-1)?.to ?? now;
     }
     const done = cut > 0 ? [{ ...run, end: run.start + cut, warnings: [] }] : [];
-    this.#runs = [...runs.slice(0, -1), ...done, { ...run, start, end: player.log.length }];
+    this.#runs = [...runs.slice(0, -1), ...done, { ...run, start, end: player.terminal.log.length }];
   }
 
   /** Takes back a block and all that came after it. */
   rewind(block: number) {
     const { player } = this;
     return player.inTurn(async () => {
-      const { log } = player;
+      const { log } = player.terminal;
       const start = this.runs.find((run) => run.block === block)?.start;
       if (start === undefined) return;
       const [runs, at] = [this.runs.filter((run) => run.start < start), log[start]?.at ?? 0];
-      player.pause();
+      player.clock.pause();
       await player.load(this.yaml, at);
       await this.resume({ log: log.slice(0, start), runs }, at);
       player.changes += 1;
@@ -211,9 +213,9 @@ export class Reader {
 
   /** Types again what was typed, in a swarm that has just been opened. */
   async resume({ log, runs }: Omit<Reading, "source">, at: number) {
-    const answers = this.player.repeat(log);
+    const answers = this.player.terminal.repeat(log);
     this.#runs = runs;
     this.answers = await answers;
-    this.player.seek(at);
+    this.player.clock.seek(at);
   }
 }

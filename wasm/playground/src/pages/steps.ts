@@ -47,9 +47,10 @@ export async function typeSteps(player: Player, keyboard: Keyboard, block: PageB
     block.earlier_values = { ...block.earlier_values, ...step.remembered };
     if (step.leaves_container) await keyboard.enter("exit");
     await go(step.node, step.home);
-    for (const file of [...step.carried, ...(step.file ? [step.file] : [])]) await player.put(file, keyboard.now());
+    for (const file of [...step.carried, ...(step.file ? [step.file] : [])])
+      await player.terminal.put(file, keyboard.now());
     const { text } = await keyboard.enter(step.line);
-    player.remember(step.line);
+    player.terminal.remember(step.line);
     warn([...step.warnings, ...(await player.sim.ask("pageWarnings", block, index, text, keyboard.now()))]);
   }
   if (home) await keyboard.enter(`on ${home}`);

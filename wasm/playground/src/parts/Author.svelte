@@ -29,7 +29,7 @@
   // What a teacher has written is in no store.
   $effect(() => guard(() => title + task + hints !== ""));
 
-  const moment = () => Math.round(Math.max(player.now, player.log.at(-1)?.to ?? 0));
+  const moment = () => Math.round(Math.max(player.now, player.terminal.log.at(-1)?.to ?? 0));
 
   function start() {
     player.isPlaying = false;

@@ -38,7 +38,7 @@
   let height = $derived(marksAt + MARKS + 15);
   let inner = $derived(Math.max(100, width - left - PAD));
 
-  let end = $derived(Math.max(player.end, 1e9));
+  let end = $derived(Math.max(player.clock.end, 1e9));
   let zoom = $state(1);
   let span = $derived(end / zoom);
   /** The first moment that is seen: it moves on when the hand reaches the edge. */
@@ -228,7 +228,7 @@
         onmouseenter={() =>
           (hovered = { text: `${clock(mark.at_ns)} ${eventText(mark).split("\n")[0]}`, at: x(mark.at_ns) })}
         onmouseleave={() => (hovered = null)}
-        onclick={() => player.seek(mark.at_ns)}
+        onclick={() => player.clock.seek(mark.at_ns)}
         aria-label="{t.marks[mark.kind]}, {clock(mark.at_ns)}: {eventText(mark)}"
       ></button>
     {/each}
@@ -244,7 +244,7 @@
     value={player.now}
     oninput={(event) => {
       player.isPlaying = false;
-      player.seek(event.currentTarget.valueAsNumber);
+      player.clock.seek(event.currentTarget.valueAsNumber);
     }}
     onpointermove={(event) => (hovered = { text: at(moment(event)), at: left - 8 + event.offsetX })}
     onpointerleave={() => (hovered = null)}
@@ -263,7 +263,7 @@
   <span class="corner">
     {#if status && !experiment}<span class="status">{status}</span>{/if}
     {#if failing.length > 0 && (!isChanged || layout.showsAll)}
-      <button class="failing" onclick={() => player.seek(failing[0]?.at_ns ?? 0)}>
+      <button class="failing" onclick={() => player.clock.seek(failing[0]?.at_ns ?? 0)}>
         <span aria-hidden="true">✗</span>
         {(isChanged ? t.failingAfterChanges : t.failing)(failing.length)}
       </button>

@@ -7,7 +7,7 @@
   import Printed from "../console/Printed.svelte";
   import { t, words as worded } from "../messages";
   import { painted } from "../sim";
-  import { cleared, entries, hasFailed, host, transcript, type Entry } from "../terminal";
+  import { cleared, entries, hasFailed, host, transcript, type Entry } from "../console/transcript";
   import Prose from "./Prose.svelte";
   interface Props {
     player: Player;
@@ -39,11 +39,11 @@
   /** What is done before that has come is done then, in the same order. */
   function use(act: (input: Input) => void) {
     if (input) return act(input);
-    player.typing += 1;
-    void inputPart.then(act).finally(() => (player.typing -= 1));
+    player.clock.typing += 1;
+    void inputPart.then(act).finally(() => (player.clock.typing -= 1));
   }
 
-  let all = $derived(transcript(entries(player.lines), player.said));
+  let all = $derived(transcript(entries(player.lines), player.terminal.said));
   let now = $derived(player.frame?.now ?? 0);
   let past = $derived(all.findLastIndex((one) => one.at <= now + 0.5) + 1);
   let shown = $derived(cleared(all.slice(Math.max(0, past - COUNT_MAX), past), now + 0.5));
@@ -68,7 +68,7 @@
   function reveal() {
     const [last, pane] = [log?.lastElementChild as HTMLElement | null, log?.closest<HTMLElement>(".work")];
     if (!log || !pane || !log.offsetParent) return;
-    const isOwn = last && player.said.length > 0;
+    const isOwn = last && player.terminal.said.length > 0;
     const height = isOwn ? last.offsetHeight + pane.offsetHeight - log.clientHeight + MARGIN_PX : 0;
     pane.parentElement?.style.setProperty("--output", `${Math.min(height, pane.offsetHeight + spareHeight())}px`);
     // Of output that keeps coming, the newest part matters.
@@ -115,7 +115,7 @@
     if (key === "Enter" && words.length === 0 && !shiftKey && !line.endsWith("\\")) {
       const typed = line;
       line = "";
-      if (!typed && player.typing === 0) onempty();
+      if (!typed && player.clock.typing === 0) onempty();
       use((it) => it.enter(typed));
     } else if (key === "Tab" && words.length === 0 && !shiftKey && line.trim()) use((it) => void it.complete());
     else if (code === "KeyC" && ctrlKey && field?.selectionStart === field?.selectionEnd) {
@@ -152,16 +152,16 @@
       </div>
     {/each}
   </div>
-  {#each player.tips as tip (tip.text)}
+  {#each player.terminal.tips as tip (tip.text)}
     <p class="tip" role="note">
       <Prose text={worded(tip.text, tip)} />
       {#if tip.code === "tip.swarm_exists"}<a href="#machines">{t.withoutSwarm}</a>{/if}
     </p>
   {/each}
   {#if input?.note}<p class="tip" role="status"><Prose text={input.note} /></p>{/if}
-  {#if player.dropped.length > 0}
+  {#if player.terminal.dropped.length > 0}
     <p class="dropped" role="status">
-      {t.dropped(player.dropped.length)} <span class="mono">{player.dropped[0]}</span>
+      {t.dropped(player.terminal.dropped.length)} <span class="mono">{player.terminal.dropped[0]}</span>
       <button class="outlined" onclick={() => void player.type("undo")}>{t.undo}</button>
     </p>
   {/if}

@@ -21,7 +21,8 @@
   let left = $derived(secondsAfter(player.now));
 
   $effect(() => {
-    if (course.race === "running" && !player.isPlaying && player.typing === 0) untrack(() => void course.keepRacing());
+    if (course.race === "running" && !player.isPlaying && player.clock.typing === 0)
+      untrack(() => void course.keepRacing());
   });
 
   function start() {

@@ -90,7 +90,7 @@
     const yaml = handle?.text() ?? text;
     const played = key;
     // The text lacks the lines that were typed since it was opened: the work that has them stays.
-    await onplay(isOther || (!player.experiment && player.log.length > 0));
+    await onplay(isOther || (!player.experiment && player.terminal.log.length > 0));
     if (!(await player.open(yaml))) {
       found = player.diagnostics;
       handle?.show(found);

@@ -5,7 +5,7 @@
   import { clock } from "../format";
   import { eventText, t } from "../messages";
   import { shownDescription } from "../scenarios";
-  import { brief, isExitCode } from "../terminal";
+  import { brief, isExitCode } from "../console/transcript";
   import Prose from "./Prose.svelte";
   let { player, isPlain }: { player: Player; isPlain: boolean } = $props();
 
@@ -76,7 +76,7 @@
       <li class={line.kind}>
         <button
           class="mono at"
-          onclick={() => player.seek(line.at_ns)}
+          onclick={() => player.clock.seek(line.at_ns)}
           tabindex={isSame ? -1 : 0}
           aria-label={clock(line.at_ns, 2)}
         >

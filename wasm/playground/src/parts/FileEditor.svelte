@@ -21,7 +21,7 @@
 
   let host: HTMLElement | undefined = $state();
   let handle = $state.raw<Handle | null>(null);
-  let kept = $derived(player.files.find((one) => one.name === name)?.text);
+  let kept = $derived(player.terminal.files.find((one) => one.name === name)?.text);
   let key = $derived(`/${name}`);
   let text = $derived(drafts[key] ?? kept ?? "");
   let isChanged = $derived(text !== (kept ?? ""));

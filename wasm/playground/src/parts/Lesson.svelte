@@ -31,14 +31,17 @@
   let missed = $derived(course.isSolved ? null : course.missed);
   /** When the question is answered; nothing may happen for a while before that. */
   let answeredAt = $derived(
-    Math.min(course.guess?.ends_ns ?? Infinity, player.ahead?.complete && player.ahead.quiet ? player.end : Infinity),
+    Math.min(
+      course.guess?.ends_ns ?? Infinity,
+      player.ahead?.complete && player.ahead.quiet ? player.clock.end : Infinity,
+    ),
   );
   let isShown = $derived(course.guess !== null && player.now >= answeredAt);
   let { hasSolution } = $derived(course);
   let said: HTMLElement | undefined = $state();
 
   $effect(() => {
-    void player.log;
+    void player.terminal.log;
     untrack(() => void course.judgeLine());
   });
   $effect(() => {
@@ -114,7 +117,7 @@
               <button class="primary" onclick={() => course.learn()}>{texts.begin}</button>
             {:else}
               <p>{texts.watching}</p>
-              <button class="outlined" onclick={() => player.seek(answeredAt)}>{texts.skip}</button>
+              <button class="outlined" onclick={() => player.clock.seek(answeredAt)}>{texts.skip}</button>
             {/if}
           </div>
         {/if}
@@ -135,7 +138,9 @@
               <ol class="account">
                 {#each course.account as { at_ns, is_ahead, text }, index (index)}
                   <li>
-                    <button class="mono" onclick={() => (player.pause(), player.seek(at_ns))}>{clock(at_ns, 1)}</button>
+                    <button class="mono" onclick={() => (player.clock.pause(), player.clock.seek(at_ns))}>
+                      {clock(at_ns, 1)}
+                    </button>
                     <span>
                       <Prose {text} />
                       {#if is_ahead && at_ns > player.now}<span class="muted">({texts.ahead})</span>{/if}

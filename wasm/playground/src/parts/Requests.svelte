@@ -100,7 +100,7 @@
     let isBlank = false;
     let turn = requestAnimationFrame(function move(now) {
       // The first frame can have begun before this effect.
-      dots.pass((Math.min(100, Math.max(0, now - last)) / 1000) * Math.min(1, player.speed));
+      dots.pass((Math.min(100, Math.max(0, now - last)) / 1000) * Math.min(1, player.clock.speed));
       last = now;
       if (!isBlank || dots.count > 0) draw();
       isBlank = dots.count === 0;

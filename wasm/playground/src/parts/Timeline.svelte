@@ -1,6 +1,7 @@
 <script lang="ts">
   /** The clock with its buttons, and the chart of the run. */
-  import { SPEEDS, type Player } from "../player.svelte";
+  import { SPEEDS } from "../clock.svelte";
+  import type { Player } from "../player.svelte";
   import { clock } from "../format";
   import { t } from "../messages";
   import { painted } from "../sim";
@@ -21,13 +22,15 @@
 
 <div class="strip">
   <div class="bar">
-    {@render button("start", t.toStart, () => player.seek(0))}
-    {@render button("previous", t.previous, () => player.step(-1))}
-    {@render button(player.isPlaying ? "pause" : "play", player.isPlaying ? t.pause : t.play, () => player.toggle())}
-    {@render button("next", t.next, () => player.step(1))}
+    {@render button("start", t.toStart, () => player.clock.seek(0))}
+    {@render button("previous", t.previous, () => player.clock.step(-1))}
+    {@render button(player.isPlaying ? "pause" : "play", player.isPlaying ? t.pause : t.play, () =>
+      player.clock.toggle(),
+    )}
+    {@render button("next", t.next, () => player.clock.step(1))}
     <label class="speed extra">
       <span class="hidden">{t.speed}</span>
-      <select bind:value={player.speed}>
+      <select bind:value={player.clock.speed}>
         {#each SPEEDS as speed (speed)}<option value={speed}>{speed}×</option>{/each}
       </select>
     </label>

@@ -63,7 +63,7 @@
   /** A file that is being edited has a tab before it is first saved. */
   let names = $derived(
     new Set([
-      ...player.active.files.map((file) => file.name),
+      ...player.active.terminal.files.map((file) => file.name),
       ...[...Object.keys(drafts), panel].filter((one) => one.startsWith("/")).map((one) => one.slice(1)),
     ]),
   );
@@ -82,7 +82,7 @@
   }
 
   export async function take(brought: Brought, isFirstPage = false) {
-    player.typing += 1;
+    player.clock.typing += 1;
     try {
       await (
         await import("../intake")
@@ -106,7 +106,7 @@
         },
       });
     } finally {
-      player.typing -= 1;
+      player.clock.typing -= 1;
     }
   }
 

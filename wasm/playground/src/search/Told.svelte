@@ -18,7 +18,7 @@
   <button
     class="outlined"
     aria-current={place === current ? "step" : undefined}
-    onclick={() => player.seek(step.at_ns)}
+    onclick={() => player.clock.seek(step.at_ns)}
   >
     {place + 1}. <Prose text={operation(step)} />
   </button>

@@ -46,7 +46,7 @@
   const play = (yaml: string, at: number, finding = "") =>
     player.inTurn(async () => {
       watched = finding;
-      player.pause();
+      player.clock.pause();
       if (await player.open(yaml, at)) player.isPlaying = isWatching;
     });
 
@@ -67,7 +67,7 @@
     );
     return () => (clearTimeout(timer), own?.close());
   });
-  onMount(() => player.pause());
+  onMount(() => player.clock.pause());
 
   /** The editor knows only one kind of line end. */
   const isShown = (text: string) => text === file.text.replace(/\r\n?/g, "\n");
@@ -140,7 +140,9 @@
 
 <section class="review" class:watching={isWatching} aria-label={texts.findings} aria-busy={!current?.isComplete}>
   <div class="switch">
-    <button aria-pressed={!isWatching} onclick={() => ((isWatching = false), player.pause())}>{texts.findings}</button>
+    <button aria-pressed={!isWatching} onclick={() => ((isWatching = false), player.clock.pause())}>
+      {texts.findings}
+    </button>
     <button
       aria-pressed={isWatching}
       disabled={!!check?.mistake || !check?.count}

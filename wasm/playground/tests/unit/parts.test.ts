@@ -25,7 +25,7 @@ import { menu } from "../../src/topics";
 import { Dots, way, type Stream } from "../../src/stream";
 import { renew } from "../../src/news";
 import { isShown, look, read, type Task } from "../../src/tasks";
-import { cleared, entries } from "../../src/terminal";
+import { cleared, entries } from "../../src/console/transcript";
 import { ko as texts } from "../../src/texts";
 
 const place = (state: string) => TASK_STATES.indexOf(state as (typeof TASK_STATES)[number]);

@@ -2,8 +2,8 @@
  * The lines of the console, each with its output below it, however late that arrives: while a line waits,
  * others can be typed, as in a second terminal.
  */
-import type { Line } from "./core";
-import type { Said } from "./player.svelte";
+import type { Line } from "../core";
+import type { Said } from "../terminal.svelte";
 
 export interface Entry {
   key: string;
