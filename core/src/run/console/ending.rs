@@ -1,4 +1,4 @@
-//! How the last line has ended, as far as its exit code does not tell.
+//! `LineEnding` says whether the last typed line has failed, and how, as far as its exit code does not tell.
 
 use super::Console;
 use crate::base::budget::Expense;

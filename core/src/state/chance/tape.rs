@@ -2,6 +2,8 @@
 //!
 //! A search plays the same thing again and again, with a longer script each time. The tape tells it which other
 //! decisions there were, and where two scripts have had the same effect.
+//!
+//! The `DrawPriority` of a decision says how soon a sample tries its other options.
 
 use std::sync::Arc;
 

@@ -1,4 +1,6 @@
 //! What a what-if changes while a run goes on, because only the run knows the services. No counterpart upstream.
+//!
+//! An `AwaitedName` is a name in a change that the run must have at some time, or the change counts as not tried.
 
 use std::fmt::Debug;
 use std::panic::RefUnwindSafe;

@@ -2,7 +2,7 @@
 //!
 //! `plan`, `run`, `check`, `maintain` and `size` each make a [`Document`] of their result; the modules here write it as
 //! text, Markdown, HTML or GitHub annotations. The cases of a document are the things that were checked: test reports
-//! and annotations list them.
+//! and annotations list them. `compare` lays out its first difference itself.
 
 mod annotations;
 mod chart;
