@@ -1,6 +1,8 @@
 //! Experiments: their columns, changes to their file, and their result.
 
-use swarmlab_core::experiment::{self, ExperimentEdit, ExperimentView, VariantOutcome};
+use swarmlab_core::experiment::{
+    self, ExperimentBoard, ExperimentEdit, ExperimentView, VariantNumber, VariantOutcome,
+};
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::RunOptions;
 use wasm_bindgen::prelude::*;
@@ -26,6 +28,24 @@ pub fn edit_experiment(yaml: &str, edit: &str) -> Result<String, JsError> {
     let edit: ExperimentEdit = serde_json::from_str(edit)?;
     let edited = edit.apply(parse(yaml)?).map_err(|why| JsError::new(&why))?;
     Ok(edited.to_yaml())
+}
+
+/// The numbers that the variants set: the JSON of an array of `VariantNumber`.
+#[wasm_bindgen(js_name = variantNumbers)]
+pub fn variant_numbers(yaml: &str) -> Result<String, JsError> {
+    Ok(text(&VariantNumber::all(&parse(yaml)?)))
+}
+
+/// A scenario file with another value for the number that a change of a variant sets.
+#[wasm_bindgen(js_name = setVariantNumber)]
+pub fn set_variant_number(
+    yaml: &str,
+    variant: usize,
+    change: usize,
+    value: u32,
+) -> Result<String, JsError> {
+    let edited = VariantNumber::set(parse(yaml)?, variant, change, value);
+    Ok(edited.map_err(|why| JsError::new(&why))?.to_yaml())
 }
 
 /// The runs of an experiment: one of each variant, and then further seeds for the odds.
@@ -64,6 +84,14 @@ impl Experiment {
     /// The run of a variant with a seed of its outcomes, as a scenario.
     pub fn replay(&self, variant: &str, seed: Option<u64>) -> Option<String> {
         self.runs.replay_file(variant, seed)
+    }
+
+    /// The result so far, with its answers and the runs that can be played: the JSON of an `ExperimentBoard`.
+    pub fn board(&self) -> String {
+        text(&ExperimentBoard::of(
+            self.runs.result(&self.played),
+            &self.played,
+        ))
     }
 
     /// What the runs so far show: the JSON of an `ExperimentResult`.

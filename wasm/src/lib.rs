@@ -8,6 +8,7 @@ pub mod compare;
 mod console;
 pub mod course;
 pub mod experiment;
+pub mod lint;
 pub mod page;
 pub mod play;
 mod search;

@@ -28,6 +28,7 @@ pub struct Search {
     run_count: usize,
     verdicts: Vec<Option<CaseResult>>,
     findings: Option<Findings>,
+    rows: Vec<Vec<usize>>,
 }
 
 #[wasm_bindgen]
@@ -71,6 +72,7 @@ impl Search {
             player: CheckPlayer::default(),
             verdicts: Vec::new(),
             findings: None,
+            rows: Vec::new(),
         })
     }
 
@@ -102,7 +104,13 @@ impl Search {
             self.input
                 .report(self.check.as_ref()?, &self.verdicts, tries_remedies);
         self.findings = Some(findings);
+        self.rows = view.rows();
         Some(text(&view))
+    }
+
+    /// After `report`: the indexes of its findings by service, the worst first, as the JSON of an array of arrays.
+    pub fn rows(&self) -> String {
+        text(&self.rows)
     }
 
     /// The result after all runs: the JSON of a `Sheet`.

@@ -34,7 +34,9 @@ pub fn json_schema() -> Value {
     generator.subschema_for::<compare::ComparisonView>();
     generator.subschema_for::<experiment::ExperimentView>();
     generator.subschema_for::<experiment::ExperimentEdit>();
-    generator.subschema_for::<experiment::ExperimentResult>();
+    generator.subschema_for::<experiment::ExperimentBoard>();
+    generator.subschema_for::<experiment::VariantNumber>();
+    generator.subschema_for::<project::lint::LintView>();
     generator.subschema_for::<course::LessonView>();
     generator.subschema_for::<course::Goal>();
     generator.subschema_for::<course::AccountEntry>();

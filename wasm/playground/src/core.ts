@@ -78,6 +78,40 @@ export interface BlamedStep {
   line: number | null;
 }
 
+/** The answer for one variant, or for several that do not differ. */
+export interface BoardAnswer {
+  /** The symbol that the report prints in front of the answer: `✓`, `!` or `✗`. */
+  mark: string;
+  /** The sentences of the answer, without their full stops. */
+  sentences: Message[];
+  /** The indexes of the variants. */
+  variants: number[];
+}
+
+/** What one run has measured for one row of a result. */
+export interface BoardFact {
+  /** Why it has happened in this run, if that is known. */
+  cause: Message | null;
+  /** Whether that is bad. */
+  is_bad: boolean;
+  /** The index of the row. */
+  row: number;
+  /** What has happened, in a few words. */
+  value: Message;
+}
+
+/** One run of a variant. */
+export interface BoardRun {
+  /** What the run has measured for the rows of the result. */
+  facts: BoardFact[];
+  /** The index of the run's outcome among those of its variant. Absent if no counted run is like it. */
+  outcome: number | null;
+  /** When services were down or under-replicated, the quorum was lost, and updates went on. */
+  periods: RunPeriod[];
+  /** The seed that replays the run. Absent for the run with the scenario's own seed. */
+  seed: number | null;
+}
+
 /** A value for each of the two runs. */
 export interface Both {
   /** The value of the first run. */
@@ -404,6 +438,16 @@ export interface ElectionTimeout {
   until_ns: number;
 }
 
+/** The result of an experiment, with its answers and the runs that stand for its outcomes. */
+export interface ExperimentBoard {
+  /** The answers that the report begins with. */
+  answers: BoardAnswer[];
+  /** The result. */
+  result: ExperimentResult;
+  /** For each variant, its run with the scenario's own seed, followed by a run for each of its other outcomes. */
+  runs: BoardRun[][];
+}
+
 /** A change to the file of an experiment. */
 export type ExperimentEdit = {
   sessions: string[];
@@ -661,6 +705,14 @@ export interface Line {
   terminal: number | null;
   /** The event as text. The output of a command can have several lines. */
   text: string;
+}
+
+/** The mistakes and warnings in the files of one stack. */
+export interface LintView {
+  /** The findings that no comment accepts, the mistakes first. Those that the text report only sums up are minor. */
+  findings: FindingView[];
+  /** Whether the files pass, and what that rests on. */
+  verdict: Verdict;
 }
 
 /** A parsed Markdown page, with the cluster on which its commands run. */
@@ -4416,6 +4468,28 @@ export interface UptimePoint {
   available: number;
   /** The number of wanted tasks. */
   desired: number;
+}
+
+/** A number that a variant sets. */
+export interface VariantNumber {
+  /** The indexes of the variant's changes that set the number. */
+  changes: number[];
+  /** What is counted, in the words of `--set`: `managers`, `replicas`. */
+  key: string;
+  /** The smallest number to offer. With fewer nodes, a step would name one that does not exist. */
+  least: number;
+  /** The largest number to offer. */
+  most: number;
+  /** The service that the number belongs to, or nothing. */
+  service: string;
+  /** `+` or `-` if the number is a difference, or nothing. */
+  sign: string;
+  /** What follows the number, such as `s` or `x`. */
+  unit: string;
+  /** The number. */
+  value: number;
+  /** The index of the variant. */
+  variant: number;
 }
 
 /** The results of one run of one variant of a scenario. */

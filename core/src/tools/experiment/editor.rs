@@ -166,7 +166,7 @@ fn brief(errors: &Diagnostics) -> String {
 }
 
 /// Moves the shared expectations into the existing variants, so that they do not apply to a variant that is added next.
-fn hand_out_expectations(scenario: &mut ParsedScenario) {
+pub(super) fn hand_out_expectations(scenario: &mut ParsedScenario) {
     let shared = std::mem::take(&mut scenario.expectations);
     for variant in &mut scenario.variants {
         variant.expectations.splice(..0, shared.iter().cloned());

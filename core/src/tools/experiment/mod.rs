@@ -19,17 +19,22 @@
 //!
 //! `columns` lists the variants, `labels` shortens their names, and `story` tells what they share. `clients` adds
 //! requests to a scenario that has none, `dependencies` says where those would not show an outage, and `editor` changes
-//! the file for the playground.
+//! the file for the playground. `numbers` has the numbers of a variant that can be dragged there.
 
 mod clients;
 mod columns;
 mod dependencies;
 mod editor;
 mod labels;
+mod numbers;
 mod story;
 
 pub use editor::{ExperimentEdit, ExperimentView, VariantView};
+#[doc(hidden)]
+pub use numbers::VariantNumber;
 
+#[doc(hidden)]
+pub use crate::run::report::variants::{BoardAnswer, BoardFact, BoardRun, ExperimentBoard};
 pub use crate::run::report::variants::{
     CellOutcome, ExperimentResult, FactTopic, OutcomeCell, OutcomeFact, OutcomeGap, OutcomeRow,
     RunOutcome, RunPeriod, VariantOutcome,

@@ -1,9 +1,11 @@
 //! The report of `check` as data for the playground: each finding with its line, its run, and the files with its fix.
 
+use std::cmp::Reverse;
+
 use serde::Serialize;
 
 use super::{ProjectFile, StackProject, is_stack_file};
-use crate::base::collections::{BTreeMap, FlatMap};
+use crate::base::collections::{BTreeMap, FlatMap, StableSort as _};
 use crate::docker::compose::{self, Purpose};
 use crate::run::report::cause::CauseChain;
 use crate::run::report::finding::RatedFinding;
@@ -83,6 +85,53 @@ impl From<String> for StackMistake {
     }
 }
 
+impl StackProject {
+    /// Returns the project of one stack. See [`CheckedInput::of_stack`] for the order of the files.
+    pub(super) fn of_texts(name: &str, files: &[ProjectFile]) -> Result<Self, String> {
+        let mut project = Self::new(WORKING_DIRECTORY, &[]);
+        let stacks = files.iter().enumerate().filter(|(index, (path, text))| {
+            *index == 0 || !path.contains('/') && is_stack_file(text) == Some(true)
+        });
+        project.add_stack(Some(name), stacks.map(|it| it.1.clone()).collect());
+        if files.is_empty() {
+            return Err("there is no stack file".to_owned());
+        }
+        let texts: FlatMap<_, _> = files
+            .iter()
+            .map(|(path, text)| (absolute(WORKING_DIRECTORY, path), text))
+            .collect();
+        project.read_further(&|path| Ok(texts.get(path).map(|&it| it.clone())), &|path| {
+            texts.contains_key(path)
+        })?;
+        Ok(project)
+    }
+}
+
+impl ReportView {
+    /// Returns the indexes of the findings in one row for each service or other subject. The worst harm comes first,
+    /// within a row and among the rows. What a run has shown is worse than a warning, unless no random run has had it.
+    pub fn rows(&self) -> Vec<Vec<usize>> {
+        let mut all: Vec<_> = self.findings.iter().enumerate().collect();
+        all.order_by_key(|(_, view)| {
+            let it = &view.finding;
+            let is_observed = it.fails || view.run.is_some();
+            (
+                view.is_minor,
+                it.is_minor(),
+                Reverse((is_observed, it.severity, it.lasting_ns)),
+            )
+        });
+        let (mut places, mut rows) = (FlatMap::new(), Vec::<Vec<usize>>::new());
+        for (index, FindingView { finding, .. }) in all {
+            let subject = finding.service().unwrap_or(&finding.subject.name);
+            let place = *places.entry(subject).or_insert(rows.len());
+            rows.resize(places.len(), Vec::new());
+            rows[place].push(index);
+        }
+        rows
+    }
+}
+
 impl CheckedInput {
     /// Takes a scenario as it is.
     pub fn of_scenario(scenario: ParsedScenario) -> Self {
@@ -95,21 +144,7 @@ impl CheckedInput {
     /// Deploys a stack to the cluster that `swarmlab check FILE` generates. The first file is a stack file. Further
     /// stack files override it, and the other files are those that it names.
     pub fn of_stack(name: &str, files: &[ProjectFile]) -> Result<Self, StackMistake> {
-        let mut project = StackProject::new(WORKING_DIRECTORY, &[]);
-        let stacks = files.iter().enumerate().filter(|(index, (path, text))| {
-            *index == 0 || !path.contains('/') && is_stack_file(text) == Some(true)
-        });
-        project.add_stack(Some(name), stacks.map(|it| it.1.clone()).collect());
-        if files.is_empty() {
-            return Err("there is no stack file".to_owned().into());
-        }
-        let texts: FlatMap<_, _> = files
-            .iter()
-            .map(|(path, text)| (absolute(WORKING_DIRECTORY, path), text))
-            .collect();
-        project.read_further(&|path| Ok(texts.get(path).map(|&it| it.clone())), &|path| {
-            texts.contains_key(path)
-        })?;
+        let mut project = StackProject::of_texts(name, files)?;
         project.allow_made_up_variables();
         let options = RunOptions::default();
         let scenario = project

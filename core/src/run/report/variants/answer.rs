@@ -21,6 +21,8 @@ pub(super) const NAME_COUNT_MAX: usize = 2;
 pub(super) struct GroupAnswer<'f> {
     pub(super) variants: Vec<usize>,
     pub(super) message: Message,
+    /// The sentences of `message`.
+    pub(super) sentences: Vec<Message>,
     /// Whether any run has a harm.
     pub(super) is_bad: bool,
     /// Whether most runs end with a harm.
@@ -125,7 +127,7 @@ impl<'f> GroupAnswer<'f> {
                 }
                 None => !is_eventless || harmed.is_empty() || rows[own_rows[0]].row.has_harm,
             };
-            if is_deciding || is_news {
+            if is_deciding || is_news || rows[own_rows[0]].row.is_kept_quorum() {
                 let mut it = Statement::new(group, run_count, false);
                 length += length_of(&it.sentence);
                 it.is_in_answer = is_deciding || length <= LENGTH_MAX;
@@ -151,13 +153,18 @@ impl<'f> GroupAnswer<'f> {
         let sentences = opening(rows, variants, all)
             .into_iter()
             .chain(in_answer.map(|it| it.sentence.clone()));
+        let mut sentences: Vec<Message> = sentences.chain(rest).chain(unaffected).collect();
+        if sentences.is_empty() {
+            sentences.push(answer::nothing_wrong());
+        }
         let lasting = harmed
             .iter()
             .filter(|&&it| harms_of(it).any(|it| it.is_lasting));
         Self {
             variants: variants.to_vec(),
-            message: joined(sentences.chain(rest).chain(unaffected), answer::sentences)
+            message: joined(sentences.iter().cloned(), answer::sentences)
                 .unwrap_or_else(answer::nothing_wrong),
+            sentences,
             is_bad: !harmed.is_empty(),
             is_lasting: lasting.count() * 2 > run_count,
             statements,

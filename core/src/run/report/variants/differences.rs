@@ -52,11 +52,16 @@ impl VariantGroups {
         };
         let resized = subjects(|it| it.topic == FactTopic::Tasks && it.gap == OutcomeGap::Clear);
         let down = subjects(|it| it.topic == FactTopic::Outage && it.has_harm);
+        // Whoever varies the managers of a swarm that loses its leader asks about the quorum.
+        let asks_for_quorum = !subjects(|it| it.topic == FactTopic::Leader).is_empty()
+            && !subjects(|it| it.topic == FactTopic::Managers && it.differs && it.is_as_created)
+                .is_empty();
         let is_further = |RowFacts { row, is_shown, .. }: &RowFacts<'_>| {
             use FactTopic as Topic;
             let is_lost = |topic| lost.contains(&(topic, row.subject.as_str()));
             match row.topic {
                 _ if row.has_harm => true,
+                Topic::Quorum => asks_for_quorum,
                 // These follow from the loss of a service, or from its number of replicas.
                 Topic::Tasks if is_lost(Topic::Outage) => false,
                 Topic::Fewest | Topic::Replaced | Topic::Zones | Topic::Nodes | Topic::Shortage
@@ -111,7 +116,9 @@ impl VariantGroups {
             !(lacks_quorum && rows[it].row.topic == FactTopic::Leader)
                 || self.deciding.contains(&it)
         });
-        candidates.order_by_key(|&it| rows[it].row.topic != FactTopic::Container);
+        candidates.order_by_key(|&it| {
+            rows[it].row.topic != FactTopic::Container && !rows[it].row.is_kept_quorum()
+        });
         let mut all: Vec<FactGroup<'f>> = Vec::new();
         for row in candidates.into_iter().filter(|it| !stated.contains(it)) {
             let is_needed = self.deciding.contains(&row) || rows[row].row.gap < OutcomeGap::Clear;

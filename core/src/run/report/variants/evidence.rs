@@ -10,13 +10,14 @@ use super::{FactTopic, OutcomeFact, VariantOutcome, sentence};
 use crate::base::collections::FlatSet;
 use crate::run::report::document::{ListItem, Rating};
 use crate::run::report::verdict::{Assumption, AssumptionKind};
-use crate::state::message::cause;
+use crate::state::message::{Message, cause};
 
 /// The answer for one variant or several, with its evidence.
 #[derive(Clone, Debug)]
 pub(super) struct ShownAnswer {
     pub(super) variants: Vec<usize>,
     pub(super) rating: Rating,
+    pub(super) sentences: Vec<Message>,
     pub(super) runs: Vec<ShownRun>,
 }
 
@@ -69,6 +70,7 @@ impl ShownAnswer {
         Self {
             variants: answer.variants.clone(),
             rating,
+            sentences: answer.sentences.clone(),
             runs: shown_runs(answer, rows, runs),
         }
     }

@@ -1,5 +1,6 @@
 //! Extracts the facts by which runs are compared: availability, data, requests and findings.
 
+use std::cell::Cell;
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
@@ -9,6 +10,7 @@ use super::placement;
 use crate::base::collections::{CollectTree as _, FlatMap, FlatSet, StableSort as _};
 use crate::base::time::{SimTime, briefly};
 use crate::base::units::Duration;
+use crate::docker::cli::Invocation;
 use crate::run::report::cause::{CauseChain, CauseFinder, ChainIndex, EffectKind};
 use crate::run::report::command_name::shortened;
 use crate::run::report::finding::{FindingKind, FindingSeverity, RatedFinding, SWARM};
@@ -16,6 +18,7 @@ use crate::run::report::outcome::Outcome;
 use crate::run::report::traffic::{TrafficView, why_requests_failed};
 use crate::run::scenario::{Action, Scenario};
 use crate::run::simulation::{ExpectationOutcome, Simulation};
+use crate::shell::{Call, Line, Outside, UNKNOWN};
 use crate::state::message::{Argument, Message, compare, experiment as message, finding};
 
 /// The topics on which runs are compared: what was measured, the most important first, and then the state.
@@ -345,6 +348,9 @@ impl<'r> FactSource<'r> {
                 continue;
             };
             let line = line.trim();
+            if step.fails && is_mistyped(self.scenario, line) {
+                continue;
+            }
             let shown = &run.mask().text(line);
             let title = compare::value(&shortened(shown));
             let mut fact = OutcomeFact::new(FactTopic::Command, shown, title, message::works());
@@ -358,9 +364,11 @@ impl<'r> FactSource<'r> {
                         surprise.map(|it| finding::task_error(&it.masked(run.mask()).error));
                     let is_own =
                         |it: &CauseChain| it.effect == EffectKind::Command && it.from_ns == step.at;
+                    let chain = self.chains.longest(shown, &is_own);
+                    fact.is_as_created = surprise.is_none() && chain.is_none();
                     fact.bad(message::refused(), 0, error)
                         .harming(harm)
-                        .because(self.chains.longest(shown, &is_own))
+                        .because(chain)
                 } else if waiting.contains(&line) {
                     fact.bad(message::hangs(), 0, Some(message::never_converges()))
                         .harming(harm)
@@ -440,6 +448,24 @@ impl<'r> FactSource<'r> {
             });
         }
     }
+}
+
+/// Whether a line has a command or a flag that docker does not know. A saved session keeps such lines, but they say
+/// nothing about the swarm.
+fn is_mistyped(scenario: &Scenario, line: &str) -> bool {
+    let is_found = Cell::new(false);
+    let note = |call: &Call| {
+        if call.program == Some(Outside::Docker)
+            && !call.words.iter().any(|it| it.contains(UNKNOWN))
+            && Invocation::of_call(call).is_none()
+        {
+            is_found.set(true);
+        }
+        false
+    };
+    let client = scenario.client();
+    Line::from(line).forecast((client.shell(), client.files()), false, &note);
+    is_found.get()
 }
 
 pub(super) fn lasting(duration_ns: u64) -> Duration {

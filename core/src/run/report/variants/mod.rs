@@ -6,9 +6,11 @@
 //!
 //! `harms` counts each run under the worst thing that goes wrong in it. `differences` groups the variants that do not
 //! differ. `answer` chooses what to say of each group, `sentence` says it, and `evidence` picks the runs that show it.
-//! `document` writes the [`ExperimentResult`] with a `table` and a `strip`, which is a time chart.
+//! `document` writes the [`ExperimentResult`] with a `table` and a `strip`, which is a time chart. `board` has
+//! the same for the playground.
 
 mod answer;
+mod board;
 mod causes;
 mod cell;
 mod details;
@@ -31,6 +33,7 @@ use std::cmp::Reverse;
 
 use serde::Serialize;
 
+pub use board::{BoardAnswer, BoardFact, BoardRun, ExperimentBoard};
 pub use cell::{CellOutcome, OutcomeCell};
 pub(crate) use document::titled;
 pub use facts::{FactTopic, OutcomeFact};

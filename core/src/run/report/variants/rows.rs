@@ -73,6 +73,9 @@ pub struct OutcomeRow {
     pub cells: Vec<OutcomeCell>,
     /// A sentence on why the variants differ, or why they all have the same bad outcome.
     pub cause: Option<Message>,
+    /// See [`OutcomeFact::place`].
+    #[serde(skip)]
+    pub(super) place: u64,
     /// Whether every run has the value that its variant sets up, so that the row only repeats the variants' changes.
     #[serde(skip)]
     pub(super) is_as_created: bool,
@@ -249,6 +252,7 @@ impl OutcomeRow {
             topic: model.topic,
             subject: model.subject.clone(),
             title: model.title.clone(),
+            place: model.place,
             differs,
             gap,
             cells: cells.collect(),
@@ -298,6 +302,11 @@ impl OutcomeRow {
         PROMINENT.contains(&self.topic) && !self.is_of_one_client()
     }
 
+    /// Whether the row says that all runs of all variants keep the quorum.
+    pub(super) fn is_kept_quorum(&self) -> bool {
+        self.topic == FactTopic::Quorum && !self.has_harm
+    }
+
     pub(super) fn is_of_one_client(&self) -> bool {
         self.topic == FactTopic::Requests && !self.subject.is_empty()
     }
@@ -312,6 +321,8 @@ impl OutcomeRow {
         match self.topic {
             FactTopic::Expectation if !self.is_in_all() => self.cells.iter().any(|it| it.is_bad),
             FactTopic::Output => self.is_in_all(),
+            // A command that fails in all variants, as the scenario says it will, has nothing to do with the question.
+            FactTopic::Command if self.is_as_created => false,
             FactTopic::Command | FactTopic::Expectation => self.has_bad_outcome(),
             // Keep the row about the time without a leader only if a new leader was elected in some run. Otherwise it
             // would only repeat the row about the quorum.

@@ -33,6 +33,16 @@ pub(super) fn test(
     findings: &mut [RatedFinding],
     options: &LintOptions,
 ) -> Vec<FixedFile> {
+    test_selected(stack, findings, options, &|_| true)
+}
+
+/// Like [`test()`], but only looks for fixes of the selected mistakes.
+pub(super) fn test_selected(
+    stack: &DeployedStack,
+    findings: &mut [RatedFinding],
+    options: &LintOptions,
+    is_meant: &dyn Fn(&Weakness) -> bool,
+) -> Vec<FixedFile> {
     if !findings.iter().any(|it| it.fails) {
         return Vec::new();
     }
@@ -44,7 +54,7 @@ pub(super) fn test(
     };
     let (mut rejected, mut has_changed) = (Vec::new(), false);
     loop {
-        let attempts = version.attempts(&|_| true, &rejected);
+        let attempts = version.attempts(is_meant, &rejected);
         // A success may have cleared the way for a change that has failed. Each removes a mistake, so this ends.
         if attempts.is_empty() && has_changed && !rejected.is_empty() {
             (rejected, has_changed) = (Vec::new(), false);

@@ -3,7 +3,7 @@
 //! Each stack is deployed alone to a swarm that is generated for it (`deploy`), and nothing fails there. `rating` tells
 //! the mistakes among its findings from the warnings, and `ignores` reads the comments that accept one. `neighbours`
 //! finds what only several stacks show. `fixes` edits the files and lints them again. `report` and `explain` write
-//! the text.
+//! the text, and `view` has the findings for the playground.
 
 mod deploy;
 mod explain;
@@ -12,10 +12,12 @@ mod ignores;
 mod neighbours;
 mod rating;
 mod report;
+mod view;
 
 use serde::Serialize;
 
 pub use explain::{explanation, reported_kinds};
+pub use view::LintView;
 
 use super::StackProject;
 use super::cluster::cluster_for;
@@ -78,7 +80,15 @@ pub struct FixedFile {
 impl StackProject {
     /// Looks for mistakes in the stack files, and tests a fix for each. Fails if the options ask for an impossible
     /// cluster, or if a comment ignores an unknown kind of finding.
-    pub fn lint(mut self, options: LintOptions) -> Result<LintReport, String> {
+    pub fn lint(self, options: LintOptions) -> Result<LintReport, String> {
+        self.lint_with(options, &mut fixes::test)
+    }
+
+    fn lint_with(
+        mut self,
+        options: LintOptions,
+        test_fixes: FixTest<'_>,
+    ) -> Result<LintReport, String> {
         cluster_for(&[], options.nodes).map_err(|it| format!("--nodes: {it}"))?;
         self.add_stand_ins(&ParsedScenario::default(), &deploy::FILE_USES);
         self.skip_files_for_compose();
@@ -99,7 +109,7 @@ impl StackProject {
             let is_free =
                 |path: &String| fixed_files.iter().all(|it| it.path != self.relative(path));
             if stack.lone.deployment().files.iter().all(is_free) {
-                fixed_files.extend(fixes::test(stack, &mut found, &options));
+                fixed_files.extend(test_fixes(stack, &mut found, &options));
             }
             unchecked_count +=
                 usize::from(stack.swarm.is_err() && !found.iter().any(|it| it.fails));
@@ -149,6 +159,10 @@ impl StackProject {
         verdict
     }
 }
+
+/// Notes tested fixes on the findings of a stack, and returns the files with them.
+type FixTest<'t> =
+    &'t mut dyn FnMut(&DeployedStack, &mut [RatedFinding], &LintOptions) -> Vec<FixedFile>;
 
 /// What makes two findings of a stack the same weakness, also after the files have been edited.
 type Weakness = (FindingKind, String);

@@ -92,7 +92,7 @@ fn sentence(text: &str) -> String {
 
 impl LintReport {
     /// The findings that get a line: those that no comment accepts, unless one of the [notes](Self::notes) sums them up.
-    fn listed_findings(&self) -> impl Iterator<Item = &RatedFinding> {
+    pub(super) fn listed_findings(&self) -> impl Iterator<Item = &RatedFinding> {
         (self.verdict.findings.iter()).filter(|it| {
             it.fails
                 || it.accepted.is_none()

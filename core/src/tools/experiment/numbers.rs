@@ -1,0 +1,159 @@
+//! Finds and changes the numbers that a variant sets, such as its replicas, so that the playground can offer sliders.
+
+use serde::Serialize;
+
+use super::editor::hand_out_expectations;
+use crate::run::scenario::{ParsedScenario, ScenarioEdit, ScenarioVariant};
+
+/// The change that adds one worker. Its number is how often a variant repeats it.
+const ADD_WORKER: &str = "add-worker";
+
+/// The changes that take an amount, each with the largest one that is usually worth a try.
+const AMOUNTS: [(&str, u32); 13] = [
+    ("managers", 7),
+    ("workers", 8),
+    (ADD_WORKER, 5),
+    ("traffic", 20),
+    ("slow-image", 60),
+    ("replicas", 12),
+    ("max-per-node", 6),
+    ("replicas-max-per-node", 6),
+    ("update-parallelism", 6),
+    ("update-delay", 30),
+    ("restart-delay", 30),
+    ("restart-max-attempts", 10),
+    ("stop-grace-period", 60),
+];
+
+/// A number that a variant sets.
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct VariantNumber {
+    /// The index of the variant.
+    pub variant: usize,
+    /// The indexes of the variant's changes that set the number.
+    pub changes: Vec<usize>,
+    /// What is counted, in the words of `--set`: `managers`, `replicas`.
+    pub key: String,
+    /// The service that the number belongs to, or nothing.
+    pub service: String,
+    /// `+` or `-` if the number is a difference, or nothing.
+    pub sign: String,
+    /// The number.
+    pub value: u32,
+    /// What follows the number, such as `s` or `x`.
+    pub unit: String,
+    /// The smallest number to offer. With fewer nodes, a step would name one that does not exist.
+    pub least: u32,
+    /// The largest number to offer.
+    pub most: u32,
+}
+
+impl VariantNumber {
+    /// Returns the numbers that the variants of a scenario set.
+    pub fn all(scenario: &ParsedScenario) -> Vec<Self> {
+        let mut all = Vec::new();
+        for (index, variant) in scenario.variants.iter().enumerate() {
+            let own = (0..variant.edits.len()).filter_map(|it| Self::of(variant, index, it));
+            all.extend(own.map(|it| it.narrowed(scenario)));
+        }
+        all
+    }
+
+    /// Returns the scenario with another `value` for the number that a variant's `change` sets. The variant loses its
+    /// expectations, since they were written for the old number.
+    pub fn set(
+        mut scenario: ParsedScenario,
+        variant: usize,
+        change: usize,
+        value: u32,
+    ) -> Result<ParsedScenario, String> {
+        let number = scenario
+            .variants
+            .get(variant)
+            .and_then(|it| Self::of(it, variant, change));
+        let changed = number
+            .ok_or("the variant sets no such number")?
+            .variant_with(&scenario, value)?;
+        hand_out_expectations(&mut scenario);
+        scenario.variants[variant] = changed;
+        Ok(scenario)
+    }
+
+    fn of(variant: &ScenarioVariant, index: usize, change: usize) -> Option<Self> {
+        let (edits, edit) = (&variant.edits, variant.edits.get(change)?);
+        let name = edit.setting.name.as_str();
+        let (service, key) = name.rsplit_once('.').unwrap_or(("", name));
+        let &(_, most) = AMOUNTS.iter().find(|it| it.0 == key)?;
+        let (changes, sign, value, unit) = if key == ADD_WORKER {
+            let same: Vec<usize> = (0..edits.len())
+                .filter(|&it| edits[it].setting == edit.setting)
+                .collect();
+            let count = u32::try_from(same.len()).ok()?;
+            (same, "+", count, "")
+        } else {
+            let text = edit.setting.value.split('@').next()?.trim();
+            let (sign, rest) = text.split_at(usize::from(text.starts_with(['+', '-'])));
+            let (digits, unit) = rest.split_at(rest.trim_end_matches(char::is_alphabetic).len());
+            (vec![change], sign, digits.parse().ok()?, unit)
+        };
+        let is_overruled = edits[change + 1..].iter().any(|it| it.overrules(edit));
+        (changes[0] == change && !is_overruled).then(|| Self {
+            variant: index,
+            changes,
+            key: key.to_owned(),
+            service: service.to_owned(),
+            sign: sign.to_owned(),
+            value,
+            unit: unit.to_owned(),
+            least: value.min(1),
+            most: most.max(value),
+        })
+    }
+
+    /// Leaves out the numbers of nodes that are too small for the scenario.
+    fn narrowed(mut self, scenario: &ParsedScenario) -> Self {
+        if !matches!(self.key.as_str(), "managers" | "workers" | ADD_WORKER) {
+            return self;
+        }
+        let story = scenario.edited(|it| it.expectations.clear());
+        let is_valid = |&value: &u32| {
+            let variant = self.variant_with(&story, value).ok();
+            let plain = variant.and_then(|it| story.with_variant(&it).ok());
+            plain.is_some_and(|it| ParsedScenario::parse(&it.to_yaml()).is_ok())
+        };
+        if self.sign == "-" {
+            self.most = (self.value..=self.most)
+                .rfind(is_valid)
+                .unwrap_or(self.value);
+        } else {
+            self.least = (self.least..self.value)
+                .find(is_valid)
+                .unwrap_or(self.value);
+        }
+        self
+    }
+
+    fn variant_with(
+        &self,
+        scenario: &ParsedScenario,
+        value: u32,
+    ) -> Result<ScenarioVariant, String> {
+        let (mut variant, first) = (scenario.variants[self.variant].clone(), self.changes[0]);
+        let edit = variant.edits[first].clone();
+        if self.key == ADD_WORKER {
+            variant.edits.retain(|it| it.setting != edit.setting);
+            for _ in 0..value.min(self.most) {
+                variant.edits.insert(first, edit.clone());
+            }
+        } else {
+            let (name, old) = (&edit.setting.name, &edit.setting.value);
+            let moment = old.find('@').map_or("", |it| &old[it..]);
+            let text = format!("{name}={}{value}{}{moment}", self.sign, self.unit);
+            variant.edits[first] = ScenarioEdit::of_variant(&text, scenario)?;
+        }
+        variant.expectations.clear();
+        Ok(variant)
+    }
+}
