@@ -159,6 +159,48 @@ fn notices_name_the_problem_and_a_fix() {
 }
 
 #[test]
+fn a_new_machine_keeps_the_past_and_is_saved_and_undone() {
+    let start = |yaml: &str| {
+        let (scenario, _) = ParsedScenario::parse(yaml).expect("a valid scenario");
+        Console::start(scenario, Budget::RUN).expect("a valid scenario")
+    };
+    let mut console = start(&swarmlab_core::console::beginning(3, 2));
+    console.type_line(
+        "docker service create --name web --replicas 5 nginx; crash swarm-worker1; tick 1m",
+    );
+    let past = console.type_line("timeline").text;
+    let before = console.fingerprint();
+    for wrong in ["swarm-worker1", "'a b'", "--help", ""] {
+        assert_ne!(
+            console
+                .type_line(&format!("docker-machine create {wrong}"))
+                .exit_code,
+            0
+        );
+    }
+    assert!(
+        console
+            .type_line("join new")
+            .text
+            .contains("`docker-machine create new`")
+    );
+    assert_eq!(console.type_line("docker-machine create new").exit_code, 0);
+    assert!(console.type_line("timeline").text.starts_with(&past));
+    console.type_line("undo");
+    assert_eq!(
+        (console.fingerprint(), console.source().nodes.len()),
+        (before, 5)
+    );
+
+    let end = console.type_line("redo; join new; tick 10s").to;
+    let mut saved = start(&console.saved().to_yaml());
+    saved.stand_at(end);
+    let nodes = console.type_line("docker node ls").text;
+    assert!(nodes.contains(" new "), "{nodes}");
+    assert_eq!(saved.type_line("docker node ls").text, nodes);
+}
+
+#[test]
 fn failing_tasks_are_reported_with_their_reason() {
     let yaml = "
 images: {app:typo: {missing: true}, app:short: {exits: {after: 1s, code: 1}}}

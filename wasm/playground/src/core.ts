@@ -906,6 +906,9 @@ export interface MessageArgs {
   /** A worker is DOWN.
    * @example {node} is down, so its tasks are replaced on other nodes */
   "cluster.node_down": { node: string };
+  /** A worker is DOWN, and had no tasks to replace.
+   * @example {node} is down, so it gets no tasks */
+  "cluster.empty_node_down": { node: string };
   /** A worker does not answer, and the managers have not marked it DOWN yet.
    * @example {node} does not answer, but the managers replace its tasks only after it has missed three heartbeats */
   "cluster.node_silent": { node: string };

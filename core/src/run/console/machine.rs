@@ -217,9 +217,14 @@ impl Console {
             (["env", _], [node]) => {
                 format!("export DOCKER_HOST=tcp://{}:2376\n", self.address_of(node)?)
             }
+            (["create", name] | ["create", "-d" | "--driver", _, name], _)
+                if self.known_node(name).is_err() =>
+            {
+                self.create_machine(name)?
+            }
             (["ip", ..], [node]) => self.address_of(node)? + "\n",
             _ => {
-                return Err(self.unsupported(format!("only `docker-machine ssh|env|ip NODE` is simulated; these machines exist already: {}",
+                return Err(self.unsupported(format!("only `docker-machine ssh|env|ip NODE` and `create NEW-NAME` are simulated; these machines exist already: {}",
                     crate::state::message::listed(&self.node_names()))
                 ));
             }

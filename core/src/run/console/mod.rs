@@ -22,6 +22,7 @@ mod invariants;
 mod jq;
 mod live;
 mod machine;
+mod new_machine;
 mod output;
 mod overview;
 mod play;

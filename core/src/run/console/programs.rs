@@ -6,7 +6,7 @@ use super::{CallerRequest, Console, Said, moment, short};
 use crate::base::diagnostic::nearest;
 use crate::docker::cli::{self, CommandOutput};
 use crate::run::report::why;
-use crate::run::scenario::{Operand, ParsedScenario, Verb};
+use crate::run::scenario::{Action, Operand, ParsedScenario, Verb};
 use crate::shell::{self, Call};
 
 /// The maximum number of lines about earlier events that a command which lets time pass reports.
@@ -104,7 +104,12 @@ impl Console {
         }
         let action = verb.action(words.clone())?;
         for name in verb.nodes(&words) {
-            self.known_node(name)?;
+            self.known_node(name).map_err(|why| match action {
+                Action::Join { .. } if self.source().lesson.is_none() => {
+                    format!("{why}\n`docker-machine create {name}` adds such a machine")
+                }
+                _ => why,
+            })?;
         }
         self.moving(|state| {
             state.find_free_moment();

@@ -123,7 +123,7 @@ const PROGRAMS: &[ConsoleProgram] = {
             "-r|--raw-output -c|--compact-output", Machine, Says(|_, it| jq::run(it))),
         row(("docker-compose", "COMMAND"), "config, build, push, up -d, ps or down; also `docker compose`",
             "*", Machine, Types(Console::attend)),
-        row(("docker-machine", "ssh NODE"), "the same as `ssh`; also env and ip",
+        row(("docker-machine", "ssh NODE"), "the same as `ssh`; also create, env and ip",
             "+", Machine, Types(Console::docker_machine)),
         row(("save", "FILE"), "save the session as a scenario; `save! FILE` overwrites",
             "--force", Caller, Says(Console::ask_for_file)),

@@ -172,7 +172,15 @@ fn of_worker(swarm: &Swarm, node: &Node) -> Option<Notice> {
         let line = CommandLine::with("docker node update --availability active", &node);
         cluster::activate_node(line)
     };
+    // The tasks of a node that is down keep the last state that it has reported.
+    let had_tasks = || {
+        let mut tasks = swarm.kernel.store.tasks_of_node(node.id);
+        tasks.any(|it| it.status.state <= TaskState::Running)
+    };
     let (message, remedy) = match (node.status.state, node.spec.availability) {
+        (NodeState::Down, _) if !had_tasks() => {
+            (cluster::empty_node_down(name), revival(swarm, node.id))
+        }
         (NodeState::Down, _) => (
             cluster::node_down(name),
             cluster::tasks_stay_away(revival(swarm, node.id)),

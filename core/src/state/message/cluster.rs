@@ -28,6 +28,8 @@ messages! {
 
     /// A worker is DOWN.
     node_down(node: &str) = "{node} is down, so its tasks are replaced on other nodes";
+    /// A worker is DOWN, and had no tasks to replace.
+    empty_node_down(node: &str) = "{node} is down, so it gets no tasks";
     /// A worker does not answer, and the managers have not marked it DOWN yet.
     node_silent(node: &str) =
         "{node} does not answer, but the managers replace its tasks only after it has missed three \

@@ -183,7 +183,8 @@ impl<'c> ChoiceFinder<'c> {
         })
     }
 
-    /// The values that a placeholder can mean. With `may_move`, a container can be on another machine.
+    /// The values that a placeholder can mean. With `may_move`, a container can be on another machine, unless
+    /// the placeholder names this one.
     pub(super) fn sensible(
         &mut self,
         piece: &CommandPiece,
@@ -244,7 +245,11 @@ impl<'c> ChoiceFinder<'c> {
             .into_iter()
             .filter(is_meant)
             .collect();
-        if found.is_empty() && may_move && kind == PlaceholderKind::Container {
+        if found.is_empty()
+            && may_move
+            && kind == PlaceholderKind::Container
+            && !names_machine(&piece.text, machine)
+        {
             for other in console
                 .source()
                 .nodes
@@ -409,6 +414,21 @@ impl<'c> ChoiceFinder<'c> {
             .map(|it| PlaceholderChoice::new(it.hostname(), &kernel.ids.text(it.id)))
             .collect()
     }
+}
+
+/// Returns whether a placeholder names a machine, as `<container of worker2>` names `swarm-worker2`.
+fn names_machine(placeholder: &str, machine: &str) -> bool {
+    let placeholder = placeholder.to_ascii_lowercase();
+    let mut words = placeholder.split(|it: char| !it.is_ascii_alphanumeric());
+    let short = machine
+        .rsplit(['-', '_'])
+        .next()
+        .filter(|it| it.starts_with(char::is_alphabetic));
+    placeholder.starts_with(['<', '[', '{'])
+        && short.map_or_else(
+            || placeholder.contains(machine),
+            |short| words.any(|it| it.eq_ignore_ascii_case(short)),
+        )
 }
 
 /// Returns what tells a placeholder from others. `<SERVICE-ID>` and `<your service name>` both give `service`.

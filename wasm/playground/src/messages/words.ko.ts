@@ -144,6 +144,7 @@ export const ko: Wording = {
     `하나뿐인 매니저 ${josa(manager, "이/가")} 연결되지 않습니다. ${FROZEN}`,
   "cluster.no_leader": () => `매니저들이 새 리더를 뽑을 때까지 리더가 없습니다. ${FROZEN}`,
   "cluster.node_down": ({ node }) => `${josa(node, "은/는")} down 상태입니다. 태스크는 다른 노드에서 교체됩니다`,
+  "cluster.empty_node_down": ({ node }) => `${josa(node, "은/는")} down 상태여서 태스크를 받지 않습니다`,
   "cluster.node_silent": ({ node }) =>
     `${josa(node, "이/가")} 응답하지 않습니다. 매니저는 하트비트를 세 번 놓친 뒤에야 태스크를 교체합니다`,
   "cluster.node_drained": ({ node }) =>
