@@ -6,17 +6,22 @@ import { defineConfig, type Plugin } from "vite";
 
 const SCENARIOS = "../../scenarios";
 
-/** What the scenarios are called, so that a menu needs none of them. */
-function titles(): Plugin {
-  const id = "virtual:titles";
-  const title = (file: string) => /^title: *(.*)$/m.exec(readFileSync(`${SCENARIOS}/${file}`, "utf8"))?.[1] ?? file;
+/** The titles or the descriptions of the scenarios, so that a menu needs none of them. */
+function scenarioTexts(key: "title" | "description"): Plugin {
+  const id = `virtual:${key}s`;
+  const pattern = new RegExp(`^${key}: *(?:[|>]-?)?(.*(?:\\n+ .*)*)`, "m");
+  const text = (file: string) =>
+    pattern
+      .exec(readFileSync(`${SCENARIOS}/${file}`, "utf8"))?.[1]
+      ?.replace(/\s+/g, " ")
+      .trim() ?? "";
   return {
-    name: "titles",
+    name: id,
     resolveId: (wanted) => (wanted === id ? id : null),
     load(wanted) {
       if (wanted !== id) return null;
       const files = readdirSync(SCENARIOS).filter((file) => file.endsWith(".yaml"));
-      const entries = files.map((file) => [file.replace(/\.yaml$/, ""), title(file).replace(/^(["'])(.*)\1$/, "$2")]);
+      const entries = files.map((file) => [file.replace(/\.yaml$/, ""), text(file).replace(/^(["'])(.*)\1$/, "$2")]);
       return `export default ${JSON.stringify(Object.fromEntries(entries))}`;
     },
   };
@@ -89,7 +94,7 @@ function offline(): Plugin {
 export default defineConfig({
   // Any static host, any sub-path.
   base: "./",
-  plugins: [svelte(), titles(), pages(), early(), offline()],
+  plugins: [svelte(), scenarioTexts("title"), scenarioTexts("description"), pages(), early(), offline()],
   worker: { format: "es" },
   build: {
     target: "es2022",
@@ -103,7 +108,7 @@ export default defineConfig({
             { name: "start", test: /src\/start\.ts$/, priority: 1 },
             {
               name: "shared",
-              test: /node_modules\/(svelte|esm-env|clsx)\/|src\/(?:messages|messages\/en|format|tasks|palette|actions|scenarios|sim|places|works|news|standing|(?:player|clock|pages\/reader)\.svelte)\.ts$|parts\/(?:Glyph|Waiting)\.svelte|pages\/Content\.svelte|playground\.yaml|first-minute\.md/,
+              test: /node_modules\/(svelte|esm-env|clsx)\/|src\/(?:messages|messages\/en|format|tasks|palette|actions|scenarios|sim|places|works|news|standing|(?:player|clock|run|terminal|pages\/reader)\.svelte)\.ts$|parts\/(?:Glyph|Waiting)\.svelte|pages\/Content\.svelte|playground\.yaml|first-minute\.md/,
             },
           ],
         },

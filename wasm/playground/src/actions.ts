@@ -1,11 +1,14 @@
 /** Buttons, and the command lines that they run. */
 import type { CutView, NodeView, QuorumSight, ServiceView, View } from "./core";
 import { t } from "./messages";
+import type { Player } from "./player.svelte";
 import { isOver, type Task } from "./tasks";
 
 export interface Action {
   label: string;
+  /** One command, or several with a line each. */
   line: string;
+  warning?: string | undefined;
   /** Whether a menu folds the action away at first. */
   isRare?: boolean;
 }
@@ -63,39 +66,6 @@ export const scale = (service: ServiceView, replicas: number) => `docker service
 
 export const remove = (service: ServiceView) => `docker service rm ${service.name}`;
 
-/** Lines to be edited before they run; `select` is the part to change first. */
-export const create = { line: "docker service create --name web --replicas 3 --publish 8080:80 nginx", select: "web" };
-
-export const update = (service: ServiceView) => {
-  const image = service.image.replace(/@.*$/, "");
-  const next = image.includes(":") ? image : `${image}:alpine`;
-  return { line: `docker service update --image ${next} ${service.name}`, select: next };
-};
-
-/**
- * The primary button: it starts a lost node, activates a drained one, or drains a worker. It never drains
- * the last active worker, and adds a replica instead.
- */
-export function proposal(view: View, canChange: boolean, isEmpty: boolean): Action | null {
-  const { nodes, services } = view;
-  const lost = nodes.find((node) => !node.is_up && !node.has_left && !node.is_booting);
-  if (lost) return { label: t.activate(lost.name), line: `recover ${lost.name}` };
-  if (!canChange) return null;
-  const left = nodes.find((node) => node.has_left);
-  if (left) return rejoin(left, view);
-  // Managers are often drained for good.
-  const isAway = (node: NodeView) => node.availability !== "active";
-  const away = nodes.find((node) => node.role === "worker" && isAway(node)) ?? (nodes.every(isAway) && nodes[0]);
-  if (away) return { label: t.activate(away.name), line: availability(away, "active") };
-  if (services.length === 0) return isEmpty ? { label: t.createFirst, line: create.line } : null;
-  const workers = nodes.filter((node) => node.role === "worker" && node.state === "ready");
-  const worker = workers.at(-1);
-  if (worker && workers.length > 1) return { label: t.drain(worker.name), line: availability(worker, "drain") };
-  const service = services.find((one) => one.replicas !== null);
-  if (!service) return null;
-  return { label: t.moreReplicas(service.name), line: scale(service, (service.replicas ?? 0) + 1) };
-}
-
 /** Where the first published TCP port of a service is reached; empty if it has none. */
 export function entrance(service: ServiceView, view: View | null, tasks: Task[]): string {
   const [, port, isLocal] = /^([1-9]\d*)→\d+\/tcp( \(host\))?/m.exec(service.ports.join("\n")) ?? [];
@@ -107,4 +77,12 @@ export function entrance(service: ServiceView, view: View | null, tasks: Task[])
 
 /** Runs a docker line on a manager if the console is at another node. */
 export const at = (line: string, manager: string | null, here: string) =>
-  line.startsWith("docker ") && manager !== null && manager !== here ? `@${manager} ${line}` : line;
+  line.startsWith("docker") && manager !== null && manager !== here ? `@${manager} ${line}` : line;
+
+/** Types the commands of an action, up to the first that fails. */
+export function perform(player: Player, lines: string) {
+  const [line = "", ...rest] = lines.split("\n");
+  void player.type(at(line, player.manager, player.machine)).then((answer) => {
+    if (rest.length > 0 && answer?.exitCode === 0) perform(player, rest.join("\n"));
+  });
+}

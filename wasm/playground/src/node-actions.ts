@@ -1,5 +1,7 @@
 /** What the menu of a node offers, and the command lines that do it. */
 import { availability, cutOff, operand, rejoin, type Action } from "./actions";
+import { quoted } from "./build/commands";
+import { texts as building } from "./build/texts";
 import { NODE_FAULTS, type CutView, type NodeView, type View } from "./core";
 import { texts } from "./messages/selection";
 
@@ -45,7 +47,17 @@ export function nodeActions(node: NodeView, view: View, canChange: boolean): Act
   const actions = Object.entries(labels)
     .filter(([word]) => word !== node.availability)
     .map(([word, label]): Action => ({ label, line: availability(node, word) }));
-  if (node.role !== "manager") actions.push({ label: texts.promote, line: `docker node promote ${operand(node)}` });
+  const warning = view.nodes.some((one) => one.role === "worker" && one.id !== node.id)
+    ? undefined
+    : building.lastWorker;
+  if (node.role !== "manager")
+    actions.push({ label: texts.promote, warning, line: `docker node promote ${operand(node)}` });
   else if (isSpare(node, view)) actions.push({ label: texts.demote, line: `docker node demote ${operand(node)}` });
+  for (const key of Object.keys(node.labels))
+    actions.push({
+      label: building.removeLabel(key),
+      line: `docker node update --label-rm ${quoted(key)} ${operand(node)}`,
+      isRare: true,
+    });
   return [...(canChange ? actions : []), ...faults(node, view.cuts)];
 }

@@ -8,3 +8,9 @@ declare module "*.md?page" {
   const page: import("./core").MarkdownPage;
   export default page;
 }
+
+/** The descriptions of the scenarios, by the names of their files. */
+declare module "virtual:descriptions" {
+  const descriptions: Record<string, string>;
+  export default descriptions;
+}

@@ -5,11 +5,29 @@
   let { text }: { text: string } = $props();
 
   let rows = $derived(cells(text));
+
+  /** Where even wrapped columns are too wide, each row becomes a paragraph of headings and values. */
+  function fit(table: HTMLElement) {
+    const box = table.parentElement ?? table;
+    let frame = 0;
+    const watcher = new ResizeObserver(() => {
+      // An observer must not change the size that it watches.
+      frame = requestAnimationFrame(() => {
+        table.classList.remove("stacked");
+        table.classList.toggle("stacked", table.offsetWidth > box.clientWidth);
+      });
+    });
+    watcher.observe(box);
+    return { destroy: () => (watcher.disconnect(), cancelAnimationFrame(frame)) };
+  }
 </script>
 
-{#if rows}<span class="table">
+{#if rows}<span class="table" use:fit>
     {#each rows as row, line (line)}<span class="cells">
-        {#each row as cell, index (index)}<span class:long={/[^\s-]{26}/.test(cell)}>
+        {#each row as cell, index (index)}<span
+            data-heading={line > 0 && cell.trim() ? rows[0]?.[index]?.trim() : undefined}
+            class:long={/[^\s-]{26}/.test(cell)}
+          >
             {index + 1 < row.length ? cell : `${cell}\n`}
           </span>{/each}
       </span>{/each}
@@ -37,5 +55,24 @@
   .cells > .long {
     min-width: 14ch;
     overflow-wrap: anywhere;
+  }
+  .table:global(.stacked) {
+    display: block;
+    .cells {
+      display: flex;
+      flex-wrap: wrap;
+      column-gap: 2ch;
+    }
+    .cells > span {
+      padding: 0;
+      overflow-wrap: anywhere;
+    }
+    .cells:not(:only-child) > span:not([data-heading]) {
+      display: none;
+    }
+    [data-heading]::before {
+      content: attr(data-heading) " ";
+      color: var(--muted);
+    }
   }
 </style>

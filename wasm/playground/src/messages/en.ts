@@ -9,6 +9,7 @@ export const en = {
   crashed: "The simulation has stopped. Load the page again; your work is kept.",
 
   scenarios: "Scenario",
+  findExample: "Find an example",
   ownScenario: "Your own",
   untitled: "Untitled",
   topics: {
@@ -76,8 +77,6 @@ export const en = {
   ranks: { leader: "leader", reachable: "manager", unreachable: "unreachable" } as Record<string, string>,
   raft: (role: string, term: number, end: number) => `raft: ${role}, term ${term}, log up to ${end}`,
   actions: (node: string) => `What to do with ${node}`,
-  drain: (node: string) => `Drain ${node}`,
-  activate: (node: string) => `Bring ${node} back`,
   frozen: "frozen",
   isCut: "cut off",
   isDataBlocked: "no overlay",
@@ -102,13 +101,13 @@ export const en = {
   askService: (service: string) => `Send a request to ${service}`,
 
   services: "Services",
-  createService: "Create a service…",
-  createFirst: "Create a service",
+  newNode: "+ Node",
+  newService: "+ Service",
+  change: "Change…",
+  changeService: (service: string) => `Change ${service}`,
   removed: (service: string) => `${service} was removed.`,
   moreReplicas: (service: string) => `Add a replica to ${service}`,
   fewerReplicas: (service: string) => `Remove a replica from ${service}`,
-  updateShort: "Update…",
-  updateService: (service: string) => `Update ${service}`,
   removeService: (service: string) => `Remove ${service}`,
   runningOf: (running: number, wanted: number) => `${running} of ${wanted} running`,
   jobTasks: (running: number, complete: number, failed: number) =>

@@ -8,6 +8,7 @@ export const ko: Messages = {
   crashed: "시뮬레이션이 멈췄습니다. 페이지를 다시 불러오세요. 작업은 저장되어 있습니다.",
 
   scenarios: "시나리오",
+  findExample: "예제 찾기",
   ownScenario: "내 시나리오",
   untitled: "제목 없음",
   topics: {
@@ -148,8 +149,6 @@ export const ko: Messages = {
   ranks: { leader: "리더", reachable: "매니저", unreachable: "연결 안 됨" },
   raft: (role: string, term: number, end: number) => `raft: ${role}, ${term}번째 임기, 로그 ${end}까지`,
   actions: (node) => `${node} 노드에 할 일`,
-  drain: (node) => `${node} 드레인`,
-  activate: (node) => `${node} 다시 활성화`,
   frozen: "엔진 응답 없음",
   isCut: "네트워크 분리됨",
   isDataBlocked: "오버레이 차단됨",
@@ -174,13 +173,13 @@ export const ko: Messages = {
   askService: (service) => `${service}에 요청 보내기`,
 
   services: "서비스",
-  createService: "서비스 만들기…",
-  createFirst: "서비스 만들기",
+  newNode: "+ 노드",
+  newService: "+ 서비스",
+  change: "변경…",
+  changeService: (service) => `${service} 변경`,
   removed: (service) => `${service} 서비스를 삭제했습니다.`,
   moreReplicas: (service) => `${service} 레플리카 1개 늘리기`,
   fewerReplicas: (service) => `${service} 레플리카 1개 줄이기`,
-  updateShort: "업데이트…",
-  updateService: (service) => `${service} 업데이트`,
   removeService: (service) => `${service} 삭제`,
   runningOf: (running, wanted) => `${running}/${wanted} 실행 중`,
   jobTasks: (running, complete, failed) =>

@@ -1,13 +1,14 @@
 <script lang="ts">
   /** The main button, which takes the next step, and the controls of the pace. */
   import type { Snippet } from "svelte";
-  import { at, proposal } from "../actions";
+  import { perform } from "../actions";
   import { isFigure, layout } from "../layout.svelte";
   import { projector } from "../mechanism/projector.svelte";
   import { t } from "../messages";
   import { linesOf, type Reader } from "../pages/reader.svelte";
   import type { Player } from "../player.svelte";
   import { first } from "../scenarios";
+  import { painted } from "../sim";
 
   interface Props {
     player: Player;
@@ -35,22 +36,34 @@
   let tour = $derived(reader?.isTour ? reader : null);
   let block = $derived(reader?.page.blocks[reader.next]);
 
+  /** The first picture does not need the offers. */
+  let proposal = $state.raw<typeof import("../build/proposal").proposal>();
+  void painted.then(() => import("../build/proposal")).then((it) => (proposal = it.proposal));
+  /** A count changes less often than the clock. */
+  let pastCount = $derived(player.lines.findLastIndex(({ at_ns }) => at_ns <= (player.frame?.now ?? 0)) + 1);
+
   /** A scenario that plays by itself has its own story, so only free play gets an offer. */
   let offer = $derived.by(() => {
     const { view, canChange, yaml, terminal, series, ahead } = player;
     const isEmpty = ahead?.complete === true && series.length === 0;
     const isFree = yaml === first.yaml || terminal.log.length > 0 || isEmpty;
-    return view && isFree && !reader && !experiment ? proposal(view, canChange, isEmpty) : null;
+    return view && isFree && !reader && !experiment
+      ? proposal?.(view, canChange, isEmpty, player.lines.slice(0, pastCount))
+      : null;
   });
 
   let step = $derived.by((): Step => {
-    if (hasMore && !(offer && layout.playsThrough) && !(offer && !nextPoint && player.terminal.log.length === 0))
+    const isOfferDue =
+      offer && (offer.isUrgent || layout.playsThrough || (!nextPoint && player.terminal.log.length === 0));
+    if ((hasMore && !isOfferDue) || (!reader && !proposal))
       return { label: t.narrator.next, act: () => player.clock.goOn() };
     if (reader?.asking?.isOpen) {
       const { block: index, choice } = reader.asking;
       const label = choice === undefined ? t.narrator.needsValue : t.narrator.choose(choice);
       return { label, act: () => reader.starters.get(index)?.() };
     }
+    const repair = reader?.repair ?? reader?.join;
+    if (repair) return repair;
     if (reader && block) {
       const index = reader.next;
       return {
@@ -60,14 +73,19 @@
       };
     }
     if (tour && !isFigure) return { label: t.tour.lessons, act: onlessons, isOffer: true };
-    if (offer)
-      return { ...offer, act: () => player.type(at(offer.line, player.manager, player.machine)), isOffer: true };
+    if (offer) return { ...offer, act: () => perform(player, offer.line), isOffer: true };
     return { label: t.narrator.again, act: () => (player.clock.seek(0), (player.isPlaying = true)), isOffer: true };
   });
 
+  async function act() {
+    // The core may still be looking for the repair that has to come before the next block.
+    if (reader && !reader.isBusy && player.clock.typing > 0) await player.inTurn(async () => undefined);
+    step.act();
+  }
+
   export function goOn() {
     if (step.isOffer) player.clock.goOn();
-    else step.act();
+    else void act();
   }
 
   /** Goes to the turning point before. At the start of a block, that takes the block back. */
@@ -90,12 +108,7 @@
 
 <div class="steps">
   <!-- One button for all steps keeps the focus. -->
-  <button
-    class="primary"
-    bind:this={button}
-    onclick={() => step.act()}
-    aria-keyshortcuts={step.isOffer ? undefined : "ArrowRight"}
-  >
+  <button class="primary" bind:this={button} onclick={act} aria-keyshortcuts={step.isOffer ? undefined : "ArrowRight"}>
     {step.label}
   </button>
   {#if tour && !block && !hasMore && !isFigure}{@render exits()}{/if}

@@ -28,6 +28,7 @@
   let values: Record<string, string> = {};
   let stop = $state.raw<Stop>();
   let runs = $derived(reader.runs.filter((run) => run.block === index));
+  let tried = $state.raw<string[]>([]);
   let failure = $state("");
   let button: HTMLElement | undefined = $state();
   let picker: { focus: () => void } | undefined = $state();
@@ -37,7 +38,7 @@
   }
 
   async function begin() {
-    [stop, values] = [undefined, {}];
+    [stop, values, tried] = [undefined, {}, []];
     if (name !== null) return start([], { name, text: edited ?? content });
     if (edited === null) return proceed(block.values);
     const { commands, rest } = await player.sim.ask("paste", edited);
@@ -132,7 +133,14 @@
   </div>
   {#if failure}<p role="alert">{failure}</p>{/if}
   <div aria-live="polite">
-    {#each runs.slice(-RUN_COUNT) as run (run)}<Output {reader} {block} {run} {machine} retry={start} />{/each}
+    {#each runs.slice(-RUN_COUNT) as run (run)}<Output
+        {reader}
+        {block}
+        {run}
+        {machine}
+        bind:tried
+        retry={start}
+      />{/each}
   </div>
   {#if stop?.step.open}
     {@const { text } = stop.step.open}

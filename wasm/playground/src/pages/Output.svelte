@@ -17,10 +17,12 @@
     block: PageBlock;
     run: Run;
     machine: string;
+    /** The repairs that this block has had. The main button offers none twice, so it always gets past the block. */
+    tried: string[];
     /** Runs commands again, with a file that they need. */
     retry: (lines: string[], file?: Named) => void;
   }
-  let { reader, block, run, machine, retry }: Props = $props();
+  let { reader, block, run, machine, tried = $bindable(), retry }: Props = $props();
 
   let { player } = $derived(reader);
   let typed = $derived(
@@ -66,11 +68,30 @@
   let failedAt = $derived(commands.findIndex(({ hasFailed }) => hasFailed));
   let isMeant = $derived(block.fails || block.contexts.some(({ error, fails }) => error !== null || fails));
 
-  const findRepairs = (place: number) =>
-    untrack(() => player.inTurn(() => player.sim.ask("repairs", machine, commands[place]?.line ?? "", reader.moment)));
+  let repairs = $state.raw<PageRepair[]>([]);
+  let failedLine = $derived(isLast && !isMeant ? commands[failedAt]?.line : undefined);
+  const labelOf = ({ kind, subject }: PageRepair) => texts.repair[kind](subject);
+
+  $effect(() => {
+    const line = failedLine;
+    if (line === undefined) return;
+    let isCurrent = true;
+    const find = async () => {
+      const found = isCurrent ? await player.sim.ask("repairs", machine, line, reader.moment) : [];
+      if (!isCurrent) return;
+      repairs = found;
+      const next = found.find((one) => !tried.includes(labelOf(one)));
+      reader.repair = next ? { label: labelOf(next), act: () => repair(next) } : null;
+    };
+    void untrack(() => player.inTurn(find));
+    return () => ([isCurrent, repairs, reader.repair] = [false, [], null]);
+  });
 
   /** Repeats the commands from the one that has failed. */
-  function repair({ lines, replacement, file }: PageRepair) {
+  function repair(chosen: PageRepair) {
+    const { lines, replacement, file } = chosen;
+    reader.repair = null;
+    tried = [...tried, labelOf(chosen)];
     const rest = commands.slice(failedAt).map(({ line }, place) => (place === 0 ? (replacement ?? line) : line));
     retry([...lines, ...rest], file ?? undefined);
   }
@@ -108,14 +129,10 @@
       <p class="warning" role="note"><strong>{texts.warning}</strong> <Prose text={warning} /></p>
     {/each}
     {#each tips as tip, place (place)}<p class="muted"><Prose text={words(tip.text, tip)} /></p>{/each}
-    {#if isLast && !isMeant && failedAt >= 0}
-      {#await findRepairs(failedAt) then repairs}
-        {#each repairs as one (one)}
-          {#if one.file}<p>{texts.lacks(one.subject)}</p>{/if}
-          <button class="outlined" onclick={() => repair(one)}>{texts.repair[one.kind](one.subject)}</button>
-        {/each}
-      {/await}
-    {/if}
+    {#each repairs as one (one)}
+      {#if one.file}<p>{texts.lacks(one.subject)}</p>{/if}
+      <button class="outlined" onclick={() => repair(one)}>{labelOf(one)}</button>
+    {/each}
   {/if}
 </div>
 

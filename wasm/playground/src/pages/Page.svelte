@@ -1,6 +1,7 @@
 <script lang="ts">
   /** The column with a page: how far it is read, and the way back into the swarm for a machine that has left. */
   import { untrack } from "svelte";
+  import type { PageRepair } from "../core";
   import { t, words } from "../messages";
   import Prose from "../parts/Prose.svelte";
   import Article from "./Article.svelte";
@@ -10,16 +11,33 @@
   let { reader, prefill, onclose }: { reader: Reader; prefill: (line: string) => void; onclose: () => void } = $props();
 
   let { page, player } = $derived(reader);
+  /** A page that lets a machine join must find it outside. */
+  let awaitsJoin = $derived(page.blocks.slice(reader.next).some(({ contexts }) => contexts[0]?.awaits_join));
   /** The machines outside of the swarm as a text, so that the core is asked only when they change. */
   let outside = $derived.by(() => {
     const { view, canChange } = player;
-    // A page that lets a machine join must find it outside.
-    const awaitsJoin = page.blocks.slice(reader.next).some(({ contexts }) => contexts[0]?.awaits_join);
     if (!view || !canChange || awaitsJoin) return "";
     const names = [...view.nodes.filter((node) => node.has_left).map(({ id }) => id), ...view.machines];
     return names.length > 0 ? [view.nodes.length, ...names].join() : "";
   });
   let joins = $derived(outside ? untrack(() => player.inTurn(() => player.sim.ask("joins", reader.moment))) : []);
+
+  const lineOf = (join: PageRepair) => join.lines.join(" && ");
+  const take = (join: PageRepair) => player.type(lineOf(join), reader.moment);
+
+  $effect(() => {
+    const [block, last] = [page.blocks[reader.next], player.terminal.log.at(-1)];
+    if (!block || awaitsJoin || reader.isBusy) return;
+    let isCurrent = true;
+    const find = async () => {
+      const [join] = isCurrent ? await player.sim.ask("joinsBefore", block, reader.moment) : [];
+      // A join that has just failed must not keep the reader from going on.
+      if (isCurrent && join && lineOf(join) !== last?.line)
+        reader.join = { label: texts.repair.join(join.subject), act: () => ((reader.join = null), take(join)) };
+    };
+    void untrack(() => player.inTurn(find));
+    return () => ([isCurrent, reader.join] = [false, null]);
+  });
 
   /** A page that is opened again continues at its next block. */
   function showNext(column: HTMLElement) {
@@ -59,10 +77,9 @@
   </div>
   {#await joins then [join]}
     {#if join}
-      {@const line = join.lines.join(" && ")}
       <p class="outside" role="status">
         {texts.hasLeft(join.subject)}
-        <button class="outlined" title={line} onclick={() => player.type(line, reader.moment)}>
+        <button class="outlined" title={lineOf(join)} onclick={() => take(join)}>
           {texts.repair.join(join.subject)}
         </button>
       </p>

@@ -43,6 +43,12 @@ export interface Keyboard {
   notes: Required<Pick<Run, "warnings" | "values">>;
 }
 
+/** A step that the page leaves out, and that the main button takes before the next block. */
+export interface Repair {
+  label: string;
+  act: () => unknown;
+}
+
 /** The name of the page that is shown step by step, with only the panes that it needs. */
 export const TOUR = "first-minute";
 
@@ -61,6 +67,10 @@ export class Reader {
   isBusy = $state(false);
   /** The block that has stopped, whether a placeholder is open in it, and the first value that is offered for that. */
   asking = $state.raw<{ block: number; choice: string | undefined; isOpen: boolean } | null>(null);
+  /** What cures the block that has just failed. */
+  repair = $state.raw<Repair | null>(null);
+  /** What brings back a machine that the next block needs. */
+  join = $state.raw<Repair | null>(null);
   /** What the narrator's button does for each block, by the index of the block. */
   readonly starters = new Map<number, () => void>();
   /** Those that were not undone, in their order. */

@@ -5,6 +5,8 @@
   import type { Input } from "../console/input.svelte";
   import { spareHeight } from "../console/room";
   import Printed from "../console/Printed.svelte";
+  import { withoutTaskRows } from "../console/progress";
+  import { texts } from "../console/texts";
   import { t, words as worded } from "../messages";
   import { painted } from "../sim";
   import { cleared, entries, hasFailed, host, transcript, type Entry } from "../console/transcript";
@@ -51,6 +53,13 @@
   let prompt = $derived(host(player.frame?.prompt ?? ""));
   /** The node of the console; empty inside a container. */
   let node = $derived(prompt.endsWith("$") ? prompt.slice(0, -1) : "");
+
+  /** A manager that is up, while the node of the console is down. */
+  let otherManager = $derived.by(() => {
+    const nodes = player.view?.nodes ?? [];
+    const isDown = nodes.some((one) => one.name === node && !one.is_up && !one.has_left && !one.is_booting);
+    return isDown ? nodes.find((one) => one.role === "manager" && one.is_up)?.name : undefined;
+  });
 
   /** How much there is to read: the end of it is what counts. */
   let length = $derived(
@@ -142,11 +151,11 @@
         <div class="typed"><span class="muted" title={clock(entry.at, 3)}>{entry.prompt}</span> {entry.line}</div>
         {#each entry.said as part, index (index)}
           {#if part.at <= now}<pre class={part.kind === "error" && !hasFailed(entry) ? "output" : part.kind}><Printed
-                text={part.text}
+                text={withoutTaskRows(part.text)}
               /></pre>{/if}
         {/each}
         {#if screen !== undefined}
-          <pre class="live">{screen.trimEnd()}</pre>
+          <pre class="live">{withoutTaskRows(screen).trimEnd()}</pre>
           <button class="leave" onclick={() => leave(entry)} title={t.leaveLine}>Ctrl-C</button>
         {/if}
       </div>
@@ -158,6 +167,12 @@
       {#if tip.code === "tip.swarm_exists"}<a href="#machines">{t.withoutSwarm}</a>{/if}
     </p>
   {/each}
+  {#if otherManager}
+    <p class="tip" role="note">
+      {texts.isDown(node)}
+      <button class="mono" onclick={() => player.type(`ssh ${otherManager}`)}>ssh {otherManager}</button>
+    </p>
+  {/if}
   {#if input?.note}<p class="tip" role="status"><Prose text={input.note} /></p>{/if}
   {#if player.terminal.dropped.length > 0}
     <p class="dropped" role="status">
@@ -223,7 +238,8 @@
     font-size: max(var(--least), 13px);
     color: var(--muted);
   }
-  .tip a {
+  .tip :is(a, button) {
+    padding-block: 0;
     color: var(--accent);
   }
   .dropped {

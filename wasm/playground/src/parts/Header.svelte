@@ -39,6 +39,7 @@
   void painted.then(() => import("../topics")).then((it) => (topics = it.menu));
 
   const savesPart = painted.then(() => import("./SaveMenu.svelte"));
+  let isFinding = $state(false);
   let isSaving = $state(false);
   /** Counts the clicks on Share; 0 while nothing is shared. */
   let shares = $state(0);
@@ -90,7 +91,19 @@
         {/each}
         {@render works(mine.slice(RECENT_COUNT))}
       </select>
-    </label>{/if}
+    </label>
+    <button class="sign" onclick={() => (isFinding = true)} aria-label={t.findExample} title={t.findExample}>
+      <svg width="15" height="15" viewBox="0 0 16 16" aria-hidden="true">
+        <path d="M10 10a5 5 0 1 0-7-7 5 5 0 0 0 7 7l5 5" fill="none" stroke="currentColor" stroke-width="1.6" />
+      </svg>
+    </button>
+    {#if isFinding}
+      {#await import("../examples/Examples.svelte") then { default: Examples }}<Examples
+          {onchoose}
+          onclose={() => (isFinding = false)}
+        />{/await}
+    {/if}
+  {/if}
   <button class="lessons" onclick={() => opened.list()} title={t.course.about}>{t.course.name}</button>
   <button onclick={() => (isAsking = true)} title={t.whatIfAbout}>{t.whatIf}</button>
   {#if isAsking}

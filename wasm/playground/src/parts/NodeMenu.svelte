@@ -1,5 +1,9 @@
 <script lang="ts">
   /** What can be done with a node, each with the line that does it. */
+  import { openForm } from "../build";
+  import { labelForm, nodeForm, type Form } from "../build/forms";
+  import MenuItem from "../build/MenuItem.svelte";
+  import { texts } from "../build/texts";
   import type { NodeView } from "../core";
   import Offers from "../experiment/Offers.svelte";
   import type { Player } from "../player.svelte";
@@ -20,6 +24,11 @@
   let isUnfolded = $state(layout.showsAll);
   let all = $derived(player.view ? nodeActions(node, player.view, player.canChange) : []);
   let shown = $derived(all.filter((one) => isUnfolded || !one.isRare));
+
+  function open(form: Form) {
+    void openForm(player, form);
+    onclose();
+  }
 </script>
 
 <!-- A longer menu needs another place. -->
@@ -27,16 +36,20 @@
     {#if !player.canChange}<button role="menuitem" class="muted" aria-disabled="true">{t.noChanges}</button>{/if}
     <div class="acts">
       {#each shown as action (action.line)}
-        <button
-          role="menuitem"
-          onclick={() => {
-            run(action.line);
-            onclose();
-          }}
-        >
-          {action.label}<span class="mono muted">{action.line}</span>
-        </button>
+        <MenuItem {...action} onclick={() => (run(action.line), onclose())} />
       {/each}
+      {#if player.view && player.canChange && !node.has_left}
+        {@const { view } = player}
+        <MenuItem label="{texts.label}…" line="docker node update --label-add" onclick={() => open(labelForm(node))} />
+        <!-- The machines of a lesson and of an experiment's column are given. -->
+        {#if !player.isLesson && !("lead" in player)}
+          <MenuItem
+            label="{texts.addManager}…"
+            line="docker swarm join"
+            onclick={() => open(nodeForm(view, "manager"))}
+          />
+        {/if}
+      {/if}
     </div>
     {#if shown.length < all.length}<button
         role="menuitem"
@@ -58,10 +71,6 @@
     }
   }
   button {
-    display: grid;
     text-align: left;
-  }
-  .mono {
-    font-size: max(var(--least), 11px);
   }
 </style>

@@ -1,7 +1,7 @@
 <script lang="ts">
   /** The list of services, each with its numbers and its controls. */
   import type { Player } from "../player.svelte";
-  import { at, create, entrance, remove, scale, update } from "../actions";
+  import { at, entrance, remove, scale } from "../actions";
   import type { ServiceView } from "../core";
   import { clock } from "../format";
   import { t } from "../messages";
@@ -13,7 +13,7 @@
     player: Player;
     more: Shown | null;
     run: (line: string) => void;
-    prefill: (line: string, select?: string) => void;
+    prefill: (line: string) => void;
   }
   let { player, more, run, prefill }: Props = $props();
 
@@ -41,9 +41,18 @@
   }
 
   /** Puts a line into the console, which the whole screen would hide. */
-  function edit(line: string, select: string) {
+  function edit(line: string) {
     more?.projector.show(false);
-    prefill(line, select);
+    prefill(line);
+  }
+
+  /** The service whose menu is open, and the button of that menu. */
+  let changing = $state<number | null>(null);
+  let anchor: HTMLElement | undefined = $state();
+
+  async function add(kind: "node" | "service") {
+    const { openForm, nodeForm, serviceForm } = await import("../build");
+    if (view) await (kind === "node" ? openForm(player, nodeForm(view)) : openForm(player, serviceForm(view), edit));
   }
 </script>
 
@@ -101,16 +110,20 @@
           <button onclick={() => run(line)} aria-label={t.askService(service.name)} title={line}>{t.ask}</button>
         {/if}
         <button
-          onclick={() => {
-            const it = update(service);
-            edit(it.line, it.select);
-          }}
+          class="change"
           disabled={!canChange}
-          aria-label={t.updateService(service.name)}
-          title={update(service).line}
+          aria-haspopup="menu"
+          aria-expanded={changing === service.id}
+          aria-label={t.changeService(service.name)}
+          onclick={(event) => ([anchor, changing] = [event.currentTarget, changing === service.id ? null : service.id])}
         >
-          {t.updateShort}
+          {t.change}
         </button>
+        {#if changing === service.id && anchor && view}
+          {#await import("../build/ServiceMenu.svelte") then { default: ServiceMenu }}
+            <ServiceMenu {player} {view} {service} {anchor} {edit} onclose={() => (changing = null)} />
+          {/await}
+        {/if}
         {#if more}<more.WhatIf {player} subject={{ service }} name={service.name} />{/if}
         <button
           disabled={!canChange}
@@ -155,10 +168,11 @@
       <button class="outlined" onclick={() => void player.type("undo")}>{t.undo}</button>
     </li>
   {/if}
-  <li>
-    <button class="new" disabled={!canChange} onclick={() => edit(create.line, create.select)} title={create.line}>
-      + {t.createService}
-    </button>
+  <li class="new">
+    {#if !player.isLesson}<button class="outlined" disabled={!canChange} onclick={() => add("node")}>
+        {t.newNode}
+      </button>{/if}
+    <button class="outlined" disabled={!canChange} onclick={() => add("service")}>{t.newService}</button>
   </li>
 </ul>
 
@@ -226,8 +240,14 @@
     color: var(--muted);
   }
   .new {
-    padding: 0.1rem 0.4rem;
-    margin-left: -0.4rem;
+    margin-left: auto;
+  }
+  .new button {
+    min-height: 24px;
+    padding-block: 0;
+  }
+  .new button:enabled,
+  .acts .change:enabled {
     color: var(--accent);
   }
 </style>

@@ -212,7 +212,9 @@ test("the picture takes the whole screen, with the clock", async ({ page }) => {
   await expect(line(page)).toBeVisible();
   // A line that has to be edited brings the console back.
   await page.getByRole("button", { name: "Full screen" }).click();
-  await page.getByRole("button", { name: "Update web-alb" }).click();
+  await page.getByRole("button", { name: "Change web-alb" }).click();
+  await page.getByRole("menuitem", { name: "Update…" }).click();
+  await page.getByRole("button", { name: "Edit in the console" }).click();
   await expect(line(page)).toBeFocused();
 });
 

@@ -91,7 +91,7 @@ for (const seed of SEEDS) {
     await open(page);
     for (let step = 0; step < 14; step += 1) {
       if (roll(4) === 0) {
-        const buttons = page.locator(".narrator .primary, .acts button:not([disabled], .what-if)");
+        const buttons = page.locator(".narrator .primary, .acts button:not([disabled], .what-if, .change)");
         const button = buttons.nth(roll(Math.max(1, await buttons.count())));
         if ((await buttons.count()) > 0) await button.click();
         await expect(state(page)).toHaveAttribute("data-busy", "false");

@@ -117,7 +117,8 @@ test("a page without marks is followed by clicks, rewound, kept, shared and embe
   await expect(block(page, 1)).toContainText("is not down");
   await run(page, 2);
   await expect(page.getByRole("article", { name: "swarm-worker2, worker, left" })).toBeVisible();
-  await press(page, "Let swarm-worker2 join again");
+  await page.getByRole("status").getByRole("button", { name: "Let swarm-worker2 join again" }).click();
+  await idle(page);
   await run(page, 3);
   await run(page, 4);
   await block(page, 5).getByLabel("Machine").selectOption("swarm-worker2");
@@ -131,7 +132,7 @@ test("a page without marks is followed by clicks, rewound, kept, shared and embe
   await press(page, "Reload");
   await expect(shown).toHaveText(before === "One" ? "Two" : "One");
   await run(page, 7);
-  await press(page, "Use an example stack");
+  await press(page, "Use an example stack", 7);
   await run(page, 8);
   await run(page, 9);
   const services = page.locator(".services strong");

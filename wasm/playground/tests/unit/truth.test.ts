@@ -5,7 +5,8 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { Console } from "../../../pkg/swarmlab_wasm_bg.js";
-import { at, joinable, joinLine, leading, proposal, remove, scale, takesChanges } from "../../src/actions";
+import { at, joinable, joinLine, leading, remove, scale, takesChanges } from "../../src/actions";
+import { proposal } from "../../src/build/proposal";
 import type { Line, Mechanism, News, View } from "../../src/core";
 import { nodeState } from "../../src/messages";
 import { nodeActions } from "../../src/node-actions";

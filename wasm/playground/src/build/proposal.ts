@@ -1,0 +1,64 @@
+/** What the main button offers in free play: a repair if something is wrong, or else something not tried yet. */
+import { availability, leading, rejoin, scale, type Action } from "../actions";
+import type { Line, NodeView, View } from "../core";
+import { t } from "../messages";
+import { addNode, forceUpdate, rollBack } from "./commands";
+import { texts } from "./texts";
+
+export interface Proposal extends Action {
+  /** Whether it comes before the rest of the run, in which the same tasks would only fail again. */
+  isUrgent?: boolean;
+}
+
+const FIRST_SERVICE = "docker service create --name web --replicas 3 --publish 8080:80 nginx";
+/** The fewest managers that survive the loss of one. */
+const MANAGER_COUNT = 3;
+/** A larger cluster is somebody's own design, and is not offered more managers. */
+const NODE_COUNT_MAX = 20;
+
+function repair(view: View, canChange: boolean): Proposal | null {
+  const { nodes, services } = view;
+  const paused = services.find(({ update }) => update === "paused");
+  if (paused && canChange) return { ...rollBack(paused), isUrgent: true };
+  const lost = nodes.find((node) => !node.is_up && !node.has_left && !node.is_booting);
+  if (lost) return { label: texts.activate(lost.name), line: `recover ${lost.name}` };
+  if (!canChange) return null;
+  const left = nodes.find((node) => node.has_left);
+  if (left) return rejoin(left, view);
+  // Managers are often drained for good.
+  const isAway = (node: NodeView) => node.availability !== "active";
+  const away = nodes.find((node) => node.role === "worker" && isAway(node)) ?? (nodes.every(isAway) && nodes[0]);
+  if (away) return { label: texts.activate(away.name), line: availability(away, "active") };
+  const lacksNode = services.some((one) => one.alive < one.wanted && one.constraints.join().includes("node.role"));
+  return lacksNode && nodes.every(({ role }) => role === "manager")
+    ? { label: texts.addWorker, line: addNode(view, "worker") }
+    : null;
+}
+
+/** Leads through a drain, a rolling update and an election, each once. */
+function untried(view: View, lines: Line[]): Action | null {
+  const { nodes, services } = view;
+  const wasTyped = (command: RegExp) => lines.some(({ kind, text }) => kind === "command" && command.test(text));
+  const workers = nodes.filter((node) => node.role === "worker" && node.state === "ready");
+  const [worker, leader] = [workers.at(-1), leading(view)];
+  const service = services.find((one) => one.replicas !== null);
+  if (worker && workers.length > 1) {
+    if (!wasTyped(/--availability.drain/))
+      return { label: texts.drain(worker.name), line: availability(worker, "drain") };
+    if (service && !wasTyped(/service update/))
+      return { label: texts.spread(service.name), line: forceUpdate(service) };
+  }
+  if (nodes.filter(({ role }) => role === "manager").length < MANAGER_COUNT) {
+    if (nodes.length < NODE_COUNT_MAX) return { label: texts.addManager, line: addNode(view, "manager") };
+  } else if (leader && !lines.some(({ kind }) => kind === "fault"))
+    return { label: texts.crashLeader, line: `crash ${leader.name}` };
+  return service ? { label: t.moreReplicas(service.name), line: scale(service, (service.replicas ?? 0) + 1) } : null;
+}
+
+/** `isEmpty` if the run never has a service. `lines` are its events up to the moment of the view. */
+export function proposal(view: View, canChange: boolean, isEmpty: boolean, lines: Line[] = []): Proposal | null {
+  const needed = repair(view, canChange);
+  if (needed || !canChange) return needed;
+  if (view.services.length > 0) return untried(view, lines);
+  return isEmpty ? { label: texts.create, line: FIRST_SERVICE } : null;
+}
