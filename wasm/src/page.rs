@@ -70,13 +70,6 @@ impl Console {
         text(&PageRepair::joins(&self.console)[..])
     }
 
-    /// Those of these repairs that the JSON of a `PageBlock` needs.
-    #[wasm_bindgen(js_name = pageJoinsBefore)]
-    pub fn page_joins_before(&self, block: &str) -> Result<String, JsError> {
-        let block: PageBlock = serde_json::from_str(block)?;
-        Ok(text(&PageRepair::joins_before(&self.console, &block)[..]))
-    }
-
     /// The values for the JSON of a `PlaceholderKind` at a machine: the JSON of an array of `PlaceholderChoice`.
     pub fn choices(&self, kind: &str, machine: &str) -> Result<String, JsError> {
         let kind: PlaceholderKind = serde_json::from_str(kind)?;

@@ -214,8 +214,6 @@ export interface Questions {
   repairs(machine: string, line: string, at: number): PageRepair[];
   /** The ways into the swarm for the machines outside of it. */
   joins(at: number): PageRepair[];
-  /** Those of them that a block needs. */
-  joinsBefore(block: PageBlock, at: number): PageRepair[];
   /** The texts of a lesson. */
   lesson(yaml: string, language: string): LessonView;
   /** The moment that is shown while the question of a lesson is open. */

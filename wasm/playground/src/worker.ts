@@ -375,7 +375,6 @@ const questions: { [M in Method]: (...args: Parameters<Questions[M]>) => ReturnT
     JSON.parse(standing(at).pageWarnings(JSON.stringify(block), index, output)),
   repairs: (machine, line, at) => JSON.parse(standing(at).pageRepairs(machine, line)),
   joins: (at) => JSON.parse(standing(at).pageJoins()),
-  joinsBefore: (block, at) => JSON.parse(standing(at).pageJoinsBefore(JSON.stringify(block))),
   lesson: (yaml, language) => JSON.parse(lesson(yaml, language)),
   questionAt: (yaml) => Number(questionAtNs(yaml)),
   prediction: (yaml) => JSON.parse(prediction(yaml)),

@@ -5,7 +5,7 @@ use std::fmt;
 use serde::Serialize;
 
 use super::call::WrittenCall;
-use super::{PageBlock, PageFile, members};
+use super::{PageFile, members};
 use crate::run::console::Console;
 use crate::shell::quoted;
 use crate::state::model::{Node, NodeRole, NodeState};
@@ -99,22 +99,6 @@ impl PageRepair {
             Self::new(PageRepairKind::Join, machine, lines)
         });
         repairs.collect()
-    }
-
-    /// Returns [`Self::joins`] if `block` places tasks, which would not move to a machine that joins later. Any other
-    /// block may be meant to find the machine outside.
-    pub fn joins_before(console: &Console, block: &PageBlock) -> Vec<Self> {
-        let places_tasks = (0..block.commands.len()).any(|index| {
-            matches!(
-                WrittenCall::of(&block.written(index)).path[..],
-                ["service", "create" | "scale" | "update"] | ["stack", "deploy"]
-            )
-        });
-        if places_tasks {
-            Self::joins(console)
-        } else {
-            Vec::new()
-        }
     }
 
     /// Returns the steps that are missing for the docker command `line` to succeed on `machine`.

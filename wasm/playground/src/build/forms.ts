@@ -96,8 +96,8 @@ export function constraintForm(service: ServiceView, { nodes }: View): Form {
   const known: Record<string, string[]> = {};
   for (const [key, value] of nodes.flatMap(({ labels }) => Object.entries(labels)))
     (known[`node.labels.${key}`] ??= []).push(value);
+  known["node.hostname"] = nodes.map(({ name }) => name).reverse();
   known["node.role"] = ["worker", "manager"];
-  known["node.hostname"] = nodes.map(({ name }) => name);
   const keys = Object.keys(known);
   return ({ key = keys[0] ?? "", comparison = "==", value: chosen }) => {
     const values = known[key] ?? [];

@@ -35,18 +35,20 @@ function repair(view: View, canChange: boolean): Proposal | null {
     : null;
 }
 
-/** Leads through a drain, a rolling update and an election, each once. */
+/** Leads through a drain, a rolling update and an election. */
 function untried(view: View, lines: Line[]): Action | null {
   const { nodes, services } = view;
-  const wasTyped = (command: RegExp) => lines.some(({ kind, text }) => kind === "command" && command.test(text));
+  const lastTyped = (command: RegExp) =>
+    lines.findLastIndex(({ kind, text }) => kind === "command" && command.test(text));
   const workers = nodes.filter((node) => node.role === "worker" && node.state === "ready");
   const [worker, leader] = [workers.at(-1), leading(view)];
   const service = services.find((one) => one.replicas !== null);
   if (worker && workers.length > 1) {
-    if (!wasTyped(/--availability.drain/))
+    // A worker that has just come gets no tasks by itself.
+    const hasIdleWorker = lastTyped(/token:worker|--availability.active/) > lastTyped(/service (create|scale|update)/);
+    if (service && hasIdleWorker) return { label: texts.spread(service.name), line: forceUpdate(service) };
+    if (lastTyped(/--availability.drain/) < 0)
       return { label: texts.drain(worker.name), line: availability(worker, "drain") };
-    if (service && !wasTyped(/service update/))
-      return { label: texts.spread(service.name), line: forceUpdate(service) };
   }
   if (nodes.filter(({ role }) => role === "manager").length < MANAGER_COUNT) {
     if (nodes.length < NODE_COUNT_MAX) return { label: texts.addManager, line: addNode(view, "manager") };

@@ -8,7 +8,7 @@ const en = {
 };
 
 const ko: typeof en = {
-  hint: "쿼럼, 롤백, 헬스 체크…",
+  hint: "과반, 롤백, 헬스 체크…",
   count: (count) => (count === 0 ? "이 단어가 들어간 예제가 없습니다." : `예제 ${count}개`),
 };
 

@@ -27,10 +27,11 @@
 
   $effect(() => {
     const [block, last] = [page.blocks[reader.next], player.terminal.log.at(-1)];
-    if (!block || awaitsJoin || reader.isBusy) return;
+    const needsNodes = block?.contexts.some(({ needs_nodes, error }) => needs_nodes && error === null);
+    if (!needsNodes || block?.fails || block?.is_exact || reader.isBusy) return;
     let isCurrent = true;
     const find = async () => {
-      const [join] = isCurrent ? await player.sim.ask("joinsBefore", block, reader.moment) : [];
+      const [join] = isCurrent ? await player.sim.ask("joins", reader.moment) : [];
       // A join that has just failed must not keep the reader from going on.
       if (isCurrent && join && lineOf(join) !== last?.line)
         reader.join = { label: texts.repair.join(join.subject), act: () => ((reader.join = null), take(join)) };

@@ -34,7 +34,7 @@
 <!-- A longer menu needs another place. -->
 {#key isUnfolded}<Popup anchor={card} label={t.actions(node.name)} {onclose}>
     {#if !player.canChange}<button role="menuitem" class="muted" aria-disabled="true">{t.noChanges}</button>{/if}
-    <div class="acts">
+    <div class="acts" style:--rows={isUnfolded ? 7 : 5}>
       {#each shown as action (action.line)}
         <MenuItem {...action} onclick={() => (run(action.line), onclose())} />
       {/each}
@@ -67,7 +67,7 @@
   }
   @media (min-width: 640.1px) {
     .acts {
-      grid: repeat(6, auto) / auto-flow auto;
+      grid: repeat(var(--rows), auto) / auto-flow auto;
     }
   }
   button {

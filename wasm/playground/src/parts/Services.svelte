@@ -20,6 +20,9 @@
   let overview = $derived(more?.overview);
   let services = $derived(overview?.found ?? player.view?.services ?? []);
 
+  /** Until the user changes a run with several services, only the selected one has its menu in the folded page. */
+  let isWatched = $derived(services.length > 1 && player.terminal.log.length === 0);
+
   /** When services had their fewest tasks, as far as that has happened. */
   let lows = $derived(
     new Map(
@@ -56,7 +59,7 @@
   }
 </script>
 
-<ul class="services" aria-label={t.services}>
+<ul class="services" class:watched={isWatched} aria-label={t.services}>
   {#each services as service (service.id)}
     {@const isSelected = overview?.selected?.id === service.id}
     {@const wanted = service.replicas ?? service.wanted}

@@ -61,6 +61,7 @@ test("a node is added, undone, kept and shared", async ({ page, context }) => {
   await field(page, "Name").fill("extra");
   await submit(page, "docker swarm join --token");
   await expect(card(page, "extra, worker, ready")).toBeVisible();
+  await expect(main(page)).toHaveText("Spread web-alb again");
   await press(page, "Undo");
   await expect(page.locator(".stage")).toContainText("not in the swarm");
   await press(page, "Undo");
