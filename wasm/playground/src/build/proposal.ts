@@ -22,6 +22,9 @@ function repair(view: View, canChange: boolean): Proposal | null {
   if (paused && canChange) return { ...rollBack(paused), isUrgent: true };
   const lost = nodes.find((node) => !node.is_up && !node.has_left && !node.is_booting);
   if (lost) return { label: texts.activate(lost.name), line: `recover ${lost.name}` };
+  const frozen = nodes.find((node) => node.is_up && node.is_frozen);
+  if (frozen) return { label: texts.activate(frozen.name), line: `thaw ${frozen.name}` };
+  if (view.cuts.length > 0) return { label: texts.heal, line: "heal" };
   if (!canChange) return null;
   const left = nodes.find((node) => node.has_left);
   if (left) return rejoin(left, view);

@@ -47,6 +47,7 @@ const en = {
   drain: (node: string) => `Drain ${node}`,
   activate: (node: string) => `Bring ${node} back`,
   spread: (service: string) => `Spread ${service} again`,
+  heal: "Heal the network",
   crashLeader: "Crash the leader",
 };
 
@@ -96,6 +97,7 @@ const ko: typeof en = {
   drain: (node) => `${node} 드레인`,
   activate: (node) => `${node} 다시 활성화`,
   spread: (service) => `${service} 다시 분산`,
+  heal: "네트워크 복구",
   crashLeader: "리더 전원 끄기",
 };
 

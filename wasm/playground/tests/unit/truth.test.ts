@@ -111,6 +111,20 @@ test.each(SEEDS)("the picture is true, and its actions are accepted (%i)", { tim
   expect(found).toEqual([]);
 });
 
+test("a new machine changes nothing that has happened", { timeout: 600_000 }, () => {
+  const changed = names.filter((name) => {
+    const swarm = new Console(readFileSync(new URL(name, FOLDER), "utf8"));
+    swarm.standAtNs(25_000_000_000n);
+    swarm.typeLine("docker node ls; tick 5500ms");
+    const [trace, requests] = [swarm.trace(0, 0xffff_ffff), swarm.requests()];
+    const { exitCode } = swarm.typeLine("docker-machine create extra");
+    const isSame = swarm.trace(0, 0xffff_ffff).startsWith(trace) && swarm.requests() === requests;
+    swarm.free();
+    return exitCode !== 0 || !isSame;
+  });
+  expect(changed).toEqual([]);
+});
+
 test.each([
   ["a machine that boots", "zone-lost", 70_740, ""],
   ["a machine that was removed while it was off", "promote-demote", 43_528, ""],
