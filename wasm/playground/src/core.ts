@@ -80,6 +80,8 @@ export interface BlamedStep {
 
 /** The answer for one variant, or for several that do not differ. */
 export interface BoardAnswer {
+  /** The indexes of the sentences to print large. */
+  headline: number[];
   /** The symbol that the report prints in front of the answer: `✓`, `!` or `✗`. */
   mark: string;
   /** The sentences of the answer, without their full stops. */

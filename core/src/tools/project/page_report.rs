@@ -13,10 +13,10 @@ use crate::run::report::verdict::Verdict;
 use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::RunOptions;
 use crate::shell::{WORKING_DIRECTORY, absolute};
-use crate::state::message::Message;
+use crate::state::message::{self, Message, joined};
 use crate::tools::explore::check::{CaseResult, Check, Search};
 use crate::tools::explore::document::Extent;
-use crate::tools::explore::fault::Kind;
+use crate::tools::explore::fault::{Kind, Mishap};
 use crate::tools::explore::findings::Findings;
 use crate::tools::explore::sequences::GoOn;
 
@@ -201,10 +201,22 @@ impl CheckedInput {
             .finding_list()
             .into_iter()
             .map(|(finding, is_minor)| {
+                // An expectation that repeats a built-in requirement has neither its cause nor its remedies.
+                let is_repeated = |it: &&RatedFinding| {
+                    finding.repeats.is_some()
+                        && it.fails == finding.fails
+                        && (it.kind, &it.subject) == finding.weakness()
+                };
+                let finding = all
+                    .verdict
+                    .findings
+                    .iter()
+                    .find(is_repeated)
+                    .unwrap_or(finding);
                 let review = finding.review.as_deref();
                 let fix = review.and_then(|it| it.change.as_ref());
                 FindingView {
-                    finding: finding.clone(),
+                    finding: with_failure(finding, &all).unwrap_or_else(|| finding.clone()),
                     is_minor,
                     cause: finding.cause.as_deref().map(CauseChain::summary),
                     untested: finding.untested_remedy().cloned(),
@@ -223,4 +235,22 @@ impl CheckedInput {
         };
         (all, view)
     }
+}
+
+/// Returns a finding that only says that a requirement is violated, with the failure of the run that shows it.
+fn with_failure(finding: &RatedFinding, all: &Findings) -> Option<RatedFinding> {
+    let index = all.violated_by(finding)?;
+    let broken = &all.promises[index];
+    let way = &broken.ways[all.reported_way(index)];
+    let violated = message::finding::violated(broken.promise.title(), way.cost.message.clone());
+    let failure = joined(
+        way.mishaps.iter().map(Mishap::message),
+        message::check::failures,
+    )?;
+    (finding.message.code() == violated.code()).then(|| {
+        let mut told = finding.clone();
+        told.message = message::finding::after(violated, failure);
+        told.text = told.message.to_string();
+        told
+    })
 }

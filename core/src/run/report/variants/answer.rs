@@ -23,6 +23,8 @@ pub(super) struct GroupAnswer<'f> {
     pub(super) message: Message,
     /// The sentences of `message`.
     pub(super) sentences: Vec<Message>,
+    /// The indexes of the `sentences` that answer the question.
+    pub(super) headline: Vec<usize>,
     /// Whether any run has a harm.
     pub(super) is_bad: bool,
     /// Whether most runs end with a harm.
@@ -150,7 +152,9 @@ impl<'f> GroupAnswer<'f> {
         let is_change = all.iter().any(|it| it.is_baseline) && said.is_none() && harmed.is_empty();
         let unaffected = on_unaffected(rows, groups)
             .filter(|it| is_change && length + length_of(it) <= LENGTH_MAX);
-        let sentences = opening(rows, variants, all)
+        let opening = opening(rows, variants, all);
+        let headline = headline(&statements, rows, groups, opening.is_some());
+        let sentences = opening
             .into_iter()
             .chain(in_answer.map(|it| it.sentence.clone()));
         let mut sentences: Vec<Message> = sentences.chain(rest).chain(unaffected).collect();
@@ -165,11 +169,38 @@ impl<'f> GroupAnswer<'f> {
             message: joined(sentences.iter().cloned(), answer::sentences)
                 .unwrap_or_else(answer::nothing_wrong),
             sentences,
+            headline,
             is_bad: !harmed.is_empty(),
             is_lasting: lasting.count() * 2 > run_count,
             statements,
         }
     }
+}
+
+/// Returns the indexes of the sentences that a page prints large: the opening, the worst harm, and what tells the
+/// variants apart. If the question is about the quorum and all keep it, harmless differences are beside the point.
+fn headline(
+    statements: &[Statement<'_>],
+    rows: &[RowFacts<'_>],
+    groups: &VariantGroups,
+    has_opening: bool,
+) -> Vec<usize> {
+    let said = || statements.iter().filter(|it| it.is_in_answer);
+    let keeps_quorum = |it: &Statement<'_>| it.rows().any(|it| rows[it].row.is_kept_quorum());
+    let is_about_quorum = said().any(keeps_quorum);
+    let decides =
+        |row: usize| groups.deciding.contains(&row) && (!is_about_quorum || rows[row].row.has_harm);
+    let worst = said().position(|it| it.group.facts[0].harm.is_some());
+    let chosen = said()
+        .enumerate()
+        .filter(|(index, it)| Some(*index) == worst || keeps_quorum(it) || it.rows().any(decides));
+    let mut all: Vec<usize> = chosen
+        .map(|(index, _)| index + usize::from(has_opening))
+        .collect();
+    if has_opening || all.is_empty() {
+        all.insert(0, 0);
+    }
+    all
 }
 
 fn length_of(sentence: &Message) -> usize {

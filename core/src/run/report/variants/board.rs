@@ -31,6 +31,8 @@ pub struct BoardAnswer {
     pub mark: String,
     /// The sentences of the answer, without their full stops.
     pub sentences: Vec<Message>,
+    /// The indexes of the sentences to print large.
+    pub headline: Vec<usize>,
 }
 
 /// One run of a variant.
@@ -70,6 +72,7 @@ impl ExperimentBoard {
             variants: it.variants.clone(),
             mark: it.rating.mark().to_string(),
             sentences: it.sentences.clone(),
+            headline: it.headline.clone(),
         });
         let runs = (0..result.variants.len()).map(|it| runs_of(&result, played, it));
         Self {

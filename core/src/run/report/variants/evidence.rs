@@ -18,6 +18,7 @@ pub(super) struct ShownAnswer {
     pub(super) variants: Vec<usize>,
     pub(super) rating: Rating,
     pub(super) sentences: Vec<Message>,
+    pub(super) headline: Vec<usize>,
     pub(super) runs: Vec<ShownRun>,
 }
 
@@ -71,6 +72,7 @@ impl ShownAnswer {
             variants: answer.variants.clone(),
             rating,
             sentences: answer.sentences.clone(),
+            headline: answer.headline.clone(),
             runs: shown_runs(answer, rows, runs),
         }
     }
