@@ -5,13 +5,14 @@ import type {
   CheckRemedy,
   ClientRemedy,
   DocumentView,
+  ExperimentBoard,
   ExperimentEdit,
-  ExperimentResult,
   ExperimentView,
   Goal,
   ImportView,
   LessonView,
   Line,
+  LintView,
   MarkdownPage,
   Message,
   News,
@@ -24,12 +25,12 @@ import type {
   RemedyView,
   ReportView,
   Requests,
-  RunPeriod,
   Sheet,
   StackMistake,
   StoriesView,
   TaskView,
   TurningPoint,
+  VariantNumber,
   Why,
 } from "./core";
 
@@ -132,6 +133,9 @@ export interface Draft {
   titles: string[];
 }
 
+/** The findings of a search. Each row has the indexes of those about one service, and the worst come first. */
+export type RankedReport = ReportView & { rows: number[][] };
+
 /** Every question, with its answer. */
 export interface Questions {
   /** Begins with a scenario; an empty list of errors means that it did. */
@@ -170,7 +174,7 @@ export interface Questions {
   /** Prepares the search for stack files, on a generated cluster. */
   searchStack(name: string, files: [string, string][]): { count: number; yaml: string } | StackMistake;
   /** The short report, when all runs have been played. */
-  report(triesRemedies: boolean): ReportView;
+  report(triesRemedies: boolean): RankedReport;
   /** After the report: each requirement with the failures that violate it, and the same by failure. */
   found(): [Sheet, CauseView[]];
   /** Tests a more careful client against a broken promise; null unless that helps. */
@@ -197,11 +201,15 @@ export interface Questions {
   /** Prepares the runs of an experiment for `searchOn`, and says how many. */
   experiment(yaml: string): number;
   /** What they have shown so far. Each variant must have been played once. */
-  outcomes(): ExperimentResult;
+  outcomes(): ExperimentBoard;
   /** The run of a variant with a seed, as a scenario. */
   replay(variant: string, seed: number): string | undefined;
-  /** Plays a scenario without variants, and returns its outages, updates and other periods. */
-  periods(yaml: string): RunPeriod[];
+  /** The numbers that the variants of a scenario set. */
+  numbers(yaml: string): VariantNumber[];
+  /** The file with another value for one of them. */
+  setNumber(yaml: string, variant: number, change: number, value: number): string;
+  /** The mistakes and warnings in stack files. */
+  lint(name: string, files: [string, string][], testsFixes: boolean): LintView;
   /** Reads a Markdown page. */
   page(markdown: string): MarkdownPage;
   /** Reads a page on the scenario that was stored with it. Version 0.3 stored none. */

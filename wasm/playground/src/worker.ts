@@ -15,10 +15,13 @@ import {
   editExperiment,
   importCluster,
   lesson,
+  lintStack,
   prediction,
   questionAtNs,
   readPage,
   readStoredPage,
+  setVariantNumber,
+  variantNumbers,
   variants,
 } from "../../pkg/swarmlab_wasm_bg.js";
 import type { Line, Mechanism, Message, News, Pulse, Requests, TurningPoint } from "./core";
@@ -336,7 +339,7 @@ const questions: { [M in Method]: (...args: Parameters<Questions[M]>) => ReturnT
     }
     return { count: runs.runCount, yaml: runs.baseline() };
   },
-  report: (triesRemedies) => JSON.parse(runs.report(triesRemedies) ?? ""),
+  report: (triesRemedies) => ({ ...JSON.parse(runs.report(triesRemedies) ?? ""), rows: JSON.parse(runs.rows()) }),
   found: () => [JSON.parse(runs.sheet()), JSON.parse(runs.causes())],
   foundRun: (promise, way) => ({
     yaml: runs.scenario(promise, way) ?? "",
@@ -357,17 +360,11 @@ const questions: { [M in Method]: (...args: Parameters<Questions[M]>) => ReturnT
     experiment?.free();
     return (experiment = next).runCount;
   },
-  outcomes: () => JSON.parse(experiment?.result() ?? ""),
+  outcomes: () => JSON.parse(experiment?.board() ?? ""),
   replay: (variant, seed) => experiment?.replay(variant, BigInt(seed)),
-  periods(yaml) {
-    const single = new Experiment(yaml);
-    try {
-      single.play();
-      return JSON.parse(single.result()).variants[0].periods;
-    } finally {
-      single.free();
-    }
-  },
+  numbers: (yaml) => JSON.parse(variantNumbers(yaml)),
+  setNumber: setVariantNumber,
+  lint: (name, files, testsFixes) => JSON.parse(lintStack(name, JSON.stringify(files), testsFixes)),
   page: (markdown) => JSON.parse(readPage(markdown)),
   storedPage: (markdown, scenario) => JSON.parse(readStoredPage(markdown, scenario)),
   step: (block, index, at) => JSON.parse(standing(at).pageStep(JSON.stringify(block), index)),

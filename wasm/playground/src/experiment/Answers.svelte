@@ -1,77 +1,84 @@
 <script lang="ts">
-  /** Above the columns: their names, their answers in large type, and the rows that differ, each with its cause. */
-  import type { Message } from "../core";
+  /** Above the columns: their names, the core's answers over all runs, and what happens in the runs that are played. */
+  import type { BoardFact, Message } from "../core";
 
   import { t, words } from "../messages";
+  import { sentences } from "../narrator/sentences";
   import Prose from "../parts/Prose.svelte";
-  import { place } from "./causes";
-  import Cell from "./Cell.svelte";
   import type { Experiment } from "./experiment.svelte";
   import Head from "./Head.svelte";
-  import { headline } from "./headline";
+  import Slider from "./Slider.svelte";
   import Spread from "./Spread.svelte";
   import { texts } from "./texts";
 
   let { experiment, leave, ondetails }: { experiment: Experiment; leave: () => Promise<void>; ondetails: () => void } =
     $props();
 
-  /** So many rows that are the same are named, the bad ones first. The details have all. */
-  const SAME_COUNT_MAX = 3;
-  /** So many rows that differ, and those with a distribution, are shown until the user asks for everything. */
+  /** So many rows are shown until the user asks for everything. */
   const FOLDED_COUNT_MAX = 2;
-  /** So many sentences of an answer are shown. The rows below repeat the others, and the details have all. */
-  const PART_COUNT_MAX = 3;
+  /** So many rows are shown at most. The details have all. */
+  const ROW_COUNT_MAX = 4;
+  const TONES: Record<string, string> = { "✓": "good", "!": "warning", "✗": "bad" };
   /** The kinds of assumptions that can be the only reason for a good answer. */
   const CAVEATS = ["calls", "capacity"];
 
   let { columns, outcomes, isHidden } = $derived(experiment);
-  let { result } = $derived(outcomes);
-  /** Even which rows differ would give the answer away. */
-  let rows = $derived(isHidden ? [] : (result?.rows ?? []));
-  /** Expectations that fail are counted under the answers, and Docker's own count of replicas is left to the details. */
-  let facts = $derived(rows.filter(({ topic }) => topic !== "expectation" && topic !== "listed-replicas"));
-  let names = $derived(result?.variants.slice(0, columns.length).map(({ name }) => name) ?? []);
-  let differing = $derived(facts.filter((row) => row.differs || row.gap === "small"));
-  let same = $derived(
-    facts
-      .filter((row) => !differing.includes(row))
-      .sort((a, b) => Number(b.cells[0]?.is_bad) - Number(a.cells[0]?.is_bad))
-      .slice(0, SAME_COUNT_MAX),
-  );
-
-  /** For each column, the rows whose distribution is drawn: the first that depends on chance, and that of an update. */
-  let spread = $derived(
-    columns.map(({ index }) =>
-      differing
-        .filter(({ cells }) => (cells[index]?.outcomes.length ?? 0) > 1)
-        .filter((row, rank) => rank === 0 || row.topic === "update"),
+  let { board, result } = $derived(outcomes);
+  let answers = $derived(
+    columns.map(({ index, isHidden }) =>
+      isHidden ? undefined : board?.answers.find(({ variants }) => variants.includes(index)),
     ),
   );
+  /** An answer that all columns share is written once. */
+  let isShared = $derived(answers.every((one) => one && one === answers[0]));
+  const isEventful = (fact?: BoardFact) => fact?.is_bad || fact?.cause;
+  /** Even which rows differ would give the answer away. */
+  let rows = $derived(
+    (isHidden ? [] : (result?.rows ?? []))
+      .map((row, place) => ({
+        ...row,
+        facts: columns.map((one) => outcomes.run(one)?.facts.find(({ row }) => row === place)),
+      }))
+      // Expectations that fail are counted under the answers, and Docker's own count of replicas is left to the details.
+      .filter(({ topic, facts }) => topic !== "expectation" && topic !== "listed-replicas" && facts.some(Boolean))
+      .filter(({ differs, gap, facts }) => differs || gap === "small" || facts.some((one) => one?.is_bad))
+      .sort(
+        (a, b) =>
+          Number(b.differs) - Number(a.differs) || Number(b.facts.some(isEventful)) - Number(a.facts.some(isEventful)),
+      )
+      .slice(0, ROW_COUNT_MAX),
+  );
   const say = (message: Message) => words(message.text, message);
-
-  let headlines = $derived(result?.variants.map(({ answer }) => headline(answer).slice(0, PART_COUNT_MAX)) ?? []);
-
-  /** A column with both good and bad runs has no colour of its own. */
-  function tone(index: number): string {
-    const variant = result?.variants[index];
-    if (!variant || columns[index]?.isHidden) return "";
-    if (variant.outcomes?.every(({ severity }) => severity)) return "bad";
-    return variant.is_bad || headlines[index]?.some(({ isBad }) => isBad) ? "" : "good";
-  }
+  const tone = (index: number) => TONES[answers[index]?.mark ?? ""] ?? "";
 </script>
 
 <div class="answers" role="table" aria-label={texts.outcomes} aria-busy={outcomes.isStale}>
   <div class="across names" role="row">
     <div role="columnheader"><span class="hidden">{texts.variant}</span></div>
     {#each columns as column (column)}
-      <div class="plate {tone(column.index)}" role="columnheader"><Head {experiment} {column} {leave} /></div>
+      <div class="plate {tone(column.index)}" role="columnheader">
+        <Head {experiment} {column} {leave} />
+        {#each experiment.numbers.filter(({ variant }) => variant === column.index) as number, place (`${place} ${number.key}`)}<Slider
+            {experiment}
+            {number}
+          />{/each}
+      </div>
     {/each}
   </div>
   <div class="across large" role="row">
-    <div role="rowheader"><span class="hidden">{texts.answer}</span></div>
-    {#each columns as column (column)}
-      {@const variant = result?.variants[column.index]}
-      <div class="plate {tone(column.index)}" role="cell">
+    <div class="scope muted" role="rowheader">
+      {#if result && answers.some(Boolean)}
+        <b>{texts.ofRuns(result.runs)}.</b>
+        {#if outcomes.isCounting}{texts.counting}{:else if result.runs > 1}{texts.ranges}{/if}
+      {:else}<span class="hidden">{texts.answer}</span>{/if}
+      {#if result && !isHidden}<button onclick={ondetails}>{texts.details}</button>{/if}
+    </div>
+    {#each isShared ? columns.slice(0, 1) : columns as column (column)}
+      {@const answer = answers[column.index]}
+      {@const variants = result?.variants.filter((_, index) => isShared || index === column.index) ?? []}
+      {@const failed = variants.flatMap((one) => one.failed)}
+      {@const span = isShared ? columns.length : 1}
+      <div class="plate {tone(column.index)}" role="cell" aria-colspan={span} style:grid-column="span {span}">
         {#if column.isHidden}
           <button
             class="answer muted"
@@ -80,60 +87,54 @@
           >
             {texts.guess}
           </button>
-        {:else if variant}
+        {:else if answer}
+          {@const part = (isLarge: boolean) =>
+            sentences(answer.sentences.filter((_, index) => answer.headline.includes(index) === isLarge))}
+          <span class="hidden">{texts.marks[answer.mark]}</span>
           <strong class="answer">
-            {#each headlines[column.index] ?? [] as { sentence, odds, isBad }, index (index)}
-              <span class="part" class:is-bad={isBad} class:further={index > 0}>
-                <span aria-hidden="true">{isBad ? "✗" : "✓"}</span>
-                <span>
-                  <Prose text={say(sentence)} />
-                  {#if odds}<small>
-                      {odds.runs ? texts.odds(odds.count, odds.runs) : texts.otherRuns(odds.count)}
-                    </small>{/if}
-                </span>
-              </span>
-            {/each}
+            <span aria-hidden="true">{answer.mark}</span>
+            <Prose text={part(true)} />
+            <span class="further"><Prose text={part(false)} /></span>
           </strong>
-          {#if variant.cut_short.length > 0 && !isHidden}<button class="checks muted" onclick={ondetails}>
+          {#if variants.some((one) => one.cut_short.length > 0) && !isHidden}<button
+              class="checks muted"
+              onclick={ondetails}
+            >
               {texts.cutShort}
             </button>{/if}
-          {#if variant.failed.length > 0 && !isHidden}<button class="checks muted" onclick={ondetails}>
-              {texts.failed(variant.failed.length)}
+          {#if failed.length > 0 && !isHidden}<button class="checks muted" onclick={ondetails}>
+              {texts.failed(failed.length)}
             </button>{/if}
         {:else}<span class="answer muted">…</span>{/if}
       </div>
     {/each}
   </div>
-  {#each differing as row, rank (rank)}
-    <div class="differs" class:extra={rank >= FOLDED_COUNT_MAX && !spread.flat().includes(row)} role="rowgroup">
-      <div class="across" role="row">
-        <div role="rowheader">
-          <Prose text={say(row.title)} />
-          {#if row.gap === "small"}<small class="muted">{texts.smallDifference}</small>{/if}
-        </div>
-        {#each row.cells.slice(0, columns.length) as cell, index (index)}
-          {@const column = columns[index]}
-          <div class="value" role="cell">
-            <Cell {cell} most={2} seed={column?.seed ?? null} />
-            {#if column && spread[index]?.includes(row)}<Spread {experiment} {column} {cell} />{/if}
-          </div>
-        {/each}
+  {#if result && !isHidden}
+    <div class="across played" role="row">
+      <div class="scope muted" role="rowheader"><b>{texts.played}</b></div>
+      {#each columns as column (column)}<div role="cell"><Spread {experiment} {column} /></div>{/each}
+    </div>
+  {/if}
+  {#each rows as { title, differs, gap, facts }, rank (rank)}
+    <div
+      class="across differs"
+      class:extra={rank >= FOLDED_COUNT_MAX}
+      class:later={rank >= FOLDED_COUNT_MAX}
+      role="row"
+    >
+      <div role="rowheader">
+        <Prose text={say(title)} />
+        {#if gap === "small"}<small class="muted">{texts.smallDifference}</small>
+        {:else if differs && gap !== "clear"}<small class="muted">{texts.byChance}</small>{/if}
       </div>
-      {#if row.cause}
-        <div class="across" class:later-cause={rank > 0} role="row">
-          {#each place(row.cause, names) as { cause, from, count }, index (index)}
-            <div
-              class="cause muted"
-              role="cell"
-              aria-colindex={from + 2}
-              aria-colspan={count}
-              style:grid-column="{from - names.length - 1} / span {count}"
-            >
-              <Prose text={say(cause)} />
-            </div>
-          {/each}
+      {#each facts as fact, index (index)}
+        <div role="cell">
+          <div class="value" class:wrong={fact?.is_bad}><Prose text={fact ? say(fact.value) : "–"} /></div>
+          {#if fact?.cause}<div class="cause muted" class:later-cause={rank > 0}>
+              <Prose text={say(fact.cause)} />
+            </div>{/if}
         </div>
-      {/if}
+      {/each}
     </div>
   {/each}
 </div>
@@ -142,19 +143,6 @@
   {#each result.verdict.assumed.filter(({ kind }) => CAVEATS.includes(kind)) as { kind, what, subjects, remedy } (kind)}
     <p>{t.assumed}: <span lang="en"><Prose text="{what}: {subjects.join(', ')} → {remedy}" /></span></p>
   {/each}
-  <p class="muted">
-    {#if differing.length === 0}<strong>{texts.noDifference}</strong>{/if}
-    {#if same.length > 0}<span>{texts.same}</span>{/if}
-    {#each same as { title, cells: [cell] }, index (index)}
-      {#if cell}<span>
-          <Prose text={say(title)} /> <b><Cell {cell} most={2} /></b>
-        </span>{/if}
-    {/each}
-    <span class="end">
-      {#if outcomes.isCounting}{texts.counting}{/if}
-      <button onclick={ondetails}>{texts.details}</button>
-    </span>
-  </p>
 {/if}
 
 <style>
@@ -173,41 +161,43 @@
     padding-block: 0.1em 0.5em;
     border-radius: 0 0 0.6em 0.6em;
   }
+  .warning {
+    --tone: var(--drain);
+    background: var(--drain-wash);
+  }
   .bad {
+    --tone: var(--down);
     background: var(--down-wash);
   }
   .good {
+    --tone: var(--good);
     background: color-mix(in srgb, var(--good) 11%, var(--raised));
   }
   .answer {
     display: block;
     padding: 0;
-    font-size: calc(2.4em - var(--columns) * 0.22em);
+    font-size: calc(var(--answer, 1.9em) - var(--columns) * 0.17em);
     font-weight: 700;
     line-height: 1.15;
     text-align: left;
   }
-  .part {
-    display: flex;
-    gap: 0.3em;
-    color: var(--good);
-  }
-  /* Green has too little contrast on the colour of a bad column. */
-  .bad .part:not(.is-bad) {
-    color: var(--ink);
-  }
-  .is-bad {
-    color: var(--down);
-  }
-  .further,
-  .part small {
-    font-size: max(var(--least), 11px, 0.55em);
+  strong {
+    color: var(--tone);
   }
   .further {
-    font-weight: 600;
+    display: block;
+    margin-top: 0.15em;
+    color: var(--ink);
+    font-size: max(var(--least), 12px, 0.6em);
+    font-weight: 500;
+    line-height: 1.25;
   }
-  .further small {
-    font-size: 1em;
+  .scope {
+    font-size: max(var(--least), 11px, 0.85em);
+  }
+  .played {
+    align-items: center;
+    margin-top: 0.3em;
   }
   .checks {
     padding: 0;
@@ -247,29 +237,32 @@
   b {
     font-weight: 600;
   }
-  .end {
-    margin-left: auto;
-  }
-  .end button {
-    padding-block: 0;
+  .scope button {
+    padding: 0;
+    text-decoration: underline;
     color: var(--accent);
   }
   @media (max-width: 760px) {
+    /* The nodes belong on the first screen, so the rows come after the pictures. */
+    .answers {
+      display: contents;
+    }
+    .played,
+    .differs {
+      order: 1;
+    }
     .cause {
       font-size: max(var(--least), 0.87em);
     }
-    .across > :first-child:not(.cause) {
+    .across > :first-child {
       grid-column: 1 / -1;
       padding-left: var(--inset);
     }
-    .part > span {
-      display: contents;
-    }
-    .part {
-      display: block;
+    .large > :first-child {
+      order: 1;
     }
     .answer {
-      font-size: calc(1.9em - var(--columns) * 0.2em);
+      font-size: calc(1.5em - var(--columns) * 0.12em);
     }
     .value {
       font-weight: 400;

@@ -160,4 +160,9 @@
       display: none;
     }
   }
+  @media (max-width: 760px) {
+    h2 {
+      font-size: 1.35em;
+    }
+  }
 </style>

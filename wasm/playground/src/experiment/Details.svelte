@@ -28,6 +28,9 @@
   {#await shownDescription(experiment.title ?? "", description) then about}
     {#each about.split(/\n\s*\n/) as text, index (index)}<p><Prose {text} /></p>{/each}
   {/await}
+  <p class="muted">
+    {experiment.outcomes.isCounting ? texts.counting : `${texts.ofRuns(result.runs)}. ${texts.ranges}`}
+  </p>
   <table>
     <thead>
       <tr>
@@ -43,13 +46,21 @@
         {#each result.variants as { answer }, index (index)}<td><Prose text="{say(answer)}." /></td>{/each}
       </tr>
     </tbody>
-    {#each result.rows as { title, cells, cause }, place (place)}
+    {#each result.rows as { title, cells }, place (place)}
       <tbody>
         <tr>
-          <th scope="row" rowspan={cause ? 2 : 1}><Prose text={say(title)} /></th>
-          {#each cells as cell, index (index)}<td><Cell {cell} /></td>{/each}
+          <th scope="row"><Prose text={say(title)} /></th>
+          {#each cells as cell, index (index)}
+            {@const column = experiment.columns[index]}
+            {@const fact = column && experiment.outcomes.run(column)?.facts.find(({ row }) => row === place)}
+            <td>
+              <Cell {cell} />{#if fact?.cause}<small class="muted">
+                  {texts.shownRun}
+                  <Prose text={say(fact.cause)} />
+                </small>{/if}
+            </td>
+          {/each}
         </tr>
-        {#if cause}<tr><td class="muted" colspan={cells.length}><Prose text={say(cause)} /></td></tr>{/if}
       </tbody>
     {/each}
   </table>
@@ -63,7 +74,6 @@
   {/each}
   {#each result.notes as text (text)}<p lang="en"><Prose {text} /></p>{/each}
   {#each assumed as text (text)}<p class="muted">{t.assumed}: <span lang="en"><Prose {text} /></span></p>{/each}
-  <p class="muted">{experiment.outcomes.isCounting ? texts.counting : texts.runs(result.runs)}</p>
 </Sheet>
 
 <style>

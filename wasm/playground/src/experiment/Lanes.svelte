@@ -35,10 +35,8 @@
     ["update", "var(--accent)", -0.35, 0.2],
     ["quorum", "var(--ink)", 0.35, 0.2],
   ] as const;
-  const ownPeriods = ({ index }: Column) =>
-    experiment.outcomes.isStale ? [] : (experiment.outcomes.result?.variants[index]?.periods ?? []);
   const periods = (column: Column, topic: string) =>
-    (column.seed === null ? ownPeriods(column) : column.replayedPeriods)
+    (experiment.outcomes.isStale ? [] : (experiment.outcomes.run(column)?.periods ?? []))
       .filter((one) => one.topic === topic)
       .map((one) => span(one.from_ns, one.until_ns ?? Infinity));
 

@@ -103,4 +103,13 @@
     min-height: 100%;
     overflow: auto;
   }
+  @media (max-width: 760px) {
+    .tiles {
+      grid-template-columns: repeat(auto-fit, minmax(min(100%, var(--tile) - 0.5em), 1fr));
+      gap: 0.2em;
+    }
+    .column {
+      padding-inline: 0.15em;
+    }
+  }
 </style>

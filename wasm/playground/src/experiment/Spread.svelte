@@ -1,22 +1,24 @@
 <script lang="ts">
   /** How the runs of a variant are distributed over its outcomes. A click on an outcome plays such a run. */
-  import type { OutcomeCell } from "../core";
   import { words } from "../messages";
   import type { Column } from "./column.svelte";
   import type { Experiment } from "./experiment.svelte";
   import { texts } from "./texts";
 
-  let { experiment, column, cell }: { experiment: Experiment; column: Column; cell: OutcomeCell } = $props();
+  let { experiment, column }: { experiment: Experiment; column: Column } = $props();
 
-  let all = $derived(cell.outcomes.reduce((sum, one) => sum + one.runs, 0));
+  let { board } = $derived(experiment.outcomes);
+  let outcomes = $derived(board?.result.variants[column.index]?.outcomes ?? []);
+  let all = $derived(outcomes.reduce((sum, one) => sum + one.runs, 0));
 </script>
 
 <div class="spread">
-  {#each cell.outcomes as { value, runs, seed, is_bad }, index (index)}
+  {#each outcomes.length > 1 ? outcomes : [] as { worst, runs, severity }, index (index)}
+    {@const seed = board?.runs[column.index]?.find(({ outcome }) => outcome === index)?.seed ?? null}
     {@const share = `${Math.round((100 * runs) / all)}%`}
-    {@const label = `${share} ${words(value.text, value)}. ${texts.playRun}`}
+    {@const label = `${share} ${words(worst.text, worst)}. ${texts.playRun}`}
     <button
-      class:wrong={is_bad}
+      class={severity}
       style:flex-grow={runs}
       aria-pressed={seed === column.seed}
       aria-label={label}
@@ -50,7 +52,12 @@
   button::before {
     content: "▸ " / "";
   }
-  .wrong {
+  .low,
+  .medium {
+    --tone: var(--drain);
+  }
+  .high,
+  .critical {
     --tone: var(--down);
   }
   [aria-pressed="true"],

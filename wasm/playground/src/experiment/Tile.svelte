@@ -35,6 +35,7 @@
 
 <article
   class="tile {trouble ? 'down' : isAway ? node.availability : ''}"
+  class:leader={isLeader}
   class:named={column.marked?.nodes.includes(node.id)}
   bind:this={card}
   aria-label="{node.name}, {rank || node.role}, {word || node.state}"
@@ -49,8 +50,9 @@
   >
     {node.name}
   </button>
-  {#if word}<b>{word}</b>{:else if rank}<small class="muted">
-      {isLeader ? `★ ${rank}` : node.availability === "active" ? rank : node.availability}
+  {#if isLeader}<b class="crown">★ {rank}</b>{/if}
+  {#if word}<b class:muted={!trouble && !isAway}>{word}</b>{:else if rank && !isLeader}<small class="muted">
+      {node.availability === "active" ? rank : node.availability}
     </small>{/if}
   {#if node.labels["zone"]}<small class="muted">zone={node.labels["zone"]}</small>{/if}
   <div class="tasks">
@@ -100,6 +102,19 @@
     border-radius: 0.5em;
     background: var(--raised);
     overflow-wrap: anywhere;
+  }
+  .leader {
+    border-color: var(--good);
+    outline: 1px solid var(--good);
+  }
+  .crown {
+    padding: 0 0.3em;
+    border-radius: 0.3em;
+    background: var(--good);
+    color: var(--raised);
+  }
+  b.muted {
+    font-weight: 400;
   }
   .down {
     border: 1px dashed var(--down-line);
@@ -153,5 +168,10 @@
   }
   [aria-pressed="true"] {
     outline: 2px solid var(--accent);
+  }
+  @media (max-width: 760px) {
+    .tile {
+      padding-inline: 0.2em 0.1em;
+    }
   }
 </style>

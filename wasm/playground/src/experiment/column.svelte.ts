@@ -1,5 +1,4 @@
 /** The swarm of one variant. It follows the clock of the page, and leaves it to the experiment where lines go. */
-import type { RunPeriod } from "../core";
 import type { Named } from "../files";
 import { Sight } from "../mechanism/sight.svelte";
 import { Player } from "../player.svelte";
@@ -11,8 +10,6 @@ export class Column extends Player {
   isHidden = $state(false);
   /** The seed of the run that is played in place of the file's own. */
   seed = $state<number | null>(null);
-  /** The periods of the run with that seed. The outcomes only have those of the file's own run. */
-  replayedPeriods = $state.raw<RunPeriod[]>([]);
   readonly sight = new Sight(this);
 
   /** The moment for which a frame was last requested. */

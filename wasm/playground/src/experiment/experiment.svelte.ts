@@ -1,7 +1,7 @@
 /** An open experiment: its file, and a column for each variant. The core makes every change to the file. */
 import type { Component } from "svelte";
 import { alert, withdraw } from "../alerts.svelte";
-import type { ExperimentEdit, ExperimentView, StoryView } from "../core";
+import type { ExperimentEdit, ExperimentView, StoryView, VariantNumber } from "../core";
 import type { Named } from "../files";
 import { Player } from "../player.svelte";
 import type { Entered } from "../terminal.svelte";
@@ -9,7 +9,7 @@ import type { Ahead } from "../protocol";
 import { settled } from "../sim";
 import { classroom } from "./classroom.svelte";
 import { Column } from "./column.svelte";
-import { shownName } from "./names";
+import { nameWith, nounOf, shownName } from "./names";
 import { Outcomes } from "./outcomes.svelte";
 import { script } from "./steps";
 import { reason, texts } from "./texts";
@@ -31,6 +31,8 @@ export interface Parts {
 export class Experiment {
   view = $state.raw<ExperimentView>({ question: null, hides_outcomes: false, variants: [] });
   columns = $state.raw<Column[]>([]);
+  /** The numbers that can be dragged. */
+  numbers = $state.raw<VariantNumber[]>([]);
   /** The only column that lines go to; null for all. */
   chosen = $state.raw<Column | null>(null);
   /** The column whose console and events are shown. */
@@ -146,6 +148,7 @@ export class Experiment {
       return lead.experiment?.end();
     }
     await settled;
+    const numbers = await lead.sim.ask("numbers", yaml);
     const columns = await this.#load(view, at);
     const isNew = columns.length > this.columns.length;
     const isAsked = view.hides_outcomes !== this.view.hides_outcomes || columns.length !== this.columns.length;
@@ -155,7 +158,7 @@ export class Experiment {
     }
     for (const gone of this.columns.slice(columns.length)) gone.close();
     if (columns.length !== this.columns.length) [this.chosen, this.active] = [null, columns[0] ?? null];
-    [this.view, this.columns] = [view, columns];
+    [this.view, this.columns, this.numbers] = [view, columns, numbers];
     this.#unseen = view.variants.slice(COLUMN_COUNT_MAX).map((one) => one.yaml);
     if (lead.experiment !== this) lead.experiment?.end();
     lead.experiment = this;
@@ -213,6 +216,22 @@ export class Experiment {
     this.#changed(before);
   }
 
+  /** Gives a number another value, and names its variant after that. A drag that `goesOn` is one step of undo. */
+  setNumber(number: VariantNumber, value: number, goesOn: boolean) {
+    return this.attempt(async () => {
+      const { sim, yaml } = this.lead;
+      const { name = "", changes = [] } = this.view.variants[number.variant] ?? {};
+      const edits: ExperimentEdit[] = [
+        { rename: [number.variant, nameWith({ ...number, value }, this.numbers, changes)] },
+      ];
+      // A question that only repeats the name of the variant would keep the old number.
+      if (this.title === texts.question(name)) edits.push({ question: texts.otherNumber(nounOf(number)) });
+      const changed = await sim.ask("setNumber", yaml, number.variant, number.changes[0] ?? 0, value);
+      await this.show(await sim.ask("edit", changed, edits));
+      this.#changed((goesOn && this.#files.undo.pop()) || yaml);
+    });
+  }
+
   #changed(before: string) {
     this.#files = { undo: [...this.#files.undo, before], redo: [] };
     this.watched = null;
@@ -239,10 +258,7 @@ export class Experiment {
       lead.clock.pause();
       if (column.seed !== null) await this.#endReplays();
       const yaml = seed === null ? undefined : await this.outcomes.replay(column.index, seed);
-      if (yaml && (await column.load(yaml, opening))) {
-        column.replayedPeriods = await column.sim.ask("periods", yaml);
-        column.seed = seed;
-      }
+      if (yaml && (await column.load(yaml, opening))) column.seed = seed;
       lead.clock.seek(opening);
       lead.isPlaying = true;
     });

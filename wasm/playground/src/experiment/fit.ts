@@ -12,9 +12,11 @@ const SIZES = [
   [0.87, 0.93, "names"],
   [0.87, 1, "names causes"],
   [0.87, 0.93, "names causes"],
-  [0.87, 0.85, "names causes"],
-  [0.87, 0.85, "names causes cause"],
-  [0.87, 0.78, "names causes cause"],
+  [0.87, 0.93, "names causes large"],
+  [0.87, 0.85, "names causes large"],
+  [0.87, 0.85, "names causes large rows"],
+  [0.87, 0.85, "names causes large rows cause"],
+  [0.87, 0.78, "names causes large rows cause"],
 ] as const;
 /** The size on narrow pages, which grow downwards. */
 const NARROW = 5;

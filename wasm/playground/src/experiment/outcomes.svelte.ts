@@ -1,11 +1,12 @@
 /** The outcomes of an experiment, from a worker of its own: first those of the columns' runs, then their odds. */
-import type { ExperimentResult } from "../core";
+import type { ExperimentBoard } from "../core";
 import { t } from "../messages";
 import { Sim } from "../sim";
 import { reason } from "./texts";
 
 export class Outcomes {
-  result = $state.raw<ExperimentResult | null>(null);
+  board = $state.raw<ExperimentBoard | null>(null);
+  result = $derived(this.board?.result ?? null);
   /** Whether the result is that of an earlier file. */
   isStale = $state(true);
   /** Whether runs for the odds are still being played. */
@@ -22,7 +23,7 @@ export class Outcomes {
       () => undefined,
       (why) => (this.failure = why || t.crashed),
     ));
-    if (this.result?.variants.length !== variantCount) this.result = null;
+    if (this.result?.variants.length !== variantCount) this.board = null;
     [this.isStale, this.failure] = [true, ""];
     try {
       const count = await sim.ask("experiment", yaml);
@@ -31,13 +32,18 @@ export class Outcomes {
       for (const goal of [variantCount, count]) {
         while (played < goal && turn === this.#turn) played = await sim.ask("searchOn", goal);
         if (turn !== this.#turn) return;
-        const result = await sim.ask("outcomes");
+        const board = await sim.ask("outcomes");
         if (turn !== this.#turn) return;
-        [this.result, this.isStale, this.isCounting] = [result, false, played < count];
+        [this.board, this.isStale, this.isCounting] = [board, false, played < count];
       }
     } catch (why) {
-      if (turn === this.#turn) [this.result, this.failure, this.isCounting] = [null, reason(why), false];
+      if (turn === this.#turn) [this.board, this.failure, this.isCounting] = [null, reason(why), false];
     }
+  }
+
+  /** Returns the run that a variant plays with a seed. Without one, that is the run of the file. */
+  run({ index, seed }: { index: number; seed: number | null }) {
+    return this.board?.runs[index]?.find((one) => one.seed === seed);
   }
 
   /** Returns the run of a variant with a seed, as a scenario. */

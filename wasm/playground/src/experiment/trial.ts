@@ -16,7 +16,7 @@ export function tryOffers(player: Player, offers: Offer[], onidle: (offer: Offer
     let played = 0;
     for (const goal of [2, Math.min(count, 2 * ROUND_COUNT)]) {
       while (played < goal) played = await sim.ask("searchOn", goal);
-      if ((await sim.ask("outcomes")).rows.some((row) => row.differs || row.gap === "small")) return true;
+      if ((await sim.ask("outcomes")).result.rows.some((row) => row.differs || row.gap === "small")) return true;
     }
     return false;
   }

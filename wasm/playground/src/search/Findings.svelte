@@ -1,67 +1,55 @@
 <script lang="ts">
-  /** The findings of the core's short report, in its order: what happens, why, and what helps. */
+  /** The findings of a search in one row for each service, the worst first: what happens, why, and what helps. */
+  import type { Snippet } from "svelte";
   import type { FindingView } from "../core";
-  import { words } from "../messages";
   import { sentence } from "../narrator/sentences";
   import Prose from "../parts/Prose.svelte";
+  import type { RankedReport } from "../protocol";
   import { texts } from "./texts";
 
   interface Props {
-    findings: FindingView[];
+    report: RankedReport;
     watch: (one: FindingView) => void;
-    /** Writes the tested fix of a finding into the stack files. */
-    apply?: (one: FindingView) => void;
-    reveal?: (file: string, line: number) => void;
+    remedy: Snippet<[FindingView]>;
   }
-  let { findings, watch, apply, reveal }: Props = $props();
+  let { report, watch, remedy }: Props = $props();
 
   let isWhole = $state(false);
-  let shown = $derived(findings.filter((one) => isWhole || !one.is_minor));
+  let rows = $derived(report.rows.map((row) => row.flatMap((index) => report.findings[index] ?? [])));
+  let shown = $derived(rows.filter(([worst]) => isWhole || !worst?.is_minor));
+  let hiddenCount = $derived(report.findings.length - shown.flat().length);
 </script>
 
+{#snippet told(one: FindingView)}
+  {@const { message, fails, review } = one.finding}
+  <div class="told" class:fails>
+    <p class="what">
+      <span class="mark" aria-hidden="true">{fails ? "✗" : "!"}</span>
+      <strong><Prose text={sentence(message)} /></strong>
+      {#if one.run}<button class="outlined" onclick={() => watch(one)}>{texts.watch}</button>{/if}
+    </p>
+    {#if one.cause}<p class="muted"><Prose text={sentence(one.cause)} /></p>{/if}
+    {#if review?.odds}<p class="muted">{texts.byChance(review.odds.broken, review.odds.runs)}</p>{/if}
+    {@render remedy(one)}
+  </div>
+{/snippet}
+
 <ol class="findings">
-  {#each shown as one, index (index)}
-    {@const { message, fails, review } = one.finding}
-    {@const { change, file, line, odds, rejected = [] } = review ?? {}}
-    <li class:fails>
-      <p class="what"><span aria-hidden="true">{fails ? "✗" : "!"}</span> <Prose text={sentence(message)} /></p>
-      {#if one.cause}<p class="muted"><Prose text={sentence(one.cause)} /></p>{/if}
-      {#if odds}<p class="muted">{texts.byChance(odds.broken, odds.runs)}</p>{/if}
-      {#if change}
-        <p>→ {texts.testedFix} <strong lang="en"><Prose text={change.what} /></strong></p>
-        {#each change.edits ?? [] as { path, yaml }, place (place)}<pre class="mono"><span class="muted"
-              ># {path.join(".")}</span
-            >{`\n${yaml}`}</pre>{/each}
-        {#if change.costs.length > 0}<p class="muted">
-            {texts.costs} <span lang="en"><Prose text={change.costs.join("; ")} /></span>
-          </p>{/if}
-        {#if change.assumes}<p class="muted">{texts.assumes} <span lang="en">{change.assumes}</span></p>{/if}
-      {:else}
-        {#if rejected.length > 0}<p class="muted">
-            {texts.noRemedy}
-            {texts.rejected} <span lang="en">{rejected.join("; ")}.</span>
-          </p>{/if}
-        {#if one.untested && apply}<p class="muted">
-            → {texts.untested}
-            <Prose text={words(one.untested.text, one.untested)} />
-          </p>{/if}
-      {/if}
-      <p class="buttons">
-        {#if one.run}<button class="outlined" onclick={() => watch(one)}>{texts.watch}</button>{/if}
-        {#if apply && Object.keys(one.fixed_files).length > 0}<button class="primary" onclick={() => apply(one)}>
-            {texts.applyFix}
-          </button>{/if}
-        {#if reveal && file && line}<button class="place mono" onclick={() => reveal(file, line)}>
-            {file}:{line}
-          </button>{/if}
-      </p>
-    </li>
+  {#each shown as [worst, ...others], index (index)}
+    {#if worst}
+      {@const { subject, review } = worst.finding}
+      <li>
+        {@render told(worst)}
+        {#if others.length > 0}<details>
+            <summary class="muted">{texts.moreAbout(others.length, review?.service ?? subject.name)}</summary>
+            {#each others as one, place (place)}{@render told(one)}{/each}
+          </details>{/if}
+      </li>
+    {/if}
   {/each}
 </ol>
-{#if shown.length < findings.length}
-  <p>
-    <button class="outlined" onclick={() => (isWhole = true)}>{texts.showMinor(findings.length - shown.length)}</button>
-  </p>
+{#if hiddenCount > 0}
+  <p><button class="outlined" onclick={() => (isWhole = true)}>{texts.showMinor(hiddenCount)}</button></p>
 {/if}
 
 <style>
@@ -71,34 +59,39 @@
     list-style: none;
   }
   li {
-    padding: 0.45rem 0;
+    padding: 0.35rem 0;
     border-top: 1px solid var(--line);
   }
-  li p,
-  pre {
-    margin: 0.25rem 0;
+  .told,
+  details {
+    padding-left: 1.2rem;
+  }
+  .findings .told p {
+    margin-block: 0.2rem;
   }
   .what {
-    font-size: 15px;
+    display: flex;
+    align-items: baseline;
+  }
+  strong {
+    flex: 1;
     font-weight: 600;
   }
-  .what span {
-    color: var(--drain);
+  .what button {
+    margin-left: 0.5rem;
+    padding-block: 0.1rem;
   }
-  .fails .what span {
+  .mark {
+    width: 1.2rem;
+    margin-left: -1.2rem;
+    color: var(--drain);
+    font-weight: 700;
+  }
+  .fails .mark {
     color: var(--trouble);
   }
-  pre {
-    padding: 0.3rem 0.6rem;
-    background: var(--wash);
-    white-space: pre-wrap;
-  }
-  .buttons {
-    display: flex;
-    flex-wrap: wrap;
-    gap: 0.4rem;
-  }
-  .place {
-    color: var(--accent);
+  summary {
+    padding-block: 0.15rem;
+    cursor: pointer;
   }
 </style>

@@ -7,7 +7,7 @@
   /** "Break it": single failures, the worst first, and then sequences of operations. */
   import { onDestroy, untrack } from "svelte";
   import { withdraw } from "../alerts.svelte";
-  import type { FindingView, StoryView } from "../core";
+  import type { CheckRemedy, FindingView, StoryView } from "../core";
   import { open } from "../intake";
   import { t, words } from "../messages";
   import type { Player } from "../player.svelte";
@@ -15,7 +15,7 @@
   import Findings from "./Findings.svelte";
   import Gaps from "./Gaps.svelte";
   import { Job } from "./job.svelte";
-  import Remedies from "./Remedies.svelte";
+  import Remedy from "./Remedy.svelte";
   import Requirements from "./Requirements.svelte";
   import Stories from "./Stories.svelte";
   import { texts } from "./texts";
@@ -53,10 +53,20 @@
     await play(run.yaml, run.at, what);
   }
 
-  function watchFinding({ run }: FindingView) {
+  function watchFinding({ run, finding: { message } }: FindingView) {
     if (!run) return;
     const row = job.result?.[1].promises[run.requirement]?.rows.find(({ way }) => way === run.counterexample);
-    void watch(run.requirement, run.counterexample, row ? words(row.what, row.messages.what) : texts.thisFailure);
+    const failure = message.code === "finding.after" ? message.args.failure : row?.messages.what;
+    void watch(run.requirement, run.counterexample, failure ? words(failure.text, failure) : texts.thisFailure);
+  }
+
+  /** The core tests changes of the swarm for all findings at once. */
+  let trials: Promise<CheckRemedy[]> | undefined;
+
+  async function testRemedy(requirement: number) {
+    const client = await job.sim.ask("clientRemedy", requirement);
+    const all = client ? [] : await (trials ??= job.sim.ask("remedies"));
+    return { client, trial: all.find(({ promise }) => promise === requirement) };
   }
 
   /** Opens the changed scenario shortly before the change. The one without it stays among the user's works. */
@@ -89,7 +99,7 @@
   {:else if !job.result}
     <progress max={job.count || 1} value={job.played} aria-label={texts.title}></progress>
   {:else}
-    {@const [{ findings }, sheet, causes] = job.result}
+    {@const [report, sheet, causes] = job.result}
     {@const isTested = sheet.promises.some((one) => one.is_tested)}
     {#if sheet.problems.length > 0}
       <h3 class="trouble">{texts.problems}</h3>
@@ -102,15 +112,17 @@
     {#if !isTested}<p>{texts.nothing}</p>
     {:else if sheet.verdict.passes}<p>{texts.allHolds}</p>{/if}
     {#if causes.length > 0}<p>{texts.worstFirst}</p>{/if}
-    <Findings {findings} watch={watchFinding} />
-    {#if causes.length > 0}<Remedies
-        {sheet}
-        {causes}
-        sim={job.sim}
-        isSmall={job.count <= SMALL_COUNT}
-        apply={applyToClient}
-      />
-    {/if}
+    <Findings {report} watch={watchFinding}>
+      {#snippet remedy({ run, untested })}
+        {#if run}<Remedy
+            about={sheet.promises[run.requirement]}
+            test={() => testRemedy(run.requirement)}
+            isSmall={job.count <= SMALL_COUNT}
+            apply={applyToClient}
+          />
+        {:else if untested}<p class="muted">→ {texts.untested} <Prose text={words(untested.text, untested)} /></p>{/if}
+      {/snippet}
+    </Findings>
     {#if isTested}<Requirements {sheet} isOpen={causes.length === 0} {watch} />{/if}
     <p class="muted">{words(sheet.tried, sheet.message)}</p>
     <Gaps verdict={sheet.verdict} />

@@ -1,6 +1,8 @@
 /** The texts of "Break it". */
 import { language } from "../messages";
 
+const counted = (count: number, noun: string) => `${count} ${noun}${count === 1 ? "" : "s"}`;
+
 const en = {
   title: "What if something fails?",
   about: "One failure at a time, for a minute each: a node loses power, network or engine, or a container dies.",
@@ -18,7 +20,8 @@ const en = {
   tested: "Tested: with this change, the search finds neither this nor anything new.",
   repeatable: "It assumes that a request can safely be sent twice.",
   untested: "Not tested:",
-  onlyWorst: (count: number) => `Remedies were tested only for the ${count} worst.`,
+  noneTested: "No remedy was tested for this finding.",
+  moreAbout: (count: number, subject: string) => `${count} more about ${subject}`,
   nothingNew: "They break nothing beyond what stands above.",
   findings: "Findings",
   stackFiles: "Stack files",
@@ -26,8 +29,17 @@ const en = {
   closeStack: "Close the file, and keep its cluster",
   checking: "Trying failures…",
   testingFixes: "Testing fixes…",
-  passes: "The stack passes the check.",
-  fails: "The stack fails the check.",
+  linting: "Reading the file…",
+  counts: (mistakes: number, warnings: number) =>
+    `${mistakes ? counted(mistakes, "mistake") : "No mistakes"}${warnings ? ` and ${counted(warnings, "warning")}` : ""}.`,
+  severities: { error: "Mistake", warning: "Warning", info: "Note" },
+  line: (line: number) => `line ${line}`,
+  breakAbout: "This assumes three managers and several workers, none of which fails. “Break it” lets them fail.",
+  found: (count: number) =>
+    count
+      ? `${counted(count, "finding")}, by service, the worst first.`
+      : "No failure that was tried breaks the stack.",
+  applied: "The fix has changed these lines:",
   testedFix: "Tested fix:",
   applyFix: "Apply the fix",
   preparation: "On your own cluster, label the node before you deploy this:",
@@ -101,7 +113,8 @@ export const ko: typeof en = {
   tested: "시험 결과, 이렇게 바꾸면 이 문제도 새로운 문제도 발견되지 않습니다.",
   repeatable: "같은 요청을 두 번 보내도 안전하다고 가정합니다.",
   untested: "시험하지 않은 방법:",
-  onlyWorst: (count) => `가장 심각한 ${count}개의 해결책만 시험했습니다.`,
+  noneTested: "이 문제의 해결책은 시험하지 않았습니다.",
+  moreAbout: (count, subject) => `${subject} 관련 문제 ${count}개 더`,
   nothingNew: "위에 나온 것 말고는 깨지는 것이 없습니다.",
   findings: "발견한 문제",
   stackFiles: "스택 파일",
@@ -109,8 +122,15 @@ export const ko: typeof en = {
   closeStack: "파일을 닫고 클러스터는 유지",
   checking: "장애를 시험하는 중…",
   testingFixes: "해결책을 시험하는 중…",
-  passes: "스택이 검사를 통과합니다.",
-  fails: "스택이 검사를 통과하지 못합니다.",
+  linting: "파일을 읽는 중…",
+  counts: (mistakes, warnings) =>
+    `${mistakes ? `오류 ${mistakes}개` : "오류 없음"}${warnings ? `, 경고 ${warnings}개` : ""}`,
+  severities: { error: "오류", warning: "경고", info: "참고" },
+  line: (line) => `${line}번 줄`,
+  breakAbout: "매니저 세 대와 워커 여러 대가 모두 정상이라고 가정합니다. 장애는 ‘장애 테스트’로 시험해 보세요.",
+  found: (count) =>
+    count ? `문제 ${count}개를 서비스별로, 심각한 순서로 보여 줍니다.` : "시험한 장애로는 스택이 깨지지 않습니다.",
+  applied: "해결책이 바꾼 줄:",
   testedFix: "시험한 해결책:",
   applyFix: "해결책 적용",
   preparation: "실제 클러스터에서는 배포 전에 노드에 레이블을 붙이세요:",

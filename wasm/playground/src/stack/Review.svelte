@@ -1,8 +1,9 @@
 <script lang="ts">
-  /** The user's stack file as the main pane. Beside it stand its findings, or the cluster that plays one. */
-  import { onMount, untrack, type Snippet } from "svelte";
-  import type { FindingView, ReportView } from "../core";
+  /** The user's stack file as the main pane. Beside it stand its mistakes, what failures do to it, or its cluster. */
+  import { onMount, tick, untrack, type Snippet } from "svelte";
+  import type { FindingView } from "../core";
   import { create, type Handle } from "../editor";
+  import type { Named } from "../files";
   import { t } from "../messages";
   import { sentence } from "../narrator/sentences";
   import Prose from "../parts/Prose.svelte";
@@ -11,7 +12,12 @@
   import Findings from "../search/Findings.svelte";
   import Gaps from "../search/Gaps.svelte";
   import { texts } from "../search/texts";
+  import { showChanged } from "./changed";
   import { StackCheck } from "./check.svelte";
+  import { diff } from "./diff";
+  import Diff from "./Diff.svelte";
+  import Fix from "./Fix.svelte";
+  import Lint, { severityOf } from "./Lint.svelte";
   import type { OwnStack } from "./own.svelte";
   import "./layout.css";
 
@@ -23,7 +29,7 @@
   }: { stack: OwnStack; player: Player; narration: Snippet; onclose: () => void } = $props();
 
   /** A check begins when the text has not changed for so long. */
-  const PAUSE_MS = 400;
+  const PAUSE_MS = 250;
   /** A finding is played from this long before its failure. */
   const LEAD_NS = 1e9;
 
@@ -32,7 +38,11 @@
   let name = $derived(file.name);
   let editor = $state.raw<Handle>();
   let check = $state.raw<StackCheck>();
-  let isWatching = $state(false);
+  let editorHost: HTMLElement | undefined = $state();
+  let pane = $state<"lint" | "search" | "cluster">("lint");
+  let isWatching = $derived(pane === "cluster");
+  /** The fix that was applied last. It is shown until the next edit. */
+  let applied = $state.raw<{ before: Named[]; after: Named[]; fixed: Record<string, string> }>();
   /** The sentence of the finding whose run the cluster plays. */
   let watched = $state("");
   /** The command that the fix which was applied last needs on a real cluster. */
@@ -40,8 +50,16 @@
 
   let current = $derived(check?.files === stack.files ? check : undefined);
   /** The last findings stay while the next are searched, so that the list does not flicker with each key. */
-  let last: ReportView | null = null;
-  let report = $derived((last = check?.mistake ? null : (check?.report ?? last)));
+  let last: StackCheck | undefined;
+  let linted = $derived((last = check?.lint || check?.mistake ? check : last));
+  let shown = $derived(pane === "search" ? check : linted);
+  let isBusy = $derived(pane === "search" ? !current?.isSearched : !current?.isLinted);
+  let status = $derived.by(() => {
+    if (!isBusy) return "";
+    if (pane === "search") return current?.report ? texts.testingFixes : texts.checking;
+    return current?.lint?.verdict.passes === false ? texts.testingFixes : texts.linting;
+  });
+  const count = (severity: string) => linted?.lint?.findings.filter((one) => severityOf(one) === severity).length ?? 0;
 
   const play = (yaml: string, at: number, finding = "") =>
     player.inTurn(async () => {
@@ -67,6 +85,9 @@
     );
     return () => (clearTimeout(timer), own?.close());
   });
+  $effect(() => {
+    if (pane === "search" && current?.isLinted) untrack(() => current.search());
+  });
   onMount(() => player.clock.pause());
 
   /** The editor knows only one kind of line end. */
@@ -85,36 +106,41 @@
 
   // Until the next check has answered, the editor moves the old marks with their lines.
   $effect(() => {
-    const { mistake, report: found } = current ?? {};
-    if (mistake)
-      editor?.mark(
-        mistake.line && file === stack.files[0]
-          ? [{ line: mistake.line, severity: "error", message: mistake.text }]
-          : [],
-      );
-    else if (found)
-      editor?.mark(
-        found.findings.flatMap(({ finding: { review, fails, message }, is_minor }) =>
-          review?.line && review.file === name
-            ? {
-                line: review.line,
-                severity: fails ? "error" : is_minor ? "info" : "warning",
-                message: sentence(message),
-              }
-            : [],
-        ),
-      );
+    if (!current?.lint && !current?.mistake) return;
+    const found = (pane === "lint" ? null : current.report) ?? current.lint;
+    editor?.mark(
+      (found?.findings ?? []).flatMap((one) => {
+        const { review, message } = one.finding;
+        return review?.line && review.file === name
+          ? { line: review.line, severity: severityOf(one), message: sentence(message) }
+          : [];
+      }),
+    );
   });
+
+  function show(wanted: typeof pane) {
+    pane = wanted;
+    if (wanted === "cluster") player.isPlaying = true;
+    else player.clock.pause();
+  }
 
   function watch({ finding }: FindingView) {
     const run = current?.runs.get(finding.id);
-    isWatching = true;
+    pane = "cluster";
     if (run) void play(run.yaml, Math.max(0, run.at - LEAD_NS), sentence(finding.message));
   }
 
-  function apply({ fixed_files, finding }: FindingView) {
+  async function apply({ fixed_files: fixed, finding }: FindingView) {
+    const before = stack.files;
     preparation = finding.review?.change?.preparation ?? preparation;
-    stack.write(Object.entries(fixed_files).map(([name, text]) => ({ name, text })));
+    stack.write(Object.entries(fixed).map(([name, text]) => ({ name, text })));
+    applied = { before, after: stack.files, fixed };
+    const old = before.find((one) => Object.hasOwn(fixed, one.name));
+    if (!old) return;
+    chosen = old.name;
+    await tick();
+    const lines = diff(old.text, file.text).flatMap(({ sign, line }) => (sign === " " ? [] : line));
+    if (editorHost) showChanged(editorHost, lines);
   }
 
   function reveal(other: string, line: number) {
@@ -135,25 +161,22 @@
     <button class="end" onclick={save}>{texts.download}</button>
     <button onclick={onclose} aria-label={texts.closeStack} title={texts.closeStack}>×</button>
   </div>
-  {#key name}<div class="host" use:edit></div>{/key}
+  {#key name}<div class="host" bind:this={editorHost} use:edit></div>{/key}
 </section>
 
-<section class="review" class:watching={isWatching} aria-label={texts.findings} aria-busy={!current?.isComplete}>
+{#snippet remedy(one: FindingView)}
+  <Fix {one} files={shown?.files ?? []} isOpen={one === shown?.lint?.findings[0]} {apply} />
+{/snippet}
+
+<section class="review" class:watching={isWatching} aria-label={texts.findings} aria-busy={isBusy}>
   <div class="switch">
-    <button aria-pressed={!isWatching} onclick={() => ((isWatching = false), player.clock.pause())}>
-      {texts.findings}
-    </button>
-    <button
-      aria-pressed={isWatching}
-      disabled={!!check?.mistake || !check?.count}
-      onclick={() => (isWatching = player.isPlaying = true)}
-    >
+    <button aria-pressed={pane === "lint"} onclick={() => show("lint")}>{texts.findings}</button>
+    <button aria-pressed={pane === "search"} onclick={() => show("search")}>{t.search}</button>
+    <button aria-pressed={isWatching} disabled={!!check?.mistake || !check?.count} onclick={() => show("cluster")}>
       {t.cluster}
     </button>
-    <span class="end muted" role="status">
-      {current?.isComplete ? "" : current?.report ? texts.testingFixes : texts.checking}
-    </span>
-    {#if !current?.report && !current?.isComplete}<progress
+    <span class="end muted" role="status">{status}</span>
+    {#if pane === "search" && isBusy && !current?.report}<progress
         max={current?.count || 1}
         value={current?.played ?? 0}
         aria-label={texts.checking}
@@ -165,17 +188,36 @@
   {:else}
     <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
     <div class="list" tabindex="0">
-      {#if preparation}<p>{texts.preparation} <code class="mono">{preparation}</code></p>
+      {#if pane === "lint" && shown?.lint}<p class="summary" aria-live="polite">
+          {texts.counts(count("error"), count("warning"))}
+        </p>
+      {:else if shown?.report}<p class="summary">{texts.found(shown.report.findings.length)}</p>{/if}
+      {#if applied?.after === stack.files}<div class="applied">
+          <p>{texts.applied}</p>
+          <Diff files={applied.before} fixed={applied.fixed} />
+        </div>{/if}
+      <!-- A fix of `lint` has the command in a comment. -->
+      {#if preparation && !file.text.includes(preparation)}<p>
+          {texts.preparation} <code class="mono">{preparation}</code>
+        </p>
         <p><Prose text={texts.firstDeployment} /></p>{/if}
-      {#if check?.mistake}<p class="mistake" role="alert" lang="en">{check.mistake.text}</p>
-      {:else if report}
-        <p class="summary">{report.verdict.passes ? texts.passes : texts.fails}</p>
-        {#each report.verdict.not_simulated as text, index (index)}<p class="mistake" lang="en">{text}</p>{/each}
-        <fieldset disabled={!current?.report}>
-          <Findings findings={report.findings} {watch} {apply} {reveal} />
-        </fieldset>
-        <Gaps verdict={report.verdict} isStack />
+      <!-- Docker's refusal is a finding of `lint` already. -->
+      {#if shown?.mistake && (pane === "search" || !shown.lint?.findings.some(({ finding }) => finding.kind === "refused"))}
+        <p class="mistake" role="alert" lang="en">{shown.mistake.text}</p>
       {/if}
+      <fieldset disabled={shown !== current}>
+        {#if pane === "lint" && shown?.lint}
+          <Lint findings={shown.lint.findings} shownFile={name} {reveal} {remedy} />
+          {#if !shown.mistake}<p class="muted">{texts.breakAbout}</p>{/if}
+          <Gaps verdict={shown.lint.verdict} isStack />
+        {:else if shown?.report}
+          {#each shown.report.verdict.not_simulated as text, index (index)}<p class="mistake" lang="en">
+              {text}
+            </p>{/each}
+          <Findings report={shown.report} {watch} {remedy} />
+          <Gaps verdict={shown.report.verdict} isStack />
+        {:else if pane === "search" && isBusy}<p class="muted">{texts.about}</p>{/if}
+      </fieldset>
     </div>
   {/if}
 </section>

@@ -1,18 +1,24 @@
-/** One check of stack files, in a worker of its own. The findings come first, and their tested fixes after them. */
-import type { ReportView, StackMistake } from "../core";
+/** One check of stack files, in a worker of its own. It lints them at once, and tries failures when it is asked to. */
+import type { LintView, StackMistake } from "../core";
 import { deployLine, type Named } from "../files";
 import { t } from "../messages";
+import type { RankedReport } from "../protocol";
 import { Sim } from "../sim";
 
 export class StackCheck {
   count = $state(0);
   played = $state(0);
-  report = $state.raw<ReportView | null>(null);
+  lint = $state.raw<LintView | null>(null);
+  report = $state.raw<RankedReport | null>(null);
   mistake = $state.raw<StackMistake | null>(null);
-  isComplete = $state(false);
+  /** Whether the fixes of `lint` are tested and the cluster is there. */
+  isLinted = $state(false);
+  /** Whether the search has ended, with the tests of its fixes. */
+  isSearched = $state(false);
   /** The run of each finding by its ID. The worker cannot be asked for one while it tests fixes. */
   readonly runs = new Map<string, { yaml: string; at: number }>();
 
+  #isSearching = false;
   #sim = new Sim(
     () => undefined,
     (why) => this.#refuse({ text: why || t.crashed, line: null }),
@@ -23,22 +29,34 @@ export class StackCheck {
     readonly files: Named[],
     ondeploy: (yaml: string) => void,
   ) {
-    this.#search(ondeploy)
-      .catch((why: unknown) => this.#refuse({ text: String(why), line: null }))
-      .finally(() => this.close());
+    this.#attempt(this.#lint(ondeploy));
   }
 
-  async #search(ondeploy: (yaml: string) => void) {
+  /** Begins the search, unless that has happened. The files must be linted. */
+  search() {
+    if (this.#isSearching || this.mistake) return;
+    this.#isSearching = true;
+    this.#attempt(this.#search());
+  }
+
+  #attempt(work: Promise<void>) {
+    work.catch((why: unknown) => this.#refuse({ text: why instanceof Error ? why.message : String(why), line: null }));
+  }
+
+  async #lint(ondeploy: (yaml: string) => void) {
     const [sim, name] = [this.#sim, deployLine(this.files)?.select ?? "app"];
+    const files = this.files.map((one): [string, string] => [one.name, one.text]);
     await sim.complete();
-    const begun = await sim.ask(
-      "searchStack",
-      name,
-      this.files.map((one) => [one.name, one.text]),
-    );
+    this.lint = await sim.ask("lint", name, files, false);
+    if (!this.lint.verdict.passes) this.lint = await sim.ask("lint", name, files, true);
+    const begun = await sim.ask("searchStack", name, files);
     if ("text" in begun) return this.#refuse(begun);
     ondeploy(begun.yaml);
-    this.count = begun.count;
+    [this.count, this.isLinted] = [begun.count, true];
+  }
+
+  async #search() {
+    const sim = this.#sim;
     while (this.played < this.count) this.played = await sim.ask("searchOn");
     const report = await sim.ask("report", false);
     for (const { finding, run } of report.findings) {
@@ -46,11 +64,12 @@ export class StackCheck {
     }
     this.report = report;
     this.report = await sim.ask("report", true);
-    this.isComplete = true;
+    this.isSearched = true;
+    this.close();
   }
 
   #refuse(mistake: StackMistake) {
-    [this.mistake, this.isComplete] = [mistake, true];
+    [this.mistake, this.isLinted, this.isSearched] = [mistake, true, true];
   }
 
   close() {

@@ -18,7 +18,8 @@ const kept = (page: Page) => page.evaluate(() => localStorage.getItem("swarmlab.
 
 async function answered(page: Page, count: number) {
   await expect(state(page)).toHaveAttribute("data-busy", "false");
-  await expect(answers(page)).toHaveCount(count);
+  await expect(columns(page)).toHaveCount(count);
+  await expect(page.locator(".answer.muted")).toHaveCount(0);
   await expect(page.locator(".answers")).toHaveAttribute("aria-busy", "false");
   // The first few runs give no odds.
   expect(await page.locator(".cluster").first().innerText()).not.toMatch(
@@ -223,7 +224,7 @@ test("a class guesses before it sees the outcomes", async ({ page }) => {
   await expect(outcomes(page)).toHaveAttribute("aria-busy", "false");
   await expect(state(page)).toHaveAttribute("data-playing", "false");
   await expect(page.locator(".board")).not.toContainText(/lost|kept|refused/);
-  await expect(page.locator(".lack, .plate.bad, .plate.good")).toHaveCount(0);
+  await expect(page.locator(".lack, .plate.bad, .plate.warning, .plate.good")).toHaveCount(0);
   await expect.poll(() => violations(page)).toEqual([]);
   await page.getByRole("button", { name: "Reveal “4 managers”" }).click();
   await expect(answers(page)).toHaveCount(1);
@@ -265,28 +266,20 @@ test("an experiment on a phone, in Korean", async ({ page }) => {
   expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBeLessThanOrEqual(390);
 });
 
-test("an answer leads with the worst outcome, a cell with the usual one, and the lanes show the update and the outage", async ({
+test("an answer judges whole runs, the rows tell the played one, and the lanes show the update and the outage", async ({
   page,
 }) => {
   await open(page, `#${UPDATE}@25`);
   await answered(page, 2);
-  await expect(answers(page).first().locator(".part")).toHaveText([
-    /^✗\s+The update of shop is stuck\s+in \d+ of 100 runs/,
-    /^✗\s+shop is down for 16s\s+in \d+ other runs/,
-  ]);
-  await expect(answers(page).last().locator(".part")).toHaveText([
-    /^✗\s+The update of shop is stuck/,
-    /^✗\s+.* requests fail/,
-    /^✓\s+shop stays up/,
+  await expect(answers(page)).toHaveText([
+    /^✗\s+The update of shop is stuck in \d+ of 100 runs\.\s+shop is down for 16s in \d+ other runs/,
+    /^!\s+The update of shop is stuck.*shop stays up.* requests fail/s,
   ]);
   await expect(page.locator(".plate.good")).toHaveCount(0);
   const [, seconds] = /health check after (\d+) s/.exec(await page.locator(".premise").innerText()) ?? [];
   await expect(outcomes(page)).toContainText(`${seconds}s until shop.1 had passed its health check`);
-  const cell = outcomes(page)
-    .getByRole("row", { name: /^update of shop/ })
-    .getByRole("cell")
-    .last();
-  await expect(cell).toContainText(/takes .*\d+%.*or\s+stuck\s+\d+%/s);
+  const requests = outcomes(page).getByRole("row", { name: /^requests/ });
+  await expect(requests.locator(".value")).toHaveText([/^\d+ of 800 fail$/, /^\d+ of 800 fail$/]);
   await expect(page.locator('[data-topic="update"][d^="M"]')).toHaveCount(2);
   await expect(page.locator('[data-topic="outage"][d^="M"]')).toHaveCount(1);
   await expect.poll(() => unseen(page)).toEqual([]);
@@ -302,7 +295,7 @@ for (const [width, height] of [
     await open(page, `#${UPDATE}@15`);
     await answered(page, 2);
     await whatIf(page, "What if…", "there is one worker more", 3);
-    await expect(page.getByRole("columnheader").last()).toHaveText("stop-first + there is one worker more");
+    await expect(page.locator(".names .variant").last()).toHaveText("stop-first + there is one worker more");
     const label = page.locator(".chart g text").last();
     await expect(label).toHaveText(width > 1000 ? "stop-first + there is one worker more" : /… (one )?(worker )?more$/);
     expect(await label.evaluate((text: SVGTextElement) => text.getBBox().x)).toBeGreaterThanOrEqual(0);
@@ -319,17 +312,91 @@ for (const [width, height] of [
   });
 }
 
-test("the lane of a replayed run shows its update", async ({ page }) => {
+test("the lane and the rows follow a replayed run", async ({ page }) => {
   await open(page, "#what-if-a-worker-dies-during-the-update");
   const bar = page.locator('[data-topic="update"]').last();
   await expect(bar).toHaveAttribute("d", /^M/);
   const own = await bar.getAttribute("d");
-  const stuck = outcomes(page)
-    .getByRole("row", { name: /^update of shop/ })
-    .getByRole("button", { name: /stuck/ })
-    .last();
+  const stuck = outcomes(page).getByRole("button", { name: /stuck/ }).last();
   await stuck.click();
   await expect(stuck).toHaveAttribute("aria-pressed", "true");
+  await expect(
+    page
+      .locator(".differs", { hasText: /^\s*update of shop/ })
+      .locator(".value")
+      .last(),
+  ).toHaveText("stuck");
   await expect(bar).toHaveAttribute("d", /^M/);
   await expect(bar).not.toHaveAttribute("d", own ?? "");
+});
+
+test("an own question about managers is answered with the quorum, above the elections that are played", async ({
+  page,
+}) => {
+  await open(page, "#zone-lost@5");
+  await whatIf(page, "What to do with manager-a", "there are 5 managers: from the start");
+  await expect(outcomes(page)).toContainText(/Over 100 runs of each\.\s+A range covers all/);
+  for (const text of await answers(page).allInnerTexts()) expect(text).toMatch(/^✓\s+The quorum is kept/s);
+  const row = page.locator(".differs", { hasText: /^\s*leader\s.*lost for/s });
+  await expect(row.locator(".value")).toHaveText(["lost for 13.6s", "lost for 10.4s"]);
+  await expect(row.locator(".cause")).toContainText(["13.6s", "10.4s"]);
+  // The zone fails at 10 s.
+  const leader = columns(page).first().getByText("★ leader");
+  await fingerprints(page, 23.5);
+  await expect(leader).toHaveCount(0);
+  await fingerprints(page, 23.75);
+  await expect(leader).toBeVisible();
+});
+
+test("a typing error is no outcome, in all columns or in one", async ({ page }) => {
+  await open(page, "#playground@10");
+  await type(page, "docker node add worker3");
+  await type(page, "docker service scale wbe=3");
+  await whatIf(page, "What to do with swarm-worker1", "one more like swarm-worker1: now");
+  await page.getByLabel("Lines go to").selectOption("as it is");
+  await type(page, "docker service scael web-alb=3");
+  await answered(page, 2);
+  await expect(outcomes(page)).not.toContainText(/refused|node add|wbe|scael|✗/);
+});
+
+test("a number is dragged, the answer and the picture follow, and undo takes the drag back", async ({ page }) => {
+  await open(page, `#${MANAGERS}@60`);
+  await answered(page, 3);
+  const slider = page.getByRole("slider", { name: "managers in column 2" });
+  const managers = columns(page)
+    .nth(1)
+    .getByRole("article", { name: /^manager/ });
+  await expect(answers(page).nth(1)).toContainText("The quorum is lost");
+  await slider.hover();
+  await page.mouse.down();
+  await page.mouse.move(1270, 200, { steps: 20 });
+  await expect(managers).toHaveCount(7);
+  await page.mouse.up();
+  await expect(answers(page).nth(1)).toContainText(/^✓\s+The quorum is kept/s);
+  await expect.poll(() => kept(page)).toContain("managers=7");
+  await button(page, "Undo").click();
+  await expect(slider).toHaveValue("4");
+  await slider.press("ArrowLeft");
+  await expect(managers).toHaveCount(3);
+  await expect(slider).toBeFocused();
+  await answered(page, 3);
+  await expect.poll(() => violations(page)).toEqual([]);
+});
+
+test("the zone experiment has nodes on the first screen of a phone", async ({ page }) => {
+  await page.setViewportSize({ width: 390, height: 844 });
+  await page.addInitScript(() => localStorage.removeItem("swarmlab.layout"));
+  await open(page, "#what-if-a-zone-is-lost@15");
+  await expect(outcomes(page)).toContainText("Over 100 runs");
+  for (const column of await columns(page).all()) {
+    // The narrator may cover what is within the viewport.
+    const isSeen = await column
+      .getByRole("article", { name: /^worker/ })
+      .first()
+      .evaluate((tile) => {
+        const { left, width, bottom } = tile.getBoundingClientRect();
+        return tile.contains(document.elementFromPoint(left + width / 2, bottom - 2));
+      });
+    expect(isSeen).toBe(true);
+  }
 });

@@ -52,7 +52,10 @@ export async function type(page: Page, text: string) {
 }
 
 export async function seek(page: Page, seconds: number) {
-  await page.getByRole("slider").fill(String(seconds * 1e9));
+  await page
+    .locator(".time")
+    .getByRole("slider")
+    .fill(String(seconds * 1e9));
   await expect(state(page)).toHaveAttribute("data-at", String(seconds * 1e9));
 }
 

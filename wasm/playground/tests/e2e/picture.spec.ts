@@ -165,8 +165,8 @@ test("a file is typed over, and a command says that it is not saved", async ({ p
 test("Break it names each finding once, with its cause and a remedy that holds", async ({ page }) => {
   await open(page, "#playground@10");
   await page.getByRole("button", { name: "Break it" }).click();
-  await expect(page.locator(".findings .fails")).toHaveText([/people/]);
-  const helps = page.getByRole("region", { name: "What helps" });
+  await expect(page.locator(".findings .fails")).toHaveText([/If swarm-\w+ (loses power|is cut off), .*people/]);
+  const helps = page.locator(".findings .fails").getByRole("group", { name: "What helps" });
   await expect(helps).toContainText(/retry a request/i);
   await expect(page.locator(".story")).toHaveText([/web-alb is served/], { timeout: 120_000 });
   expect(await violations(page)).toEqual([]);

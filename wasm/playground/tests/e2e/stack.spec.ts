@@ -1,6 +1,6 @@
-/** A user's own stack file, with the findings of `swarmlab check` at its lines. */
+/** A user's own stack file, with the findings of `swarmlab lint` at its lines and the search behind "Break it". */
 import { expect, test, type Page } from "@playwright/test";
-import { BLOG } from "../blog";
+import { BLOG, SHOP } from "../blog";
 import { finish, paste } from "./bring";
 import { open, violations, watch } from "./page";
 
@@ -12,12 +12,53 @@ const checked = (page: Page) =>
   expect(page.locator(".review")).toHaveAttribute("aria-busy", "false", { timeout: 120_000 });
 const editor = (page: Page) => page.getByRole("textbox", { name: "compose.yml" });
 
+async function breakIt(page: Page) {
+  await page.locator(".review").getByRole("button", { name: "Break it" }).click();
+  await checked(page);
+}
+
+test("mistakes are counted, and a fix shows its lines before and after it is applied", async ({ page }) => {
+  await open(page);
+  await paste(page, SHOP);
+  await checked(page);
+  await expect(page.locator(".review .summary")).toHaveText(/^\s*1 mistake and \d warnings\./);
+  await expect(page.locator(".findings")).toHaveCount(0);
+  const first = page.locator(".lint > li").first();
+  await expect(first).toContainText(/line 44\s+db .*empty volume/);
+  await expect(first.locator("ins").last()).toContainText("node.labels.");
+  expect(await violations(page)).toEqual([]);
+
+  await button(page, "Apply the fix").click();
+  await expect(page.locator(".cm-line.changed", { hasText: "constraints" })).toBeInViewport();
+  await expect(page.locator(".applied ins").last()).toContainText("node.labels.");
+  await expect(page.locator(".review .summary")).toContainText("No mistakes");
+  expect(await violations(page)).toEqual([]);
+  await page.keyboard.press("Control+z");
+  await expect(page.locator(".review .summary")).toContainText("1 mistake");
+  await expect(page.locator(".applied, .cm-line.changed")).toHaveCount(0);
+});
+
+test("Break it has one row for each service, ordered by harm", async ({ page }) => {
+  await open(page);
+  await paste(page, SHOP);
+  await breakIt(page);
+  await expect(page.locator(".review .summary")).toContainText(/\d+ findings/);
+  const rows = await page.locator(".findings > li > .told > .what").allInnerTexts();
+  const services = rows.map((text) => /app_([a-z]+)/.exec(text)?.[1]);
+  expect(services[0]).toBe("db");
+  expect(services.slice(1, 3).sort()).toEqual(["cache", "proxy"]);
+  expect(services.slice(3).sort()).toEqual(["api", "worker"]);
+  const worst = page.locator(".findings > li").first();
+  await expect(worst).toContainText("Tested fix: pin app_db");
+  await expect(worst).not.toContainText(/app_proxy|only have missed/);
+});
+
 test("the loss of data comes first, is played, and is fixed in the text", async ({ page }) => {
   await open(page);
   await paste(page, BLOG);
-  await checked(page);
-  const worst = page.locator(".findings > li").first();
-  await expect(worst).toContainText(/app_data.*compose\.yml:7/s);
+  await breakIt(page);
+  const worst = page.locator(".findings .told").first();
+  await expect(worst).toContainText("app_data");
   await expect(page.locator(".cm-lintRange", { hasText: "volumes" }).first()).toBeVisible();
   await expect(page.locator(".review")).not.toContainText(/web-alb|No such image|already in use/);
   await expect(page.locator(".review")).toContainText(/Assumed: the cluster .*3 managers and 2 workers/);
@@ -30,12 +71,13 @@ test("the loss of data comes first, is played, and is fixed in the text", async 
   await finish(page);
   await expect(page.locator(".thing.behind")).toBeVisible();
 
-  await button(page, "Findings").click();
+  await breakIt(page);
+  await worst.getByText("Tested fix:").click();
   await worst.getByRole("button", { name: "Apply the fix" }).click();
   await expect(editor(page)).toContainText(/# keep this.*constraints/s);
   await expect(page.locator(".review")).toContainText("On a first deployment");
   await checked(page);
-  await expect(button(page, "compose.yml:7")).toHaveCount(0);
+  await expect(page.locator(".findings")).not.toContainText("empty volume");
   await expect.poll(() => page.evaluate(() => localStorage.getItem("swarmlab.works"))).toContain("constraints");
   await page.reload();
   await expect(editor(page)).toContainText("constraints");
@@ -44,12 +86,12 @@ test("the loss of data comes first, is played, and is fixed in the text", async 
 test("a mistake is marked at its line, and the findings follow the edit", async ({ page }) => {
   await open(page);
   await paste(page, "services:\n  web:\n    image: nginx\n    replicas: 2");
-  await expect(page.getByRole("alert")).toContainText("replicas");
+  await expect(page.locator(".lint > li")).toHaveText([/line 4.*replicas/s]);
   await expect(page.locator(".cm-lintRange-error").first()).toContainText("replicas");
   await editor(page).press("Control+End");
   await page.keyboard.press("Shift+Home");
   await page.keyboard.press("Backspace");
-  await expect(page.locator(".findings")).toContainText("app_web");
+  await expect(page.locator(".review .summary")).toContainText("No mistakes");
 });
 
 test("a finding without a fix says what was tried, and does not advise it", async ({ page }) => {
@@ -59,8 +101,8 @@ test("a finding without a fix says what was tried, and does not advise it", asyn
     "services:\n  db:\n    image: postgres:16\n    environment: {POSTGRES_PASSWORD: abc}\n" +
       "    volumes: [./data:/var/lib/postgresql/data]\n    deploy:\n      replicas: 2\n",
   );
-  await checked(page);
-  const finding = page.locator(".findings > li", { hasText: "is a database" });
+  await breakIt(page);
+  const finding = page.locator(".findings .told", { hasText: "is a database" });
   await expect(finding).toContainText(/No fix was found\.\s+Tried: scale app_db down to 1/);
   await expect(finding).not.toContainText("Not tested:");
 });

@@ -1,0 +1,61 @@
+<script lang="ts">
+  /** What helps against a finding in stack files: a tested fix with its diff, or else advice. */
+  import type { FindingView } from "../core";
+  import type { Named } from "../files";
+  import { words } from "../messages";
+  import Prose from "../parts/Prose.svelte";
+  import { texts } from "../search/texts";
+  import Diff from "./Diff.svelte";
+
+  interface Props {
+    one: FindingView;
+    /** The files in which it was found. */
+    files: Named[];
+    /** Whether the diff is shown without a click. */
+    isOpen: boolean;
+    apply: (one: FindingView) => void;
+  }
+  let { one, files, isOpen, apply }: Props = $props();
+
+  let { change, rejected = [] } = $derived({ ...one.finding.review });
+  let isWritten = $derived(Object.keys(one.fixed_files).length > 0);
+</script>
+
+{#if change}
+  <details open={isOpen}>
+    <summary>{texts.testedFix} <span lang="en"><Prose text={change.what} /></span></summary>
+    {#if isWritten}<Diff {files} fixed={one.fixed_files} />
+    {:else}
+      {#each change.edits ?? [] as { path, yaml }, place (place)}<pre
+          class="mono">{`# ${path.join(".")}\n${yaml}`}</pre>{/each}
+    {/if}
+    {#if change.costs.length > 0}<p class="muted">
+        {texts.costs} <span lang="en"><Prose text={change.costs.join("; ")} /></span>
+      </p>{/if}
+    {#if change.assumes}<p class="muted">{texts.assumes} <span lang="en">{change.assumes}</span></p>{/if}
+    {#if isWritten}<p><button class="primary" onclick={() => apply(one)}>{texts.applyFix}</button></p>{/if}
+  </details>
+{:else}
+  {#if rejected.length > 0}<p class="muted">
+      {texts.noRemedy}
+      {texts.rejected} <span lang="en">{rejected.join("; ")}.</span>
+    </p>{/if}
+  {#if one.untested}<p class="muted">→ {texts.untested} <Prose text={words(one.untested.text, one.untested)} /></p>{/if}
+{/if}
+
+<style>
+  p,
+  pre {
+    margin: 0.2rem 0;
+  }
+  pre {
+    padding: 0.3rem 0.6rem;
+    background: var(--wash);
+    white-space: pre-wrap;
+  }
+  summary {
+    padding-block: 0.15rem;
+    color: var(--accent);
+    cursor: pointer;
+  }
+</style>

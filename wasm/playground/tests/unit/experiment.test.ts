@@ -1,0 +1,52 @@
+/** The headlines are the core's answers, the rows are those of the played runs, and every slider works to its ends. */
+import { readdirSync, readFileSync } from "node:fs";
+import { basename } from "node:path";
+import { describe, expect, test } from "vitest";
+import { Experiment, setVariantNumber, variantNumbers } from "../../../pkg/swarmlab_wasm_bg.js";
+import type { ExperimentBoard, VariantNumber } from "../../src/core";
+import "../e2e/core";
+
+function play(yaml: string, runs: number) {
+  const experiment = new Experiment(yaml);
+  while (experiment.play() < Math.min(runs, experiment.runCount));
+  return { experiment, ...(JSON.parse(experiment.board()) as ExperimentBoard) };
+}
+
+const numbers = (yaml: string) => JSON.parse(variantNumbers(yaml)) as VariantNumber[];
+const folder = new URL("../../../../scenarios/", import.meta.url);
+const files = readdirSync(folder, { recursive: true, encoding: "utf8" }).filter((path) =>
+  /what-if-.*\.yaml$/.test(path),
+);
+
+describe.each(files.map((path) => [basename(path), readFileSync(new URL(path, folder), "utf8")]))(
+  "%s",
+  { timeout: 120_000 },
+  (_, yaml) => {
+    test("each variant has the core's answer, and each run has the numbers of its replay", () => {
+      const { experiment, result, answers, runs } = play(yaml, 24);
+      for (const [index, { name, answer, outcomes }] of result.variants.entries()) {
+        const shown = answers.find(({ variants }) => variants.includes(index));
+        expect(shown?.sentences.map(({ text }) => text).join(". ")).toBe(answer.text);
+        expect(runs[index]?.flatMap(({ outcome }) => outcome ?? []).sort()).toEqual([...(outcomes ?? []).keys()]);
+        for (const { seed, facts } of runs[index] ?? []) {
+          const [again] = play(experiment.replay(name, seed === null ? undefined : BigInt(seed)) ?? "", 1).result
+            .variants;
+          const told = again?.facts.map(({ title, value }) => [title.text, value.text]);
+          // Only rows have the output of commands, and a replay drops the expectations that fail.
+          for (const { row, value } of facts)
+            if (!["output", "listed-tasks", "expectation"].includes(result.rows[row]?.topic ?? ""))
+              expect(told).toContainEqual([result.rows[row]?.title.text, value.text]);
+        }
+      }
+    });
+
+    test("each number can be set to both of its ends", () => {
+      for (const [index, { variant, changes, least, most }] of numbers(yaml).entries())
+        for (const value of [least, most]) {
+          const changed = setVariantNumber(yaml, variant, changes[0] ?? 0, value);
+          expect(numbers(changed)[index]?.value).toBe(value);
+          expect(play(changed, 6).result.verdict.failed).toEqual([]);
+        }
+    });
+  },
+);
