@@ -121,6 +121,17 @@ impl Console {
         text(&mechanism::of(self.console.simulation()))
     }
 
+    /// The leader's slots and the heartbeats of the nodes: the JSON of a `ControlLoop`.
+    #[wasm_bindgen(js_name = controlLoop)]
+    pub fn control_loop(&self) -> String {
+        text(&mechanism::ControlLoop::of(self.console.simulation()))
+    }
+
+    /// The stops and the managers' messages so far: the JSON of a `Narration`.
+    pub fn narration(&self) -> String {
+        text(&cause::narration(self.console.simulation()))
+    }
+
     /// The turning points so far: the JSON of an array of `TurningPoint`.
     #[wasm_bindgen(js_name = turningPoints)]
     pub fn turning_points(&self) -> String {

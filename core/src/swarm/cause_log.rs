@@ -1,4 +1,4 @@
-//! Logs the events of each task, and each change to a node, service or container with its step.
+//! Logs the events of each task and each election, and each change to a node, service or container with its step.
 //!
 //! `report::cause` builds chains of causes from this log. A run without a trace keeps none, so the runs of a search pay
 //! nothing for it.
@@ -15,6 +15,7 @@ use crate::state::context::Context;
 use crate::state::model::{
     Availability, Node, NodeState, Service, Task, TaskSpec, TaskState, Text, UpdateState,
 };
+use crate::state::raft::{MemberId, RaftEvent, RaftMessage};
 use crate::state::store::{Change, Delta};
 
 /// The log ends after this many entries, so that a restart loop does not fill the memory.
@@ -164,6 +165,19 @@ pub(crate) enum CauseEntry {
     Task(TaskId, TaskEvent),
     /// The node of the leader, if there is one that can write.
     Leader(Option<NodeId>),
+    /// A manager has asked the managers on the other nodes for their votes.
+    Campaign {
+        candidate: NodeId,
+        term: u64,
+        others: Arc<[NodeId]>,
+    },
+    /// The answer of a manager has reached the candidate.
+    Vote {
+        candidate: NodeId,
+        term: u64,
+        voter: NodeId,
+        is_granted: bool,
+    },
     /// No majority of the managers on these nodes can agree.
     QuorumLost(Arc<[NodeId]>),
     /// A command has failed because the engine of its node, or else the leader, did not answer.
@@ -420,6 +434,44 @@ impl Swarm {
         if let Some(node) = self.kernel.store.node(node) {
             let entry = CauseEntry::Setback(Arc::clone(node), setback, None);
             self.causes.note(self.kernel.now, entry);
+        }
+    }
+
+    /// Notes that a manager has begun a campaign.
+    pub(super) fn note_campaign(&mut self, candidate: MemberId) {
+        let raft = &self.kernel.raft;
+        if let Some(seat) = raft.seat_of(candidate).filter(|_| self.is_followed()) {
+            let others = seat.member.voters.iter().filter(|it| **it != candidate);
+            let entry = CauseEntry::Campaign {
+                candidate: seat.host,
+                term: seat.member.term,
+                others: others
+                    .filter_map(|it| Some(raft.seat_of(*it)?.host))
+                    .collect(),
+            };
+            self.causes.note(self.kernel.now, entry);
+        }
+    }
+
+    /// Notes the vote that a Raft event is about to deliver, if it is one.
+    pub(super) fn note_vote(&mut self, event: &RaftEvent) {
+        let is_followed = self.is_followed();
+        let (raft, around) = self.kernel.raft_mut();
+        if let RaftEvent::Arrives(envelope) = event
+            && let RaftMessage::Vote { is_granted } = envelope.message
+            && is_followed
+            && raft.is_usable(envelope.from, envelope.to, &around)
+            && let Some((voter, candidate)) =
+                raft.seat_of(envelope.from).zip(raft.seat_of(envelope.to))
+            && candidate.member.term == envelope.term
+        {
+            let entry = CauseEntry::Vote {
+                candidate: candidate.host,
+                term: envelope.term,
+                voter: voter.host,
+                is_granted,
+            };
+            self.causes.note(around.now, entry);
         }
     }
 

@@ -178,7 +178,10 @@ impl Swarm {
         for news in self.kernel.raft.take_news() {
             worker = None;
             match news {
-                RaftNews::Campaigns(member) => self.note_raft(member, RaftStep::Campaigns),
+                RaftNews::Campaigns(member) => {
+                    self.note_raft(member, RaftStep::Campaigns);
+                    self.note_campaign(member);
+                }
                 RaftNews::Leads(member) => {
                     self.note_raft(member, RaftStep::Leads);
                     self.take_over(member);

@@ -525,6 +525,7 @@ impl Swarm {
             Event::CheckCertificates => self.check_certificates(),
             Event::NewCertificate { node } => self.take_certificate(node),
             Event::Raft(event) => {
+                self.note_vote(&event);
                 let (raft, mut around) = self.kernel.raft_mut();
                 raft.on_event(event, &mut around);
                 self.handle_raft_news();

@@ -210,7 +210,7 @@ impl Swarm {
     }
 
     /// The managers through which a node can reach the leader. A node that runs a manager uses no other one.
-    pub(super) fn routes(&self, node: NodeId) -> Vec<MemberId> {
+    pub(crate) fn routes(&self, node: NodeId) -> Vec<MemberId> {
         self.routes_of(node, !self.runs_manager(node))
     }
 

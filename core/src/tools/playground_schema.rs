@@ -48,6 +48,8 @@ pub fn json_schema() -> Value {
     generator.subschema_for::<ClientRemedy>();
     generator.subschema_for::<findings::CheckRemedy>();
     generator.subschema_for::<cause::TurningPoint>();
+    generator.subschema_for::<cause::Narration>();
+    generator.subschema_for::<mechanism::ControlLoop>();
     generator.subschema_for::<project::ReportView>();
     generator.subschema_for::<project::StackMistake>();
     let definitions = generator.take_definitions(true);

@@ -11,6 +11,7 @@ mod beliefs;
 mod broken;
 mod choices;
 mod comparisons;
+mod drawings;
 mod experiments;
 mod findings;
 mod history;

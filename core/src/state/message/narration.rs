@@ -3,6 +3,7 @@
 #![expect(unreachable_pub, reason = "`messages!` declares public functions")]
 
 use super::{CommandLine, Message, messages};
+use crate::base::units::Duration;
 
 messages! {
     in "narration";
@@ -56,11 +57,40 @@ messages! {
         "{nodes} reported the old {tasks?container|containers} of {tasks} as failed";
     /// Commands have failed for lack of a leader.
     refused(#[quoted] command: CommandLine, nodes: &[String]) = "{command} failed on {nodes}, because it reached no leader";
+    /// Workers were given the role of managers.
+    promoted(nodes: &[String]) = "{nodes} {nodes?was|were} promoted to {nodes?a manager|managers}";
+    /// Managers were given the role of workers.
+    demoted(nodes: &[String]) = "{nodes} {nodes?was|were} demoted to {nodes?a worker|workers}";
+    /// Labels of nodes were added, changed or removed.
+    relabelled(nodes: &[String]) = "the labels of {nodes} changed";
+    /// Managers have begun a campaign.
+    campaigned(nodes: &[String]) = "{nodes} called an election, and asked the other managers for their votes";
+    /// Votes have reached a candidate.
+    voted(nodes: &[String], candidate: &str) = "{nodes} voted for {candidate}";
+    /// Refusals have reached a candidate.
+    refused_vote(nodes: &[String], candidate: &str) = "{nodes} refused to vote for {candidate}";
+    /// The scheduler has given tasks their nodes.
+    assigned(tasks: &[String], nodes: &[String]) = "the scheduler assigned the new {tasks?task|tasks} {tasks} to {nodes}";
+    /// The same, for more tasks than a sentence can name.
+    assigned_many(count: u64, nodes: &[String]) = "the scheduler assigned {count} new tasks to {nodes}";
+
+    /// A headline with two clauses.
+    both(first: Message, second: Message) = "{first}, and {second}";
+    /// The heartbeat timeout of nodes is over.
+    timed_out(nodes: &[String]) = "no heartbeat came from {nodes}, so the leader marked {nodes?it|them} as down";
+    /// No node has passed all filters.
+    unplaced(tasks: &[String]) = "the scheduler found no suitable node for {tasks}";
+    /// Tasks have failed with an error that is too long for a headline.
+    failed(tasks: &[String]) = "{tasks} failed";
+    /// A candidate has won an election.
+    won(node: &str, votes: u64, managers: u64) = "{node} became the leader with {votes} of {managers} votes";
+    /// An outage has ended.
+    recovered(service: &str, lasting_ns: Duration) = "{service} is back after {lasting_ns}";
 
     /// The swarm has no services apart from jobs.
     no_service(count: u64) = "the swarm has {count} {count?node|nodes} and no long-running service";
     /// No service lacks a task.
-    all_running(count: u64) = "all {count} services have all their tasks running";
+    all_running(count: u64) = "the {count} services have all their tasks running";
     /// How many wanted tasks of a service really run.
     running(service: &str, running: u64, wanted: u64) = "{service} has {running} of {wanted} {wanted?task|tasks} running";
     /// The same, while tasks that were told to stop still run.
@@ -84,5 +114,5 @@ messages! {
     awaits_monitor(service: &str) = "the managers watch the new tasks of {service} for failures";
 
     /// The scheduler has chosen one of several equal nodes.
-    tie(nodes: &[String]) = "a tie with {nodes}; a real swarm picks {nodes?either|any of them}";
+    tie(nodes: &[String]) = "it is in a tie with {nodes}; a real swarm picks {nodes?either|any of them}";
 }

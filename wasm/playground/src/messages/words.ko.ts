@@ -129,7 +129,7 @@ const HAPPENED: Partial<Wording> = {
   "cause.scaled": ({ services }) => `${list(services)}의 레플리카 수가 바뀌었습니다`,
   "cause.killed": ({ tasks }) => `${list(tasks)} 태스크가 강제 종료되었습니다`,
   "cause.unhealthy": ({ tasks }) => `${list(tasks)} 태스크가 unhealthy 판정을 받았습니다`,
-  "cause.failed": ({ tasks, error }) => `${list(tasks)} 태스크가 실패했습니다 ("${error}")`,
+  "cause.failed": ({ tasks, error }) => `${list(tasks)} 태스크가 "${error}" 오류로 실패했습니다`,
   "cause.unplaced": ({ tasks, error }) => `스케줄러가 ${list(tasks)} 태스크를 배치하지 못했습니다 ("${error}")`,
 };
 
@@ -1121,7 +1121,7 @@ export const ko: Wording = {
   "narration.engine_started": ({ nodes }) => `${list(nodes)}에서 Docker가 다시 시작되었습니다`,
   "narration.thawed": ({ nodes }) => `${list(nodes)}의 Docker가 다시 동작합니다`,
   "narration.activated": ({ nodes }) =>
-    `${list(nodes)} 노드가 다시 활성화되었습니다. 실행 중인 태스크는 옮겨지지 않습니다`,
+    `${list(nodes)} 노드가 다시 활성화되었지만 실행 중인 태스크는 옮겨지지 않습니다`,
   "narration.healed": () => "네트워크가 복구되었습니다",
   "narration.joined": ({ nodes }) => `${list(nodes)} 노드가 스웜에 참여했습니다`,
   "narration.marked_ready": ({ nodes }) => `${list(nodes)} 노드가 매니저에 다시 연결되었습니다`,
@@ -1144,6 +1144,20 @@ export const ko: Wording = {
     `${list(nodes)} 노드가 ${list(tasks)}의 이전 컨테이너를 실패로 보고했습니다`,
   "narration.refused": ({ command, nodes }) =>
     `리더가 없어 ${list(nodes)}에서 입력한 ${code(command)} 명령이 실패했습니다`,
+  "narration.promoted": ({ nodes }) => `${list(nodes)} 노드가 매니저로 승격되었습니다`,
+  "narration.demoted": ({ nodes }) => `${list(nodes)} 노드가 워커로 강등되었습니다`,
+  "narration.relabelled": ({ nodes }) => `${list(nodes)}의 레이블이 바뀌었습니다`,
+  "narration.campaigned": ({ nodes }) => `${list(nodes)} 노드가 선거를 시작하고 다른 매니저에게 표를 요청했습니다`,
+  "narration.voted": ({ nodes, candidate }) => `${list(nodes)} 노드가 ${candidate}에 투표했습니다`,
+  "narration.refused_vote": ({ nodes, candidate }) => `${list(nodes)} 노드가 ${candidate}에 투표하지 않았습니다`,
+  "narration.assigned": ({ tasks, nodes }) => `스케줄러가 새 ${list(tasks)} 태스크를 ${list(nodes)}에 배치했습니다`,
+  "narration.assigned_many": ({ count, nodes }) => `스케줄러가 새 태스크 ${count}개를 ${list(nodes)}에 배치했습니다`,
+  "narration.both": ({ first, second }) => `${say(first).replace(/습니다$/, "고")}, ${say(second)}`,
+  "narration.timed_out": ({ nodes }) => `하트비트가 오지 않아 리더가 ${list(nodes)} 노드를 다운으로 표시했습니다`,
+  "narration.unplaced": ({ tasks }) => `스케줄러가 ${list(tasks)} 태스크에 맞는 노드를 찾지 못했습니다`,
+  "narration.failed": ({ tasks }) => `${list(tasks)} 태스크가 실패했습니다`,
+  "narration.won": ({ node, votes, managers }) => `${node} 노드가 ${managers}표 중 ${votes}표로 리더가 되었습니다`,
+  "narration.recovered": ({ service, lasting_ns }) => `${service} 서비스가 ${duration(lasting_ns)} 만에 복구되었습니다`,
   "narration.no_service": ({ count }) => `스웜에 노드가 ${count}개 있고, 계속 실행되는 서비스는 없습니다`,
   "narration.all_running": ({ count }) => `서비스 ${count}개의 태스크가 모두 실행 중입니다`,
   "narration.running": ({ service, wanted, running }) =>

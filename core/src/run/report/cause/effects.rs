@@ -486,6 +486,7 @@ impl<'s> CauseFinder<'s> {
             from_ns,
             lasting_ns: 0,
             is_over: false,
+            problem: sentence.clone(),
             message: match &reason {
                 Some(reason) => message::because(sentence, reason.clone()),
                 None => sentence,

@@ -7,15 +7,15 @@
 //! `replicas` applies both to the missing tasks of a service, `data` compares the mounts of each task with those of its
 //! successor, and `effects` builds the chain of each effect. `verdict` gives each finding its chain.
 //! `departures` lists the tasks that failed, or were replaced or removed.
-//! `turning_points` reads the same log forwards, for the narrator of the playground.
+//! `narration` reads the same log forwards, for the narrator of the playground.
 
 mod data;
 mod departures;
 mod effects;
+mod narration;
 mod past;
 mod replicas;
 mod triggers;
-mod turning_points;
 mod verdict;
 mod waits;
 
@@ -25,7 +25,10 @@ use serde::Serialize;
 
 pub(crate) use data::DataFate;
 pub(crate) use effects::CauseFinder;
-pub use turning_points::{TurningPoint, turning_points};
+pub use narration::{
+    Narration, NarratorStop, StopScene, TurningPoint, VoteTally, WireMessage, WireMessageKind,
+    narration, turning_points,
+};
 pub(crate) use verdict::{ChainIndex, explain_findings};
 
 use super::finding::{FindingKind, SwarmObserver};
@@ -96,6 +99,9 @@ pub struct CauseChain {
     pub is_over: bool,
     /// One sentence that states the problem and the events that caused it.
     pub message: Message,
+    /// The clause of `message` that states the problem.
+    #[serde(skip)]
+    problem: Message,
     /// The clause of `message` that follows "because".
     #[serde(skip)]
     pub(crate) reason: Option<Message>,

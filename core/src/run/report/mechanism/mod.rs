@@ -1,14 +1,19 @@
 //! What the parts of a swarm are doing at a moment, for the playground to draw over its picture.
 //!
 //! `update` has rolling updates, `quorum` the managers, `request` the path of the last request, and `hosts` what else
-//! is on the nodes. `situation` has what the narrator says about the present.
+//! is on the nodes. `situation` has what the narrator says about the present, and `control_loop` the leader's slots and
+//! the heartbeats.
 
+mod control_loop;
 mod hosts;
 mod quorum;
 mod request;
 mod situation;
 mod update;
 
+pub use control_loop::{
+    ControlLoop, HeartbeatState, NodeHeartbeat, ReplicaSlot, ReplicaSlotState, ServiceSlots,
+};
 pub use hosts::{NetworkMember, NetworkSight, StandaloneSight, VolumeSight};
 pub use quorum::{ElectionTimeout, QuorumSight, QuorumState, VoterRole, VoterSight};
 pub use request::{BackendSight, RequestEnd, RequestSight};

@@ -60,7 +60,7 @@ impl BrokenConnection {
 
 impl Group {
     /// Whether two members can communicate.
-    pub(super) fn is_usable(
+    pub(crate) fn is_usable(
         &self,
         a: MemberId,
         b: MemberId,

@@ -1,0 +1,118 @@
+//! Collects the campaigns of a run with their votes.
+
+use serde::Serialize;
+
+use crate::base::ids::NodeId;
+use crate::base::time::SimTime;
+use crate::swarm::cause_log::{CauseEntry, CauseLog};
+
+/// The votes that a candidate has received so far.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct VoteTally {
+    /// The number of the candidate's node.
+    pub candidate: u32,
+    /// The numbers of the nodes whose votes it has, beginning with its own.
+    pub voters: Vec<u32>,
+    /// The number of votes that make a majority.
+    pub needed: usize,
+    /// The number of managers, whether they run or not.
+    pub manager_count: usize,
+}
+
+pub(super) struct PastVote {
+    pub(super) at: SimTime,
+    pub(super) voter: NodeId,
+    pub(super) is_granted: bool,
+}
+
+/// One attempt of a manager to become the leader.
+pub(super) struct PastCampaign<'s> {
+    pub(super) at: SimTime,
+    pub(super) candidate: NodeId,
+    term: u64,
+    /// The nodes of the managers that the candidate has asked.
+    pub(super) others: &'s [NodeId],
+    pub(super) votes: Vec<PastVote>,
+    pub(super) won_at: Option<SimTime>,
+    /// Whether the candidate has already campaigned since the leader last changed.
+    is_retry: bool,
+}
+
+impl<'s> PastCampaign<'s> {
+    /// Returns the campaigns in order of time.
+    pub(super) fn list(log: &'s CauseLog) -> Vec<Self> {
+        let (mut all, mut settled_count) = (Vec::<Self>::new(), 0);
+        for &(at, ref entry) in log.entries() {
+            match *entry {
+                CauseEntry::Campaign {
+                    candidate,
+                    term,
+                    ref others,
+                } => all.push(Self {
+                    at,
+                    candidate,
+                    term,
+                    others,
+                    votes: Vec::new(),
+                    won_at: None,
+                    is_retry: all[settled_count..]
+                        .iter()
+                        .rev()
+                        .any(|it| it.candidate == candidate),
+                }),
+                CauseEntry::Vote {
+                    candidate,
+                    term,
+                    voter,
+                    is_granted,
+                } => {
+                    if let Some(own) = all
+                        .iter_mut()
+                        .rfind(|it| (it.candidate, it.term) == (candidate, term))
+                    {
+                        own.votes.push(PastVote {
+                            at,
+                            voter,
+                            is_granted,
+                        });
+                    }
+                }
+                CauseEntry::Leader(Some(leader)) => {
+                    let own = all.iter_mut().rfind(|it| it.candidate == leader);
+                    // `--force-new-cluster` makes a leader of a manager whose campaigns have all failed.
+                    if let Some(own) = own.filter(|it| it.tally(at).is_majority()) {
+                        own.won_at.get_or_insert(at);
+                    }
+                    settled_count = all.len();
+                }
+                _ => {}
+            }
+        }
+        all
+    }
+
+    /// Whether the narrator stops at it. A manager without a majority campaigns for ever, and only its first attempt is news.
+    pub(super) const fn is_narrated(&self) -> bool {
+        !self.is_retry || self.won_at.is_some()
+    }
+
+    pub(super) fn tally(&self, at: SimTime) -> VoteTally {
+        let granted = self.votes.iter().filter(|it| it.is_granted && it.at <= at);
+        let voters = std::iter::once(self.candidate).chain(granted.map(|it| it.voter));
+        let manager_count = self.others.len() + 1;
+        VoteTally {
+            candidate: self.candidate.0,
+            voters: voters.map(|it| it.0).collect(),
+            needed: manager_count / 2 + 1,
+            manager_count,
+        }
+    }
+}
+
+impl VoteTally {
+    const fn is_majority(&self) -> bool {
+        self.voters.len() >= self.needed
+    }
+}

@@ -1,0 +1,91 @@
+//! Lists the messages that the playground draws between the nodes.
+
+use serde::Serialize;
+
+use super::elections::PastCampaign;
+use crate::base::collections::StableSort as _;
+use crate::base::ids::NodeId;
+use crate::base::time::SimTime;
+use crate::swarm::cause_log::{CauseEntry, CauseLog, TaskEvent};
+
+/// Something that a manager has sent to a node.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct WireMessage {
+    /// When a vote or a refusal arrived, or when another message was decided on. The latter need not arrive.
+    pub at_ns: SimTime,
+    /// What the message says.
+    pub kind: WireMessageKind,
+    /// The number of the sender's node.
+    pub from: u32,
+    /// The number of the receiver's node. A leader can assign a task to its own node.
+    pub to: u32,
+    /// The number of the task that is assigned.
+    pub task: Option<u32>,
+}
+
+/// What a message between two nodes says.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum WireMessageKind {
+    /// The leader gives a node a task.
+    Assignment,
+    /// A candidate asks a manager for its vote.
+    VoteRequest,
+    /// A manager votes for a candidate.
+    Vote,
+    /// A manager refuses a candidate its vote.
+    Refusal,
+}
+
+/// Returns the messages in order of time.
+pub(super) fn list(log: &CauseLog, campaigns: &[PastCampaign<'_>]) -> Vec<WireMessage> {
+    use WireMessageKind as Kind;
+    let mut all = Vec::new();
+    let mut add = |at_ns, kind, NodeId(from), NodeId(to), task| {
+        all.push(WireMessage {
+            at_ns,
+            kind,
+            from,
+            to,
+            task,
+        });
+    };
+    // The log notes a new leader at the end of a moment, which can be after its first assignments.
+    let leaders = log.entries().filter_map(|(at, entry)| match entry {
+        CauseEntry::Leader(Some(node)) => Some((*at, *node)),
+        _ => None,
+    });
+    let leaders: Vec<_> = leaders.collect();
+    for &(at, ref entry) in log.entries() {
+        if let CauseEntry::Task(task, TaskEvent::Assigned(node)) = *entry
+            && let Some(&(_, leader)) = leaders[..leaders.partition_point(|it| it.0 <= at)].last()
+        {
+            add(at, Kind::Assignment, leader, node, Some(task.0));
+        }
+    }
+    for campaign in campaigns {
+        for &other in campaign.others {
+            add(
+                campaign.at,
+                Kind::VoteRequest,
+                campaign.candidate,
+                other,
+                None,
+            );
+        }
+        for vote in &campaign.votes {
+            let kind = if vote.is_granted {
+                Kind::Vote
+            } else {
+                Kind::Refusal
+            };
+            add(vote.at, kind, vote.voter, campaign.candidate, None);
+        }
+    }
+    all.order_by_key(|it| it.at_ns);
+    all
+}
