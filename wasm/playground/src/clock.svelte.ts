@@ -1,5 +1,5 @@
 /** The time of the page: how fast it passes, and where it stops. The columns of an experiment share it. */
-import type { TurningPoint } from "./core";
+import type { NarratorStop } from "./core";
 import { layout } from "./layout.svelte";
 import { pointAt } from "./narrator/sentences";
 import type { Ahead } from "./protocol";
@@ -17,8 +17,8 @@ const speedFor = (ns: number, seconds: number) =>
 /** What a clock plays. */
 interface Played {
   readonly future: Ahead | null;
-  readonly turningPoints: TurningPoint[];
-  readonly turningPoint: TurningPoint | undefined;
+  readonly turningPoints: NarratorStop[];
+  readonly turningPoint: NarratorStop | undefined;
   readonly isLesson: boolean;
   /** Asks for the frame of the present moment. */
   refresh(motion?: Motion): void;
@@ -55,12 +55,12 @@ export class Clock {
     return Math.max(this.#played.future?.end ?? 0, this.now);
   }
 
-  get nextPoint(): TurningPoint | undefined {
+  get nextPoint(): NarratorStop | undefined {
     return this.#played.turningPoints.find((one) => one.at_ns > this.now);
   }
 
   /** The turning point before the one that is shown. */
-  get previousPoint(): TurningPoint | undefined {
+  get previousPoint(): NarratorStop | undefined {
     const shown = pointAt(this.#played.turningPoints, this.now);
     return shown && pointAt(this.#played.turningPoints, shown.at_ns - 1);
   }

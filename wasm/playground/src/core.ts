@@ -317,6 +317,18 @@ export interface ComparisonView {
   results: Difference[];
 }
 
+/** The leader's view of a swarm at a moment. */
+export interface ControlLoop {
+  /** The mean time between two heartbeats of a node. The model does not fix the moments of single heartbeats. */
+  heartbeat_period_ns: number;
+  /** The heartbeat of each node. Empty if the swarm has more than 20. */
+  heartbeats: NodeHeartbeat[];
+  /** The number of the leader's node, if there is a leader with a quorum. */
+  leader: number | null;
+  /** The slots of each service, except for jobs. Empty if the swarm has or wants more than 1,000 tasks. */
+  services: ServiceSlots[];
+}
+
 /** The results of a number of requests. */
 export interface Counts {
   /** Requests that were answered with an HTTP error; absent if there are none. */
@@ -597,6 +609,9 @@ export interface GoalView {
   /** The name that the lesson gives the goal, or else its expectation in English. */
   text: string;
 }
+
+/** Whether the heartbeats of a node arrive. */
+export type HeartbeatState = "beating" | "connecting" | "silent";
 
 /** The result of an import, with its diagnostics in words. */
 export interface ImportView {
@@ -3276,11 +3291,53 @@ export interface MessageArgs {
   /** Commands have failed for lack of a leader.
    * @example {command} failed on {nodes}, because it reached no leader */
   "narration.refused": { command: string; nodes: string[] };
+  /** Workers were given the role of managers.
+   * @example {nodes} {nodes?was|were} promoted to {nodes?a manager|managers} */
+  "narration.promoted": { nodes: string[] };
+  /** Managers were given the role of workers.
+   * @example {nodes} {nodes?was|were} demoted to {nodes?a worker|workers} */
+  "narration.demoted": { nodes: string[] };
+  /** Labels of nodes were added, changed or removed.
+   * @example the labels of {nodes} changed */
+  "narration.relabelled": { nodes: string[] };
+  /** Managers have begun a campaign.
+   * @example {nodes} called an election, and asked the other managers for their votes */
+  "narration.campaigned": { nodes: string[] };
+  /** Votes have reached a candidate.
+   * @example {nodes} voted for {candidate} */
+  "narration.voted": { nodes: string[]; candidate: string };
+  /** Refusals have reached a candidate.
+   * @example {nodes} refused to vote for {candidate} */
+  "narration.refused_vote": { nodes: string[]; candidate: string };
+  /** The scheduler has given tasks their nodes.
+   * @example the scheduler assigned the new {tasks?task|tasks} {tasks} to {nodes} */
+  "narration.assigned": { tasks: string[]; nodes: string[] };
+  /** The same, for more tasks than a sentence can name.
+   * @example the scheduler assigned {count} new tasks to {nodes} */
+  "narration.assigned_many": { count: number; nodes: string[] };
+  /** A headline with two clauses.
+   * @example {first}, and {second} */
+  "narration.both": { first: Message; second: Message };
+  /** The heartbeat timeout of nodes is over.
+   * @example no heartbeat came from {nodes}, so the leader marked {nodes?it|them} as down */
+  "narration.timed_out": { nodes: string[] };
+  /** No node has passed all filters.
+   * @example the scheduler found no suitable node for {tasks} */
+  "narration.unplaced": { tasks: string[] };
+  /** Tasks have failed with an error that is too long for a headline.
+   * @example {tasks} failed */
+  "narration.failed": { tasks: string[] };
+  /** A candidate has won an election.
+   * @example {node} became the leader with {votes} of {managers} votes */
+  "narration.won": { node: string; votes: number; managers: number };
+  /** An outage has ended.
+   * @example {service} is back after {lasting_ns} */
+  "narration.recovered": { service: string; lasting_ns: number };
   /** The swarm has no services apart from jobs.
    * @example the swarm has {count} {count?node|nodes} and no long-running service */
   "narration.no_service": { count: number };
   /** No service lacks a task.
-   * @example all {count} services have all their tasks running */
+   * @example the {count} services have all their tasks running */
   "narration.all_running": { count: number };
   /** How many wanted tasks of a service really run.
    * @example {service} has {running} of {wanted} {wanted?task|tasks} running */
@@ -3313,7 +3370,7 @@ export interface MessageArgs {
    * @example the managers watch the new tasks of {service} for failures */
   "narration.awaits_monitor": { service: string };
   /** The scheduler has chosen one of several equal nodes.
-   * @example a tie with {nodes}; a real swarm picks {nodes?either|any of them} */
+   * @example it is in a tie with {nodes}; a real swarm picks {nodes?either|any of them} */
   "narration.tie": { nodes: string[] };
   /** Two or more sentences.
    * @example {first}. {rest} */
@@ -3547,6 +3604,36 @@ export type Message = {
   [Code in keyof MessageArgs]: { code: Code; args: MessageArgs[Code]; text: string };
 }[keyof MessageArgs];
 
+/** What the playground says and draws about a run. */
+export interface Narration {
+  /** Each assignment and each message of an election, in order of time. That includes the later rounds of restart loops and of failed elections, which have no stops. */
+  messages: WireMessage[];
+  /** The stops, in order of time. No two have the same. */
+  stops: NarratorStop[];
+}
+
+/** A moment at which the playground stops, with one sentence and at most one scene. */
+export interface NarratorStop {
+  /** The time of the last event that the stop covers. */
+  at_ns: SimTime;
+  /** What has happened and why, the most important first. */
+  details: Message[];
+  /** The number of the task whose verdicts stand for the scheduler's decisions at this stop. */
+  explained_task: number | null;
+  /** The time of the first event that the stop covers. */
+  from_ns: SimTime;
+  /** What has happened, in about 15 words. */
+  headline: Message;
+  /** The numbers of the nodes that the details are about. */
+  nodes: number[];
+  /** What the managers have just done, if it is more than a change of state. */
+  scene: StopScene | null;
+  /** The votes of the candidates that the stop is about. */
+  tallies: VoteTally[];
+  /** The numbers of the tasks that the details are about. */
+  tasks: number[];
+}
+
 /** A task in a network. */
 export interface NetworkMember {
   /** The task's IP address in the network. */
@@ -3571,6 +3658,14 @@ export interface News {
   is_whole: boolean;
   /** The current state of the swarm. */
   view: View;
+}
+
+/** Whether the leader hears a node. */
+export interface NodeHeartbeat {
+  /** The number of the node. */
+  node: number;
+  /** Whether its heartbeats arrive. */
+  state: HeartbeatState;
 }
 
 /** A node as the playground shows it: what the managers know of it, and the real state of its machine. */
@@ -4046,6 +4141,17 @@ export interface RemedyView {
   yaml: string | null;
 }
 
+/** The place of one replica. */
+export interface ReplicaSlot {
+  /** How far that task has come. */
+  state: ReplicaSlotState;
+  /** The number of the newest task that should run in the slot. */
+  task: number | null;
+}
+
+/** How far the task of a slot has come, as far as the leader has heard. */
+export type ReplicaSlotState = "empty" | "pending" | "starting" | "running";
+
 /** The findings of a check, the worst first. */
 export interface ReportView {
   /** The findings, in the order of the short report. */
@@ -4185,6 +4291,16 @@ export interface ServiceOutage {
   until_ns: SimTime | null;
 }
 
+/** The replicas that a service should have. */
+export interface ServiceSlots {
+  /** While an update is running or paused, the numbers of the tasks that have an earlier spec. */
+  old_tasks: number[] | null;
+  /** The number of the service. */
+  service: number;
+  /** The slots in order. Those without a task come last. */
+  slots: ReplicaSlot[];
+}
+
 /** The availability of a service. */
 export interface ServiceUptime {
   /** When the service first wanted a task; absent if it never has. */
@@ -4316,6 +4432,9 @@ export interface StandaloneSight {
   /** The number of the container's node. */
   node: number;
 }
+
+/** A step of the managers that gets a stop of its own. */
+export type StopScene = "placement" | "campaign" | "votes" | "victory";
 
 /** What a search has found. */
 export interface StoriesView {
@@ -4601,6 +4720,18 @@ export interface VolumeSight {
   node: number;
 }
 
+/** The votes that a candidate has received so far. */
+export interface VoteTally {
+  /** The number of the candidate's node. */
+  candidate: number;
+  /** The number of managers, whether they run or not. */
+  manager_count: number;
+  /** The number of votes that make a majority. */
+  needed: number;
+  /** The numbers of the nodes whose votes it has, beginning with its own. */
+  voters: number[];
+}
+
 /** The Raft role of a manager. */
 export type VoterRole = "leader" | "follower" | "candidate" | "absent";
 
@@ -4721,6 +4852,23 @@ export interface WhyRemedy {
   /** The change as text. */
   text: string;
 }
+
+/** Something that a manager has sent to a node. */
+export interface WireMessage {
+  /** When a vote or a refusal arrived, or when another message was decided on. The latter need not arrive. */
+  at_ns: SimTime;
+  /** The number of the sender's node. */
+  from: number;
+  /** What the message says. */
+  kind: WireMessageKind;
+  /** The number of the task that is assigned. */
+  task: number | null;
+  /** The number of the receiver's node. A leader can assign a task to its own node. */
+  to: number;
+}
+
+/** What a message between two nodes says. */
+export type WireMessageKind = "assignment" | "vote_request" | "vote" | "refusal";
 
 /** What can go wrong with a node, as lines of the console, and what reverts it. */
 export const NODE_FAULTS = [

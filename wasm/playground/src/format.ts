@@ -1,14 +1,12 @@
 /** Moments and amounts in words. Moments are nanoseconds. */
 const SECOND = 1e9;
 
-/** `12.4 s`, `1:02.4`, `1:00:00`. */
+/** `12.4 s`, `1m2.4s`, `1h0m0s`. It rounds down, as the core does in its sentences. */
 export function clock(ns: number, digits = 1): string {
-  const seconds = ns / SECOND;
-  if (seconds < 60) return `${seconds.toFixed(digits)} s`;
-  const rest = (seconds % 60).toFixed(digits).padStart(digits ? digits + 3 : 2, "0");
-  const minutes = Math.floor(seconds / 60);
-  if (minutes < 60) return `${minutes}:${rest}`;
-  return `${Math.floor(minutes / 60)}:${String(minutes % 60).padStart(2, "0")}:${rest}`;
+  const seconds = Math.floor(ns / (SECOND / 10 ** digits)) / 10 ** digits;
+  const [minutes, rest] = [Math.floor(seconds / 60), (seconds % 60).toFixed(digits)];
+  if (minutes === 0) return `${rest} s`;
+  return `${minutes < 60 ? "" : `${Math.floor(minutes / 60)}h`}${minutes % 60}m${rest}s`;
 }
 
 /** Distance of the marks of an axis of such a length, so that there are about `wanted`. */

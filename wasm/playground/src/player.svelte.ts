@@ -2,7 +2,7 @@
 import { Sim } from "./sim";
 import { Clock } from "./clock.svelte";
 import type { Experiment } from "./experiment/experiment.svelte";
-import type { LessonView, Line, TurningPoint } from "./core";
+import type { LessonView, Line, NarratorStop } from "./core";
 import type { Ahead, Diagnostic, Frame } from "./protocol";
 import type { Named } from "./files";
 import { t } from "./messages";
@@ -110,7 +110,7 @@ export class Player extends Run {
     return this.experiment ? this.yaml : this.#sim.ask("scenario");
   }
 
-  get turningPoints(): TurningPoint[] {
+  get turningPoints(): NarratorStop[] {
     return this.future?.turningPoints ?? [];
   }
 

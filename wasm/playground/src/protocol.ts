@@ -15,6 +15,7 @@ import type {
   LintView,
   MarkdownPage,
   Message,
+  NarratorStop,
   News,
   PageBlock,
   PageRepair,
@@ -29,9 +30,9 @@ import type {
   StackMistake,
   StoriesView,
   TaskView,
-  TurningPoint,
   VariantNumber,
   Why,
+  WireMessage,
 } from "./core";
 
 export interface Diagnostic {
@@ -55,7 +56,7 @@ export interface Frame {
   requests: Requests[] | null;
   /** Rows of numbers, see `tasks.ts`; null as above. */
   tasks: Uint32Array | null;
-  /** The JSON of a `Mechanism`, as text because most frames have the same; null until the whole core is there. */
+  /** The JSON of `[Mechanism, ControlLoop]`, as text because most frames have the same; null until the whole core is there. */
   mechanism: string | null;
   /** Terminals whose line has not returned, with what they show. */
   screens: { terminal: number; text: string }[];
@@ -91,7 +92,9 @@ export interface Ahead {
   tooLarge: boolean;
   lines: Line[];
   series: Series[];
-  turningPoints: TurningPoint[];
+  turningPoints: NarratorStop[];
+  /** The votes and assignments. */
+  messages: WireMessage[];
   /** What became of requests. */
   pulse: Pulse[];
 }

@@ -1,6 +1,6 @@
 /** The run of one swarm: the frame that is shown, and what lies ahead of it. */
 import { leading, takesChanges } from "./actions";
-import type { Line, Mechanism, Pulse, Requests, View } from "./core";
+import type { ControlLoop, Line, Mechanism, Pulse, Requests, View } from "./core";
 import { pointAt } from "./narrator/sentences";
 import { renew } from "./news";
 import type { Ahead, Frame, Series } from "./protocol";
@@ -27,8 +27,17 @@ export class Run {
   lateMechanism = $state<string | null>(null);
   /** Most frames bring the same text, and then nothing is computed again. */
   #mechanismText = $derived(this.frame?.mechanism ?? this.lateMechanism);
+  #facts = $derived(JSON.parse(this.#mechanismText ?? "[]") as [Mechanism?, ControlLoop?]);
   /** What updaters and managers are doing; null until the whole core is there. */
-  mechanism = $derived(JSON.parse(this.#mechanismText ?? "null") as Mechanism | null);
+  mechanism = $derived(this.#facts[0] ?? null);
+  /** The leader's slots and the heartbeats; null as above. */
+  loop = $derived(this.#facts[1] ?? null);
+  /** The countdowns to show. A node that is about to connect to a new leader has none. */
+  timers = $derived(
+    (this.mechanism?.timers ?? []).filter(
+      (timer) => !this.loop?.heartbeats.some(({ node, state }) => node === timer.node && state === "connecting"),
+    ),
+  );
   /** Whether the managers take commands. */
   canChange = $derived(takesChanges(this.view, this.mechanism?.quorum));
   ahead = $state.raw<Ahead | null>(null);
@@ -78,6 +87,7 @@ export class Run {
   changeAfter(at: number) {
     if (!this.ahead) return;
     const turningPoints = this.ahead.turningPoints.filter((one) => one.at_ns <= at);
-    this.ahead = { ...this.ahead, complete: false, turningPoints };
+    const messages = this.ahead.messages.filter((one) => one.at_ns <= at);
+    this.ahead = { ...this.ahead, complete: false, turningPoints, messages };
   }
 }

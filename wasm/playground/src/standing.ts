@@ -1,10 +1,22 @@
 /** What really runs, beside what the managers believe. */
-import type { NodeView, Requests, ServiceView, View } from "./core";
+import { cutOff } from "./actions";
+import type { CutView, NodeView, Requests, ServiceView, View } from "./core";
 import { COMPLETE, isWanted, look, RUNNING, type Task } from "./tasks";
 
 /** Whether the state of a task is only the last that its node has reported. Containers outlive their engine. */
 export const isLost = (task: Task, node: NodeView) =>
   task.state === RUNNING ? node.dead_tasks.includes(task.id) : task.state < RUNNING && !node.is_up;
+
+/** Returns the state that gives a node its colour, on its card and in a sentence. */
+export function nodeLook(node: NodeView, cuts: CutView[]) {
+  if (node.has_left) return "left";
+  if (node.is_booting) return "unsure";
+  if (!node.is_up || node.is_frozen || node.is_data_blocked || node.state === "down" || cutOff(cuts, node.id))
+    return "down";
+  // After an election the managers do not know yet.
+  if (node.state !== "ready") return "unknown";
+  return node.availability === "drain" || node.availability === "pause" ? node.availability : "ready";
+}
 
 export interface Tally {
   /** The tasks that `docker service ls` counts. */

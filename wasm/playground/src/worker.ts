@@ -24,7 +24,7 @@ import {
   variantNumbers,
   variants,
 } from "../../pkg/swarmlab_wasm_bg.js";
-import type { Line, Mechanism, Message, News, Pulse, Requests, TurningPoint } from "./core";
+import type { Line, Mechanism, Message, Narration, News, Pulse, Requests } from "./core";
 import type { Ahead, Diagnostic, Frame, Method, Questions, Reply, Request, Series } from "./protocol";
 
 /** How long a step of the computation may take, in milliseconds, before requests are answered. */
@@ -91,8 +91,9 @@ function mechanism(it: Console): string | null {
   if (!isWhole) return null;
   const { eventCount: events, nowNs: now } = it;
   if (known?.events !== events || now < known.from || now >= known.until) {
-    const text = it.mechanism();
-    known = { text, events, from: now, until: (JSON.parse(text) as Mechanism).changes_at_ns ?? Infinity };
+    const facts = it.mechanism();
+    const text = `[${facts},${it.controlLoop()}]`;
+    known = { text, events, from: now, until: (JSON.parse(facts) as Mechanism).changes_at_ns ?? Infinity };
   }
   return known.text;
 }
@@ -127,6 +128,7 @@ function frame(): Frame {
 function tell(quiet: boolean, complete: boolean, tooLarge: boolean) {
   const it = need();
   const services = JSON.parse(it.availability()) as { id: number; uptime: Omit<Series, "id"> | null }[];
+  const { stops, messages } = JSON.parse(it.narration()) as Narration;
   const ahead: Ahead = {
     end: Number(it.nowNs),
     quiet,
@@ -134,7 +136,8 @@ function tell(quiet: boolean, complete: boolean, tooLarge: boolean) {
     tooLarge,
     lines: JSON.parse(it.lines()) as Line[],
     series: services.flatMap(({ id, uptime }) => (uptime ? [{ id, ...uptime }] : [])),
-    turningPoints: JSON.parse(it.turningPoints()) as TurningPoint[],
+    turningPoints: stops,
+    messages,
     pulse: JSON.parse(it.pulse()) as Pulse[],
   };
   post({ ahead });

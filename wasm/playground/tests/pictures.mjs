@@ -22,12 +22,12 @@ async function press(page, button) {
   await page.locator(".page[data-busy=false]").waitFor();
 }
 
-await take("playground", "#playground@10", async (page) => {
-  await page.getByRole("button", { name: "What to do with swarm-worker1" }).click();
-  await press(page, page.getByRole("menuitem", { name: "Cut its power" }));
-  await page.locator(".card .wait").waitFor();
-  await page.getByRole("slider").fill(String(12e9));
-  await page.getByRole("slider").blur();
+await take("playground", "", async (page) => {
+  await press(page, page.getByRole("button", { name: "Drain swarm-worker2" }));
+  await page.locator(".page[data-playing=false][data-known=true]").waitFor();
+  await press(page, page.getByRole("button", { name: "Go on" }));
+  await page.locator(".messages i").first().waitFor();
+  await page.locator(".messages i").last().waitFor({ state: "detached" });
 });
 await take("page", "#page=course-day", async (page) => {
   const next = page.locator(".block.next");

@@ -60,6 +60,7 @@ export class Experiment {
       lines: all.flatMap((one) => one.lines).sort((a, b) => a.at_ns - b.at_ns),
       series: [],
       turningPoints: all.flatMap((one) => one.turningPoints).sort((a, b) => a.at_ns - b.at_ns),
+      messages: [],
       pulse: [],
     };
   });

@@ -10,16 +10,17 @@
   import Wanted from "./Wanted.svelte";
 
   /** `isBrief` leaves the meters to those who ask for details. */
-  let { sight, node, isBrief }: { sight: Sight; node: NodeView; isBrief: boolean } = $props();
+  let { sight, node, isBrief, hasScene }: { sight: Sight; node: NodeView; isBrief: boolean; hasScene: boolean } =
+    $props();
 
   /** More volumes or containers than this are only counted. */
   const THING_COUNT_MAX = 3;
 
   let { quorum } = $derived(sight.facts);
-  let timer = $derived(sight.player.isLesson ? undefined : sight.facts.timers.find((one) => one.node === node.id));
+  let timer = $derived(sight.player.isLesson ? undefined : sight.player.timers.find((one) => one.node === node.id));
   let voter = $derived(sight.voter(node.id));
-  /** Votes stay in the managers for the whole term; they are news until the swarm has settled. */
-  let hasVotes = $derived(sight.hasDetails || quorum?.state !== "held" || node.state !== "ready");
+  /** At a stop, the arrows and the stamps show the votes. */
+  let hasVotes = $derived(sight.hasDetails || (quorum?.state !== "held" && !hasScene));
   let volumes = $derived(
     sight.facts.volumes
       .filter((one) => one.node === node.id)
@@ -38,12 +39,12 @@
 
 <Wanted player={sight.player} {node} />
 {#if sight.request || sight.hasDetails}<span class="address">{node.address}</span>{/if}
-{#if voter?.role === "candidate"}
+{#if hasVotes && voter?.role === "candidate"}
   <p class="vote">{texts.votes(voter.votes, quorum?.needed ?? 0)}</p>
 {:else if voter && hasVotes && voter.vote !== null && voter.vote !== node.id && sight.voter(voter.vote)}
   <p class="vote">{texts.voted(sight.name(voter.vote))}</p>
 {/if}
-{#if voter?.timeout}
+{#if voter?.timeout && !hasScene}
   {@const { from_ns, until_ns } = voter.timeout}
   {@const now = sight.player.frame?.now ?? 0}
   <p class="meter timer" style:--part={((until_ns - now) / Math.max(1, until_ns - from_ns)).toFixed(2)}>

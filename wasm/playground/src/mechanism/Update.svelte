@@ -31,7 +31,7 @@
   <strong>{update.is_rollback ? texts.rollingBack(name) : texts.updating(name)}</strong>
   {#if update.tasks.length > 0}
     <span>
-      <i class="old" style:background={colour(update.service)}></i>
+      <i class="old"></i>
       {texts.old}
       {versionOf(update, true)} →
       <i style:background={colour(update.service)}></i>
@@ -59,6 +59,7 @@
   }
   .old {
     border-radius: 12%;
+    background: var(--outdated);
   }
   .paused {
     color: var(--trouble);
@@ -73,6 +74,12 @@
   /* Several updates need the room more. */
   :global(.strips:has(.update + .update)) .waits {
     flex: 1 1 auto;
+  }
+  /* So do the tasks on a low screen. */
+  @media (max-height: 700px) {
+    .waits {
+      flex: 1 1 auto;
+    }
   }
   .paused + .waits {
     display: none;

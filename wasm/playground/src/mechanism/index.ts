@@ -1,11 +1,7 @@
 /** What the picture shows of the mechanism. The first picture needs none of it, so it comes in one later file. */
 import type { Player } from "../player.svelte";
-import { cut } from "./cuts";
-import CutSign from "./CutSign.svelte";
-import { detour } from "./detour";
 import Facts from "./Facts.svelte";
 import { flash } from "./flash";
-import Flights from "./Flights.svelte";
 import Hops from "./Hops.svelte";
 import { projector } from "./projector.svelte";
 import { Sight } from "./sight.svelte";
@@ -17,13 +13,9 @@ import "./marks.css";
 /** The facts about a swarm, and the parts that draw them. */
 export const shown = (player: Player) => ({
   sight: new Sight(player),
-  cut,
-  detour,
   flash,
   projector,
-  CutSign,
   Facts,
-  Flights,
   Hops,
   Strips,
   Tools,

@@ -72,6 +72,9 @@ export class Sight {
   /** What a manager takes itself for, and in which term. */
   rank(node: number) {
     const it = this.voter(node);
-    return it && `${texts.roles[it.role]} · ${texts.term(it.term)}`;
+    // The winner of an election leads the swarm only once a majority has its first entry.
+    const isElect =
+      it?.role === "leader" && this.player.turningPoint?.scene === "votes" && this.player.loop?.leader === null;
+    return it && `${texts.roles[isElect ? "candidate" : it.role]} · ${texts.term(it.term)}`;
   }
 }

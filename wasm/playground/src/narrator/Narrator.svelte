@@ -1,5 +1,5 @@
 <script lang="ts">
-  /** The frame of every run: what has just happened, how the swarm stands, and one button that goes on. */
+  /** The frame of every run: one sentence about what has just happened, and one button that goes on. */
   import type { Snippet } from "svelte";
   import { clock } from "../format";
   import { isFigure, layout } from "../layout.svelte";
@@ -7,10 +7,10 @@
   import { t } from "../messages";
   import Content from "../pages/Content.svelte";
   import type { Reader } from "../pages/reader.svelte";
-  import Prose from "../parts/Prose.svelte";
   import type { Player } from "../player.svelte";
+  import { settled } from "../sim";
   import Remarks from "./Remarks.svelte";
-  import { pointAt, sentence, sentences } from "./sentences";
+  import { pointAt, sentence } from "./sentences";
   import Steps from "./Steps.svelte";
   import Timer from "./Timer.svelte";
   import "./narrator.css";
@@ -26,8 +26,8 @@
   }
   let { player, reader, isAside, onlessons, exits }: Props = $props();
 
-  /** A longer text gets smaller letters, so that the picture keeps its place. */
-  const LONG_LENGTH = 170;
+  /** There is no stop before the whole core is loaded. */
+  const headlinePart = settled.then(() => import("./Headline.svelte"));
 
   let { experiment } = $derived(player);
   let tour = $derived(reader?.isTour ? reader : null);
@@ -42,20 +42,17 @@
   /** Each text once, with the names of its columns unless all have it. */
   let happened = $derived.by(() => {
     if (!point) return [];
-    if (!experiment) return [{ text: sentences(point.sentences), all: point.sentences, names: "" }];
-    const said = columns.map((one) => pointAt(one.turningPoints, point.at_ns)?.sentences ?? []);
-    const texts = said.map(sentences);
-    return [...new Set(texts)].map((text) => {
-      const own = columns.filter((_, index) => texts[index] === text);
-      return {
-        text,
-        all: said[texts.indexOf(text)] ?? [],
-        names: own.length < experiment.columns.length ? own.map(({ name }) => name).join(" / ") : "",
-      };
+    if (!experiment) return [{ player, message: point.headline, names: "" }];
+    const said = columns.map((one) => ({
+      player: one,
+      message: (pointAt(one.turningPoints, point.at_ns) ?? point).headline,
+    }));
+    return said.flatMap((one) => {
+      const own = said.filter(({ message }) => message.text === one.message.text);
+      const names = own.length < experiment.columns.length ? own.map(({ player }) => player.name).join(" / ") : "";
+      return own[0] === one ? [{ ...one, names }] : [];
     });
   });
-  let situation = $derived(experiment ? "" : sentences(player.mechanism?.situation ?? []));
-  let isLong = $derived(happened.reduce((sum, { text }) => sum + text.length, situation.length) > LONG_LENGTH);
 
   /** Whether the run has more to show before the next block of a page, or before an offer. */
   let hasMore = $derived(
@@ -84,22 +81,22 @@
   aria-label={t.narrator.name}
 >
   <div class="words">
-    <div class="sentence" class:long={isLong && !isOpening}>
+    <div class="sentence">
       {#if isOpening}<Content nodes={lead} />{/if}
       <span class="happened" aria-live="polite">
         {#if point && !isOpening}
           <time>{clock(point.at_ns)}</time>
-          {#each happened as { text, all, names } (text)}<span>
-              {#if names}<i>{names}:</i>{/if} <b><Prose text={sentences(all.slice(0, 1))} /></b>
-              <Prose text={sentences(all.slice(1))} />
-            </span>{/each}
+          {#await headlinePart then { default: Headline }}
+            {#each happened as { player, message, names } (message.text)}<span>
+                {#if names}<i>{names}:</i>{/if} <b><Headline {player} {message} /></b>
+              </span>{/each}
+          {/await}
         {/if}
       </span>
-      {#if !isOpening}<span class="situation"><Prose text={situation} /></span>{/if}
     </div>
     <div class="remarks">
       {#if experiment}
-        {@const timer = columns[0]?.mechanism?.timers[0]}
+        {@const timer = columns[0]?.timers[0]}
         {#if columns[0] && timer}<Timer
             player={columns[0]}
             {timer}

@@ -1,22 +1,22 @@
 <script lang="ts">
-  /** What the swarm waits for, and what stays wrong unless somebody acts. All but the first remark can be folded. */
+  /** One remark under the headline, such as what the swarm waits for. The reasons and the rest are behind More. */
   import { at } from "../actions";
   import { eventText, t, told } from "../messages";
   import Prose from "../parts/Prose.svelte";
   import type { Player } from "../player.svelte";
   import { shownDescription } from "../scenarios";
   import { taskName } from "../tasks";
-  import { capitalized, noteAt, sentence } from "./sentences";
+  import { capitalized, noteAt, sentence, sentences } from "./sentences";
   import Timer from "./Timer.svelte";
 
-  /** `isBrief` leaves out all that can be clicked. `hasRoom` unfolds the remarks. */
+  /** `isBrief` leaves out the commands that help. `hasRoom` unfolds the remarks. */
   let { player, isBrief, hasRoom }: { player: Player; isBrief: boolean; hasRoom: boolean } = $props();
 
   /** Further notices are only counted. */
   const COUNT_MAX = 4;
 
   let isOpen = $state(false);
-  let timer = $derived(player.mechanism?.timers[0]);
+  let timer = $derived(player.timers[0]);
   let notices = $derived([
     ...(player.view?.notices ?? []).map((notice) => {
       const { what, wayOut } = told(notice);
@@ -26,7 +26,17 @@
       notices.map(told).map((one) => ({ ...one, what: t.requestsOf(client, one.what) })),
     ),
   ]);
-  let shown = $derived(notices.slice(0, isOpen || hasRoom ? COUNT_MAX : 1));
+  let isWhole = $derived(isOpen || hasRoom);
+  let stop = $derived(player.turningPoint);
+  /** A scene has the learner's eyes, so nothing else is said during it. */
+  let scene = $derived(isWhole ? null : player.marked?.scene);
+  let shown = $derived(notices.slice(0, isWhole ? COUNT_MAX : timer || player.marked ? 0 : 1));
+  let details = $derived(
+    sentences([
+      ...(stop?.details ?? []).filter(({ text }) => !stop?.headline.text.includes(text)),
+      ...(player.mechanism?.situation ?? []),
+    ]),
+  );
   /** The author's note on the step that has led here. It need not hold once the user has changed the run. */
   let note = $derived(
     player.terminal.log.length > 0 || hasRoom
@@ -45,11 +55,15 @@
   }
 </script>
 
-{#if timer}<p><Timer {player} {timer} label={sentence(timer.message)} /></p>{/if}
+{#if (isWhole || !stop) && details}<p class="situation"><Prose text={details} /></p>{/if}
+{#if player.marked?.scene === "victory" && player.view?.nodes.some(({ state }) => state === "unknown")}
+  {#await import("../loop/texts") then { texts }}<p>{texts.unknown}</p>{/await}
+{/if}
+{#if timer && !scene}<p><Timer {player} {timer} label={sentence(timer.message)} /></p>{/if}
 {#each shown as { what, wayOut }, index (index)}
   <p class="notice">
     {what}.
-    {#each isBrief || (timer && !isOpen && !hasRoom) ? [] : wayOut.split("`") as part, place (place)}{#if place % 2 === 1}<button
+    {#each isBrief ? [] : wayOut.split("`") as part, place (place)}{#if place % 2 === 1}<button
           class="line-to-run"
           onclick={() => run(part)}
         >
@@ -62,10 +76,10 @@
     </p>{/if}
 {/each}
 {#if shown.length === COUNT_MAX && notices.length > COUNT_MAX}<p>{t.moreNotices(notices.length - COUNT_MAX)}</p>{/if}
-{#if isOpen && !hasRoom}
+{#if isOpen && !hasRoom && !isBrief}
   {#await shownDescription(title, description) then text}<p class="about"><Prose {text} /></p>{/await}
 {/if}
-{#if !isBrief && !hasRoom && (description || notices.length > 1 || isOpen)}
+{#if !hasRoom}
   <button class="unfold" aria-expanded={isOpen} onclick={() => (isOpen = !isOpen)}>
     {isOpen ? t.narrator.less : t.narrator.more}
   </button>
@@ -78,6 +92,7 @@
   p:has(+ [aria-expanded="false"]) {
     display: inline;
   }
+  .situation,
   .about {
     color: var(--ink);
   }

@@ -1,9 +1,9 @@
 /** Turns messages of the core into the sentences that the narrator shows. */
-import type { Line, Message, TurningPoint } from "../core";
+import type { Line, Message, NarratorStop } from "../core";
 import { words } from "../messages";
 
 /** Returns the names and other texts among the arguments of a message, at any depth. */
-function argumentTexts(value: unknown): string[] {
+export function argumentTexts(value: unknown): string[] {
   if (typeof value === "string") return [value];
   if (Array.isArray(value)) return value.flatMap(argumentTexts);
   return value && typeof value === "object" ? argumentTexts(Object.values((value as Message).args)) : [];
@@ -21,16 +21,19 @@ export const sentence = (message: Message) => `${capitalized(words(message.text,
 export const sentences = (messages: Message[]) => messages.map(sentence).join(" ");
 
 /** Returns the last turning point up to a moment. */
-export const pointAt = (points: TurningPoint[], now: number) => points.findLast((one) => one.at_ns <= now);
+export const pointAt = (points: NarratorStop[], now: number) => points.findLast((one) => one.at_ns <= now);
 
 /** A note stays for this long after its step. A later turning point is not taken for the effect of that step. */
 const NOTE_NS = 2e9;
 
 /** Returns the author's note for a moment: just after its step, or under the turning point that the step sets off. */
-export function noteAt(lines: Line[], points: TurningPoint[], now: number): Line | undefined {
+export function noteAt(lines: Line[], points: NarratorStop[], now: number): Line | undefined {
   const note = lines.findLast(({ kind, at_ns }) => kind === "note" && at_ns <= now);
   if (!note) return undefined;
-  const [point, later] = points.filter(({ at_ns }) => note.at_ns <= at_ns && at_ns <= now);
+  // The scheduler's choice follows the step that calls for it at once.
+  const [point, later] = points.filter(
+    ({ at_ns, scene }) => scene !== "placement" && note.at_ns <= at_ns && at_ns <= now,
+  );
   const until = point?.at_ns ?? now;
   const hasNextStep = lines.some(
     ({ kind, at_ns }) => (kind === "command" || kind === "fault") && note.at_ns < at_ns && at_ns <= until,

@@ -1,4 +1,5 @@
 /** What makes a large cluster readable. It comes in one later file with the mechanism, on which it builds. */
+import { shown as loop } from "../loop";
 import { shown as mechanism } from "../mechanism";
 import type { Player } from "../player.svelte";
 import WhatIf from "../experiment/WhatIf.svelte";
@@ -14,7 +15,17 @@ import "./marks.css";
 /** Everything that is added to the first picture of a swarm. */
 export function shown(player: Player) {
   const parts = mechanism(player);
-  return { ...parts, overview: new Overview(player, parts.sight), Bar, Finder, Free, Groups, Where, WhatIf };
+  return {
+    ...parts,
+    ...loop(player),
+    overview: new Overview(player, parts.sight),
+    Bar,
+    Finder,
+    Free,
+    Groups,
+    Where,
+    WhatIf,
+  };
 }
 
 export type Shown = ReturnType<typeof shown>;

@@ -31,12 +31,12 @@ const en = {
   unreserved: "nothing is reserved",
   unknown: "not known without a leader",
 
-  marksLeftOut:
-    "Left out at this size: networks, volumes, containers, and which tasks are old, new or refuse requests.",
+  marksLeftOut: "Left out at this size: networks, volumes, containers, and which tasks refuse requests.",
   updatesLeftOut:
     "Left out at this size: the progress of updates, networks, volumes, containers, and which tasks refuse requests.",
 
-  squares: "a square is a task",
+  marks: "Tasks: ● running   ○ starting   ▄ stopping   ╲ ended   ✕ failed",
+  oldMarks: "■ grey: old version",
   heat: "the stronger, the more tasks",
   columns: {
     node: "Node",
@@ -89,10 +89,11 @@ export const ko: typeof en = {
   unreserved: "예약된 자원 없음",
   unknown: "리더가 없어 알 수 없음",
 
-  marksLeftOut: "규모가 커서 생략함: 네트워크, 볼륨, 컨테이너, 태스크의 이전·신규·요청 거부 표시.",
+  marksLeftOut: "규모가 커서 생략함: 네트워크, 볼륨, 컨테이너, 태스크의 요청 거부 표시.",
   updatesLeftOut: "규모가 커서 생략함: 업데이트 진행 상황, 네트워크, 볼륨, 컨테이너, 태스크의 요청 거부 표시.",
 
-  squares: "네모 하나가 태스크 하나",
+  marks: "태스크: ● 실행 중   ○ 시작 중   ▄ 중지 중   ╲ 종료   ✕ 실패",
+  oldMarks: "■ 회색: 이전 버전",
   heat: "진할수록 태스크가 많음",
   columns: {
     node: "노드",

@@ -6,7 +6,7 @@
   import { nodeState, t } from "../messages";
   import type { Shown } from "../overview";
   import { colour } from "../palette";
-  import { isLost } from "../standing";
+  import { isLost, nodeLook } from "../standing";
   import { isOver, look, RUNNING, stateName, type Task } from "../tasks";
   import Glyph from "./Glyph.svelte";
   import Name from "./Name.svelte";
@@ -36,6 +36,9 @@
 
   /** More tasks than this stand side by side, without the words for their states. */
   const ROW_COUNT_MAX = 8;
+
+  /** A single manager has room for the slots of so many services. */
+  const SERVICE_COUNT_MAX = 2;
 
   /** What the sign beside a state looks like. */
   const SIGNS = {
@@ -74,14 +77,8 @@
   );
   /** A single manager always leads, so its rank says nothing. */
   let rank = $derived(node.manager && hasOthers ? (t.ranks[node.manager] ?? node.manager) : t.manager);
-  let isTroubled = $derived(!node.is_up || node.state !== "ready" || faults.length > 0);
-  let kind = $derived.by((): keyof typeof SIGNS => {
-    if (node.has_left) return "left";
-    if (node.is_booting) return "unsure";
-    // After an election the managers do not know yet.
-    if (isTroubled) return node.is_up && node.state !== "down" && faults.length === 0 ? "unsure" : "down";
-    return node.availability === "drain" || node.availability === "pause" ? node.availability : "ready";
-  });
+  let kind = $derived(nodeLook(node, cuts));
+  let leads = $derived(player.loop?.leader === node.id);
   /** The badge has room for one thing, and shows the most important. */
   let badge = $derived(
     kind === "drain" || kind === "pause" ? node.availability : (node.is_up && faults[0]) || nodeState(node),
@@ -99,6 +96,7 @@
 <article
   class="card {kind}"
   class:lit={lit.includes(node.name) || player.marked?.nodes.includes(node.id)}
+  class:leads={leads && hasOthers}
   data-node={node.id}
   bind:this={card}
   aria-label="{node.name}, {node.role === 'manager' ? rank : node.role}, {words}"
@@ -112,7 +110,9 @@
         bytes(node.memory_free_bytes),
       )}"
     >
-      <svg viewBox="0 0 16 16" aria-hidden="true"><path d={SIGNS[kind]} /></svg><span>{badge}</span>
+      <svg viewBox="0 0 16 16" aria-hidden="true"><path d={SIGNS[kind === "unknown" ? "unsure" : kind]} /></svg><span>
+        {badge}
+      </span>
     </span>
     <button
       class="more"
@@ -133,13 +133,14 @@
     </button>
   </header>
   {#if node.role === "manager"}
-    <p title={hasOthers && node.raft ? t.raft(node.raft.role, node.raft.term, node.raft.last_index) : undefined}>
-      {more?.sight.rank(node.id) ?? rank}
-    </p>
+    <div class="role">
+      <p title={hasOthers && node.raft ? t.raft(node.raft.role, node.raft.term, node.raft.last_index) : undefined}>
+        {more?.sight.rank(node.id) ?? rank}
+      </p>
+      {#if more && leads}<more.Slots {player} count={hasOthers || more.overview.isLarge ? 1 : SERVICE_COUNT_MAX} />{/if}
+    </div>
   {/if}
-  {#if node.has_left}<p class="message">{t.leftAbout}</p>{:else if node.message && isTroubled}<p class="message">
-      {node.message}
-    </p>{/if}
+  {#if node.has_left}<p>{t.leftAbout}</p>{/if}
   {#if labels}<p class="labels">{labels}</p>{/if}
   <ul class:tight={isTight}>
     {#each tasks as task (task.id)}
@@ -175,8 +176,9 @@
     {/each}
   </ul>
   {#if more}
+    <more.Stamp scene={more.scene} {node} />
     <more.Free overview={more.overview} {node} />
-    <more.Facts sight={more.sight} {node} isBrief={more.overview.isLarge} />
+    <more.Facts sight={more.sight} {node} isBrief={more.overview.isLarge} hasScene={!!more.scene.stop} />
   {/if}
   {#if isOpen && card}
     {#await import("./NodeMenu.svelte") then { default: NodeMenu }}
@@ -197,6 +199,10 @@
     transition:
       border-color 0.4s,
       background-color 0.4s;
+  }
+  .leads {
+    border-color: var(--good);
+    background: color-mix(in srgb, var(--good) 6%, var(--raised));
   }
   .card.drain {
     background: var(--drain-wash);
@@ -294,6 +300,10 @@
     color: var(--raised);
     background: var(--drain);
   }
+  .unknown .badge {
+    color: var(--muted);
+    font-weight: 400;
+  }
   .pause .badge {
     background: var(--pause);
   }
@@ -315,15 +325,15 @@
     font-size: max(var(--least), 0.92em);
     line-height: 1.4;
   }
-  .down .message {
-    color: var(--down);
+  .role {
+    container-type: inline-size;
+    display: flex;
+    flex-wrap: wrap;
+    gap: 0.1em 0.8em;
   }
-  .message {
-    display: -webkit-box;
-    -webkit-box-orient: vertical;
-    -webkit-line-clamp: 2;
-    line-clamp: 2;
-    overflow: hidden;
+  .leads .role p {
+    color: var(--good);
+    font-weight: 600;
   }
   .labels {
     font-family: var(--mono);
@@ -341,6 +351,7 @@
   :global([data-rows="false"]) ul {
     display: flex;
     flex-wrap: wrap;
+    column-gap: 0.15em;
     min-height: 1.7em;
   }
   .task {

@@ -9,6 +9,7 @@
   import { settled } from "../sim";
   import { Sizes } from "../sizes";
   import { isShown, isWanted, renewed, taskName, type Task } from "../tasks";
+  import { directWire, pathOf, type Wiring } from "../wires";
   import Card from "./Card.svelte";
   import Clients from "./Clients.svelte";
   import Waiting from "./Waiting.svelte";
@@ -21,8 +22,6 @@
     lit: string[];
   }
   let { player, run, more, lit }: Props = $props();
-
-  type Point = { x: number; y: number };
 
   /** Among more nodes, and between groups, only broken links are worth a line. */
   const LINK_COUNT_MAX = 10;
@@ -105,49 +104,18 @@
   });
   const nameOf = (task: Task) => taskName(task, services);
 
-  /** The ends of the link between the manager that leads and a node. */
-  function ends(node: number): [Point, Point] | null {
-    const hub = hubNode && stand.cards.get(hubNode.id);
-    const leaf = stand.cards.get(node);
-    if (!hub || !leaf) return null;
-    if (managers.some((one) => one.id === node)) {
-      const isRight = leaf.left > hub.left;
-      return [
-        { x: isRight ? hub.left + hub.width : hub.left, y: hub.top + 22 },
-        { x: isRight ? leaf.left : leaf.left + leaf.width, y: leaf.top + 22 },
-      ];
-    }
-    return [
-      { x: hub.left + hub.width / 2, y: hub.top + hub.height },
-      { x: leaf.left + leaf.width / 2, y: leaf.top },
-    ];
-  }
-
-  function curve(from: Point, to: Point): string {
-    if (Math.abs(from.y - to.y) < 4) return `${to.x} ${to.y} ${to.x} ${to.y} ${to.x} ${to.y}`;
-    const middle = (from.y + to.y) / 2;
-    return `${from.x} ${middle} ${to.x} ${middle} ${to.x} ${to.y}`;
-  }
+  const wire: Wiring = (from, to) => {
+    const [first, last] = [stand.cards.get(from), stand.cards.get(to)];
+    return first && last && from !== to ? (more?.detour ?? directWire)(first, last, stand) : [];
+  };
 
   let links = $derived(
-    nodes.flatMap((node) => {
-      const found = node.id === hubNode?.id ? null : ends(node.id);
-      const isUp = node.is_up && node.state === "ready" && hubNode?.is_up === true;
-      const own = more?.cut(player.view?.cuts ?? [], hubNode?.id ?? node.id, node.id);
-      if (!found || ((groups || nodes.length > LINK_COUNT_MAX) && isUp && !own)) return [];
-      const [from, to] = found;
-      const corners = hubNode && more?.detour(stand, hubNode.id, node.id, found);
-      if (corners) {
-        const path = `M${corners.map(({ x, y }) => `${x} ${y}`).join("L")}`;
-        return [{ id: node.id, path, isUp, cut: own, middle: corners.at(-2) ?? to }];
-      }
-      // Beside each other the link is only seen between the cards.
-      const isBeside = from.y === to.y;
-      const middle = {
-        x: isBeside ? to.x + Math.sign(from.x - to.x) * 13 : (from.x + to.x) / 2,
-        y: (from.y + to.y) / 2,
-      };
-      return [{ id: node.id, path: `M${from.x} ${from.y}C${curve(from, to)}`, isUp, cut: own, middle }];
+    nodes.flatMap(({ id, is_up }) => {
+      const hub = hubNode?.id ?? id;
+      const state = player.loop?.heartbeats.find(({ node }) => node === id)?.state;
+      const isUp = is_up && state !== "silent" && !more?.cut(player.view?.cuts ?? [], hub, id);
+      const points = (groups || nodes.length > LINK_COUNT_MAX) && isUp ? [] : wire(hub, id);
+      return points.length > 0 ? [{ id, points, isUp }] : [];
     }),
   );
 
@@ -236,9 +204,9 @@
 >
   <svg class="links" aria-hidden="true">
     {#each links as link (link.id)}
-      <path d={link.path} class:down={!link.isUp || link.cut} />
-      {#if more && link.cut}<more.CutSign cut={link.cut} at={link.middle} />{/if}
+      <path d={pathOf(link.points)} class:down={!link.isUp} />
     {/each}
+    {#if more && hubNode}<more.Heartbeats scene={more.scene} hub={hubNode.id} wires={links} />{/if}
   </svg>
   <div class="content" bind:this={content}>
     <div class="top" class:full={isTopFull} class:alone={clientCount === 0}>
@@ -277,7 +245,7 @@
     {/await}
   {/if}
   {#if more && map}
-    <more.Flights {player} {map} hub={hubNode?.id} {ends} {curve} isAnimated={placed.size <= ANIMATED_COUNT_MAX} />
+    <more.Messages scene={more.scene} {wire} />
     {#if more.sight.request}<more.Hops request={more.sight.request} {map} places={stand} tasks={placed} />{/if}
   {/if}
 </div>
@@ -295,7 +263,7 @@
   .content {
     width: var(--room);
     margin-inline: auto;
-    padding-block: calc(14px + 1.6 * var(--air, 0em)) 0.7em;
+    padding-block: calc(14px + 1.6 * var(--air, 0em)) 1em;
   }
   /* As large as the map, and never the reason for a scroll bar. */
   .links {
@@ -328,9 +296,11 @@
   .top {
     display: grid;
     grid-template-columns: 24% 52% 24%;
-    margin-bottom: calc(1.9em + var(--air, 0em));
+    margin-bottom: calc(2.4em + var(--air, 0em));
   }
+  /* The wires between the managers arch above them. */
   .full {
+    margin-top: 16px;
     grid-template-columns: 24% 76%;
   }
   .full.alone {
@@ -376,6 +346,10 @@
   @media (max-width: 760px) {
     .top .row {
       --card: var(--worker);
+      row-gap: 2.2em;
+    }
+    .full {
+      margin-top: 0;
     }
     .top,
     .full.alone {

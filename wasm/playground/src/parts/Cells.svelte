@@ -2,13 +2,30 @@
   import type { Player } from "../player.svelte";
   import { draw, find, layout } from "../cells";
   import { nodeState, t } from "../messages";
+  import type { Shown } from "../overview";
   import Heading from "../overview/Heading.svelte";
   import type { Overview } from "../overview/overview.svelte";
   import { texts } from "../overview/texts";
   import { freeOn } from "../overview/words";
   import { isShown, stateName } from "../tasks";
-  /** `room` is for how many nodes it is laid out at least, to match the swarms beside it. */
-  let { player, overview, room = 0 }: { player: Player; overview: Overview | undefined; room?: number } = $props();
+  import type { Wiring } from "../wires";
+
+  interface Props {
+    player: Player;
+    overview: Overview | undefined;
+    /** The drawing of the managers' messages. The columns of an experiment have none. */
+    more?: Shown | null;
+    /** For how many nodes it is laid out at least, to match the swarms beside it. */
+    room?: number;
+  }
+  let { player, overview, more, room = 0 }: Props = $props();
+
+  /** The pixels that stay free for the line about an update, so that no cell moves for it. */
+  const RESERVE = 80;
+  /** The cells make room for so many more marks at a time. */
+  const MARK_STEP = 4;
+  /** The share of the window's height that the main picture usually has. */
+  const USUAL_SHARE = 0.38;
 
   let canvas: HTMLCanvasElement | undefined = $state();
   let width = $state(0);
@@ -18,12 +35,43 @@
   let groups = $derived(overview?.groups);
   let nodes = $derived(groups?.flatMap((group) => group.nodes) ?? player.view?.nodes ?? []);
   let tasks = $derived(player.tasks.filter((task) => isShown(task, player.fadeMs)));
-  let scene = $derived({ nodes, tasks, marked: overview?.marked ?? null });
+  let old = $derived(new Set(player.loop?.services.flatMap((one) => one.old_tasks ?? [])));
+  let struck = $derived(new Set(nodes.filter((one) => more?.scene.stamp(one)?.kind === "struck").map(({ id }) => id)));
+  let scene = $derived({
+    nodes,
+    tasks,
+    marked: overview?.marked ?? null,
+    old,
+    struck,
+    leader: player.loop?.leader ?? null,
+  });
   let sizes = $derived(groups?.map((group) => group.nodes.length));
-  let plan = $derived(layout(Math.max(room, nodes.length), width, height, sizes));
+  /** What the cells were last laid out for. They keep that while it fits. */
+  let kept = $derived.by(() => (void player.yaml, { height: 0, markCount: 0 }));
+  let planHeight = $derived.by(() => {
+    const reserve = more === undefined ? 0 : Math.min(RESERVE, height / 5);
+    kept.height = Math.min(height, Math.max(kept.height, height - reserve));
+    return kept.height;
+  });
+  let markCount = $derived.by(() => {
+    const counts: number[] = [];
+    for (const { node } of tasks) if (node !== null) counts[node] = (counts[node] ?? 0) + 1;
+    const most = counts.reduce((a, b) => Math.max(a, b), 0);
+    if (most > kept.markCount) kept.markCount = most + MARK_STEP;
+    return kept.markCount;
+  });
+  let usualHeight = $derived(more === undefined ? height : innerHeight * USUAL_SHARE);
+  let plan = $derived(
+    layout(Math.max(room, nodes.length), width, planHeight, { groups: sizes, markCount, usualHeight }),
+  );
+  const wire: Wiring = (from, to) =>
+    (from === to ? [] : [from, to]).flatMap((id) => {
+      const corner = plan.corners[nodes.findIndex((one) => one.id === id)];
+      return corner ? [{ x: corner[0] + plan.cellWidth * 0.8, y: corner[1] + 10 }] : [];
+    });
   let spot = $derived(pointer && find(plan, scene, ...pointer));
   let caption = $derived.by(() => {
-    if (!spot) return plan.pitch === 0 ? texts.heat : texts.squares;
+    if (!spot) return plan.pitch === 0 ? texts.heat : `${texts.marks}   ${old.size > 0 ? texts.oldMarks : ""}`;
     const { node, task, count } = spot;
     if (task) {
       const service = player.serviceNames.get(task.service ?? -1) ?? "?";
@@ -51,6 +99,8 @@
       line: paint("--line-strong"),
       wash: paint("--wash"),
       accent: paint("--accent"),
+      good: paint("--good"),
+      outdated: paint("--outdated"),
       trouble: paint("--trouble"),
     });
   });
@@ -79,6 +129,7 @@
       if (found?.task) player.selected = found.task.id;
     }}
   ></canvas>
+  {#if more}<more.Messages scene={more.scene} {wire} />{/if}
   {#each groups ?? [] as group, index (group.title)}
     {#if overview}<h2 style:top="{plan.tops[index]}px"><Heading {overview} {group} /></h2>{/if}
   {/each}
@@ -121,6 +172,7 @@
     margin: 0;
     color: var(--muted);
     font-size: 12px;
+    white-space: pre-wrap;
     pointer-events: none;
   }
 </style>

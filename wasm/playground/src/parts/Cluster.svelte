@@ -67,13 +67,14 @@
     {:else if isTable}
       {#await import("./Tables.svelte") then { default: Tables }}<Tables {player} {overview} />{/await}
     {:else if isDense}
-      {#await import("./Cells.svelte") then { default: Cells }}<Cells {player} {overview} />{/await}
+      {#await import("./Cells.svelte") then { default: Cells }}<Cells {player} {overview} {more} />{/await}
     {:else}
       <Cards {player} {run} {more} lit={reader?.last?.highlight ?? []} />
     {/if}
   </div>
   <div class="legend">
     {#if isDense && !isTable}
+      {#if more && !overview?.hasList}<more.Slots {player} count={1} />{/if}
       <div class="clients"><Clients {player} /></div>
       <div class="clients"><Waiting {player} count={10} /></div>
     {/if}

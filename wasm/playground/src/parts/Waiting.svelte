@@ -8,9 +8,11 @@
   let { player, count = 24 }: { player: Player; count?: number } = $props();
 
   let waiting = $derived(player.tasks.filter((task) => task.node === null && task.state <= PENDING && isWanted(task)));
+  /** A task that the scheduler has not refused is seen in its slot. */
+  let hasSlots = $derived(!!player.loop?.services.length && player.loop.leader !== null);
   let trays = $derived([
     { title: t.waitingForAddress, tasks: waiting.filter(lacksAddress) },
-    { title: t.waitingTray, tasks: waiting.filter((task) => !lacksAddress(task)) },
+    { title: t.waitingTray, tasks: waiting.filter((task) => !lacksAddress(task) && (task.isTroubled || !hasSlots)) },
   ]);
   let services = $derived(player.serviceNames);
 </script>

@@ -76,6 +76,7 @@ test("managers show their leader, their timers and their votes", async ({ page }
   await expect(card(page, "manager2")).toContainText("campaigns in 4 s");
   await seek(page, 24);
   await expect(doing(page)).toContainText("2 managers in touch, 2 of 3 needed · manager2 leads in term 3");
+  await page.getByRole("button", { name: "Details" }).click();
   await expect(card(page, "manager3")).toContainText("voted for manager2");
 });
 

@@ -1,23 +1,14 @@
 /** The narrator and its frame, as a new visitor gets them. */
 import { expect, test, type Page } from "@playwright/test";
 import { drop, finish } from "./bring";
-import { line, open, pause, seek, state, type, violations, watch } from "./page";
+import { goOnTo, happened, line, open, pause, seek, state, type, violations, watch } from "./page";
 
 watch(test);
 test.use({ viewport: { width: 1280, height: 720 }, storageState: { cookies: [], origins: [] } });
 
 const button = (page: Page, name: string) => page.getByRole("button", { name, exact: true });
 const narrator = (page: Page) => page.locator(".narrator");
-const happened = (page: Page) => page.locator(".happened");
 const moment = async (page: Page) => Number(await state(page).getAttribute("data-at"));
-
-/** Presses the one key until the narrator says something. A second press skips a wait. */
-async function goOnTo(page: Page, text: RegExp) {
-  await expect(async () => {
-    if (!text.test(await happened(page).innerText())) await page.keyboard.press("ArrowRight");
-    await expect(happened(page)).toContainText(text, { timeout: 500 });
-  }).toPass({ intervals: [0], timeout: 60_000 });
-}
 
 test("a crash stops at each turning point, with its cause, its marks and its countdown", async ({ page }) => {
   await open(page, "#playground@10");
@@ -25,13 +16,17 @@ test("a crash stops at each turning point, with its cause, its marks and its cou
   await expect(page.getByRole("menuitem", { name: /Cut its power/ })).toBeVisible();
   await expect(page.getByRole("menuitem", { name: /gossip/ })).toHaveCount(0);
   await page.getByRole("menuitem", { name: /Cut its power/ }).click();
+  await expect(happened(page)).toContainText("lost power");
+  await expect(narrator(page)).not.toContainText("still reports");
+  await button(page, "More").click();
   await expect(narrator(page)).toContainText(
     /swarm-worker1 lost power\.\s+web-alb has 2 of 4 tasks running, but Docker still reports 4/,
   );
   await expect(state(page)).toHaveAttribute("data-playing", "false");
   await expect(page.locator(".card.lit")).toContainText(/swarm-worker1.*heartbeat timeout: \d+ s left/s);
   await line(page).press("Enter");
-  await expect(happened(page)).toContainText(
+  await expect(happened(page)).toContainText("No heartbeat came from swarm-worker1, so the leader marked it as down");
+  await expect(narrator(page)).toContainText(
     "The managers marked swarm-worker1 as down because swarm-worker1 lost power",
   );
   await expect(state(page)).toHaveAttribute("data-playing", "false");
@@ -63,7 +58,9 @@ test("the first minute says what the run does when the visitor leaves its script
   await page.getByRole("menuitem", { name: /Cut its power/ }).click();
   await expect(happened(page)).toContainText("lost power");
   await goOnTo(page, /was drained/);
-  await expect(narrator(page)).toContainText(/no suitable node.*0 of 4 tasks running/s);
+  await goOnTo(page, /no suitable node/);
+  await expect(page.locator(".stamp.struck")).toHaveCount(3);
+  await expect(page.locator(".count")).toContainText("0 of 4 running");
 });
 
 test("dead tasks answer nothing, and the first minute counts its steps to the end", async ({ page }) => {
@@ -289,6 +286,7 @@ for (const [language, reports, noLeader, paused] of [
 
   test(`the remark on an election is a sentence (${language})`, async ({ page }) => {
     await open(page, `?lang=${language}#quorum-lost@121.5`);
+    await page.locator(".unfold").click();
     await expect(page.locator(".notice").first()).toContainText(noLeader);
   });
 
@@ -304,7 +302,7 @@ for (const [language, reports, noLeader, paused] of [
 
 test("a command in a sentence is shown as code", async ({ page }) => {
   await open(page, "#quorum-lost@30");
-  await goOnTo(page, /docker node ls.* failed/);
+  await goOnTo(page, /docker node ls.* reached no leader/);
   await expect(happened(page).locator("code")).toHaveText("docker node ls");
   await expect(happened(page)).not.toContainText("`");
 });

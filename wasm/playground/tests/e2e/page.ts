@@ -67,3 +67,13 @@ export async function violations(page: Page): Promise<string[]> {
     return found.violations.map((one) => `${one.id}: ${one.nodes.map((node) => node.html).join("; ")}`);
   });
 }
+
+export const happened = (page: Page) => page.locator(".happened");
+
+/** Presses the one key until the narrator says something. A second press skips a wait. */
+export async function goOnTo(page: Page, text: RegExp) {
+  await expect(async () => {
+    if (!text.test(await happened(page).innerText())) await page.keyboard.press("ArrowRight");
+    await expect(happened(page)).toContainText(text, { timeout: 500 });
+  }).toPass({ intervals: [0], timeout: 60_000 });
+}

@@ -7,7 +7,7 @@ import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { Console } from "../../../pkg/swarmlab_wasm_bg.js";
 import { at, leading } from "../../src/actions";
-import type { Line, Mechanism, Message, News, NodeView, TurningPoint } from "../../src/core";
+import type { Line, Mechanism, Message, Narration, News, NodeView } from "../../src/core";
 import { say } from "../../src/messages/words.ko";
 import { noteAt, sentences } from "../../src/narrator/sentences";
 import { nodeActions } from "../../src/node-actions";
@@ -21,7 +21,7 @@ const NAMES = ["playground", "node-lost", "quorum-lost", "bad-image", "global-se
 
 const open = (name: string) =>
   new Console(readFileSync(new URL(`../../../../scenarios/${name}.yaml`, import.meta.url), "utf8"));
-const pointsOf = (swarm: Console) => JSON.parse(swarm.turningPoints()) as TurningPoint[];
+const pointsOf = (swarm: Console) => (JSON.parse(swarm.narration()) as Narration).stops;
 
 /** What the page draws at a moment. */
 function cardsAt(swarm: Console, now: number) {
@@ -53,6 +53,12 @@ function agrees(message: Message, cards: Cards): boolean | undefined {
   switch (code) {
     case "narration.happened":
       return agrees(args.event, cards);
+    case "narration.both":
+      return agrees(args.first, cards) !== false && agrees(args.second, cards);
+    case "narration.assigned":
+      return named(args.tasks, (one) => args.nodes.includes(one.host));
+    case "narration.won":
+      return nodes([args.node], (one) => one.id === quorum?.leader) && 2 * args.votes > args.managers;
     case "cause.because":
       return agrees(args.effect, cards);
     case "narration.running":
@@ -88,6 +94,7 @@ function agrees(message: Message, cards: Cards): boolean | undefined {
     case "narration.activated":
       return nodes(args.nodes, (one) => one.availability === "active");
     case "cause.marked_down":
+    case "narration.timed_out":
       return nodes(args.nodes, (one) => one.state === "down");
     case "narration.marked_ready":
       return nodes(args.nodes, (one) => one.state === "ready");
@@ -141,7 +148,7 @@ test.each(SEEDS)("the sentences agree with the cards (%i)", { timeout: 600_000 }
       for (const now of [point.at_ns, point.at_ns + (1 + roll(5_000)) * 1e6]) {
         const cards = cardsAt(swarm, now);
         for (const message of [
-          ...(now === point.at_ns ? point.sentences : []),
+          ...(now === point.at_ns ? [point.headline, ...point.details] : []),
           ...cards.situation,
           ...cards.timers.map((one) => one.message),
         ]) {
@@ -171,7 +178,7 @@ test("the law refuses a sentence of another moment, and a countdown ends when it
   expect(
     pointsOf(swarm)
       .at(-1)
-      ?.sentences.map((one) => agrees(one, before)),
+      ?.details.map((one) => agrees(one, before)),
   ).toEqual([false]);
   expect(sentences(after.situation)).toBe("web-alb has 2 of 4 tasks running, but Docker still reports 4.");
   const end = after.timers[0]?.until_ns ?? 0;
@@ -190,7 +197,8 @@ test("a leader that is demoted is not said to have become the leader", () => {
   swarm.standAtNs(8_644_000_000n);
   swarm.typeLine("docker node demote manager1");
   swarm.standAtNs(9_500_000_000n);
-  expect(sentences(pointsOf(swarm).at(-1)?.sentences ?? [])).toContain(". manager2 became the leader");
+  const said = sentences(pointsOf(swarm).flatMap((one) => one.details));
+  expect(said.match(/\S+ became the leader/g)).toEqual(["manager2 became the leader"]);
 });
 
 test("a node that returns just after its timeout is down at the turning point that says so", () => {
@@ -223,11 +231,11 @@ test.each([
 test("tasks and their nodes are listed in the same order", () => {
   const swarm = open("bad-image");
   swarm.standAtNs(BigInt(60e9));
-  const point = pointsOf(swarm).find((one) => /going-back\.1, going-on\.1 started/.test(sentences(one.sentences)));
+  const point = pointsOf(swarm).find((one) => /going-back\.1, going-on\.1 started/.test(sentences(one.details)));
   const { tasks } = cardsAt(swarm, point?.at_ns ?? 0);
   const hosts = ["going-back.1", "going-on.1"].map((name) => tasks.find((one) => one.name === name && one.runs)?.host);
   expect(hosts).not.toEqual(hosts.toSorted());
-  expect(sentences(point?.sentences ?? [])).toContain(`started on ${hosts.join(", ")}`);
+  expect(sentences(point?.details ?? [])).toContain(`started on ${hosts.join(", ")}`);
 });
 
 test("a node is marked as down before its tasks find no other", () => {
@@ -235,12 +243,49 @@ test("a node is marked as down before its tasks find no other", () => {
   swarm.standAtNs(BigInt(22e9));
   swarm.typeLine("docker node update --availability drain worker2");
   swarm.standAtNs(BigInt(40e9));
-  const said = pointsOf(swarm).map((one) => sentences(one.sentences));
-  expect(said.find((one) => one.includes("as down"))).toMatch(/^The managers marked worker1 as down.*no suitable node/);
+  const said = pointsOf(swarm).map((one) => sentences(one.details));
+  const index = said.findIndex((one) => one.includes("as down"));
+  expect(said.slice(index, index + 2).join(" ")).toMatch(/^The managers marked worker1 as down.*no suitable node/);
 });
 
 test("the later outages of a restart loop are no turning points", () => {
   const swarm = open("bad-image");
   swarm.standAtNs(BigInt(400e9));
   expect(pointsOf(swarm).filter(({ at_ns }) => at_ns > 200e9)).toEqual([]);
+});
+
+/** Returns the stops that follow some lines, which are typed 20 s apart. */
+function stopsAfter(...lines: string[]) {
+  const swarm = open("playground");
+  swarm.standAtNs(BigInt(10e9));
+  for (const line of lines) swarm.typeLine(`${line}; sleep 20`);
+  return pointsOf(swarm).filter(({ at_ns }) => at_ns >= 10e9);
+}
+
+test("a promotion is called one, and loses no leader", () => {
+  const stops = stopsAfter("docker node promote swarm-worker1");
+  expect(stops[0]?.headline.text).toMatch(/^swarm-worker1 was promoted to a manager/);
+  expect(sentences(stops.flatMap((one) => one.details))).not.toContain("leader");
+});
+
+test("the task that a rollback starts has the rollback among its causes", () => {
+  const stops = stopsAfter("docker service update -d --image nginx:9.99 web-alb", "docker service rollback -d web-alb");
+  expect(sentences(stops.flatMap((one) => one.details))).toMatch(
+    /A replacement for .* because .*web-alb was rolled back at 30s/,
+  );
+});
+
+test("a command that fails after an election says when it was typed", () => {
+  const swarm = open("leader-lost");
+  swarm.standAtNs(BigInt(32e9));
+  expect(pointsOf(swarm).at(-1)?.headline.text).toBe("`docker node ls`, typed on manager2 at 11s, reached no leader");
+});
+
+test.each(NAMES)("each headline of %s is one short sentence in both languages", (name) => {
+  const swarm = open(name);
+  swarm.standAtNs(BigInt(150e9));
+  for (const text of pointsOf(swarm).flatMap(({ headline }) => [headline.text, say(headline)])) {
+    expect(text.split(" ").length, text).toBeLessThanOrEqual(18);
+    expect(text).not.toMatch(/\. |still reports/);
+  }
 });

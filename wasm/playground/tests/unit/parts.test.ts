@@ -43,8 +43,8 @@ const task = (state: string, desired = "running"): Task => ({
 describe("moments", () => {
   test("are written as people read them", () => {
     expect(clock(12_400_000_000)).toBe("12.4 s");
-    expect(clock(62_400_000_000)).toBe("1:02.4");
-    expect(clock(3_600_000_000_000, 0)).toBe("1:00:00");
+    expect(clock(62_480_000_000)).toBe("1m2.4s");
+    expect(clock(3_600_000_000_000, 0)).toBe("1h0m0s");
     expect(axis(90e9)).toBe("90s");
     expect(axis(150e9)).toBe("2m30s");
     expect(axis(7200e9)).toBe("2h");

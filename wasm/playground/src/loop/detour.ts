@@ -1,35 +1,22 @@
-/** Links that would pass behind another card go around it, through the gaps between the cards. */
+/** Wires that would pass behind another card go around it, through the gaps between the cards. */
 import type { Box, Places } from "../places";
 import type { Point } from "../stream";
+import { directWire } from "../wires";
 
 /** The distance from the edges of cards. Requests keep a larger one. */
 const MARGIN = 5;
-/** A curve is tested at so many points. */
-const SAMPLE_COUNT = 40;
 
 const right = (box: Box) => box.left + box.width;
 const bottom = (box: Box) => box.top + box.height;
 const covers = (box: Box, { x, y }: Point) => box.left < x && x < right(box) && box.top < y && y < bottom(box);
 
-/** Points of the direct link: a curve that leaves and arrives vertically. */
-function direct(from: Point, to: Point): Point[] {
-  return Array.from({ length: SAMPLE_COUNT }, (_, index) => {
-    const t = index / SAMPLE_COUNT;
-    const [across, down] = [t * t * (3 - 2 * t), 1.5 * t * (1 - t) + t ** 3];
-    return { x: from.x + (to.x - from.x) * across, y: from.y + (to.y - from.y) * down };
-  });
-}
-
-/** The corners of a link between two nodes that avoids all cards; null if the direct one does. */
-export function detour({ cards }: Places, hub: number, leaf: number, [from, to]: [Point, Point]): Point[] | null {
-  const [first, last] = [cards.get(hub), cards.get(leaf)];
-  if (!first || !last) return null;
+/** Returns the points of a wire between two cards that avoids all others. */
+export function detour(first: Box, last: Box, { cards }: Places): Point[] {
   const all = [...cards.values()];
   const others = all.filter((card) => card !== first && card !== last);
   const isBeside = first.top === last.top;
-  // Managers are linked side to side, which only works within a row.
-  const isAskew = !isBeside && to.y !== last.top;
-  if (!isAskew && !direct(from, to).some((point) => others.some((card) => covers(card, point)))) return null;
+  const direct = directWire(first, last);
+  if (!direct.some((point) => others.some((card) => covers(card, point)))) return direct;
 
   const top = (card: Box) => ({ x: card.left + card.width / 2, y: card.top });
   const above = (card: Box) => ({ x: top(card).x, y: card.top - MARGIN });

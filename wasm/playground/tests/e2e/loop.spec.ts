@@ -1,0 +1,139 @@
+/** The drawing of what the managers do. `core/tests/properties/drawings.rs` has its law. */
+import { expect, test, type Page } from "@playwright/test";
+import { colour } from "../../src/palette";
+import { drop } from "./bring";
+import { goOnTo, happened, line, open, pause, seek, state, type, violations, watch } from "./page";
+
+watch(test);
+test.use({ viewport: { width: 1366, height: 657 }, storageState: { cookies: [], origins: [] } });
+
+const card = (page: Page, name: string) => page.getByRole("article", { name: new RegExp(`^${name},`) });
+const slots = (page: Page) => page.locator(".replicas").getByRole("img");
+const labels = (page: Page) => page.locator(".messages > span");
+
+/** Goes on by exactly one stop. */
+async function next(page: Page, text: RegExp) {
+  await expect(state(page)).toHaveAttribute("data-playing", "false");
+  await page.keyboard.press("ArrowRight");
+  await expect(happened(page)).toContainText(text);
+}
+
+test("the first minute stops at the scheduler's choice, and a still picture shows it", async ({ page }) => {
+  await open(page);
+  await expect(slots(page)).toHaveAccessibleName("4 reported as running");
+  await page.getByRole("button", { name: "Drain swarm-worker2" }).click();
+  await expect(slots(page)).toHaveAccessibleName("2 reported as running, 2 without a node");
+  await next(page, /The scheduler assigned the new tasks web-alb.2, web-alb.4 to swarm-worker1/);
+  await expect(page.locator(".stamp")).toHaveText([
+    "✗ ruled out: needs node.role==worker",
+    "✓ chosen: the only node left",
+    "✗ ruled out: drain",
+  ]);
+  await expect(labels(page)).toHaveText(["new web-alb.2, web-alb.4"]);
+  await expect(card(page, "swarm-worker2").getByRole("button", { name: /stopping/ })).toHaveCount(2);
+  await expect(happened(page).getByText("web-alb.2", { exact: true })).toHaveCSS("--colour", colour(0));
+  expect(await page.evaluate(() => document.getAnimations().length)).toBe(0);
+  expect(await violations(page)).toEqual([]);
+});
+
+test("a new task flies from the leader to its node, after the verdicts", async ({ page }) => {
+  await page.emulateMedia({ reducedMotion: "no-preference" });
+  await open(page);
+  await page.getByRole("button", { name: "Drain swarm-worker2" }).click();
+  await expect(happened(page)).toContainText("was drained");
+  const flight = page.waitForFunction(() => {
+    const dot = document.querySelector(".messages i");
+    const [animation] = dot?.getAnimations() ?? [];
+    if (!dot || !animation) return null;
+    const { delay = 0, endTime } = animation.effect?.getComputedTiming() ?? {};
+    const ends = [0, Number(endTime) - 1].map((time) => {
+      animation.currentTime = time;
+      const { x, y, width } = dot.getBoundingClientRect();
+      return document
+        .elementFromPoint(x + width / 2, y + width / 2)
+        ?.closest("article")
+        ?.ariaLabel?.split(",")[0];
+    });
+    const delays = [...document.querySelectorAll<HTMLElement>(".stamp")].map((it) =>
+      parseFloat(it.style.animationDelay),
+    );
+    return { ends, turns: new Set(delays.filter((one) => one < delay)).size };
+  });
+  await next(page, /assigned/);
+  expect(await (await flight).jsonValue()).toEqual({ ends: ["swarm-manager", "swarm-worker1"], turns: 3 });
+});
+
+test("heartbeats travel and stop, and the leader's slots stay filled until it notices", async ({ page }) => {
+  await page.emulateMedia({ reducedMotion: "no-preference" });
+  await open(page, "#playground@10");
+  const hearts = page.locator(".heartbeat.beating");
+  await expect(hearts).toHaveCount(2);
+  const place = await hearts.first().getAttribute("transform");
+  await seek(page, 11);
+  await expect(hearts.first()).not.toHaveAttribute("transform", place ?? "");
+  await type(page, "crash swarm-worker1");
+  await line(page).blur();
+  await expect(page.locator(".heartbeat.silent")).toHaveText("no heartbeat");
+  await expect(hearts).toHaveCount(1);
+  await expect(slots(page)).toHaveAccessibleName("4 reported as running");
+  await next(page, /marked it as down/);
+  await expect(slots(page)).toHaveAccessibleName(/2 without a node/);
+  await expect(card(page, "swarm-worker1")).not.toContainText("heartbeat failure");
+});
+
+test("an election has three stops, and ends as good news", async ({ page }) => {
+  await page.emulateMedia({ colorScheme: "dark" });
+  await open(page, "#leader-lost@23");
+  await next(page, /manager2 called an election/);
+  await expect(labels(page)).toHaveText(["vote for me?", "vote for me?"]);
+  await expect(card(page, "manager2")).toContainText("1 of 3 votes, needs 2");
+  await next(page, /manager3 voted for manager2/);
+  await expect(labels(page)).toHaveText(["✓ vote"]);
+  expect(await violations(page)).toEqual([]);
+  await next(page, /manager2 became the leader with 2 of 3 votes/);
+  await expect(card(page, "manager2")).toContainText(/wants 5 × web.*★ elected/s);
+  await expect(page.locator(".card:has(.wait)")).toHaveAccessibleName(/^manager1/);
+  await expect(page.locator(".stage")).not.toContainText("leadership change");
+  await expect(page.getByText(/lists every node as “unknown”/)).toHaveCount(1);
+  expect(await violations(page)).toEqual([]);
+});
+
+test("the console leaves all tasks in view during a rollback", async ({ page }) => {
+  await open(page, "#playground@10");
+  await type(page, "docker service update --image nginx:9.99 web-alb");
+  await line(page).blur();
+  await goOnTo(page, /paused the update/);
+  await type(page, "docker service ps web-alb; docker service rollback web-alb");
+  await expect(page.locator(".update")).toContainText("Rollback");
+  await pause(page);
+  expect(await page.locator(".task").count()).toBeGreaterThanOrEqual(4);
+  for (const task of await page.locator(".task .name").all()) await expect(task).toBeInViewport({ ratio: 1 });
+});
+
+test("with 200 tasks on 30 nodes, old and new fill the cells, and no node moves", async ({ page }) => {
+  await page.setViewportSize({ width: 1440, height: 900 });
+  await open(page, "#playground@10");
+  await drop(page, {
+    "a.yaml": `cluster: {managers: 1, workers: 29}\nuntil: 60s\nsteps:
+- {at: 1s, run: docker service create -d --name web --replicas 200 nginx:1.26}
+- {at: 10s, run: docker service update -d --update-parallelism 100 --update-delay 30s --image nginx:1.27 web}\n`,
+  });
+  const canvas = page.locator(".cells canvas");
+  await expect(canvas).toBeVisible();
+  await expect(state(page)).toHaveAttribute("data-known", "true");
+  await pause(page);
+  await seek(page, 9);
+  const before = await canvas.boundingBox();
+  await seek(page, 30);
+  await expect(page.locator(".replica.outdated")).toHaveCount(100);
+  await expect(page.getByText("grey: old version")).toBeVisible();
+  expect(await canvas.boundingBox()).toEqual(before);
+  const shares = await canvas.evaluate((it: HTMLCanvasElement) => {
+    const pixels = new Uint32Array(
+      it.getContext("2d")?.getImageData(0, 0, it.width, it.height).data.buffer ?? new ArrayBuffer(),
+    );
+    // The colours of the first service and of old tasks, as ABGR.
+    return [0xffc48016, 0xff968f8a].map((colour) => pixels.filter((one) => one === colour).length / pixels.length);
+  });
+  for (const share of shares) expect(share).toBeGreaterThan(0.04);
+});
