@@ -162,7 +162,7 @@ export function draw(context: CanvasRenderingContext2D, plan: Plan, scene: Scene
     context.fillStyle = node.availability === "active" ? paint.paper : paint.wash;
     context.fillRect(x, y, w, h);
     if (struck.has(node.id)) {
-      context.globalAlpha = 0.15;
+      context.globalAlpha = 0.07;
       context.fillStyle = paint.muted;
       context.fillRect(x, y, w, h);
       context.globalAlpha = 1;
@@ -193,7 +193,7 @@ export function draw(context: CanvasRenderingContext2D, plan: Plan, scene: Scene
     if (plan.hasNames) {
       context.fillStyle = node.id === leader ? paint.good : node.role === "manager" ? paint.ink : paint.muted;
       context.fillText(
-        `${struck.has(node.id) ? "✗ " : ""}${node.name}${node.id === leader ? " ★" : ""}`,
+        `${struck.has(node.id) ? "⊘ " : ""}${node.name}${node.id === leader ? " ★" : ""}`,
         x + 4,
         y + 3,
         w - 8,
@@ -231,7 +231,6 @@ function drawMark(
   isSquare: boolean,
 ) {
   const [half, line] = [size / 2, Math.max(1, size / 8)];
-  if (it === "leaving") return context.fillRect(x, y + half, size, half);
   if (it === "running" && isSquare) return context.fillRect(x, y, size, size);
   context.lineWidth = line;
   context.beginPath();
@@ -242,8 +241,12 @@ function drawMark(
       context.moveTo(x + size, y);
       context.lineTo(x, y + size);
     }
+  } else if (it === "leaving") {
+    context.moveTo(x, y + line);
+    context.lineTo(x + size, y + line);
+    context.lineTo(x + half, y + size);
   } else if (isSquare) context.rect(x + line / 2, y + line / 2, size - line, size - line);
   else context.arc(x + half, y + half, it === "running" ? half : half - line / 2, 0, 2 * Math.PI);
-  if (it === "running") context.fill();
+  if (it === "running" || it === "leaving") context.fill();
   else context.stroke();
 }

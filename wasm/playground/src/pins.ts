@@ -8,7 +8,7 @@ const OTHERS = ".clients > *, .tray > *";
 const SPREAD = 0.9;
 /** The share that cards fill at least, if they are to. */
 const FILLED = 0.7;
-/** The least room below a card, for its links, in pixels. */
+/** The least room below a card, for its wires and its stamp, in pixels. */
 const CLEARANCE = 9;
 
 const parts = (map: HTMLElement, selector: string) => [...map.querySelectorAll<HTMLElement>(selector)];
@@ -52,7 +52,5 @@ export function isClear(map: HTMLElement, height: number): boolean {
   const held = parts(map, HELD).map(measure);
   const all = [...held, ...parts(map, OTHERS).map(measure)];
   const reaches = (a: Box, b: Box) => a.left + a.width > b.left + 1 && a.top + a.height > b.top + 1;
-  return held.every(
-    (a) => a.top + a.height <= height + CLEARANCE / 2 && !all.some((b) => a !== b && reaches(a, b) && reaches(b, a)),
-  );
+  return held.every((a) => a.top + a.height <= height && !all.some((b) => a !== b && reaches(a, b) && reaches(b, a)));
 }

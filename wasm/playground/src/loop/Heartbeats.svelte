@@ -27,12 +27,12 @@
 {#each ways as { id, at, isCut } (id)}
   {@const state = loop?.heartbeats.find(({ node }) => node === id)?.state}
   {#if isCut}<CutSign cut={isCut} at={at(0.7)} />
-  {:else if state && scene.messages.length === 0}
+  {:else if state && !scene.messages.some(({ kind, to }) => kind !== "assignment" || to === id)}
     {@const { x, y } = at(state === "beating" && !isStill() ? 0.95 - 0.9 * ((beats + id * PHASE) % 1) : 0.7)}
     <g class="heartbeat {state}" data-from={id} transform="translate({x.toFixed(1)} {y.toFixed(1)})">
       <path d={state === "silent" ? `${HEART}M-8 7 8-8` : HEART} />
-      {#if state !== "beating" && loop?.leader !== null && ways.length <= WORDED_COUNT_MAX}
-        <text x="12">{texts[state]}</text>
+      {#if state === "silent" && loop?.leader !== null && ways.length <= WORDED_COUNT_MAX}
+        <text x="12">{texts.silent}</text>
       {/if}
     </g>
   {/if}

@@ -56,6 +56,9 @@
         {/each}
       </span>
     {/if}
+    {#if own.slots.some(({ task, state }) => state === "running" && !player.running.has(task ?? -1))}
+      <span class="caption stale">{texts.lastHeard}</span>
+    {/if}
     {#if own === shown.at(-1) && all.length > count}<span title={texts.moreServices(all.length - count)}>…</span>{/if}
   </div>
 {/each}
@@ -76,6 +79,10 @@
     overflow: hidden;
     text-overflow: ellipsis;
     white-space: nowrap;
+  }
+  .stale {
+    flex-shrink: 1000;
+    color: var(--drain);
   }
   .places {
     display: flex;

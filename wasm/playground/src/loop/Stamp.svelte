@@ -52,7 +52,7 @@
   }
   span {
     position: absolute;
-    top: calc(100% - 0.45em);
+    top: calc(100% - 0.6em);
     left: 0.5em;
     z-index: 3;
     width: max-content;

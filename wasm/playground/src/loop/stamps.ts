@@ -25,6 +25,7 @@ function comparison(own: WhyRank, { ranking, branches }: Why, service: string): 
   if (!own.is_candidate && branches.length > 0 && own.service_tasks < best.service_tasks) return texts.otherGroup;
   const had = texts.had(own.service_tasks, service);
   const rivals = ranking.filter((one) => one.service_tasks === best.service_tasks);
+  if (ranking.every((one) => one === own || one.service_tasks > own.service_tasks)) return `${had}, ${texts.fewest}`;
   if (!rivals.includes(own) || rivals.length === 1) return had;
   if (rivals.some((one) => one.active_tasks !== best.active_tasks)) return `${had}, ${texts.inAll(own.active_tasks)}`;
   return branches.length > 0 ? had : `${had}, ${texts.tie}`;

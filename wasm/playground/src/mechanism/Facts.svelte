@@ -60,6 +60,7 @@
     />
   </p>
 {/if}
+{#if node.state === "down" && !node.has_left && !isBrief}<p class="given-up">{texts.markedDown}</p>{/if}
 {#each volumes.slice(0, THING_COUNT_MAX) as { name, is_used, is_left_behind } (name)}
   <p class="thing" class:behind={is_left_behind} title={name}>
     {texts.volume}
@@ -99,6 +100,10 @@
     background: var(--paper);
     color: var(--muted);
     font: 0.8em/1.3 var(--mono);
+  }
+  .given-up {
+    color: var(--down);
+    font-weight: 600;
   }
   .vote {
     color: var(--ink);

@@ -31,6 +31,7 @@ const en = {
   } satisfies Record<UpdateWaitKind | "address", unknown>,
   seconds: (count: number) => `${count} s`,
 
+  markedDown: "marked as down by the leader",
   held: "Quorum",
   electing: "No leader",
   lost: "Quorum lost",
@@ -116,6 +117,7 @@ export const ko: typeof en = {
   },
   seconds: (count) => `${count}초`,
 
+  markedDown: "리더가 다운으로 표시함",
   held: "쿼럼 유지",
   electing: "리더 없음",
   lost: "쿼럼 상실",

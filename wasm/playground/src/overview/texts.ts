@@ -35,8 +35,9 @@ const en = {
   updatesLeftOut:
     "Left out at this size: the progress of updates, networks, volumes, containers, and which tasks refuse requests.",
 
-  marks: "Tasks: ● running   ○ starting   ▄ stopping   ╲ ended   ✕ failed",
-  oldMarks: "■ grey: old version",
+  marks: "Tasks: ● running   ○ not running yet   ▼ stopping   ╲ ended   ✕ failed",
+  oldMarks: "■ violet: old version",
+  struckMarks: "⊘ node ruled out by the scheduler",
   heat: "the stronger, the more tasks",
   columns: {
     node: "Node",
@@ -92,8 +93,9 @@ export const ko: typeof en = {
   marksLeftOut: "규모가 커서 생략함: 네트워크, 볼륨, 컨테이너, 태스크의 요청 거부 표시.",
   updatesLeftOut: "규모가 커서 생략함: 업데이트 진행 상황, 네트워크, 볼륨, 컨테이너, 태스크의 요청 거부 표시.",
 
-  marks: "태스크: ● 실행 중   ○ 시작 중   ▄ 중지 중   ╲ 종료   ✕ 실패",
-  oldMarks: "■ 회색: 이전 버전",
+  marks: "태스크: ● 실행 중   ○ 실행 전   ▼ 중지 중   ╲ 종료   ✕ 실패",
+  oldMarks: "■ 보라색: 이전 버전",
+  struckMarks: "⊘ 스케줄러가 제외한 노드",
   heat: "진할수록 태스크가 많음",
   columns: {
     node: "노드",

@@ -67,11 +67,14 @@
   const wire: Wiring = (from, to) =>
     (from === to ? [] : [from, to]).flatMap((id) => {
       const corner = plan.corners[nodes.findIndex((one) => one.id === id)];
-      return corner ? [{ x: corner[0] + plan.cellWidth * 0.8, y: corner[1] + 10 }] : [];
+      return corner ? [{ x: corner[0] + plan.cellWidth * 0.8, y: corner[1] + plan.cellHeight * 0.8 }] : [];
     });
   let spot = $derived(pointer && find(plan, scene, ...pointer));
+  let legend = $derived(
+    [texts.marks, old.size > 0 && texts.oldMarks, struck.size > 0 && texts.struckMarks].filter(Boolean).join("   "),
+  );
   let caption = $derived.by(() => {
-    if (!spot) return plan.pitch === 0 ? texts.heat : `${texts.marks}   ${old.size > 0 ? texts.oldMarks : ""}`;
+    if (!spot) return plan.pitch === 0 ? texts.heat : legend;
     const { node, task, count } = spot;
     if (task) {
       const service = player.serviceNames.get(task.service ?? -1) ?? "?";

@@ -76,7 +76,9 @@ test("heartbeats travel and stop, and the leader's slots stay filled until it no
   await expect(page.locator(".heartbeat.silent")).toHaveText("no heartbeat");
   await expect(hearts).toHaveCount(1);
   await expect(slots(page)).toHaveAccessibleName("4 reported as running");
+  await expect(card(page, "swarm-manager")).toContainText("as last heard");
   await next(page, /marked it as down/);
+  await expect(card(page, "swarm-worker1")).toContainText("marked as down by the leader");
   await expect(slots(page)).toHaveAccessibleName(/2 without a node/);
   await expect(card(page, "swarm-worker1")).not.toContainText("heartbeat failure");
 });
@@ -96,6 +98,20 @@ test("an election has three stops, and ends as good news", async ({ page }) => {
   await expect(page.locator(".stage")).not.toContainText("leadership change");
   await expect(page.getByText(/lists every node as “unknown”/)).toHaveCount(1);
   expect(await violations(page)).toEqual([]);
+});
+
+test("the nodes that pass the filters show what the scheduler has compared", async ({ page }) => {
+  await open(page, "#playground@10");
+  for (const [count, ...verdicts] of [
+    [5, "✓ chosen: 2 other web-alb, a tie", "2 other web-alb, a tie"],
+    [6, "3 other web-alb", "✓ chosen: 2 other web-alb, the fewest"],
+  ] as const) {
+    await type(page, `docker service scale -d web-alb=${count}`);
+    await line(page).blur();
+    await expect(happened(page)).toContainText("was scaled");
+    await next(page, /assigned/);
+    await expect(page.locator(".stamp:not(.struck)")).toHaveText(verdicts);
+  }
 });
 
 test("the console leaves all tasks in view during a rollback", async ({ page }) => {
@@ -126,14 +142,14 @@ test("with 200 tasks on 30 nodes, old and new fill the cells, and no node moves"
   const before = await canvas.boundingBox();
   await seek(page, 30);
   await expect(page.locator(".replica.outdated")).toHaveCount(100);
-  await expect(page.getByText("grey: old version")).toBeVisible();
+  await expect(page.getByText("violet: old version")).toBeVisible();
   expect(await canvas.boundingBox()).toEqual(before);
   const shares = await canvas.evaluate((it: HTMLCanvasElement) => {
     const pixels = new Uint32Array(
       it.getContext("2d")?.getImageData(0, 0, it.width, it.height).data.buffer ?? new ArrayBuffer(),
     );
     // The colours of the first service and of old tasks, as ABGR.
-    return [0xffc48016, 0xff968f8a].map((colour) => pixels.filter((one) => one === colour).length / pixels.length);
+    return [0xffc48016, 0xffdb8aa5].map((colour) => pixels.filter((one) => one === colour).length / pixels.length);
   });
   for (const share of shares) expect(share).toBeGreaterThan(0.04);
 });

@@ -286,7 +286,7 @@ for (const [language, reports, noLeader, paused] of [
 
   test(`the remark on an election is a sentence (${language})`, async ({ page }) => {
     await open(page, `?lang=${language}#quorum-lost@121.5`);
-    await page.locator(".unfold").click();
+    await narrator(page).locator(".unfold").click();
     await expect(page.locator(".notice").first()).toContainText(noLeader);
   });
 
