@@ -1,14 +1,14 @@
 /** The time of the page: how fast it passes, and where it stops. The columns of an experiment share it. */
 import type { NarratorStop } from "./core";
 import { layout } from "./layout.svelte";
-import { pointAt } from "./narrator/sentences";
+import { lastStop } from "./narrator/sentences";
 import type { Ahead } from "./protocol";
 import type { Motion } from "./run.svelte";
 
 /** Seconds of the simulation in a second. */
 export const SPEEDS = [0.25, 0.5, 1, 2, 5, 10, 30, 60] as const;
 const SECOND = 1e9;
-/** The way to the next turning point takes at most so many seconds on the screen. */
+/** The way to the next stop takes at most so many seconds on the screen. */
 const GO_ON_SECONDS = 4;
 
 const speedFor = (ns: number, seconds: number) =>
@@ -17,8 +17,8 @@ const speedFor = (ns: number, seconds: number) =>
 /** What a clock plays. */
 interface Played {
   readonly future: Ahead | null;
-  readonly turningPoints: NarratorStop[];
-  readonly turningPoint: NarratorStop | undefined;
+  readonly stops: NarratorStop[];
+  readonly stop: NarratorStop | undefined;
   readonly isLesson: boolean;
   /** Asks for the frame of the present moment. */
   refresh(motion?: Motion): void;
@@ -42,7 +42,7 @@ export class Clock {
 
   #played: Played;
   #last = 0;
-  /** Whether a turning point at this very moment is still to be stopped at, as after a line that has caused it. */
+  /** Whether a stop at this very moment is still to be stopped at, as after a line that has caused it. */
   #isFresh = false;
   /** Until when it plays faster than the user has chosen, and what that was. */
   #haste: { until: number; speed: number } | null = null;
@@ -55,14 +55,14 @@ export class Clock {
     return Math.max(this.#played.future?.end ?? 0, this.now);
   }
 
-  get nextPoint(): NarratorStop | undefined {
-    return this.#played.turningPoints.find((one) => one.at_ns > this.now);
+  get nextStop(): NarratorStop | undefined {
+    return this.#played.stops.find((one) => one.at_ns > this.now);
   }
 
-  /** The turning point before the one that is shown. */
-  get previousPoint(): NarratorStop | undefined {
-    const shown = pointAt(this.#played.turningPoints, this.now);
-    return shown && pointAt(this.#played.turningPoints, shown.at_ns - 1);
+  /** The stop before the one that is shown. */
+  get previousStop(): NarratorStop | undefined {
+    const shown = lastStop(this.#played.stops, this.now);
+    return shown && lastStop(this.#played.stops, shown.at_ns - 1);
   }
 
   /** Sets the clock for a run that was just opened. */
@@ -93,9 +93,9 @@ export class Clock {
     this.isPlaying = !this.isPlaying;
   }
 
-  /** Plays to the next turning point. A clock that is on its way already skips the rest of the wait. */
+  /** Plays to the next stop. A clock that is on its way already skips the rest of the wait. */
   goOn() {
-    const at = this.nextPoint?.at_ns;
+    const at = this.nextStop?.at_ns;
     if (at === undefined) this.isPlaying = true;
     else if (this.isPlaying) {
       this.seek(at);
@@ -109,7 +109,7 @@ export class Clock {
   goBack() {
     this.pause();
     this.#slowDown();
-    this.seek(this.previousPoint?.at_ns ?? 0);
+    this.seek(this.previousStop?.at_ns ?? 0);
   }
 
   /** To the next or previous moment at which something happens. */
@@ -129,7 +129,7 @@ export class Clock {
 
   /** Plays from a moment on. */
   playFrom(at: number) {
-    this.#isFresh = at !== this.#played.turningPoint?.at_ns;
+    this.#isFresh = at !== this.#played.stop?.at_ns;
     this.now = at;
     this.#played.refresh("flow");
     this.isPlaying = true;
@@ -156,11 +156,11 @@ export class Clock {
     this.#haste = null;
   }
 
-  /** Returns how far the clock gets on its way to a moment, and stops it if that is a turning point. */
-  #stopped(wanted: number, { turningPoints, complete }: Ahead): number {
-    const next = turningPoints.find(({ at_ns }) => (this.#isFresh ? at_ns >= this.now : at_ns > this.now));
-    const isLast = !next || next === turningPoints.at(-1);
-    // The clock must not pass a turning point that is still being computed.
+  /** Returns how far the clock gets on its way to a moment, and stops it if that is a stop. */
+  #stopped(wanted: number, { stops, complete }: Ahead): number {
+    const next = stops.find(({ at_ns }) => (this.#isFresh ? at_ns >= this.now : at_ns > this.now));
+    const isLast = !next || next === stops.at(-1);
+    // The clock must not pass a stop that is still being computed.
     if (isLast && !complete) return this.now;
     this.#isFresh = false;
     // No sentence follows the last one, so there is nothing to hold back.

@@ -6,7 +6,7 @@ const JUMP_NS = 10e9;
 
 /** What keys do beyond the swarm. */
 export interface Acts {
-  /** Goes on to the next turning point or block, or back. */
+  /** Goes on to the next stop or block, or back. */
   move: (direction: 1 | -1) => void;
   /** Moves into the console. */
   console: () => void;

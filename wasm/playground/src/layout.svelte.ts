@@ -31,7 +31,7 @@ const isWholeEmbed = isEmbedded && !isFigure;
 class Layout {
   /** Whether the events, the editor and all controls are unfolded. */
   showsAll = $state(isWholeEmbed || kept(LAYOUT) === "all");
-  /** Whether the clock runs past turning points. */
+  /** Whether the clock runs past stops. */
   playsThrough = $state(isWholeEmbed || kept(PACE) === "through");
 
   /** Whether the user has yet to leave the first minute. */

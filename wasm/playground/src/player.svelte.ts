@@ -9,7 +9,7 @@ import { t } from "./messages";
 import { Run, type Motion } from "./run.svelte";
 import { Terminal } from "./terminal.svelte";
 
-/** The picture marks what a turning point names for this long. */
+/** The picture marks what a stop names for this long. */
 const MARKED_NS = 2.5e9;
 
 export const hasVariants = (yaml: string) => /\bvariants["']?\s*:/.test(yaml);
@@ -21,9 +21,9 @@ export class Player extends Run {
   visit = $state.raw<{ address: string } | null>(null);
   /** While one is open, its columns are shown. This player then keeps the time, and hands lines on to them. */
   experiment = $state.raw<Experiment | null>(null);
-  /** The turning point while the picture marks its nodes and tasks. A lesson points nothing out. */
+  /** The stop while the picture marks its nodes and tasks. A lesson points nothing out. */
   marked = $derived.by(() => {
-    const point = this.turningPoint;
+    const point = this.stop;
     return point && !this.isLesson && (this.frame?.now ?? 0) < point.at_ns + MARKED_NS ? point : undefined;
   });
   /** Whether a learner is at work: nothing that is judged or proposed is shown. */
@@ -110,8 +110,8 @@ export class Player extends Run {
     return this.experiment ? this.yaml : this.#sim.ask("scenario");
   }
 
-  get turningPoints(): NarratorStop[] {
-    return this.future?.turningPoints ?? [];
+  get stops(): NarratorStop[] {
+    return this.future?.stops ?? [];
   }
 
   /** Opens another scenario: lines that are typed meanwhile wait for it. */

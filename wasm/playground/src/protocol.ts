@@ -92,7 +92,7 @@ export interface Ahead {
   tooLarge: boolean;
   lines: Line[];
   series: Series[];
-  turningPoints: NarratorStop[];
+  stops: NarratorStop[];
   /** The votes and assignments. */
   messages: WireMessage[];
   /** What became of requests. */

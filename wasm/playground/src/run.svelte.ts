@@ -1,7 +1,7 @@
 /** The run of one swarm: the frame that is shown, and what lies ahead of it. */
 import { leading, takesChanges } from "./actions";
 import type { ControlLoop, Line, Mechanism, Pulse, Requests, View } from "./core";
-import { pointAt } from "./narrator/sentences";
+import { lastStop } from "./narrator/sentences";
 import { renew } from "./news";
 import type { Ahead, Frame, Series } from "./protocol";
 import { presentRequests, runningTasks } from "./standing";
@@ -48,8 +48,8 @@ export class Run {
       ...(this.view?.services ?? []).map((one) => [one.id, one.name] as const),
     ]),
   );
-  /** The last turning point up to the frame that is shown. */
-  turningPoint = $derived(pointAt(this.ahead?.turningPoints ?? [], this.frame?.now ?? 0));
+  /** The last stop up to the frame that is shown. */
+  stop = $derived(lastStop(this.ahead?.stops ?? [], this.frame?.now ?? 0));
   motion: Motion = "jump";
 
   get lines(): Line[] {
@@ -86,8 +86,8 @@ export class Run {
   /** Notes that the run changes after a moment, and that the rest is not computed yet. */
   changeAfter(at: number) {
     if (!this.ahead) return;
-    const turningPoints = this.ahead.turningPoints.filter((one) => one.at_ns <= at);
+    const stops = this.ahead.stops.filter((one) => one.at_ns <= at);
     const messages = this.ahead.messages.filter((one) => one.at_ns <= at);
-    this.ahead = { ...this.ahead, complete: false, turningPoints, messages };
+    this.ahead = { ...this.ahead, complete: false, stops, messages };
   }
 }

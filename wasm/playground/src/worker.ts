@@ -136,7 +136,7 @@ function tell(quiet: boolean, complete: boolean, tooLarge: boolean) {
     tooLarge,
     lines: JSON.parse(it.lines()) as Line[],
     series: services.flatMap(({ id, uptime }) => (uptime ? [{ id, ...uptime }] : [])),
-    turningPoints: stops,
+    stops,
     messages,
     pulse: JSON.parse(it.pulse()) as Pulse[],
   };

@@ -59,7 +59,7 @@ export class Experiment {
       tooLarge: all.some((one) => one.tooLarge),
       lines: all.flatMap((one) => one.lines).sort((a, b) => a.at_ns - b.at_ns),
       series: [],
-      turningPoints: all.flatMap((one) => one.turningPoints).sort((a, b) => a.at_ns - b.at_ns),
+      stops: all.flatMap((one) => one.stops).sort((a, b) => a.at_ns - b.at_ns),
       messages: [],
       pulse: [],
     };

@@ -89,7 +89,7 @@
     const [from, to] = [before, (before = player.frame?.now ?? 0)];
     if (player.motion !== "flow") return;
     untrack(() => {
-      const stops = layout.playsThrough || player.isLesson ? [] : player.turningPoints;
+      const stops = layout.playsThrough || player.isLesson ? [] : player.stops;
       const passed = (player.ahead?.messages ?? []).filter(({ at_ns }) => from < at_ns && at_ns <= to);
       const unstopped = passed.filter((one) => !stops.some((stop) => stop.scene && covers(stop, one)));
       launch(unstopped, 0, FLIGHT_MS / Math.max(1, Math.sqrt(player.clock.speed)));

@@ -73,8 +73,7 @@ export class Sight {
   rank(node: number) {
     const it = this.voter(node);
     // The winner of an election leads the swarm only once a majority has its first entry.
-    const isElect =
-      it?.role === "leader" && this.player.turningPoint?.scene === "votes" && this.player.loop?.leader === null;
+    const isElect = it?.role === "leader" && this.player.stop?.scene === "votes" && this.player.loop?.leader === null;
     return it && `${texts.roles[isElect ? "candidate" : it.role]} · ${texts.term(it.term)}`;
   }
 }

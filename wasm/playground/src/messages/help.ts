@@ -5,7 +5,7 @@ export const en = {
   keysTitle: "Keys",
   keys: [
     ["Space", "play or pause"],
-    ["→, Enter", "go on to the next turning point or block"],
+    ["→, Enter", "go on to the next stop or block"],
     ["←", "go back"],
     [", .", "previous and next event"],
     ["Shift + ← →", "ten seconds"],

@@ -10,7 +10,7 @@
   import type { Player } from "../player.svelte";
   import { settled } from "../sim";
   import Remarks from "./Remarks.svelte";
-  import { pointAt, sentence } from "./sentences";
+  import { lastStop, sentence } from "./sentences";
   import Steps from "./Steps.svelte";
   import Timer from "./Timer.svelte";
   import "./narrator.css";
@@ -34,18 +34,18 @@
   let block = $derived(reader?.page.blocks[reader.next]);
   let isOpening = $derived(tour !== null && player.terminal.log.length === 0);
 
-  let point = $derived(experiment ? pointAt(player.turningPoints, player.now) : player.turningPoint);
-  /** The columns of an experiment that have this turning point. */
+  let stop = $derived(experiment ? lastStop(player.stops, player.now) : player.stop);
+  /** The columns of an experiment that have this stop. */
   let columns = $derived(
-    experiment?.columns.filter((one) => point && pointAt(one.turningPoints, point.at_ns)?.at_ns === point.at_ns) ?? [],
+    experiment?.columns.filter((one) => stop && lastStop(one.stops, stop.at_ns)?.at_ns === stop.at_ns) ?? [],
   );
   /** Each text once, with the names of its columns unless all have it. */
   let happened = $derived.by(() => {
-    if (!point) return [];
-    if (!experiment) return [{ player, message: point.headline, names: "" }];
+    if (!stop) return [];
+    if (!experiment) return [{ player, message: stop.headline, names: "" }];
     const said = columns.map((one) => ({
       player: one,
-      message: (pointAt(one.turningPoints, point.at_ns) ?? point).headline,
+      message: (lastStop(one.stops, stop.at_ns) ?? stop).headline,
     }));
     return said.flatMap((one) => {
       const own = said.filter(({ message }) => message.text === one.message.text);
@@ -57,7 +57,7 @@
   /** Whether the run has more to show before the next block of a page, or before an offer. */
   let hasMore = $derived(
     !(reader && (layout.playsThrough || player.terminal.log.length === 0) && (block || tour)) &&
-      (player.clock.nextPoint !== undefined || player.future?.complete === false),
+      (player.clock.nextStop !== undefined || player.future?.complete === false),
   );
   /** The words of the first minute about its next block. */
   let lead = $derived.by(() => {
@@ -84,8 +84,8 @@
     <div class="sentence">
       {#if isOpening}<Content nodes={lead} />{/if}
       <span class="happened" aria-live="polite">
-        {#if point && !isOpening}
-          <time>{clock(point.at_ns)}</time>
+        {#if stop && !isOpening}
+          <time>{clock(stop.at_ns)}</time>
           {#await headlinePart then { default: Headline }}
             {#each happened as { player, message, names } (message.text)}<span>
                 {#if names}<i>{names}:</i>{/if} <b><Headline {player} {message} /></b>

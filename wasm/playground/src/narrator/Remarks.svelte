@@ -27,7 +27,7 @@
     ),
   ]);
   let isWhole = $derived(isOpen || hasRoom);
-  let stop = $derived(player.turningPoint);
+  let stop = $derived(player.stop);
   /** A scene has the learner's eyes, so nothing else is said during it. */
   let scene = $derived(isWhole ? null : player.marked?.scene);
   let shown = $derived(notices.slice(0, isWhole ? COUNT_MAX : timer || player.marked ? 0 : 1));
@@ -39,9 +39,7 @@
   );
   /** The author's note on the step that has led here. It need not hold once the user has changed the run. */
   let note = $derived(
-    player.terminal.log.length > 0 || hasRoom
-      ? undefined
-      : noteAt(player.lines, player.turningPoints, player.frame?.now ?? 0),
+    player.terminal.log.length > 0 || hasRoom ? undefined : noteAt(player.lines, player.stops, player.frame?.now ?? 0),
   );
   let title = $derived(player.view?.title ?? "");
   let description = $derived(player.view?.description ?? "");

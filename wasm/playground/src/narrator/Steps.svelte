@@ -32,7 +32,7 @@
   }
 
   let { experiment } = $derived(player);
-  let { nextPoint } = $derived(player.clock);
+  let { nextStop } = $derived(player.clock);
   let tour = $derived(reader?.isTour ? reader : null);
   let block = $derived(reader?.page.blocks[reader.next]);
 
@@ -54,7 +54,7 @@
 
   let step = $derived.by((): Step => {
     const isOfferDue =
-      offer && (offer.isUrgent || layout.playsThrough || (!nextPoint && player.terminal.log.length === 0));
+      offer && (offer.isUrgent || layout.playsThrough || (!nextStop && player.terminal.log.length === 0));
     if ((hasMore && !isOfferDue) || (!reader && !proposal))
       return { label: t.narrator.next, act: () => player.clock.goOn() };
     if (reader?.asking?.isOpen) {
@@ -88,13 +88,13 @@
     else void act();
   }
 
-  /** Goes to the turning point before. At the start of a block, that takes the block back. */
+  /** Goes to the stop before. At the start of a block, that takes the block back. */
   export function goBack() {
     const run = reader?.runs.at(-1);
     const began = run && player.terminal.log[run.start]?.at;
     // Lines that were typed after a block would be lost with it.
     const isLast = run?.end === player.terminal.log.length;
-    if (run && isLast && began !== undefined && (player.clock.previousPoint?.at_ns ?? -1) <= began)
+    if (run && isLast && began !== undefined && (player.clock.previousStop?.at_ns ?? -1) <= began)
       void reader?.rewind(run.block);
     else player.clock.goBack();
   }

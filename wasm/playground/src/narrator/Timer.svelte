@@ -1,5 +1,5 @@
 <script lang="ts">
-  /** A wait of the swarm as a countdown. Its bar is full at the last turning point. */
+  /** A wait of the swarm as a countdown. Its bar is full at the last stop. */
   import type { RunningTimer } from "../core";
   import { t } from "../messages";
   import type { Player } from "../player.svelte";
@@ -7,7 +7,7 @@
   let { player, timer, label }: { player: Player; timer: RunningTimer; label: string } = $props();
 
   let left = $derived(Math.max(0, timer.until_ns - (player.frame?.now ?? 0)));
-  let whole = $derived(Math.max(1, timer.until_ns - (player.turningPoint?.at_ns ?? 0)));
+  let whole = $derived(Math.max(1, timer.until_ns - (player.stop?.at_ns ?? 0)));
 </script>
 
 <span class="wait" style:--part={(left / whole).toFixed(3)}>

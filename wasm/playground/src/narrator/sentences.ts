@@ -20,21 +20,21 @@ export const sentence = (message: Message) => `${capitalized(words(message.text,
 
 export const sentences = (messages: Message[]) => messages.map(sentence).join(" ");
 
-/** Returns the last turning point up to a moment. */
-export const pointAt = (points: NarratorStop[], now: number) => points.findLast((one) => one.at_ns <= now);
+/** Returns the last stop up to a moment. */
+export const lastStop = (stops: NarratorStop[], now: number) => stops.findLast((one) => one.at_ns <= now);
 
-/** A note stays for this long after its step. A later turning point is not taken for the effect of that step. */
+/** A note stays for this long after its step. A later stop is not taken for the effect of that step. */
 const NOTE_NS = 2e9;
 
-/** Returns the author's note for a moment: just after its step, or under the turning point that the step sets off. */
-export function noteAt(lines: Line[], points: NarratorStop[], now: number): Line | undefined {
+/** Returns the author's note for a moment: just after its step, or under the stop that the step sets off. */
+export function noteAt(lines: Line[], stops: NarratorStop[], now: number): Line | undefined {
   const note = lines.findLast(({ kind, at_ns }) => kind === "note" && at_ns <= now);
   if (!note) return undefined;
   // The scheduler's choice follows the step that calls for it at once.
-  const [point, later] = points.filter(
+  const [stop, later] = stops.filter(
     ({ at_ns, scene }) => scene !== "placement" && note.at_ns <= at_ns && at_ns <= now,
   );
-  const until = point?.at_ns ?? now;
+  const until = stop?.at_ns ?? now;
   const hasNextStep = lines.some(
     ({ kind, at_ns }) => (kind === "command" || kind === "fault") && note.at_ns < at_ns && at_ns <= until,
   );

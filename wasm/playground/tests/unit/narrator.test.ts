@@ -21,7 +21,7 @@ const NAMES = ["playground", "node-lost", "quorum-lost", "bad-image", "global-se
 
 const open = (name: string) =>
   new Console(readFileSync(new URL(`../../../../scenarios/${name}.yaml`, import.meta.url), "utf8"));
-const pointsOf = (swarm: Console) => (JSON.parse(swarm.narration()) as Narration).stops;
+const stopsOf = (swarm: Console) => (JSON.parse(swarm.narration()) as Narration).stops;
 
 /** What the page draws at a moment. */
 function cardsAt(swarm: Console, now: number) {
@@ -144,7 +144,7 @@ test.each(SEEDS)("the sentences agree with the cards (%i)", { timeout: 600_000 }
       swarm.typeLine(at(line, leading(view)?.name ?? null, ""));
     }
     swarm.standAtNs(swarm.nowNs + 40_000_000_000n);
-    for (const point of pointsOf(swarm)) {
+    for (const point of stopsOf(swarm)) {
       for (const now of [point.at_ns, point.at_ns + (1 + roll(5_000)) * 1e6]) {
         const cards = cardsAt(swarm, now);
         for (const message of [
@@ -176,7 +176,7 @@ test("the law refuses a sentence of another moment, and a countdown ends when it
   const after = cardsAt(swarm, 11e9);
   expect(before.situation.map((one) => agrees(one, after))).toEqual([false]);
   expect(
-    pointsOf(swarm)
+    stopsOf(swarm)
       .at(-1)
       ?.details.map((one) => agrees(one, before)),
   ).toEqual([false]);
@@ -189,7 +189,7 @@ test("a restart loop does not stop the clock for ever", () => {
   const swarm = open("playground");
   swarm.typeLine("docker service create -d --name loop nginx:typo");
   swarm.standAtNs(300_000_000_000n);
-  expect(pointsOf(swarm).at(-1)?.at_ns).toBeLessThan(30e9);
+  expect(stopsOf(swarm).at(-1)?.at_ns).toBeLessThan(30e9);
 });
 
 test("a leader that is demoted is not said to have become the leader", () => {
@@ -197,11 +197,11 @@ test("a leader that is demoted is not said to have become the leader", () => {
   swarm.standAtNs(8_644_000_000n);
   swarm.typeLine("docker node demote manager1");
   swarm.standAtNs(9_500_000_000n);
-  const said = sentences(pointsOf(swarm).flatMap((one) => one.details));
+  const said = sentences(stopsOf(swarm).flatMap((one) => one.details));
   expect(said.match(/\S+ became the leader/g)).toEqual(["manager2 became the leader"]);
 });
 
-test("a node that returns just after its timeout is down at the turning point that says so", () => {
+test("a node that returns just after its timeout is down at the stop that says so", () => {
   const swarm = open("playground");
   swarm.standAtNs(10_000_000_000n);
   swarm.typeLine("crash swarm-worker1");
@@ -209,7 +209,7 @@ test("a node that returns just after its timeout is down at the turning point th
   swarm.standAtNs(BigInt(timeout - 1.3e9));
   swarm.typeLine("recover swarm-worker1");
   swarm.standAtNs(40_000_000_000n);
-  const point = pointsOf(swarm).find(({ at_ns }) => at_ns >= timeout);
+  const point = stopsOf(swarm).find(({ at_ns }) => at_ns >= timeout);
   expect(cardsAt(swarm, point?.at_ns ?? 0).view.nodes[1]?.state).toBe("down");
 });
 
@@ -225,13 +225,13 @@ test.each([
 ])("a note of %s stays with its step (%d s)", (name, seconds, text) => {
   const swarm = open(name);
   swarm.standAtNs(BigInt(100e9));
-  expect(noteAt(JSON.parse(swarm.lines()) as Line[], pointsOf(swarm), seconds * 1e9)?.text ?? "").toMatch(text);
+  expect(noteAt(JSON.parse(swarm.lines()) as Line[], stopsOf(swarm), seconds * 1e9)?.text ?? "").toMatch(text);
 });
 
 test("tasks and their nodes are listed in the same order", () => {
   const swarm = open("bad-image");
   swarm.standAtNs(BigInt(60e9));
-  const point = pointsOf(swarm).find((one) => /going-back\.1, going-on\.1 started/.test(sentences(one.details)));
+  const point = stopsOf(swarm).find((one) => /going-back\.1, going-on\.1 started/.test(sentences(one.details)));
   const { tasks } = cardsAt(swarm, point?.at_ns ?? 0);
   const hosts = ["going-back.1", "going-on.1"].map((name) => tasks.find((one) => one.name === name && one.runs)?.host);
   expect(hosts).not.toEqual(hosts.toSorted());
@@ -243,15 +243,15 @@ test("a node is marked as down before its tasks find no other", () => {
   swarm.standAtNs(BigInt(22e9));
   swarm.typeLine("docker node update --availability drain worker2");
   swarm.standAtNs(BigInt(40e9));
-  const said = pointsOf(swarm).map((one) => sentences(one.details));
+  const said = stopsOf(swarm).map((one) => sentences(one.details));
   const index = said.findIndex((one) => one.includes("as down"));
   expect(said.slice(index, index + 2).join(" ")).toMatch(/^The managers marked worker1 as down.*no suitable node/);
 });
 
-test("the later outages of a restart loop are no turning points", () => {
+test("the later outages of a restart loop are no stops", () => {
   const swarm = open("bad-image");
   swarm.standAtNs(BigInt(400e9));
-  expect(pointsOf(swarm).filter(({ at_ns }) => at_ns > 200e9)).toEqual([]);
+  expect(stopsOf(swarm).filter(({ at_ns }) => at_ns > 200e9)).toEqual([]);
 });
 
 /** Returns the stops that follow some lines, which are typed 20 s apart. */
@@ -259,7 +259,7 @@ function stopsAfter(...lines: string[]) {
   const swarm = open("playground");
   swarm.standAtNs(BigInt(10e9));
   for (const line of lines) swarm.typeLine(`${line}; sleep 20`);
-  return pointsOf(swarm).filter(({ at_ns }) => at_ns >= 10e9);
+  return stopsOf(swarm).filter(({ at_ns }) => at_ns >= 10e9);
 }
 
 test("a promotion is called one, and loses no leader", () => {
@@ -278,13 +278,13 @@ test("the task that a rollback starts has the rollback among its causes", () => 
 test("a command that fails after an election says when it was typed", () => {
   const swarm = open("leader-lost");
   swarm.standAtNs(BigInt(32e9));
-  expect(pointsOf(swarm).at(-1)?.headline.text).toBe("`docker node ls`, typed on manager2 at 11s, reached no leader");
+  expect(stopsOf(swarm).at(-1)?.headline.text).toBe("`docker node ls`, typed on manager2 at 11s, reached no leader");
 });
 
 test.each(NAMES)("each headline of %s is one short sentence in both languages", (name) => {
   const swarm = open(name);
   swarm.standAtNs(BigInt(150e9));
-  for (const text of pointsOf(swarm).flatMap(({ headline }) => [headline.text, say(headline)])) {
+  for (const text of stopsOf(swarm).flatMap(({ headline }) => [headline.text, say(headline)])) {
     expect(text.split(" ").length, text).toBeLessThanOrEqual(18);
     expect(text).not.toMatch(/\. |still reports/);
   }
