@@ -1,4 +1,5 @@
-/** The lines that a fix changes in a file. */
+/** The lines that a fix changes in a file. The package `diff` finds them. */
+import { diffArrays } from "diff";
 
 export interface DiffLine {
   sign: "+" | "-" | " ";
@@ -10,30 +11,11 @@ export interface DiffLine {
 /** Returns the removed and the added lines, each group after the unchanged line above it. */
 export function diff(before: string, after: string): DiffLine[] {
   const [old = [], fixed = []] = [before, after].map((text) => text.split(/\r\n?|\n/));
-  // A fix changes few lines, so the table below only has to cover what lies between the equal ends.
-  let start = 0;
-  while (start < old.length && old[start] === fixed[start]) start += 1;
-  while (Math.min(old.length, fixed.length) > start && old.at(-1) === fixed.at(-1)) {
-    old.pop();
-    fixed.pop();
-  }
-  start = Math.max(0, start - 1);
-  const [a, b] = [old.slice(start), fixed.slice(start)];
-
-  const table = new Uint32Array((a.length + 1) * (b.length + 1));
-  const cell = (i: number, j: number) => i * (b.length + 1) + j;
-  /** Returns how many lines the texts have in common from these two on. */
-  const common = (i: number, j: number) => table[cell(i, j)] ?? 0;
-  for (let i = a.length - 1; i >= 0; i--)
-    for (let j = b.length - 1; j >= 0; j--)
-      table[cell(i, j)] = a[i] === b[j] ? common(i + 1, j + 1) + 1 : Math.max(common(i + 1, j), common(i, j + 1));
-
-  const all: DiffLine[] = [];
-  for (let i = 0, j = 0; i < a.length || j < b.length;) {
-    const sign = a[i] === b[j] ? " " : i < a.length && common(i + 1, j) === common(i, j) ? "-" : "+";
-    all.push({ sign, text: (sign === "-" ? a[i] : b[j]) ?? "", line: start + j + 1 });
-    if (sign !== "+") i += 1;
-    if (sign !== "-") j += 1;
-  }
+  let line = 1;
+  const all = diffArrays(old, fixed).flatMap(({ value, added, removed }) =>
+    value.map((text): DiffLine =>
+      removed ? { sign: "-", text, line } : { sign: added ? "+" : " ", text, line: line++ },
+    ),
+  );
   return all.filter(({ sign }, index) => sign !== " " || (all[index + 1]?.sign ?? " ") !== " ");
 }
