@@ -42,7 +42,7 @@ export class Clock {
 
   #played: Played;
   #last = 0;
-  /** Whether a stop at this very moment is still to be stopped at, as after a line that has caused it. */
+  /** Whether the clock has yet to halt for a stop at this very moment, as after a line that has caused it. */
   #isFresh = false;
   /** Until when it plays faster than the user has chosen, and what that was. */
   #haste: { until: number; speed: number } | null = null;
@@ -156,7 +156,7 @@ export class Clock {
     this.#haste = null;
   }
 
-  /** Returns how far the clock gets on its way to a moment, and stops it if that is a stop. */
+  /** Returns how far the clock gets on its way to a moment, and halts it at a stop. */
   #stopped(wanted: number, { stops, complete }: Ahead): number {
     const next = stops.find(({ at_ns }) => (this.#isFresh ? at_ns >= this.now : at_ns > this.now));
     const isLast = !next || next === stops.at(-1);

@@ -10,7 +10,7 @@ const button = (page: Page, name: string) => page.getByRole("button", { name, ex
 const narrator = (page: Page) => page.locator(".narrator");
 const moment = async (page: Page) => Number(await state(page).getAttribute("data-at"));
 
-test("a crash stops at each stop, with its cause, its marks and its countdown", async ({ page }) => {
+test("each stop of a crash has its cause, its marks and its countdown", async ({ page }) => {
   await open(page, "#playground@10");
   await button(page, "What to do with swarm-worker1").click();
   await expect(page.getByRole("menuitem", { name: /Cut its power/ })).toBeVisible();
