@@ -39,16 +39,20 @@ const STEPS: [&str; 13] = [
     "on: MANAGER, run: docker service update -d --force web",
 ];
 
+fn beginning(managers: usize, seed: u32) -> String {
+    format!(
+        "cluster: {{managers: {managers}, workers: 2}}\nseed: {seed}\nsteps:\n\
+         - {{at: 1s, run: docker service create -d --name web --replicas 3 --constraint node.hostname!=worker2 app}}\n"
+    )
+}
+
 prop_compose! {
     fn scenario()(
         managers in 1..6_usize,
         seed in any::<u32>(),
         steps in vec((0..STEPS.len(), 0..7_usize, 1..30_u64), 1..9),
     ) -> String {
-        let mut text = format!(
-            "cluster: {{managers: {managers}, workers: 2}}\nseed: {seed}\nsteps:\n\
-             - {{at: 1s, run: docker service create -d --name web --replicas 3 --constraint node.hostname!=worker2 app}}\n"
-        );
+        let mut text = beginning(managers, seed);
         let mut names: Vec<String> = (1..=managers).map(|it| format!("manager{it}")).collect();
         names.extend(["worker1", "worker2"].map(String::from));
         let mut at = 3;
@@ -132,7 +136,9 @@ fn assert_complete(run: &Simulation, drawn: &Narration) {
     // No task of these scenarios is in a restart loop.
     for (at, ..) in placements {
         assert!(
-            stop_at(at).is_some_and(|it| it.explained_task.is_some()),
+            stop_at(at).is_some_and(
+                |it| it.explained_task.is_some() || it.scene == Some(StopScene::Victory)
+            ),
             "no stop at {at}"
         );
     }
@@ -212,22 +218,45 @@ fn assert_pictured(replay: &mut Simulation, stop: &NarratorStop) {
     }
 }
 
+fn assert_drawn(text: &str) {
+    let (scenario, _) = ParsedScenario::parse(text).expect("a valid file");
+    let mut replay =
+        Simulation::start(&scenario, &RunOptions::default()).expect("a valid scenario");
+    let mut run = replay.fork();
+    run.run_until(SimTime::from_secs(330));
+    let drawn = narration(&run);
+    assert_complete(&run, &drawn);
+    assert_sent(replay.fork(), &drawn);
+    assert!(drawn.stops.is_sorted_by(|a, b| a.at_ns < b.from_ns));
+    for stop in &drawn.stops {
+        assert_pictured(&mut replay, stop);
+        let headline = stop.headline.to_string();
+        assert!(headline.split(' ').count() <= 18, "{headline}");
+    }
+}
+
 proptest! {
     #![proptest_config(cases(200))]
 
     #[test]
     fn the_picture_draws_what_the_managers_did(text in scenario()) {
-        let (scenario, _) = ParsedScenario::parse(&text).expect("a valid file");
-        let mut replay = Simulation::start(&scenario, &RunOptions::default()).expect("a valid scenario");
-        let mut run = replay.fork();
-        run.run_until(SimTime::from_secs(330));
-        let drawn = narration(&run);
-        assert_complete(&run, &drawn);
-        assert_sent(replay.fork(), &drawn);
-        prop_assert!(drawn.stops.is_sorted_by(|a, b| a.at_ns < b.from_ns));
-        for stop in &drawn.stops {
-            assert_pictured(&mut replay, stop);
-            prop_assert!(stop.headline.to_string().split(' ').count() <= 18, "{}", stop.headline);
-        }
+        assert_drawn(&text);
     }
+}
+
+#[test]
+fn a_leader_that_steps_down_at_once_has_its_victory() {
+    let steps = "- {at: 4s, partition: manager4}
+- {at: 16s, slow: 'manager1, worker1, 300ms'}
+- {at: 66s, heal: network}";
+    assert_drawn(&(beginning(5, 1_269_137_737) + steps));
+}
+
+#[test]
+fn a_task_that_waited_for_a_leader_flies_at_the_victory() {
+    let steps = "- {at: 4s, partition: manager4}
+- {at: 14s, slow: 'manager1, worker1, 300ms'}
+- {at: 29s, crash: manager1}
+- {at: 55s, heal: network}";
+    assert_drawn(&(beginning(5, 3_476_150_636) + steps));
 }

@@ -210,7 +210,7 @@ impl<'s> SwarmPast<'s> {
             }
             CauseEntry::Leader(None) => (Kind::LeaderLost, None),
             CauseEntry::Leader(node) => {
-                // Do not narrate an election for the first leader, which founded the swarm, or for one that is replaced
+                // A manager can also lead without a campaign. That is no news if it has founded the swarm, or is replaced
                 // at once.
                 let mut changes = self
                     .swarm
@@ -260,6 +260,11 @@ impl<'s> SwarmPast<'s> {
         };
         let candidate = campaign.candidate;
         events.push(event(campaign.at, NarratedKind::Campaigned, candidate));
+        events.extend(
+            campaign
+                .won_at
+                .map(|at| event(at, NarratedKind::Elected, candidate)),
+        );
         // A vote that arrives after the victory decides nothing.
         let votes = campaign.votes.iter();
         for vote in votes.filter(|it| campaign.won_at.is_none_or(|won_at| it.at <= won_at)) {

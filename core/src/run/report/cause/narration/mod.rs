@@ -64,7 +64,8 @@ pub struct NarratorStop {
     pub tasks: Vec<u32>,
     /// What the managers have just done, if it is more than a change of state.
     pub scene: Option<StopScene>,
-    /// The number of the task whose verdicts stand for the scheduler's decisions at this stop.
+    /// The number of the task whose verdicts stand for the scheduler's decisions at this stop. Only a placement has one: the
+    /// assignments that a leader makes at the moment of its victory cannot be explained.
     pub explained_task: Option<u32>,
     /// The votes of the candidates that the stop is about.
     pub tallies: Vec<VoteTally>,

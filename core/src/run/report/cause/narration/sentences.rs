@@ -64,7 +64,7 @@ impl<'s> StopWriter<'_, 's> {
         let tallies: Vec<_> = tallies.collect();
         let placed = events
             .iter()
-            .filter(|it| it.kind.scene() == Some(StopScene::Placement));
+            .filter(|it| scene == Some(StopScene::Placement) && it.kind.scene() == scene);
         let mut stop = NarratorStop {
             from_ns,
             at_ns,
