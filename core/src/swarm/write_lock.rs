@@ -101,6 +101,11 @@ impl Swarm {
         self.write_lock.is_free() && self.has_majority_at_hand()
     }
 
+    /// Returns the commits that the components have yet to react to, the oldest first.
+    pub(crate) fn unread_commits(&self) -> impl Iterator<Item = &Commit> {
+        self.write_lock.news.iter()
+    }
+
     fn has_majority_at_hand(&self) -> bool {
         let raft = &self.kernel.raft;
         raft.is_empty() || self.acting.is_some_and(|leader| raft.can_write(leader))

@@ -99,8 +99,13 @@ fn assert_complete(run: &Simulation, drawn: &Narration) {
                 step: RaftStep::Leads,
                 ..
             } => {
-                // A single manager leads without a campaign.
-                if let Some(&(asked_at, _)) = campaigns.iter().rfind(|it| it.1 == node.0) {
+                let is_deposed = run.records().iter().any(|it| {
+                    it.at == record.at && matches!(it.what, RecordKind::Raft { node: own, step: RaftStep::StepsDown, .. } if own == *node)
+                });
+                // A single manager leads without a campaign, and no picture has a leader that is deposed at the same moment.
+                if let Some(&(asked_at, _)) = campaigns.iter().rfind(|it| it.1 == node.0)
+                    && !is_deposed
+                {
                     let during = drawn
                         .stops
                         .iter()
@@ -245,7 +250,7 @@ proptest! {
 }
 
 #[test]
-fn a_leader_that_steps_down_at_once_has_its_victory() {
+fn the_votes_for_a_leader_that_is_deposed_at_once_are_drawn() {
     let steps = "- {at: 4s, partition: manager4}
 - {at: 16s, slow: 'manager1, worker1, 300ms'}
 - {at: 66s, heal: network}";
@@ -259,4 +264,12 @@ fn a_task_that_waited_for_a_leader_flies_at_the_victory() {
 - {at: 29s, crash: manager1}
 - {at: 55s, heal: network}";
     assert_drawn(&(beginning(5, 3_476_150_636) + steps));
+}
+
+#[test]
+fn a_placement_over_a_slow_link_has_its_verdicts() {
+    let steps = "- {at: 4s, slow: 'manager1, worker1, 300ms'}
+- {at: 5s, on: manager2, run: docker node promote worker1}
+- {at: 7s, partition: manager2}";
+    assert_drawn(&(beginning(2, 14_034_062) + steps));
 }

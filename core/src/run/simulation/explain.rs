@@ -66,15 +66,24 @@ impl Simulation {
     pub fn explain_next(mut self, task: TaskId, assigned_at: SimTime) -> Option<Explanation> {
         // Process single events until the task is placed.
         loop {
-            let before = self.swarm().clone();
+            let mut before = self.swarm().clone();
             if !self.step() {
                 return None;
             }
             let stored = self.swarm().kernel.store.task(task);
             if stored.is_some_and(|stored| stored.status.state >= TaskState::Assigned) {
+                let mut scheduler = before.leader.scheduler.take()?;
+                // Over slow links, an overdue round begins with the very commit from which the scheduler learns of the task.
+                for commit in before.unread_commits() {
+                    if scheduler.is_queued(task) {
+                        break;
+                    }
+                    for change in &commit.changes {
+                        scheduler.on_change(change, assigned_at);
+                    }
+                }
                 let mut context = before.kernel;
                 context.now = assigned_at;
-                let scheduler = before.leader.scheduler?;
                 return scheduler.explain(&context, task);
             }
             if self.moment().time > assigned_at {
