@@ -17,7 +17,7 @@ use crate::base::collections::VecDeque;
 use crate::base::ids::NodeId;
 use crate::state::context::Event;
 use crate::state::raft::{MemberId, Payload};
-use crate::state::store::Commit;
+use crate::state::store::{Change, Commit};
 
 /// Log entries with lower numbers belong to commands.
 const OWN_ENTRIES: u64 = 1 << 32;
@@ -101,9 +101,9 @@ impl Swarm {
         self.write_lock.is_free() && self.has_majority_at_hand()
     }
 
-    /// Returns the commits that the components have yet to react to, the oldest first.
-    pub(crate) fn unread_commits(&self) -> impl Iterator<Item = &Commit> {
-        self.write_lock.news.iter()
+    /// Returns the changes of the next commit that the components have yet to react to.
+    pub(crate) fn unread_changes(&self) -> &[Change] {
+        self.write_lock.news.front().map_or(&[], |it| &it.changes)
     }
 
     fn has_majority_at_hand(&self) -> bool {

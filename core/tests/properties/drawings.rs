@@ -273,3 +273,14 @@ fn a_placement_over_a_slow_link_has_its_verdicts() {
 - {at: 7s, partition: manager2}";
     assert_drawn(&(beginning(2, 14_034_062) + steps));
 }
+
+#[test]
+fn the_verdicts_know_the_commit_that_has_begun_their_round() {
+    let steps = "- {at: 21s, slow: 'manager1, worker1, 300ms'}
+- {at: 24s, run: docker service scale -d web=6}
+- {at: 31s, run: docker node promote worker1}
+- {at: 33s, run: docker service update -d --force web}
+- {at: 36s, crash: manager1}
+- {at: 41s, recover: manager1}";
+    assert_drawn(&(beginning(1, 492_839_990) + steps));
+}

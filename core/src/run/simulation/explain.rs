@@ -73,14 +73,9 @@ impl Simulation {
             let stored = self.swarm().kernel.store.task(task);
             if stored.is_some_and(|stored| stored.status.state >= TaskState::Assigned) {
                 let mut scheduler = before.leader.scheduler.take()?;
-                // Over slow links, an overdue round begins with the very commit from which the scheduler learns of the task.
-                for commit in before.unread_commits() {
-                    if scheduler.is_queued(task) {
-                        break;
-                    }
-                    for change in &commit.changes {
-                        scheduler.on_change(change, assigned_at);
-                    }
+                // Over slow links, commits wait for the scheduler, and an overdue round begins once it has read the first.
+                for change in before.unread_changes() {
+                    scheduler.on_change(change, assigned_at);
                 }
                 let mut context = before.kernel;
                 context.now = assigned_at;
