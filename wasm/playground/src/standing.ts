@@ -7,8 +7,10 @@ import { COMPLETE, isWanted, look, RUNNING, type Task } from "./tasks";
 export const isLost = (task: Task, node: NodeView) =>
   task.state === RUNNING ? node.dead_tasks.includes(task.id) : task.state < RUNNING && !node.is_up;
 
+type NodeLook = "ready" | "drain" | "pause" | "unknown" | "unsure" | "left" | "down";
+
 /** Returns the state that gives a node its colour, on its card and in a sentence. */
-export function nodeLook(node: NodeView, cuts: CutView[]) {
+export function nodeLook(node: NodeView, cuts: CutView[]): NodeLook {
   if (node.has_left) return "left";
   if (node.is_booting) return "unsure";
   if (!node.is_up || node.is_frozen || node.is_data_blocked || node.state === "down" || cutOff(cuts, node.id))
