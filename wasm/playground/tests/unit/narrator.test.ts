@@ -275,6 +275,15 @@ test("the task that a rollback starts has the rollback among its causes", () => 
   );
 });
 
+test("a rollback that is typed at a failure does not sound like its consequence", () => {
+  const swarm = open("playground");
+  swarm.standAtNs(BigInt(10e9));
+  swarm.typeLine("docker service update -d --image nginx:9.99 web-alb; sleep 5");
+  swarm.standAtNs(BigInt(stopsOf(swarm).find(({ headline }) => headline.text.includes("paused"))?.at_ns ?? 0));
+  swarm.typeLine("docker service rollback -d web-alb; sleep 5");
+  expect(stopsOf(swarm).map(({ headline }) => headline.text)).toContain("a rollback of web-alb began");
+});
+
 test("a command that fails after an election says when it was typed", () => {
   const swarm = open("leader-lost");
   swarm.standAtNs(BigInt(32e9));

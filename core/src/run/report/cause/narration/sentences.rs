@@ -10,6 +10,7 @@ use crate::base::collections::{BTreeSet, FlatSet, StableSort as _};
 use crate::base::ids::NodeId;
 use crate::docker::cli::print::natural;
 use crate::state::message::{CommandLine, Message, NAME_COUNT_MAX, cause, narration as message};
+use crate::swarm::cause_log::SpecEvent;
 
 /// The details of a stop have at most this many sentences.
 const SENTENCE_COUNT_MAX: usize = 3;
@@ -98,18 +99,29 @@ impl<'s> StopWriter<'_, 's> {
 
     /// Returns the clause of the most important events, joined with that of the next if the sentence stays short.
     fn headline(&self, groups: &[&[NarratedEvent<'s>]], tallies: &[VoteTally]) -> Message {
-        // The loss of data matters more than the start of the task that lacks it.
-        let is_loss =
-            |kind| matches!(kind, Kind::Chain(it) if self.chains[it].effect == EffectKind::Data);
-        let index = groups
-            .iter()
-            .position(|it| is_loss(it[0].kind))
-            .unwrap_or(0);
+        let index = groups.iter().position(|it| self.leads(&it[0])).unwrap_or(0);
         let first = self.clause(groups[index], tallies);
-        let second = groups.get(index + 1).map(|it| self.clause(it, tallies));
+        let second = groups
+            .get(index + 1)
+            .filter(|_| index == 0)
+            .map(|it| self.clause(it, tallies));
         let both = second.map(|it| message::both(first.clone(), it));
         both.filter(|it| word_count(&it.to_string()) <= WORD_COUNT_MAX)
             .unwrap_or(first)
+    }
+
+    /// Whether this event takes the headline from those that are sorted before it.
+    fn leads(&self, event: &NarratedEvent<'s>) -> bool {
+        match event.kind {
+            // The loss of data matters more than the start of the task that lacks it.
+            Kind::Chain(index) => self.chains[index].effect == EffectKind::Data,
+            // After a failure, a rollback that was typed would sound like an automatic one.
+            Kind::RollbackBegan => {
+                let mut changes = self.past.services.values().flat_map(|it| &it.specs);
+                changes.any(|it| it.at == event.at && it.event == SpecEvent::RolledBack)
+            }
+            _ => false,
+        }
     }
 
     /// Returns the short form of [`Self::sentence`].
