@@ -257,7 +257,13 @@ impl OutcomeRow {
             gap,
             cells: cells.collect(),
             cause: None,
-            is_as_created: groups().all(|it| it.fact().is_some_and(|it| it.is_as_created)),
+            // A run without a leader has no list of drained nodes, which is no change of them.
+            is_as_created: groups().all(|it| {
+                it.fact()
+                    .map_or(model.topic == FactTopic::Availability, |it| {
+                        it.is_as_created
+                    })
+            }),
             has_harm: groups()
                 .flat_map(RunGroup::facts)
                 .any(|it| it.harm.is_some()),
