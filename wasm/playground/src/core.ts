@@ -3618,7 +3618,7 @@ export interface NarratorStop {
   at_ns: SimTime;
   /** What has happened and why, the most important first. */
   details: Message[];
-  /** The number of the task whose verdicts stand for the scheduler's decisions at this stop. */
+  /** The number of the task whose verdicts stand for the scheduler's decisions at this stop. Only a placement has one: the assignments that a leader makes at the moment of its victory cannot be explained. */
   explained_task: number | null;
   /** The time of the first event that the stop covers. */
   from_ns: SimTime;
