@@ -3,6 +3,7 @@
  * alone, and the cards are then pinned: tasks that come and go change the letters, and move no node. The letters are as
  * large as lets everything be seen.
  */
+import { claimHeight } from "./height";
 import { isClear, pin, unpin } from "./pins";
 
 interface Size {
@@ -92,11 +93,18 @@ export class Sizes {
     this.#pinned = null;
     this.#arrange();
     if (this.#isNarrow.matches) return void this.#take(nodeCount > PLAIN_COUNT_MAX ? SMALLEST : PLAIN);
+    this.#claim(nodeCount);
     this.#fit(spareRows, SMALLEST);
     if (this.content.offsetHeight > this.stage.clientHeight) return;
     // Panes that open later take their room from a high picture.
     pin(this.map, Math.min(this.stage.clientHeight, this.#isWhole ? Infinity : innerHeight / 2), this.#isWhole);
     this.#pinned = this.#size;
+  }
+
+  /** Asks for the height with which a few cards can name their tasks. The cards must not be pinned. */
+  #claim(nodeCount: number) {
+    this.#take(LAST_NAMED);
+    claimHeight(() => (nodeCount > PLAIN_COUNT_MAX ? 0 : this.content.offsetHeight - this.stage.clientHeight));
   }
 
   /** Takes the largest size at which everything is seen, with room for so many more tasks on a card. */
@@ -121,7 +129,10 @@ export class Sizes {
   shrink(nodeCount: number): boolean {
     if (this.#isNarrow.matches || this.#fits(this.#size, 0)) return false;
     // The cards move only where that saves the names, or the last size.
-    if (this.#pinned !== null && (this.#size === SMALLEST || (this.#size === LAST_NAMED && this.#fitsLoosely()))) {
+    if (
+      this.#pinned !== null &&
+      (this.#size === SMALLEST || (this.#size === LAST_NAMED && this.#fitsLoosely(nodeCount)))
+    ) {
       this.place(nodeCount, 0);
       return false;
     }
@@ -140,9 +151,10 @@ export class Sizes {
     else this.#take(before);
   }
 
-  /** Whether the present size would fit if the cards could move. */
-  #fitsLoosely(): boolean {
+  /** Whether the names would fit if the cards could move. */
+  #fitsLoosely(nodeCount: number): boolean {
     const pinAgain = unpin(this.map);
+    this.#claim(nodeCount);
     const fits = this.content.offsetHeight <= this.stage.clientHeight;
     pinAgain();
     return fits;

@@ -59,7 +59,11 @@ export class Experiment {
       tooLarge: all.some((one) => one.tooLarge),
       lines: all.flatMap((one) => one.lines).sort((a, b) => a.at_ns - b.at_ns),
       series: [],
-      stops: all.flatMap((one) => one.stops).sort((a, b) => a.at_ns - b.at_ns),
+      // The columns have no wires, so only the end of an election is seen there.
+      stops: all
+        .flatMap((one) => one.stops)
+        .filter(({ scene }) => scene !== "campaign" && scene !== "votes")
+        .sort((a, b) => a.at_ns - b.at_ns),
       messages: [],
       pulse: [],
     };

@@ -1,4 +1,5 @@
 /** How large an experiment is drawn: all columns alike, and as large as lets everything be seen. */
+import { claimHeight, releaseHeight } from "../height";
 
 /** From the largest on: the scale of the tiles and of everything, and what is left out. */
 const SIZES = [
@@ -32,10 +33,13 @@ export function fit(board: HTMLElement): () => void {
   };
   const measure = () => {
     if (matchMedia("(max-width: 1000px)").matches) return take(NARROW);
-    const present = `${board.offsetWidth} ${board.offsetHeight}`;
-    if (room !== present) take(0);
-    room = present;
-    while (board.scrollHeight > board.clientHeight && size < SIZES.length - 1) take(size + 1);
+    claimHeight(() => {
+      const present = `${board.offsetWidth} ${board.offsetHeight}`;
+      if (room !== present) take(0);
+      room = present;
+      while (board.scrollHeight > board.clientHeight && size < SIZES.length - 1) take(size + 1);
+      return board.scrollHeight - board.clientHeight;
+    });
   };
   // An observer must not change what it observes.
   const observer = new ResizeObserver(() => {
@@ -47,5 +51,6 @@ export function fit(board: HTMLElement): () => void {
   return () => {
     cancelAnimationFrame(turn);
     observer.disconnect();
+    releaseHeight();
   };
 }

@@ -145,7 +145,7 @@
     border: 2px solid;
     border-radius: 1em;
     background: var(--raised);
-    font-size: max(var(--least), 0.8em);
+    font-size: max(12px, var(--least), 0.7em);
     font-weight: 600;
     line-height: 1.25;
     white-space: nowrap;

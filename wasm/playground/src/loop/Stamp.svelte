@@ -65,10 +65,13 @@
     font-weight: 600;
     line-height: 1.3;
   }
-  /* Assignments leave the leader at the bottom. */
-  .above span {
-    top: auto;
-    bottom: calc(100% - 0.5em);
+  /* Assignments leave the leader at the bottom. Above it, there is room for only one line. */
+  @media (min-width: 760.1px) {
+    .above span {
+      inset: auto auto calc(100% - 0.5em) 50%;
+      max-width: none;
+      translate: -50%;
+    }
   }
   :global(.card.card.lit:has(.stamp)) {
     outline: none;

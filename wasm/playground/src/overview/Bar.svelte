@@ -34,7 +34,7 @@
 <svelte:window {onkeydown} />
 
 {#if keys.length > 0 || overview.hasCapacity}
-  <div class="overview bar">
+  <div class="overview bar" class:short={!overview.hasCapacity}>
     {#if keys.length > 0}
       <label>
         <span class="muted">{texts.groupBy}</span>
@@ -76,6 +76,14 @@
     flex-wrap: wrap;
     align-items: baseline;
     gap: 0 1rem;
+  }
+  /* By itself, the select has room in the line above. */
+  @media (min-width: 1000.1px) {
+    :global(html:not(.whole, .embedded) .folded:not(.reading, .reviewing)) .short {
+      position: absolute;
+      top: 0.6rem;
+      left: 14rem;
+    }
   }
   label {
     white-space: nowrap;

@@ -2,6 +2,7 @@
   import type { NodeView } from "../core";
   import type { Player } from "../player.svelte";
   import { joinLine } from "../actions";
+  import { releaseHeight } from "../height";
   import { sharedLengths } from "../names";
   import { t } from "../messages";
   import type { Shown } from "../overview";
@@ -148,7 +149,7 @@
       const height = stage.parentElement?.offsetHeight ?? 0;
       if (room !== present || height > paneHeight * PANE_GROWTH) {
         sizes.place(nodes.length, spareRows());
-        [room, paneHeight] = [present, height];
+        [room, paneHeight] = [present, stage.parentElement?.offsetHeight ?? 0];
       }
       cancelAnimationFrame(turn);
       turn = requestAnimationFrame(shrink);
@@ -168,6 +169,7 @@
       clearTimeout(calm);
       cancelAnimationFrame(turn);
       observer.disconnect();
+      releaseHeight();
     };
   });
 </script>

@@ -253,4 +253,7 @@
   .acts .change:enabled {
     color: var(--accent);
   }
+  .rest > span + span::before {
+    content: "· ";
+  }
 </style>

@@ -373,6 +373,7 @@ test("a number is dragged, the answer and the picture follow, and undo takes the
   await expect(managers).toHaveCount(7);
   await page.mouse.up();
   await expect(answers(page).nth(1)).toContainText(/^✓\s+The quorum is kept/s);
+  await expect(answers(page).nth(1)).not.toContainText("drained");
   await expect.poll(() => kept(page)).toContain("managers=7");
   await button(page, "Undo").click();
   await expect(slider).toHaveValue("4");

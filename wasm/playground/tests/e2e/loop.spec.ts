@@ -126,6 +126,23 @@ test("the console leaves all tasks in view during a rollback", async ({ page }) 
   for (const task of await page.locator(".task .name").all()) await expect(task).toBeInViewport({ ratio: 1 });
 });
 
+test("a swarm that outgrows a low window keeps its tasks and their names in view", async ({ page }) => {
+  await open(page, "#playground@10");
+  for (const text of [
+    "docker-machine create third",
+    "join third",
+    "docker node update --label-add zone=a third; docker service create -d --name web --replicas 3 nginx",
+    "docker node promote swarm-worker1 swarm-worker2; sleep 10",
+    "docker service update -d --image nginx:9.99 web",
+  ])
+    await type(page, text);
+  await line(page).blur();
+  await goOnTo(page, /paused the update/);
+  await expect(page.locator(".doing")).toHaveCount(2);
+  await page.evaluate(() => scrollTo(0, 0));
+  for (const task of await page.locator(".task .name").all()) await expect(task).toBeInViewport({ ratio: 1 });
+});
+
 test("with 200 tasks on 30 nodes, old and new fill the cells, and no node moves", async ({ page }) => {
   await page.setViewportSize({ width: 1440, height: 900 });
   await open(page, "#playground@10");

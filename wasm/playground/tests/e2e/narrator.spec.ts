@@ -113,7 +113,7 @@ for (const [address, width, height, colorScheme] of [
     await page.emulateMedia({ colorScheme });
     await open(page, address);
     if (address.includes("what-if")) {
-      await expect(page.locator(".board .end")).toHaveText(/^\s*(Details|자세히)\s*$/);
+      await expect(page.locator(".board .large .scope")).toContainText("100");
       await expect(page.locator(".premise")).toBeVisible();
     }
     await expect(happened(page)).not.toBeEmpty();
@@ -228,8 +228,8 @@ test("letters go to the console, a notice of docker is not red, and a tie is cal
 test("a click on an outcome plays such a run", async ({ page }) => {
   await open(page, "#what-if-a-node-dies@0");
   for (const [name, running] of [
-    [/% stays up/, "1 of 1"],
-    [/% down for/, "0 of 1"],
+    [/% Nothing goes wrong/, "1 of 1"],
+    [/% web is down for/, "0 of 1"],
   ] as const) {
     const outcome = page.getByRole("button", { name }).first();
     await outcome.click();

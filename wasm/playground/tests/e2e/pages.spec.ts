@@ -190,7 +190,7 @@ ${sh("docker service create -d --name <service name> nginx\ndocker service ps <I
   await run(page, 1);
   await expect(block(page, 1)).toContainText("10.0.0.5:2377");
   await run(page, 1);
-  await press(page, /^Dissolve/);
+  await press(page, /^Dissolve/, 1);
   await run(page, 2);
   await expect(block(page, 2)).toContainText("joined a swarm as a worker");
   await run(page, 3, /^service-name/);
