@@ -29,6 +29,9 @@ await take("playground", "", async (page) => {
   await page.locator(".messages i").first().waitFor();
   await page.locator(".messages i").last().waitFor({ state: "detached" });
 });
+await take("playground-dark", "#traffic-update-without-health-check@41.3", (page) =>
+  page.emulateMedia({ colorScheme: "dark" }),
+);
 await take("page", "#page=course-day", async (page) => {
   const next = page.locator(".block.next");
   while (!(await next.innerText()).includes("service ps cache")) await press(page, next.locator(".go"));
@@ -37,7 +40,7 @@ await take("page", "#page=course-day", async (page) => {
   await page.getByRole("heading", { name: "A rolling update" }).evaluate((it) => it.scrollIntoView());
 });
 await take("experiment", "#what-if-two-managers-fail@60", (page) =>
-  page.locator(".answers[aria-busy=false]").waitFor(),
+  page.getByText("Over 100 runs").waitFor({ timeout: 120_000 }),
 );
 
 await browser.close();
