@@ -284,6 +284,13 @@ test("a rollback that is typed at a failure does not sound like its consequence"
   expect(stopsOf(swarm).map(({ headline }) => headline.text)).toContain("a rollback of web-alb began");
 });
 
+test("the turning points of the npm package have no assignments and no votes", () => {
+  const swarm = open("leader-lost");
+  swarm.standAtNs(BigInt(60e9));
+  expect(swarm.turningPoints()).toContain("narration.elected");
+  expect(swarm.turningPoints()).not.toMatch(/narration\.(assigned|campaigned|voted)/);
+});
+
 test("a command that fails after an election says when it was typed", () => {
   const swarm = open("leader-lost");
   swarm.standAtNs(BigInt(32e9));

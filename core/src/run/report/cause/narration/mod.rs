@@ -104,6 +104,10 @@ pub struct TurningPoint {
 
 /// Returns the narration of a run so far. That of a run without a trace is empty.
 pub fn narration(simulation: &Simulation) -> Narration {
+    narrate(simulation, |_| true)
+}
+
+fn narrate(simulation: &Simulation, is_meant: fn(NarratedKind<'_>) -> bool) -> Narration {
     let (swarm, records) = (simulation.swarm(), simulation.records());
     let mut past = SwarmPast::of(swarm);
     // Add the names of jobs, which `past` lacks because it names only services that can have an outage. A job's name is
@@ -123,6 +127,7 @@ pub fn narration(simulation: &Simulation) -> Narration {
         &PastCampaign::list(&swarm.causes),
     );
     let mut events = events::list(past, records, chains, campaigns);
+    events.retain(|it| is_meant(it.kind));
     let writer = StopWriter {
         past,
         chains,
@@ -140,15 +145,21 @@ pub fn narration(simulation: &Simulation) -> Narration {
     }
 }
 
-/// Returns the turning points of a run so far, in order of time: the details of each stop of its [`narration`].
+/// Returns the turning points of a run so far, in order of time. They are the stops of its [`narration`], without the
+/// assignments and the votes.
 pub fn turning_points(simulation: &Simulation) -> Vec<TurningPoint> {
+    use NarratedKind::{Assigned, Campaigned, Voted};
     let point = |stop: NarratorStop| TurningPoint {
         at_ns: stop.at_ns,
         sentences: stop.details,
         nodes: stop.nodes,
         tasks: stop.tasks,
     };
-    narration(simulation).stops.into_iter().map(point).collect()
+    let stops = narrate(simulation, |it| {
+        !matches!(it, Assigned | Campaigned | Voted { .. })
+    })
+    .stops;
+    stops.into_iter().map(point).collect()
 }
 
 /// Returns how many of the events belong to the first stop. The events of one moment are never divided.
