@@ -40,7 +40,6 @@
       color-mix(in srgb, var(--ink) 13%, transparent) 9px 11px
     );
   }
-  .compared,
   .candidate {
     --colour: var(--accent);
   }

@@ -253,7 +253,7 @@
   .acts .change:enabled {
     color: var(--accent);
   }
-  .rest > span + span::before {
+  .rest > span ~ span::before {
     content: "· ";
   }
 </style>
