@@ -3312,7 +3312,7 @@ export interface MessageArgs {
   /** The scheduler has given tasks their nodes.
    * @example the scheduler assigned the new {tasks?task|tasks} {tasks} to {nodes} */
   "narration.assigned": { tasks: string[]; nodes: string[] };
-  /** The same, for more tasks than a sentence can name.
+  /** The scheduler has assigned more tasks than a sentence can name.
    * @example the scheduler assigned {count} new tasks to {nodes} */
   "narration.assigned_many": { count: number; nodes: string[] };
   /** A headline with two clauses.

@@ -71,7 +71,7 @@ messages! {
     refused_vote(nodes: &[String], candidate: &str) = "{nodes} refused to vote for {candidate}";
     /// The scheduler has given tasks their nodes.
     assigned(tasks: &[String], nodes: &[String]) = "the scheduler assigned the new {tasks?task|tasks} {tasks} to {nodes}";
-    /// The same, for more tasks than a sentence can name.
+    /// The scheduler has assigned more tasks than a sentence can name.
     assigned_many(count: u64, nodes: &[String]) = "the scheduler assigned {count} new tasks to {nodes}";
 
     /// A headline with two clauses.

@@ -13,7 +13,7 @@ export interface Proposal extends Action {
 const FIRST_SERVICE = "docker service create --name web --replicas 3 --publish 8080:80 nginx";
 /** The fewest managers that survive the loss of one. */
 const MANAGER_COUNT = 3;
-/** A larger cluster is somebody's own design, and is not offered more managers. */
+/** The main button offers another manager only in a cluster with fewer nodes than this. */
 const NODE_COUNT_MAX = 20;
 
 function repair(view: View, canChange: boolean): Proposal | null {

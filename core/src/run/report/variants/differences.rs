@@ -52,7 +52,7 @@ impl VariantGroups {
         };
         let resized = subjects(|it| it.topic == FactTopic::Tasks && it.gap == OutcomeGap::Clear);
         let down = subjects(|it| it.topic == FactTopic::Outage && it.has_harm);
-        // Whoever varies the managers of a swarm that loses its leader asks about the quorum.
+        // State the quorum if the variants differ in their managers and a leader is lost.
         let asks_for_quorum = !subjects(|it| it.topic == FactTopic::Leader).is_empty()
             && !subjects(|it| it.topic == FactTopic::Managers && it.differs && it.is_as_created)
                 .is_empty();
