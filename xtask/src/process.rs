@@ -1,12 +1,25 @@
 //! Runs other programs.
 
+use std::cell::Cell;
 use std::ffi::OsStr;
 use std::io::{self, BufRead as _, BufReader, Read};
 use std::path::{Path, PathBuf};
 use std::process::{Command, ExitCode, ExitStatus, Output, Stdio};
 use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Duration;
 
 use anyhow::Context as _;
+use wait4::Wait4 as _;
+
+thread_local! {
+    /// The CPU time of the programs that this thread has run, with their children.
+    static CHILDREN_CPU_TIME: Cell<Duration> = const { Cell::new(Duration::ZERO) };
+}
+
+/// Returns the CPU time of this thread, and of the programs that it has started with [`run`].
+pub(crate) fn cpu_time() -> Duration {
+    cpu_time::ThreadTime::now().as_duration() + CHILDREN_CPU_TIME.get()
+}
 
 /// The root directory of the project.
 pub fn root() -> &'static Path {
@@ -132,8 +145,10 @@ fn output_of(command: &mut Command) -> io::Result<Output> {
     std::thread::scope(|scope| {
         let stderr = scope.spawn(|| stderr.map_or(Ok(Vec::new()), |it| read_lines(it, &last)));
         let stdout = stdout.map_or(Ok(Vec::new()), |it| read_lines(it, &last));
+        let ended = child.wait4()?;
+        CHILDREN_CPU_TIME.set(CHILDREN_CPU_TIME.get() + ended.rusage.utime + ended.rusage.stime);
         Ok(Output {
-            status: child.wait()?,
+            status: ended.status,
             stdout: stdout?,
             stderr: stderr.join().expect("reading does not panic")?,
         })

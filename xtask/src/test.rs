@@ -14,9 +14,9 @@ use std::process::ExitCode;
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-use crate::playground;
 use crate::test_build::TestBuild;
 use crate::wasm::{self, Toolchain};
+use crate::{playground, process};
 
 use changes::SourceHashes;
 use progress::StageProgress;
@@ -194,8 +194,10 @@ pub fn main(arguments: &Arguments) -> anyhow::Result<ExitCode> {
             ));
         }
         let (name, time) = (stage.name, seconds(start.elapsed()));
+        // Each stage has a thread of its own.
+        let cpu_time = seconds(process::cpu_time());
         progress.print(&match &result {
-            Ok(note) => format!("{name:<12} ok {time:>8}  {note}"),
+            Ok(note) => format!("{name:<12} ok {time:>8}, CPU {cpu_time:>8}  {note}"),
             Err(error) => format!("{name:<12} FAILED {time:>4}\n\n{error:#}\n"),
         });
         result.ok()
