@@ -7,16 +7,28 @@ use swarmlab_core::course;
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{RunOptions, Simulation};
 
-use crate::commands::example;
-use crate::{files, input, lessons};
+use crate::{args, examples, files, input, lessons};
+
+/// Returns the definition of the program with these completions.
+pub(crate) fn program() -> clap::Command {
+    args::program().mut_subcommands(|command| {
+        let (id, candidates) = match command.get_name() {
+            "example" => ("name", examples()),
+            "explain" => ("task", tasks()),
+            "learn" => ("lesson", lessons()),
+            _ => return command,
+        };
+        command.mut_arg(id, |argument| argument.add(candidates))
+    })
+}
 
 /// The examples.
-pub(crate) fn examples() -> ArgValueCandidates {
-    ArgValueCandidates::new(|| example::names().map(CompletionCandidate::new).collect())
+fn examples() -> ArgValueCandidates {
+    ArgValueCandidates::new(|| examples::names().map(CompletionCandidate::new).collect())
 }
 
 /// The built-in lessons with their titles.
-pub(crate) fn lessons() -> ArgValueCandidates {
+fn lessons() -> ArgValueCandidates {
     let candidate = |lesson: lessons::Named| {
         let title = course::title(lesson.exercise.source(), "en");
         CompletionCandidate::new(lesson.short_name()).help(Some(title.into()))
@@ -25,7 +37,7 @@ pub(crate) fn lessons() -> ArgValueCandidates {
 }
 
 /// The tasks at the end of the scenario that the command line names.
-pub(crate) fn tasks() -> ArgValueCandidates {
+fn tasks() -> ArgValueCandidates {
     ArgValueCandidates::new(|| {
         let files = std::env::args_os().skip(1);
         let mut scenarios = files.filter_map(|file| {

@@ -13,7 +13,7 @@ use swarmlab_core::import::{may_hold_secrets, shows_credentials};
 use swarmlab_core::scenario::ParsedScenario;
 
 use crate::claims;
-use crate::commands::example;
+use crate::examples;
 
 /// Reads a text file, or standard input for `-`.
 pub(crate) fn read(path: &Path) -> io::Result<String> {
@@ -311,7 +311,7 @@ pub(crate) fn target(path: &Path) -> PathBuf {
 pub(crate) fn explained(path: &Path, error: &io::Error) -> io::Error {
     let text = error.to_string();
     let text = text.split(" (os error").next().unwrap_or_default();
-    let tip = match path.to_str().filter(|name| example::find(name).is_some()) {
+    let tip = match path.to_str().filter(|name| examples::find(name).is_some()) {
         Some(name) => format!("; `swarmlab example {name}` prints a scenario of this name"),
         None => String::new(),
     };

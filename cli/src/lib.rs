@@ -13,6 +13,7 @@ mod cluster;
 mod commands;
 mod complete;
 mod docker;
+mod examples;
 mod exit_code;
 mod files;
 mod folders;
@@ -122,7 +123,7 @@ pub fn run(args: impl IntoIterator<Item = OsString>) -> u8 {
 /// Parses the arguments. `None` if they were a query of the shell or of docker, which is answered.
 fn parse(args: Vec<OsString>) -> Result<Option<Arguments>, clap::Error> {
     let directory = std::env::current_dir().ok();
-    if CompleteEnv::with_factory(args::program).try_complete(&args, directory.as_deref())? {
+    if CompleteEnv::with_factory(complete::program).try_complete(&args, directory.as_deref())? {
         return Ok(None);
     }
     if plugin::is_called(&args) {

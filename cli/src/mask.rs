@@ -9,7 +9,7 @@ use std::path::Path;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use swarmlab_core::explore::sweep::Variation;
-use swarmlab_core::report::mask::{KnownValues, ValueMask};
+use swarmlab_core::mask::{KnownValues, ValueMask};
 
 #[derive(Default)]
 struct CommandMask {

@@ -97,7 +97,7 @@ fn write_metadata() -> io::Result<()> {
 fn write_completions(words: &[OsString]) -> io::Result<()> {
     let directory = std::env::current_dir().ok();
     let candidates = clap_complete::engine::complete(
-        &mut Arguments::command(),
+        &mut crate::complete::program(),
         words.to_vec(),
         words.len().saturating_sub(1),
         directory.as_deref(),

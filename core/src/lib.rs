@@ -46,6 +46,9 @@ pub mod results {
     //! # Ok::<(), swarmlab_core::lab::Error>(())
     //! ```
 
+    pub use crate::availability::running::Availability;
+    pub use crate::availability::uptime::ServiceUptime;
+    pub use crate::cause::CauseChain;
     pub use crate::explore::ClientRemedy;
     pub use crate::explore::document::Extent;
     pub use crate::explore::findings::{CheckRemedy, Finding, WayOdds};
@@ -54,8 +57,6 @@ pub mod results {
     pub use crate::maintenance::Maintenance;
     pub use crate::message::Message;
     pub use crate::plan::DeploymentPlan;
-    pub use crate::report::availability::Availability;
-    pub use crate::report::cause::CauseChain;
     pub use crate::report::document::{Document, DocumentPart};
     pub use crate::report::finding::{FindingSeverity, RatedFinding};
     pub use crate::report::outcome::{Expected, UnplacedTasks, Update};
@@ -63,7 +64,6 @@ pub mod results {
     pub use crate::report::stalls::Stall;
     pub use crate::report::timeline::TimelineEntry;
     pub use crate::report::traffic::TrafficView;
-    pub use crate::report::uptime::ServiceUptime;
     pub use crate::report::verdict::{
         BugExposure, Certainty, CertaintyKind, DecidingRace, Odds, SnapshotDate,
     };
@@ -90,9 +90,9 @@ pub mod values {
     pub use crate::explore::batch::{BatchInput, Invalid};
     pub use crate::explore::sweep::Variation;
     pub use crate::kernel::Moment;
+    pub use crate::mask::ValueMask;
     pub use crate::message::AnyOf;
     pub use crate::report::accepted::AcceptedFindings;
-    pub use crate::report::mask::ValueMask;
     pub use crate::report::what_if::Cases;
     pub use crate::swarm::Swarm;
     pub use crate::time::SimTime;
@@ -108,7 +108,7 @@ pub use {
     base::{collections, diagnostic, escape, ids, kernel, rng, time, units, yaml},
     manager::{allocator, control, csi, dispatcher, orchestrator, scheduler},
     node::{agent, mesh, traffic},
-    run::{console, report},
+    run::{availability, cause, console, mask, report, view},
     state::{
         api, ca, chance, constraint, context, engine, engine::bugs as engine_bugs, message,
         network, raft, request_stats, store,

@@ -7,8 +7,8 @@ use serde::Serialize;
 use swarmlab_core::experiment::{Experiment, ExperimentResult};
 use swarmlab_core::explore::document::Extent;
 use swarmlab_core::lab::{Lose, SequenceFindings};
+use swarmlab_core::mask::{KnownValues, ValueMask};
 use swarmlab_core::report::document::{Document, DocumentPart};
-use swarmlab_core::report::mask::{KnownValues, ValueMask};
 use swarmlab_core::{lab, maintenance, plan, sizing};
 
 use crate::batch::{Values, variations};

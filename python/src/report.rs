@@ -4,8 +4,8 @@
 //! again with the mask, which hides the value only where it is quoted.
 
 use pyo3::prelude::*;
+use swarmlab_core::mask::ValueMask;
 use swarmlab_core::report::document::{self, Document};
-use swarmlab_core::report::mask::ValueMask;
 
 use crate::error;
 

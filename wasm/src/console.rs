@@ -1,11 +1,12 @@
 //! The console for browsers: the same as in `swarmlab shell`.
 
+use swarmlab_core::availability::running;
 use swarmlab_core::console::{self, CallerRequest};
-use swarmlab_core::report::incremental::IncrementalView;
-use swarmlab_core::report::{availability, timeline};
+use swarmlab_core::report::timeline;
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::shell;
 use swarmlab_core::simulation::Budget;
+use swarmlab_core::view::incremental::IncrementalView;
 use wasm_bindgen::prelude::*;
 
 use crate::play::text;
@@ -161,7 +162,7 @@ impl Console {
 
     /// The number of running tasks of each service over time: see `Simulation.availability`.
     pub fn availability(&self) -> String {
-        availability::json(self.console.simulation())
+        running::json(self.console.simulation())
     }
 }
 

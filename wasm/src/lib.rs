@@ -14,10 +14,11 @@ pub mod play;
 mod search;
 mod stories;
 
+use swarmlab_core::availability::running;
 use swarmlab_core::diagnostic::Diagnostics;
 use swarmlab_core::lab::Outcome;
 use swarmlab_core::report::why;
-use swarmlab_core::report::{availability, timeline, traffic};
+use swarmlab_core::report::{timeline, traffic};
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::scheduler::explain::text;
 use swarmlab_core::simulation::{self, Options};
@@ -107,7 +108,7 @@ impl Simulation {
     /// [{at_ns, running, desired}], uptime}`. Those numbers are Docker's; `uptime` has the outages and the tasks that
     /// could answer, as in the verdict of a run.
     pub fn availability(&self) -> String {
-        availability::json(&self.simulation)
+        running::json(&self.simulation)
     }
 
     /// The statistics of the clients' requests, as the JSON of an array of `{client, counts,

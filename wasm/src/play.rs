@@ -8,11 +8,12 @@ use serde_json::Value;
 use swarmlab_core::console::Ahead;
 use swarmlab_core::diagnostic::Diagnostics;
 use swarmlab_core::ids::TaskId;
-use swarmlab_core::report::incremental::IncrementalView;
-use swarmlab_core::report::{cause, json, mechanism, picture, reasons, requests, timeline, view};
+use swarmlab_core::report::{json, timeline};
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{RunOptions, Simulation};
 use swarmlab_core::time::SimTime;
+use swarmlab_core::view::incremental::IncrementalView;
+use swarmlab_core::view::{self, mechanism, narration, picture, reasons, requests};
 use wasm_bindgen::prelude::*;
 
 use crate::console::Console;
@@ -129,13 +130,13 @@ impl Console {
 
     /// The stops and the managers' messages so far: the JSON of a `Narration`.
     pub fn narration(&self) -> String {
-        text(&cause::narration(self.console.simulation()))
+        text(&narration::narration(self.console.simulation()))
     }
 
     /// The turning points so far: the JSON of an array of `TurningPoint`.
     #[wasm_bindgen(js_name = turningPoints)]
     pub fn turning_points(&self) -> String {
-        text(&cause::turning_points(self.console.simulation())[..])
+        text(&narration::turning_points(self.console.simulation())[..])
     }
 
     /// The requests of the current second, by client: the JSON of an array of `Requests`.

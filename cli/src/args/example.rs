@@ -2,8 +2,6 @@
 
 use clap::Args;
 
-use crate::complete;
-
 pub(super) const HELP: &str = "\
 Examples:
   swarmlab example
@@ -13,6 +11,6 @@ Examples:
 #[derive(Debug, Args)]
 pub(crate) struct Example {
     /// Name of the example; default: list all
-    #[arg(value_name = "NAME", add = complete::examples())]
+    #[arg(value_name = "NAME")]
     pub(crate) name: Option<String>,
 }

@@ -6,7 +6,6 @@ use clap::Args;
 use swarmlab_core::time::SimTime;
 
 use super::{ExplainFormat, Overrides, moment};
-use crate::complete;
 
 pub(super) const HELP: &str = "\
 Examples:
@@ -21,7 +20,7 @@ pub(crate) struct Explain {
     #[arg(value_name = "FILE")]
     pub(crate) file: PathBuf,
     /// Task name such as web.3, or a prefix of its ID
-    #[arg(value_name = "TASK", add = complete::tasks())]
+    #[arg(value_name = "TASK")]
     pub(crate) task: String,
     /// Time to explain; default: the end of the run
     #[arg(long, value_name = "TIME", value_parser = moment)]

@@ -4,8 +4,6 @@ use std::path::PathBuf;
 
 use clap::{Args, Subcommand, ValueEnum};
 
-use crate::complete;
-
 pub(super) const LEARN: &str = "\
 Examples:
   swarmlab learn                     list the lessons
@@ -62,7 +60,7 @@ pub(crate) struct LessonTest {
 #[derive(Debug, Args)]
 pub(crate) struct Learn {
     /// Name or file of the lesson; default: list them
-    #[arg(value_name = "LESSON", add = complete::lessons())]
+    #[arg(value_name = "LESSON")]
     pub(crate) lesson: Option<String>,
     /// Language of the texts, such as en or ko; default: from the locale
     #[arg(long, value_name = "CODE")]

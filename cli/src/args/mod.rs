@@ -58,7 +58,7 @@ pub(crate) use plan::Plan;
 pub(crate) use playground::Playground;
 pub(crate) use run::{Format, Live, Picture, Run, Show};
 pub(crate) use schema::{Schema, SchemaOf};
-pub(crate) use serve::Serve;
+pub(crate) use serve::{Serve, canonical_host};
 pub(crate) use shell::Shell;
 pub(crate) use size::Size;
 pub(crate) use sweep::{Sweep, SweepFormat};

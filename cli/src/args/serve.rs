@@ -1,9 +1,9 @@
 //! Arguments of `swarmlab serve`.
 
+use axum::http::uri::Authority;
 use clap::Args;
 
 use super::{Listen, Swarm};
-use crate::commands::serve::guard;
 
 pub(super) const HELP: &str = "\
 Examples:
@@ -37,8 +37,13 @@ pub(crate) struct Serve {
     pub(crate) allow_host: Vec<String>,
 }
 
+/// A host name as it is compared: in lower case, and without a port.
+pub(crate) fn canonical_host(authority: &Authority) -> String {
+    authority.host().trim_end_matches('.').to_ascii_lowercase()
+}
+
 fn host_name(text: &str) -> Result<String, String> {
-    let name = text.parse().map(|it| guard::name_of(&it));
+    let name = text.parse().map(|it| canonical_host(&it));
     name.map_err(|_| "expected a name such as docker.example.com".to_owned())
 }
 

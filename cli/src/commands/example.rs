@@ -1,4 +1,4 @@
-//! `swarmlab example`: the scenarios that are built into the program.
+//! `swarmlab example`: prints or lists the built-in scenarios.
 
 use std::io::{self, Write as _};
 
@@ -6,11 +6,9 @@ use swarmlab_core::diagnostic::nearest;
 use swarmlab_core::scenario::ParsedScenario;
 
 use crate::args::{Color, Example};
+use crate::examples::{find, names};
 use crate::exit_code::ExitCode;
 use crate::output::{self, complain};
-
-/// Names and texts, sorted by name.
-const SCENARIOS: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/scenarios.rs"));
 
 pub(crate) fn run(arguments: &Example) -> io::Result<ExitCode> {
     let Some(name) = &arguments.name else {
@@ -34,16 +32,6 @@ pub(crate) fn run(arguments: &Example) -> io::Result<ExitCode> {
         }
     }
     Ok(ExitCode::Ok)
-}
-
-/// The text of an example scenario.
-pub(crate) fn find(name: &str) -> Option<&'static str> {
-    let place = SCENARIOS.binary_search_by_key(&name, |(known, _)| known);
-    place.ok().map(|place| SCENARIOS[place].1)
-}
-
-pub(crate) fn names() -> impl Iterator<Item = &'static str> {
-    SCENARIOS.iter().map(|(name, _)| *name)
 }
 
 fn title(name: &str) -> String {

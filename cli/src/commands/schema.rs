@@ -41,14 +41,14 @@ pub fn derive_schemas() -> Vec<(&'static str, serde_json::Value)> {
     use swarmlab_core::sizing::Sizing;
     use swarmlab_core::{plan, scenario};
 
-    use super::{compare, experiment, run, sweep};
+    use super::{compare, run, sweep};
 
     vec![
         ("scenario", scenario::json_schema()),
-        ("run", schema::of::<run::Record<'_>>("swarmlab run")),
+        ("run", schema::of::<run::result::Record<'_>>("swarmlab run")),
         (
             "experiment",
-            schema::of::<experiment::Record<'_>>("swarmlab run, with variants"),
+            schema::of::<run::experiment::Record<'_>>("swarmlab run, with variants"),
         ),
         ("plan", plan::json_schema()),
         ("lint", schema::of::<LintReport>("swarmlab lint")),

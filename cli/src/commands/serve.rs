@@ -12,7 +12,7 @@ mod archive;
 mod attach;
 mod clock;
 mod exec;
-pub(crate) mod guard;
+mod guard;
 mod http;
 mod output;
 mod ports;

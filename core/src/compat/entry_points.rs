@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use crate::base::diagnostic::Diagnostics;
 use crate::base::time::SimTime;
+use crate::run::availability::running::AvailabilityWatch;
 use crate::run::console::Console;
-use crate::run::report::availability::AvailabilityWatch;
 use crate::run::report::outcome::Outcome;
 use crate::run::report::what_if::{self, Cases};
 use crate::run::scenario::{ParsedScenario, Question, Scenario, ScenarioText, Setting};

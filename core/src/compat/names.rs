@@ -214,9 +214,9 @@ pub(crate) mod in_run_console {
     pub use crate::run::console::{CallerRequest as Request, ExecOutput as Printed};
 }
 
-pub(crate) mod in_run_report_availability {
+pub(crate) mod in_run_availability_running {
     #[doc(hidden)]
-    pub use crate::run::report::availability::AvailabilityWatch as Watch;
+    pub use crate::run::availability::running::AvailabilityWatch as Watch;
 }
 
 pub(crate) mod in_run_report_document {
@@ -237,9 +237,9 @@ pub(crate) mod in_run_report_problems {
     pub use crate::run::report::problems::ProblemSeverity as Severity;
 }
 
-pub(crate) mod in_run_report_reasons {
+pub(crate) mod in_run_view_reasons {
     #[doc(hidden)]
-    pub use crate::run::report::reasons::PlacementReasons as Why;
+    pub use crate::run::view::reasons::PlacementReasons as Why;
 }
 
 pub(crate) mod in_run_report_rooms {
@@ -261,9 +261,9 @@ pub(crate) mod in_run_report_traffic {
     };
 }
 
-pub(crate) mod in_run_report_view {
+pub(crate) mod in_run_view_swarm {
     #[doc(hidden)]
-    pub use crate::run::report::view::PredecessorView as Predecessor;
+    pub use crate::run::view::PredecessorView as Predecessor;
 }
 
 pub(crate) mod in_run_report_what_if {
@@ -274,9 +274,21 @@ pub(crate) mod in_run_report_what_if {
 }
 
 pub(crate) mod in_run_report {
+    pub use crate::run::availability::{running as availability, uptime};
+    pub use crate::run::cause::life;
+    pub use crate::run::view::{incremental, mechanism, notices, picture, reasons, requests};
+    pub use crate::run::{mask, view};
+
+    #[doc(hidden)]
+    pub mod cause {
+        pub use crate::run::cause::{BlamedStep, CauseChain, CausePart, CauseTrigger, EffectKind};
+        pub use crate::run::report::finding::causes::of;
+        pub use crate::run::view::narration::{TurningPoint, turning_points};
+    }
+
     #[doc(hidden)]
     pub mod onlooker {
-        pub use crate::run::report::incremental::{IncrementalView as Onlooker, News};
+        pub use crate::run::view::incremental::{IncrementalView as Onlooker, News};
     }
 }
 

@@ -1,10 +1,15 @@
-//! One run: the scenario that describes it, the simulation that plays it, the reports about it, and the
+//! One run: the scenario that describes it, the simulation that plays it, what can be read from it, and the
 //! console in which it is typed line by line.
 //!
 //! May use: `base`, `shell`, `state`, `manager`, `node`, `swarm`, `docker`.
-//! Modules, each using only those before it: `scenario`, `simulation`, `report`, `console`.
+//! Modules, each using only those before it: `scenario`, `simulation`, `mask`, `availability`, `cause`, `report`, `view`,
+//! `console`.
 
+pub mod availability;
+pub mod cause;
 pub mod console;
+pub mod mask;
 pub mod report;
 pub mod scenario;
 pub mod simulation;
+pub mod view;

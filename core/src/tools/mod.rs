@@ -2,7 +2,7 @@
 //! for tests.
 //!
 //! May use: `base`, `shell`, `state`, `manager`, `node`, `swarm`, `docker`, `run`.
-//! Modules, each using only those before it: `rehearse`, `remedy`, `batch`, `sweep`, `compare`, `explore`,
+//! Modules, each using only those before it: `rehearse`, `remedy`, `batch`, `variants`, `sweep`, `compare`, `explore`,
 //! `experiment`, `plan`, `import`, `maintenance`, `sizing`, `project`,
 //! `lab`, `cases`, `course`, `pages`, `playground_schema`, `strategies`.
 
@@ -26,3 +26,4 @@ pub mod sizing;
 #[cfg(feature = "proptest")]
 pub mod strategies;
 pub mod sweep;
+pub(crate) mod variants;

@@ -3,10 +3,9 @@
 use schemars::generate::SchemaSettings;
 use serde_json::{Value, json};
 
-use crate::run::report::{
-    cause, document, incremental, mechanism, reasons, requests, timeline, view,
-};
+use crate::run::report::{document, timeline};
 use crate::run::scenario::Verb;
+use crate::run::view::{self, incremental, mechanism, narration, reasons, requests};
 use crate::state::message;
 use crate::tools::course::{self, author};
 use crate::tools::experiment;
@@ -47,8 +46,8 @@ pub fn json_schema() -> Value {
     generator.subschema_for::<pages::PageRepair>();
     generator.subschema_for::<ClientRemedy>();
     generator.subschema_for::<findings::CheckRemedy>();
-    generator.subschema_for::<cause::TurningPoint>();
-    generator.subschema_for::<cause::Narration>();
+    generator.subschema_for::<narration::TurningPoint>();
+    generator.subschema_for::<narration::Narration>();
     generator.subschema_for::<mechanism::ControlLoop>();
     generator.subschema_for::<project::ReportView>();
     generator.subschema_for::<project::StackMistake>();

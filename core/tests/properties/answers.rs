@@ -3,9 +3,9 @@
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::select;
+use swarmlab_core::cause::EffectKind;
 use swarmlab_core::context::RecordKind;
 use swarmlab_core::experiment::{Experiment, ExperimentResult, OutcomeGap};
-use swarmlab_core::report::cause::EffectKind;
 use swarmlab_core::report::finding::{FindingKind, FindingSeverity};
 use swarmlab_core::report::outcome::Outcome;
 use swarmlab_core::scenario::ParsedScenario;

@@ -6,9 +6,10 @@ use std::fmt::{self, Write as _};
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::{select, subsequence};
+use swarmlab_core::availability::uptime::{self, ServiceUptime};
+use swarmlab_core::cause::{CauseChain, EffectKind};
 use swarmlab_core::context::RecordKind;
-use swarmlab_core::report::cause::{self, CauseChain, EffectKind};
-use swarmlab_core::report::uptime::{self, ServiceUptime};
+use swarmlab_core::report::finding::causes;
 use swarmlab_core::request_stats::{Cause, Interval, RequestResult};
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{RunOptions, Simulation};
@@ -157,7 +158,7 @@ impl Story {
 
     /// Returns the chains of a run whose delays do not depend on which steps it has.
     fn chains(&self) -> Vec<CauseChain> {
-        cause::of(&self.play(
+        causes::of(&self.play(
             "choices: [{choice: loss-noticed, is: earliest}, {choice: unknown-down, is: earliest}]",
         ))
     }

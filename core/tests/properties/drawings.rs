@@ -11,15 +11,14 @@ use swarmlab_core::context::{RaftStep, RecordKind};
 use swarmlab_core::ids::{NodeId, TaskId};
 use swarmlab_core::model::{Availability, NodeState, TaskState};
 use swarmlab_core::raft::{Member, MemberId, Role};
-use swarmlab_core::report::cause::{
-    Narration, NarratorStop, StopScene, WireMessageKind as Kind, narration,
-};
-use swarmlab_core::report::mechanism::{ControlLoop, HeartbeatState, ReplicaSlotState};
-use swarmlab_core::report::reasons;
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{RunOptions, Simulation};
 use swarmlab_core::store::{Change, Delta};
 use swarmlab_core::time::SimTime;
+use swarmlab_core::view::mechanism::{ControlLoop, HeartbeatState, ReplicaSlotState};
+use swarmlab_core::view::narration;
+use swarmlab_core::view::narration::{Narration, NarratorStop, StopScene, WireMessageKind as Kind};
+use swarmlab_core::view::reasons;
 
 use crate::cases;
 

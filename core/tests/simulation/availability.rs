@@ -4,8 +4,8 @@ use std::fmt::Write as _;
 use std::time::Duration;
 
 use expect_test::{Expect, expect};
+use swarmlab_core::availability::running;
 use swarmlab_core::lab::Lab;
-use swarmlab_core::report::availability;
 
 /// Runs steps on a drained manager and three workers.
 fn check(rest: &str, until: u64, expected: &Expect) {
@@ -21,7 +21,7 @@ fn check(rest: &str, until: u64, expected: &Expect) {
     swarm.advance(Duration::from_secs(until));
     let run = swarm.simulation();
     let mut told = String::new();
-    for service in availability::of(run.records(), run.moment().time) {
+    for service in running::of(run.records(), run.moment().time) {
         let _ = writeln!(told, "{service}");
         for point in &service.series {
             let (running, desired) = (point.running, point.desired);

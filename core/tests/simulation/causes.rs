@@ -4,7 +4,8 @@ use std::fmt::Write as _;
 
 use expect_test::{Expect, expect};
 use swarmlab_core::lab::{Lab, Search, SequenceSearch};
-use swarmlab_core::report::{cause, why};
+use swarmlab_core::report::finding::causes;
+use swarmlab_core::report::why;
 use swarmlab_core::simulation::{Options, Simulation};
 
 use crate::simulation;
@@ -25,7 +26,7 @@ steps:
 
 fn check(rest: &str, expected: &Expect) {
     let mut told = String::new();
-    for chain in cause::of(&play(rest)) {
+    for chain in causes::of(&play(rest)) {
         let steps = chain.triggers.iter().flat_map(|it| &it.steps);
         let lines: Vec<u32> = steps.filter_map(|it| it.line).collect();
         let _ = writeln!(told, "lines {lines:?}: {chain}");
@@ -353,7 +354,7 @@ fn the_chain_of_a_counterexample_is_that_of_its_kept_scenario() {
     run.run_to_end();
     assert_eq!(
         story.cause.as_ref().map(ToString::to_string),
-        Some(cause::of(&run)[0].to_string())
+        Some(causes::of(&run)[0].to_string())
     );
 }
 

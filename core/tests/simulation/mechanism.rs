@@ -4,9 +4,9 @@ use std::fmt::Write as _;
 
 use expect_test::{Expect, expect};
 use swarmlab_core::console::Console;
-use swarmlab_core::report::mechanism::{self, Mechanism};
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::Budget;
+use swarmlab_core::view::mechanism::{self, Mechanism};
 
 /// Types lines, and describes the mechanism after each.
 fn check(cluster: &str, lines: &[&str], describe: fn(&Mechanism) -> String, expected: &Expect) {

@@ -9,9 +9,9 @@ use swarmlab_core::explore::sequences::{SequenceSearch, StoriesView, StorySearch
 use swarmlab_core::explore::summary::CauseView;
 use swarmlab_core::import::ImportView;
 use swarmlab_core::plan::{self, Deployment};
-use swarmlab_core::report::view;
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{Budget, RunOptions};
+use swarmlab_core::view;
 
 const INSPECTED: &str = include_str!("../../../docs/sample/inspect.jsonl");
 const NEXT: &str = include_str!("../../../docs/sample/next.yml");

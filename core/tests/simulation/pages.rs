@@ -5,11 +5,12 @@ use std::fmt::Write as _;
 use expect_test::expect;
 use swarmlab_core::console::{Ahead, Console};
 use swarmlab_core::model::TaskState;
-use swarmlab_core::report::incremental::{IncrementalView, News};
-use swarmlab_core::report::{notices, reasons, requests, view};
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::Budget;
 use swarmlab_core::time::{SECOND, SimTime};
+use swarmlab_core::view;
+use swarmlab_core::view::incremental::{IncrementalView, News};
+use swarmlab_core::view::{notices, reasons, requests};
 
 const SCENARIO: &str = "
 title: A page

@@ -1,9 +1,10 @@
 //! Behaviour that is by design but surprises operators is explained: cause, effect, solution.
 
 use expect_test::{Expect, expect};
-use swarmlab_core::report::{notices, stalls};
+use swarmlab_core::report::stalls;
 use swarmlab_core::simulation::Options;
 use swarmlab_core::time::SimTime;
+use swarmlab_core::view::notices;
 
 use crate::commands::typed;
 use crate::simulation;

@@ -3,8 +3,9 @@
 use std::fmt::Write as _;
 
 use expect_test::{Expect, expect};
+use swarmlab_core::cause::life;
 use swarmlab_core::lab::Lab;
-use swarmlab_core::report::{life, why};
+use swarmlab_core::report::why;
 use swarmlab_core::simulation::Options;
 
 use crate::simulation;

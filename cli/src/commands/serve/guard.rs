@@ -9,13 +9,15 @@ use axum::extract::Request;
 use axum::http::header::{HOST, ORIGIN};
 use axum::http::uri::{Authority, Uri};
 
+use crate::args::canonical_host;
+
 /// Why a request is refused, if it is. `own` is the address of `--listen`, and `allowed` are the names of `--allow-host`.
 pub(super) fn refusal(request: &Request, own: IpAddr, allowed: &[String]) -> Option<String> {
     let texts = |name| {
         let values = request.headers().get_all(name).iter();
         values.map(|value| String::from_utf8_lossy(value.as_bytes()).into_owned())
     };
-    let is_allowed = |it: &Authority| allowed.contains(&name_of(it));
+    let is_allowed = |it: &Authority| allowed.contains(&canonical_host(it));
     let mut port = None;
     for text in texts(HOST).chain(request.uri().authority().map(ToString::to_string)) {
         match text.parse() {
@@ -35,14 +37,9 @@ pub(super) fn refusal(request: &Request, own: IpAddr, allowed: &[String]) -> Opt
     })
 }
 
-/// A host name as it is compared: in lower case, and without a port.
-pub(crate) fn name_of(authority: &Authority) -> String {
-    authority.host().trim_end_matches('.').to_ascii_lowercase()
-}
-
 /// Whether no site can have a name. Clients that may talk to a socket call any engine `docker`.
 fn is_local(authority: &Authority, own: IpAddr) -> bool {
-    let name = name_of(authority);
+    let name = canonical_host(authority);
     let address = name.trim_matches(['[', ']']).parse::<IpAddr>();
     ["docker", "localhost"].contains(&name.as_str())
         || name.ends_with(".localhost")
@@ -51,7 +48,7 @@ fn is_local(authority: &Authority, own: IpAddr) -> bool {
 }
 
 fn message(header: &str, text: &str, authority: Option<&Authority>) -> String {
-    let remedy = authority.map(|it| format!("; `--allow-host {}` allows it", name_of(it)));
+    let remedy = authority.map(|it| format!("; `--allow-host {}` allows it", canonical_host(it)));
     format!(
         "swarmlab serve refuses the {header} {text}, which is not its own{}",
         remedy.unwrap_or_default()

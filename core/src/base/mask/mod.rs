@@ -15,7 +15,7 @@ use super::diagnostic::{Diagnostic, Span};
 /// Give it to a scenario with [`set_mask`](crate::scenario::ParsedScenario::set_mask).
 ///
 /// ```
-/// use swarmlab_core::report::mask::ValueMask;
+/// use swarmlab_core::mask::ValueMask;
 /// use swarmlab_core::scenario::ParsedScenario;
 ///
 /// let text = "

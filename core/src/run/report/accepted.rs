@@ -6,13 +6,13 @@
 use serde::Deserialize;
 
 use super::finding::{Acceptance, FindingKind, FindingSeverity, RatedFinding, SubjectKind};
-use super::mask::ValueMask;
 use super::verdict::Verdict;
 use crate::base::collections::FlatSet;
 use crate::base::diagnostic::Diagnostics;
 use crate::base::time::format_unix;
 use crate::base::yaml::{self, NewItem, YamlDocument};
 use crate::docker::cli::values::parse_date;
+use crate::run::mask::ValueMask;
 
 const BYTE_ORDER_MARK: char = '\u{feff}';
 const DAY_LENGTH: usize = "2027-03-01".len();

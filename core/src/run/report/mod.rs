@@ -1,47 +1,25 @@
-//! What a run shows: analyses and renderings of its state and its trace. None of them changes the run.
+//! The report of a run: what is wrong, whether it passes, and how that is written. Nothing here changes the run.
 //!
-//! `outcome` is the result of a run, with its `problems`. `finding` says what is wrong with its swarm, and `assumption`
-//! what can be taken for granted, `engine_bugs` what its versions get wrong, and `races` what chance has decided. `verdict` holds them,
-//! and decides the exit code of every command; `gate` lets findings
-//! pass if they are `accepted`, and `metrics` writes it for Prometheus.
+//! `outcome` is the result of a run, with its `problems` and its `traffic`. `finding` says what is wrong with its swarm,
+//! `engine_bugs` what its versions get wrong, and `races` what chance has decided. `verdict` holds them, and decides the
+//! exit code of every command. `accepted` lets findings pass, and `metrics` writes a verdict for Prometheus.
 //!
-//! `uptime` says when services were available, `availability` how many tasks Docker counted, and `cause` why.
-//!
-//! `variants` puts the outcomes of several runs side by side, and `brief` is the short report, in the order of `ranking`.
-//!
-//! `timeline` is for people, `json` for programs; `stalls` has what waits for ever, and `life` and `why` explain one task.
-//! `document` has a result as headings, tables and charts, and
-//! writes it in each format; `mask` keeps the values of variables out of what they quote.
-//! `view`, `finding_list`, `reasons`, `notices`, `mechanism` and `incremental` serve the page.
+//! `timeline` is for people, and `json` for programs. `stalls` has what waits for ever, and `why` explains one task.
+//! `document` has a result as headings, tables and charts, and writes it in each format.
 
 pub mod accepted;
-mod assumption;
-pub mod availability;
-pub(crate) mod brief;
-pub mod cause;
 pub(crate) mod certainty;
-pub(crate) mod command_name;
 pub mod document;
 mod engine_bugs;
 pub mod finding;
-mod finding_list;
-mod gate;
-pub mod incremental;
 pub mod json;
-pub mod life;
-pub mod mask;
-pub mod mechanism;
+mod masking;
 pub mod metrics;
-pub mod notices;
 pub mod outcome;
 pub mod outcome_document;
-pub mod picture;
 pub(crate) mod pitfalls;
 pub mod problems;
 mod races;
-pub(crate) mod ranking;
-pub mod reasons;
-pub mod requests;
 pub mod rooms;
 pub(crate) mod routes;
 #[cfg(feature = "schema")]
@@ -49,10 +27,7 @@ pub mod schema;
 pub mod stalls;
 pub mod timeline;
 pub mod traffic;
-pub mod uptime;
-pub(crate) mod variants;
 pub mod verdict;
-pub mod view;
 pub mod what_if;
 pub mod why;
 

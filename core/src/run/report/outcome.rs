@@ -2,18 +2,19 @@
 
 use serde::Serialize;
 
-use super::availability::{Availability, AvailabilityWatch};
-use super::cause::{CauseChain, ChainIndex, EffectKind};
+use super::finding::causes::ChainIndex;
 use super::finding::{FindingKind, RatedFinding, SwarmObserver};
 use super::problems::{self, Problem, ProblemSeverity};
 use super::stalls::{self, Stall};
 use super::traffic::{self, TrafficView};
-use super::uptime::{self, ServiceUptime};
 use crate::base::collections::{FlatMap, FlatSet};
 use crate::base::diagnostic::Diagnostics;
 use crate::base::kernel::Fingerprint;
 use crate::base::mask::ValueMask;
 use crate::base::time::SimTime;
+use crate::run::availability::running::{Availability, AvailabilityWatch};
+use crate::run::availability::uptime::{self, ServiceUptime};
+use crate::run::cause::{CauseChain, EffectKind};
 use crate::run::report::verdict::Verdict;
 use crate::run::scenario::ParsedScenario;
 use crate::run::scenario::{Expectation, Scenario, When};

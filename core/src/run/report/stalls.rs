@@ -14,13 +14,13 @@ use std::fmt::{self, Write as _};
 
 use serde::Serialize;
 
-use super::life::restart_policy;
 use super::pitfalls;
 use crate::base::collections::{FlatMap, FlatSet};
 use crate::base::ids::{NodeId, TaskId};
 use crate::manager::orchestrator::dirty::is_task_dirty;
 use crate::manager::orchestrator::restart::RestartSupervisor;
 use crate::manager::orchestrator::task::{node_meets, parse_constraints};
+use crate::run::cause::life::restart_policy;
 use crate::run::simulation::Simulation;
 use crate::state::message::{CommandLine, Message, UpdateKind, service};
 use crate::state::model::{
@@ -163,12 +163,12 @@ pub fn of_service(swarm: &Swarm, service: &Service) -> Vec<Stall> {
 }
 
 /// Returns a remedy that needs the managers, or else what has to come first if they have lost their quorum.
-pub(super) fn possible_remedy(swarm: &Swarm, remedy: Message) -> Message {
+pub(crate) fn possible_remedy(swarm: &Swarm, remedy: Message) -> Message {
     Quorum::lost(swarm).map_or(remedy, |_| service::restore_quorum())
 }
 
 /// Returns the word by which a docker command finds a node: its hostname, or its ID if another node has that name too.
-pub(super) fn node_reference(swarm: &Swarm, node: &Node) -> String {
+pub(crate) fn node_reference(swarm: &Swarm, node: &Node) -> String {
     let mut nodes = swarm.kernel.store.nodes();
     if nodes.any(|it| it.id != node.id && it.hostname() == node.hostname()) {
         swarm.kernel.ids.text(node.id)

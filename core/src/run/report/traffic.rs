@@ -61,7 +61,7 @@ pub struct RequestFailure {
     pub count: u64,
     /// Whether an update of the service has replaced tasks. The remedy then includes the update order.
     #[serde(skip)]
-    pub(super) is_updated: bool,
+    pub(crate) is_updated: bool,
 }
 
 impl RequestFailure {
@@ -213,7 +213,7 @@ pub struct Second {
 
 impl Latency {
     /// The percentiles of the histogram buckets in a record.
-    pub(super) fn of_buckets(buckets: &[(u16, u64)]) -> Self {
+    pub(crate) fn of_buckets(buckets: &[(u16, u64)]) -> Self {
         let mut latencies = Histogram::default();
         latencies.merge(buckets);
         Self::of(&latencies)
@@ -321,7 +321,7 @@ pub(super) fn describe(cause: Cause, count: u64) -> Message {
 }
 
 /// Whether an update has replaced tasks of the service that a client sends requests to.
-pub(super) fn is_updated(swarm: &Swarm, setup: &ClientSetup) -> bool {
+pub(crate) fn is_updated(swarm: &Swarm, setup: &ClientSetup) -> bool {
     let store = &swarm.kernel.store;
     let service = match &setup.target {
         TrafficTarget::Port { port, .. } => [setup.protocol, PortProtocol::Tcp, PortProtocol::Udp]

@@ -4,14 +4,15 @@ use std::fmt::{self, Write as _};
 
 use serde::Serialize;
 
-use super::cause::{self, CauseChain, EffectKind};
-use super::life::{self, Life};
+use super::finding::causes;
 use super::races::{self, DecidingRace};
 use super::stalls::{self, Stall, StallKind};
 use crate::base::collections::StableSort as _;
 use crate::base::diagnostic::nearest;
 use crate::base::time::SimTime;
 use crate::manager::scheduler::explain::{Explanation, text};
+use crate::run::cause::life::{self, Life};
+use crate::run::cause::{CauseChain, EffectKind};
 use crate::run::simulation::Simulation;
 
 /// The maximum number of task names in the error about an unknown one.
@@ -100,7 +101,7 @@ pub fn causes_of(simulation: &Simulation, task: &str) -> Vec<CauseChain> {
     let service = simulation
         .find_task(task)
         .and_then(|it| store.service(store.task(it.task)?.service_id?));
-    let mut causes = cause::of(simulation);
+    let mut causes = causes::of(simulation);
     causes.retain(|it| {
         !matches!(it.effect, EffectKind::Quorum | EffectKind::Command)
             && service.is_some_and(|own| own.name() == it.subject)

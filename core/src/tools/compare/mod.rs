@@ -25,15 +25,16 @@ pub use view::{ComparisonView, PartLine};
 use crate::base::diagnostic::Diagnostics;
 use crate::base::kernel::Fingerprint;
 use crate::base::time::SimTime;
+use crate::run::availability::running;
 use crate::run::report::outcome::Outcome;
 use crate::run::report::problems::Problem;
 use crate::run::report::timeline::{TimelineBuilder, TimelineEntry};
-use crate::run::report::variants::{ExperimentResult, OutcomeRow, VariantOutcome, variant_runs};
+use crate::run::report::traffic;
 use crate::run::report::verdict::Verdict;
-use crate::run::report::{availability, traffic};
 use crate::run::scenario::ParsedScenario;
 use crate::run::scenario::Scenario;
 use crate::run::simulation::{End, RunOptions, Simulation};
+use crate::tools::variants::{ExperimentResult, OutcomeRow, VariantOutcome, variant_runs};
 use alignment::Alignment;
 
 /// The version of the JSON format of a comparison.
@@ -136,7 +137,7 @@ struct ComparedRun<'s> {
     scenario: ParsedScenario,
     simulation: Simulation,
     timeline_builder: TimelineBuilder<'s>,
-    watch: availability::AvailabilityWatch,
+    watch: running::AvailabilityWatch,
     end: Option<End>,
 }
 
@@ -275,7 +276,7 @@ impl<'s> ComparedRun<'s> {
             simulation: Simulation::start(&scenario, &options)?,
             timeline_builder: TimelineBuilder::new(told).masked_by(scenario.mask.clone()),
             scenario,
-            watch: availability::AvailabilityWatch::without_series(),
+            watch: running::AvailabilityWatch::without_series(),
             end: None,
         })
     }

@@ -6,8 +6,8 @@ use super::Both;
 use crate::base::collections::{FlatSet, StableSort as _};
 use crate::base::units::Duration;
 use crate::docker::cli::print::natural;
-use crate::run::report::variants::{FactTopic, OutcomeCell, OutcomeGap, OutcomeRow};
 use crate::state::message::{Argument, Message, compare as message};
+use crate::tools::variants::{FactTopic, OutcomeCell, OutcomeGap, OutcomeRow};
 
 /// A difference between the results of two runs.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -37,7 +37,7 @@ pub(super) fn of(rows: &[OutcomeRow], clients: &FlatSet<&str>) -> (Vec<Differenc
         .filter_map(|row| {
             let subject = match (row.topic, row.subject.as_str()) {
                 (FactTopic::Requests, "") => clients.iter().next().filter(|_| has_totals_only)?,
-                (_, "") => crate::run::report::finding::SWARM,
+                (_, "") => crate::run::cause::SWARM,
                 (_, subject) => subject,
             };
             let (message, messages) = (

@@ -4,7 +4,7 @@ use crate::base::collections::FlatSet;
 use crate::base::diagnostic::{Code, Diagnostic, Diagnostics, Span};
 use crate::base::mask::ValueMask;
 use crate::base::time::{SimTime, format_duration};
-use crate::run::report::cause::EffectKind;
+use crate::run::cause::EffectKind;
 use crate::run::report::outcome::Outcome;
 use crate::run::report::problems::Problem;
 use crate::run::report::what_if::AMENDMENTS;

@@ -1,8 +1,8 @@
 //! Finds the services that count as up only because the simulation does not follow their `depends_on`.
 
 use crate::base::collections::{FlatMap, FlatSet};
+use crate::run::availability::uptime::ServiceUptime;
 use crate::run::report::finding::OUTAGE_MIN_NS;
-use crate::run::report::uptime::ServiceUptime;
 use crate::run::report::verdict::{Assumption, AssumptionKind};
 use crate::swarm::Swarm;
 

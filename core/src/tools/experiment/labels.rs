@@ -2,7 +2,7 @@
 
 use super::columns::ExperimentColumn;
 use crate::base::collections::FlatSet;
-use crate::run::report::command_name::shortened;
+use crate::run::cause::command_name::shortened;
 
 /// A longer name is replaced by a letter.
 const NAME_LENGTH_MAX: usize = 36;

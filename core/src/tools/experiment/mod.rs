@@ -34,8 +34,8 @@ pub use editor::{ExperimentEdit, ExperimentView, VariantView};
 pub use numbers::VariantNumber;
 
 #[doc(hidden)]
-pub use crate::run::report::variants::{BoardAnswer, BoardFact, BoardRun, ExperimentBoard};
-pub use crate::run::report::variants::{
+pub use crate::tools::variants::{BoardAnswer, BoardFact, BoardRun, ExperimentBoard};
+pub use crate::tools::variants::{
     CellOutcome, ExperimentResult, FactTopic, OutcomeCell, OutcomeFact, OutcomeGap, OutcomeRow,
     RunOutcome, RunPeriod, VariantOutcome,
 };

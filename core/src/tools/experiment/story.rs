@@ -2,7 +2,7 @@
 
 use crate::base::collections::FlatSet;
 use crate::base::time::{SECOND, SimTime, format_duration};
-use crate::run::report::command_name::shortened;
+use crate::run::cause::command_name::shortened;
 use crate::run::report::outcome::Outcome;
 use crate::run::scenario::{Action, NodeSetup, ParsedScenario, Step};
 use crate::run::simulation::Simulation;

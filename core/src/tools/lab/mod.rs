@@ -62,9 +62,10 @@ pub use crate::tools::explore::sequences::{Counterexample, SequenceFindings, Seq
 use crate::tools::plan::PlanOptions;
 pub use crate::tools::sizing::Lose;
 
+use crate::run::availability::running;
 use crate::run::report::document::Document;
 use crate::run::report::outcome_document::{self, Story};
-use crate::run::report::{availability, traffic};
+use crate::run::report::traffic;
 use crate::run::scenario::{Action, NodeSetup, OperationFilter, Step, When};
 use crate::run::simulation;
 use crate::run::simulation::{Budget, RunOptions};
@@ -310,7 +311,7 @@ impl Lab {
         let scenario = session.script();
         let simulation = session.simulation();
         let now = simulation.moment().time;
-        let services = availability::of(simulation.records(), now);
+        let services = running::of(simulation.records(), now);
         let traffic = traffic::of(simulation);
         let mut outcome = Outcome::of(scenario, simulation, end, services, traffic);
         // A rejected command fails a lab, as it fails `swarmlab run --strict`.

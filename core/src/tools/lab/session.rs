@@ -12,11 +12,12 @@ use crate::base::ids::TaskId;
 use crate::base::time::SimTime;
 use crate::docker::cli::print::natural;
 use crate::run::console::Console;
+use crate::run::report::problems;
 use crate::run::report::timeline::{self, TimelineEntry};
 use crate::run::report::why::{self, Why, WhyWithCauses};
-use crate::run::report::{picture, problems};
 use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::{FailedLine, Simulation};
+use crate::run::view::picture;
 use crate::state::model::{SlotKey, TaskState};
 use crate::tools::explore::sequences::StoryStep;
 

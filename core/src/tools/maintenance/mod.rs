@@ -26,7 +26,7 @@ use crate::base::collections::FlatSet;
 use crate::base::diagnostic::Diagnostics;
 use crate::base::ids::ServiceId;
 use crate::base::time::{MINUTE, SimTime};
-use crate::run::report::availability::{self, AvailabilityWatch};
+use crate::run::availability::running::{self, AvailabilityWatch};
 use crate::run::report::routes::RouteResult;
 use crate::run::report::verdict::Verdict;
 use crate::run::scenario::{Expectation, ParsedScenario};
@@ -97,7 +97,7 @@ pub struct Maintenance {
     /// The services that lack tasks after the last node is done, unless they lacked as many before the maintenance.
     pub short: Vec<Shortfall>,
     /// The running tasks of each service over time, as Docker counts them. `verdict.uptime` has the available ones.
-    pub services: Vec<availability::Availability>,
+    pub services: Vec<running::Availability>,
     /// Whether the maintenance passes, with its findings and assumptions.
     pub verdict: Verdict,
     #[serde(skip)]

@@ -9,9 +9,9 @@ use super::{
 };
 use crate::base::ids::NodeId;
 use crate::base::time::SimTime;
-use crate::run::report::availability::AvailabilityWatch;
+use crate::run::availability::running::AvailabilityWatch;
+use crate::run::availability::uptime::{self, ServiceUptime};
 use crate::run::report::finding::{ServiceTrouble, SwarmFinding, SwarmObserver};
-use crate::run::report::uptime::{self, ServiceUptime};
 use crate::run::report::verdict::Verdict;
 use crate::run::scenario::Action;
 use crate::run::simulation::{RunLimit, Simulation};

@@ -56,7 +56,7 @@ pub use step::PageStep;
 use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _};
 use crate::base::diagnostic::nearest;
 use crate::run::console::course_beginning;
-use crate::run::report::mask::KnownValues;
+use crate::run::mask::KnownValues;
 use crate::run::scenario::ParsedScenario;
 use crate::state::message::{Message, page};
 use crate::state::model::NodeRole;

@@ -1,6 +1,6 @@
 //! Hides secret values in a plan before it is rendered, because plans are posted on pull requests.
 //!
-//! The [mask of all reports](crate::run::report::mask) takes out the values that it knows. The fields that a
+//! The [mask of all reports](crate::run::mask) takes out the values that it knows. The fields that a
 //! deployment changes need more, because a CI job without secrets does not know the values that were
 //! deployed. So an old word is shown only if the new stack files have it literally.
 
@@ -11,7 +11,7 @@ use crate::base::collections::StableSort as _;
 use crate::base::credentials::{self, MASK, TextKind};
 use crate::docker::cli::stack::LABEL_NAMESPACE;
 use crate::docker::compose::LABEL_IMAGE;
-use crate::run::report::mask::{KnownValues, StackWords, ValueMask, is_apart};
+use crate::run::mask::{KnownValues, StackWords, ValueMask, is_apart};
 use crate::run::scenario::Scenario;
 use crate::state::context::Context;
 

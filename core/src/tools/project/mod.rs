@@ -28,7 +28,7 @@ use crate::base::diagnostic::Diagnostics;
 use crate::base::time::SimTime;
 use crate::base::time::{MINUTE, SECOND};
 use crate::docker::compose::{self, FileUse};
-use crate::run::report::mask::KnownValues;
+use crate::run::mask::KnownValues;
 use crate::run::report::verdict::{Assumption, AssumptionKind, Verdict};
 use crate::run::scenario::{NodeSetup, ParsedScenario};
 use crate::run::simulation::RunOptions;

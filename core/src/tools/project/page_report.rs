@@ -7,7 +7,7 @@ use serde::Serialize;
 use super::{ProjectFile, StackProject, is_stack_file};
 use crate::base::collections::{BTreeMap, FlatMap, StableSort as _};
 use crate::docker::compose::{self, Purpose};
-use crate::run::report::cause::CauseChain;
+use crate::run::cause::CauseChain;
 use crate::run::report::finding::RatedFinding;
 use crate::run::report::verdict::Verdict;
 use crate::run::scenario::ParsedScenario;

@@ -8,10 +8,10 @@ use super::{Summary, Sweep, Variation};
 use crate::base::collections::CollectTree as _;
 use crate::base::mask::ValueMask;
 use crate::run::report::outcome::Outcome;
-use crate::run::report::variants::VariantOutcome;
 use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::{Budget, Prepared};
 use crate::tools::batch::{Batch, BatchIds, BatchInput, Header, Invalid, from_line, to_line};
+use crate::tools::variants::VariantOutcome;
 
 /// The runs of a sweep: variant by variant, seed by seed.
 #[derive(Clone, Debug)]

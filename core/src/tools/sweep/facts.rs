@@ -10,8 +10,8 @@ use super::summary::Took;
 use crate::base::collections::FlatMap;
 use crate::base::time::briefly;
 use crate::base::units::Duration;
-use crate::run::report::variants::{FactTopic, OutcomeFact};
 use crate::state::message::{Message, compare, experiment};
+use crate::tools::variants::{FactTopic, OutcomeFact};
 
 /// A `FactPool` is cleared when it has this many keys, so that lookups stay fast.
 const POOL_COUNT_MAX: usize = 10_000;

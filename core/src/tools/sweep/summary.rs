@@ -8,9 +8,9 @@ use super::measure::distinct;
 use crate::run::report::finding::{FindingKind, FindingSeverity};
 use crate::run::report::outcome::Outcome;
 use crate::run::report::stalls::StallKind;
-use crate::run::report::variants::VariantOutcome;
 use crate::run::report::verdict::Assumption;
 use crate::run::simulation::End;
+use crate::tools::variants::VariantOutcome;
 
 /// The results of one run that a sweep keeps for its table and its CSV.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -7,7 +7,7 @@ use super::verdict::shown;
 use super::{Summary, Sweep};
 use crate::run::report::document::{DocumentPart, ListItem, write_parts};
 use crate::run::report::finding::FindingKind;
-use crate::run::report::variants::{OutcomeGap, OutcomeRow, VariantRuns, table, titled};
+use crate::tools::variants::{OutcomeGap, OutcomeRow, VariantRuns, table, titled};
 
 /// The maximum number of variants whose worst outcome is given as an example.
 const ANSWER_COUNT_MAX: usize = 3;

@@ -9,7 +9,7 @@ use serde_json::Value;
 
 use super::measure::distinct;
 use crate::base::units::decimal_text;
-use crate::run::report::mask::KnownValues;
+use crate::run::mask::KnownValues;
 use crate::run::scenario::Setting;
 
 /// The maximum number of values in the ranges of a parameter.

@@ -6,7 +6,7 @@ use super::{Summary, Sweep, Variation};
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::run::report::document::{DocumentPart, ListItem};
 use crate::run::report::finding::FindingKind;
-use crate::run::report::variants::titled;
+use crate::tools::variants::titled;
 
 /// States a finding as a sentence. It has no details, because a [`Summary`] keeps only the finding's kind, its severity
 /// and the name of what it is about.

@@ -4,8 +4,8 @@ use std::fmt::Write as _;
 
 use crate::base::escape;
 use crate::base::time::{SECOND, SimTime, format_duration};
-use crate::run::report::availability::{Availability, Point};
-use crate::run::report::uptime::ServiceUptime;
+use crate::run::availability::running::{Availability, Point};
+use crate::run::availability::uptime::ServiceUptime;
 
 /// Running and wanted tasks of services over time.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -5,7 +5,7 @@ use proptest::prelude::*;
 
 use super::*;
 use crate::base::time::{SECOND, SimTime};
-use crate::run::report::availability::Point;
+use crate::run::availability::running::Point;
 
 fn example() -> Document {
     let mut table = Table::new(&["node", "#tasks"]);

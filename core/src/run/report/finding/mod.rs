@@ -5,6 +5,7 @@
 //! gives it.
 
 mod advice;
+pub mod causes;
 mod kind;
 mod observer;
 mod review;
@@ -26,13 +27,10 @@ pub use severity::FindingSeverity;
 pub(crate) use severity::OUTAGE_MIN_NS;
 pub(crate) use trouble::ServiceTrouble;
 
-use super::cause::CauseChain;
 use super::document::FileLocation;
 use crate::base::time::SimTime;
+use crate::run::cause::{CauseChain, SWARM};
 use crate::state::message::Message;
-
-/// The name that stands in place of a service or node in a finding about the whole swarm.
-pub(crate) const SWARM: &str = "swarm";
 
 /// What a finding is about, under the name that the user has given it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]

@@ -5,7 +5,7 @@ use crate::base::collections::StableSort as _;
 use crate::base::ids::{NodeId, ServiceId};
 use crate::base::time::{SimTime, briefly};
 use crate::base::units::Duration;
-use crate::run::report::uptime::ServiceOutage;
+use crate::run::availability::uptime::ServiceOutage;
 use crate::run::simulation::Simulation;
 use crate::state::message::{Message, cause, check, cluster, finding as message};
 use crate::state::model::{Service, UpdateOrder};

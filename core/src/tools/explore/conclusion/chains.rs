@@ -3,7 +3,8 @@
 
 use super::report::Extent;
 use crate::base::collections::FlatMap;
-use crate::run::report::cause::{self, CauseChain, EffectKind, explain_findings};
+use crate::run::cause::{CauseChain, EffectKind};
+use crate::run::report::finding::causes::{self, explain_findings};
 use crate::run::report::finding::{FindingKind, RatedFinding, SwarmFinding};
 use crate::run::report::routes::RouteResult;
 use crate::run::report::traffic;
@@ -153,7 +154,7 @@ impl MonitoredRequirement {
                 it.from_ns <= at && (!it.is_over || at < it.from_ns + it.lasting_ns)
             }),
         };
-        let mut chains = cause::since(run, self.from).into_iter();
+        let mut chains = causes::since(run, self.from).into_iter();
         chains.find(|it| {
             effects.contains(&it.effect)
                 && self.services().contains(&it.subject.as_str())

@@ -7,7 +7,7 @@ use serde::Serialize;
 use super::remarks;
 use crate::base::collections::{BTreeMap, CollectTree as _, StableSort as _};
 use crate::base::time::{SECOND, SimTime, briefly, format_duration};
-use crate::run::report::cause::CauseChain;
+use crate::run::cause::CauseChain;
 use crate::run::report::verdict::{Odds, Verdict};
 use crate::run::scenario::{Expectation, Operation, ParsedScenario, Scenario, When};
 use crate::run::simulation::{Budget, RunLimit, RunOptions, Simulation};

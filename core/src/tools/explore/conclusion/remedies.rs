@@ -3,8 +3,8 @@
 use super::{ReportRequest, ReviewedInput};
 use crate::base::time::{SECOND, SimTime};
 use crate::run::report::finding::{Advice, FindingKind, RatedFinding, SwarmObserver};
-use crate::run::report::ranking::WORST_COUNT;
 use crate::run::report::verdict::Verdict;
+use crate::run::report::verdict::ranking::WORST_COUNT;
 use crate::run::scenario::{ParsedScenario, Step, When};
 use crate::run::simulation::{Budget, End, ExpectationOutcome, RunOptions, Simulation};
 use crate::swarm::Swarm;

@@ -17,7 +17,7 @@ use crate::base::diagnostic::{Diagnostics, Span};
 use crate::base::time::{SimTime, briefly};
 use crate::base::units::Duration;
 use crate::base::yaml::ScalarPlace;
-use crate::run::report::availability::{Availability, Point};
+use crate::run::availability::running::{Availability, Point};
 use crate::run::report::finding::{
     FindingKind, RatedFinding, SwarmFinding, SwarmObserver, outage_remedy,
 };

@@ -5,8 +5,8 @@ use serde::Serialize;
 
 use super::findings::SequenceFindings;
 use crate::base::time::{MINUTE, SimTime};
+use crate::run::mask::ValueMask;
 use crate::run::report::finding::{Advice, RatedFinding, trial_lines};
-use crate::run::report::mask::ValueMask;
 use crate::run::report::verdict::{Certainty, Verdict};
 use crate::run::scenario::{Operation, OperationKind, ParsedScenario};
 use crate::run::simulation::{Budget, RunOptions};

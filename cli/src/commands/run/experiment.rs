@@ -1,0 +1,172 @@
+//! `swarmlab run` with variants: those of the file, of `--vary`, or of `--what-if`.
+
+use std::borrow::Cow;
+use std::io;
+
+use serde::Serialize;
+use swarmlab_core::experiment::{Experiment, ExperimentResult};
+use swarmlab_core::explore::sweep::Variation;
+use swarmlab_core::report::json::SCHEMA_VERSION;
+
+use super::source::RunInput;
+use crate::args::{Color, Live, ReportFormat, Run};
+use crate::exit_code::ExitCode;
+use crate::output::{SafeStdout, complain};
+use crate::{input, many, mask, report};
+
+/// An experiment as JSON.
+#[derive(Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", schemars(rename = "Experiment"))]
+pub(crate) struct Record<'r> {
+    /// The version of this format.
+    schema_version: u32,
+    /// `experiment`, which tells it from the result of a plain scenario.
+    kind: &'static str,
+    /// The scenario file.
+    file: Cow<'r, str>,
+    #[serde(flatten)]
+    result: &'r ExperimentResult,
+}
+
+/// Plays the variants of a file, and writes them side by side.
+pub(super) fn run(
+    source: &mut RunInput,
+    arguments: &Run,
+    color: Color,
+    out: &mut SafeStdout,
+) -> io::Result<ExitCode> {
+    let (path, input) = (&source.path, &mut source.batch);
+    let is_for_one_run = !arguments.show.is_empty() || !arguments.picture.is_empty();
+    if arguments.what_if || (is_for_one_run && arguments.replay.is_none()) {
+        complain!(
+            "swarmlab: --show, --picture and --what-if are for one run, and {} has variants: choose one with --set variant=NAME or --replay NAME",
+            path.display()
+        );
+        return Ok(ExitCode::Input);
+    }
+    let file = path.to_string_lossy();
+    mask::show_varied(&arguments.vary);
+    // A value may name a file that the scenario does not read without it.
+    for setting in arguments
+        .vary
+        .iter()
+        .flat_map(Variation::settings)
+        .take(Experiment::VARIANT_COUNT_MAX)
+    {
+        if let Ok(mut scenario) = input.parse(&[setting]) {
+            input::bring_files(&mut scenario, path)?;
+            mask::learn(|values| values.add_scenario(&scenario));
+            input.files = scenario.scenario.files;
+        }
+    }
+    let experiment = match Experiment::varying_masked(
+        input,
+        &arguments.vary,
+        arguments.limits.budget(),
+        &mask::current(),
+    ) {
+        Ok(experiment) => experiment,
+        Err(invalid) => {
+            input::report_with(
+                &invalid.settings,
+                &invalid.diagnostics,
+                &input.text,
+                &file,
+                color,
+            );
+            return Ok(ExitCode::Input);
+        }
+    };
+    if arguments.replay.is_some() {
+        return replay(&experiment, source, arguments, color, out);
+    }
+    let result = play(experiment, source, arguments);
+    let record = Record {
+        schema_version: SCHEMA_VERSION,
+        kind: "experiment",
+        file,
+        result: &result,
+    };
+    let document = result.document();
+    report::write_files(&document, &record, &arguments.report)?;
+    match arguments.format.live() {
+        Ok(Live::Text) => print_text(out, &result, arguments)?,
+        Ok(Live::Json | Live::Jsonl) => {
+            out.write_json(&serde_json::to_value(&record)?.to_string())?;
+        }
+        Err(format) => report::print(out, &document, &record, format)?,
+    }
+    Ok(if result.verdict.passes {
+        ExitCode::Ok
+    } else {
+        ExitCode::Failed
+    })
+}
+
+/// Prints as much of the report as the arguments ask for.
+pub(super) fn print_text(
+    out: &mut SafeStdout,
+    result: &ExperimentResult,
+    arguments: &Run,
+) -> io::Result<()> {
+    let mut document = if arguments.all {
+        result.document()
+    } else if arguments.quiet {
+        result.brief_document()
+    } else {
+        result.short_document()
+    };
+    // Text has the headline last, where it would only repeat the answers at the top.
+    document.headline.clear();
+    report::print(out, &document, result, ReportFormat::Text)
+}
+
+/// Plays the run that `--replay` names, as a plain scenario.
+pub(super) fn replay(
+    experiment: &Experiment,
+    source: &RunInput,
+    arguments: &Run,
+    color: Color,
+    out: &mut SafeStdout,
+) -> io::Result<ExitCode> {
+    let wanted = arguments.replay.as_deref().unwrap_or_default();
+    let found = experiment.replay(wanted, None).or_else(|| {
+        let (name, seed) = wanted.rsplit_once('#')?;
+        experiment.replay(name, Some(seed.parse().ok()?))
+    });
+    let Some((scenario, options)) = found else {
+        let names: Vec<String> = experiment
+            .variants()
+            .map(|(name, _)| format!("`{name}`"))
+            .collect();
+        complain!(
+            "swarmlab: --replay: there is no variant `{wanted}`; the variants are {}",
+            names.join(", ")
+        );
+        return Ok(ExitCode::Input);
+    };
+    super::scenario::play(source, (&scenario, options), arguments, color, out)
+}
+
+/// Returns the command that has the same variants.
+pub(super) fn command(source: &RunInput, arguments: &Run) -> String {
+    source.command(&arguments.overrides, arguments)
+        + if arguments.what_if { " --what-if" } else { "" }
+}
+
+/// Plays all runs, on all processors.
+pub(super) fn play(
+    mut experiment: Experiment,
+    source: &RunInput,
+    arguments: &Run,
+) -> ExperimentResult {
+    experiment = experiment.strict(arguments.strict);
+    if let Some(count) = arguments.seeds {
+        experiment = experiment.seeds(count);
+    }
+    let numbers: Vec<usize> = (0..experiment.run_count()).collect();
+    let mut result = experiment.result(&many::map(&numbers, |&it| experiment.play(it)));
+    result.command = Some(command(source, arguments));
+    result
+}

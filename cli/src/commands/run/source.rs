@@ -1,0 +1,162 @@
+//! What `swarmlab run` plays: a scenario file, an example, or the inputs of `check`.
+
+use std::fmt::Write as _;
+use std::io;
+use std::path::{Path, PathBuf};
+
+use swarmlab_core::explore::batch::BatchInput;
+use swarmlab_core::project::StackProject;
+use swarmlab_core::scenario::{ParsedScenario, Setting};
+use swarmlab_core::shell::quoted;
+
+use super::page;
+use crate::args::{Color, Inputs, MadeUp, Overrides, Run};
+use crate::examples;
+use crate::output::complain;
+use crate::subject::Subject;
+use crate::{batch, input, mask, stacks};
+
+/// A scenario with its origin.
+pub(super) struct RunInput {
+    pub(super) batch: BatchInput,
+    pub(super) scenario: ParsedScenario,
+    /// What messages call it. Its commands read the files beside this path.
+    pub(super) path: PathBuf,
+    /// The arguments that name it.
+    pub(super) words: String,
+    /// Whether some of its stack files could not be deployed.
+    pub(super) lacks_stacks: bool,
+}
+
+/// Whether the arguments describe one cluster together, and are not files to play one after the other.
+pub(super) fn is_one_cluster(
+    Run {
+        inputs, made_up, ..
+    }: &Run,
+) -> bool {
+    let other_count = inputs
+        .files
+        .iter()
+        .filter(|it| page::is_page(it) || !stacks::names_stacks(it))
+        .count();
+    inputs.engine.from_docker
+        || inputs.against.is_some()
+        || inputs.name.is_some()
+        || !inputs.compose_file.is_empty()
+        || made_up.nodes.is_some()
+        || other_count < inputs.files.len().min(2)
+}
+
+impl RunInput {
+    /// Reads a file, or else the example with that name. None if its errors have been printed.
+    pub(super) fn of_file(path: &Path, arguments: &Run, color: Color) -> io::Result<Option<Self>> {
+        let loaded = match path
+            .to_str()
+            .filter(|_| !path.exists())
+            .and_then(examples::find)
+        {
+            Some(text) => batch::parse(text.to_owned(), path, &arguments.overrides, color)?,
+            None => batch::load(path, &arguments.overrides, color)?,
+        };
+        Ok(loaded.map(|(batch, scenario)| Self {
+            batch,
+            scenario,
+            path: path.to_owned(),
+            words: quoted(&path.to_string_lossy()),
+            lacks_stacks: false,
+        }))
+    }
+
+    /// Reads stack files, a cluster, or both. The error is also docker's refusal of a stack.
+    pub(super) fn of_cluster(arguments: &Run, color: Color) -> io::Result<Option<Self>> {
+        let (inputs, budget) = (
+            (&arguments.inputs, arguments.made_up),
+            arguments.limits.budget(),
+        );
+        let varied: Vec<Setting> = arguments
+            .vary
+            .iter()
+            .filter_map(|it| it.settings().next())
+            .collect();
+        mask::show_varied(&arguments.vary);
+        let Some(subject) = Subject::read_with(
+            StackProject::list_when_started,
+            inputs,
+            &arguments.overrides,
+            &varied,
+            budget,
+            color,
+        )?
+        else {
+            return Ok(None);
+        };
+        // The review is about the files as they are, without the failures that settings add.
+        if let Some(project) = &subject.project {
+            let unchanged = BatchInput {
+                settings: Vec::new(),
+                ..subject.input.clone()
+            };
+            let mut scenario = unchanged.parse(&[]).map_err(mask::error_of)?;
+            scenario.set_mask(mask::current());
+            let review = project
+                .review(&scenario, &budget.into())
+                .map_err(|why| crate::subject::refusal(project, &why))?;
+            for line in review.warnings(&scenario) {
+                complain!("swarmlab: warning: {line}");
+            }
+        }
+        Ok(Some(Self {
+            lacks_stacks: !subject.complain_of_stacks(),
+            batch: subject.input,
+            scenario: subject.scenario,
+            path: subject.name.into(),
+            words: words(inputs),
+        }))
+    }
+
+    /// Returns the command that plays it again with these overrides.
+    pub(super) fn command(&self, overrides: &Overrides, arguments: &Run) -> String {
+        let mut line = format!("swarmlab run {}{}", self.words, input::flags(overrides));
+        for variation in &arguments.vary {
+            let values: Vec<String> = variation
+                .values
+                .iter()
+                .map(|it| it.replace(',', "\\,"))
+                .collect();
+            let word = quoted(&format!("{}={}", variation.name, values.join(",")));
+            let _ = write!(line, " --vary {}", mask::current().text(&word));
+        }
+        line
+    }
+}
+
+/// Writes inputs as they are typed.
+fn words((inputs, made_up): (&Inputs, MadeUp)) -> String {
+    let text = |path: &PathBuf| path.to_string_lossy().into_owned();
+    let options = [
+        ("--name", inputs.name.clone()),
+        ("--against", inputs.against.as_ref().map(text)),
+        ("--context", inputs.engine.context.clone()),
+        ("--host", inputs.engine.host.clone()),
+        (
+            "--nodes",
+            made_up
+                .nodes
+                .map(|(managers, workers)| format!("{managers}+{workers}")),
+        ),
+    ];
+    let options = inputs
+        .compose_file
+        .iter()
+        .map(|it| ("-c", Some(text(it))))
+        .chain(options);
+    let mut words: Vec<String> = inputs.files.iter().map(|it| quoted(&text(it))).collect();
+    words.extend(
+        inputs
+            .engine
+            .from_docker
+            .then(|| "--from-docker".to_owned()),
+    );
+    words.extend(options.filter_map(|(flag, value)| Some(format!("{flag} {}", quoted(&value?)))));
+    words.join(" ")
+}

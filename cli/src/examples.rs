@@ -1,0 +1,14 @@
+//! The scenarios that are built into the program.
+
+/// Names and texts, sorted by name.
+const SCENARIOS: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/scenarios.rs"));
+
+/// The text of an example scenario.
+pub(crate) fn find(name: &str) -> Option<&'static str> {
+    let place = SCENARIOS.binary_search_by_key(&name, |(known, _)| known);
+    place.ok().map(|place| SCENARIOS[place].1)
+}
+
+pub(crate) fn names() -> impl Iterator<Item = &'static str> {
+    SCENARIOS.iter().map(|(name, _)| *name)
+}

@@ -1,0 +1,138 @@
+//! Attaches the chains of causes of a run to its verdict and its findings.
+
+use std::sync::Arc;
+
+use super::{FindingKind, RatedFinding, SwarmObserver};
+use crate::base::collections::FlatMap;
+use crate::base::time::SimTime;
+use crate::run::availability::uptime::{self, ServiceUptime};
+use crate::run::cause::{CauseChain, CauseFinder, EffectKind, ServiceSymptom};
+use crate::run::report::verdict::Verdict;
+use crate::run::simulation::Simulation;
+use crate::swarm::Swarm;
+
+impl EffectKind {
+    /// Returns the kinds of cause chains that can explain this kind of finding.
+    pub(crate) const fn of(finding: FindingKind) -> &'static [Self] {
+        match finding {
+            FindingKind::Outage => &[Self::Outage, Self::LateStart],
+            FindingKind::Short | FindingKind::RestartsUsedUp | FindingKind::Loop => {
+                &[Self::Outage, Self::LateStart, Self::Shortfall]
+            }
+            FindingKind::UpdateStuck | FindingKind::UpdatePaused | FindingKind::RolledBack => {
+                &[Self::Update]
+            }
+            FindingKind::Quorum => &[Self::Quorum],
+            FindingKind::DataLeftBehind => &[Self::Data],
+            _ => &[],
+        }
+    }
+}
+
+/// Returns the chains of causes for the problems of a run so far, in order of time. A run without a trace has none.
+pub fn of(simulation: &Simulation) -> Vec<CauseChain> {
+    since(simulation, SimTime::ZERO)
+}
+
+/// Returns the chains of causes for the problems that began at or after `moment`.
+pub(crate) fn since(simulation: &Simulation, moment: SimTime) -> Vec<CauseChain> {
+    let findings = SwarmObserver::of(simulation).findings();
+    let findings: Vec<_> = findings.into_iter().map(Into::into).collect();
+    CauseFinder::new(simulation.swarm(), moment)
+        .chains(&uptime::of(simulation), &symptoms(&findings))
+}
+
+/// Returns what the findings say about each service, as far as a [`CauseFinder`] cannot see it by itself.
+fn symptoms(findings: &[RatedFinding]) -> Vec<(&str, ServiceSymptom)> {
+    let all = findings.iter().filter_map(|finding| {
+        let symptom = match finding.kind {
+            FindingKind::UpdateStuck => ServiceSymptom::UpdateStuck,
+            FindingKind::UpdatePaused => ServiceSymptom::UpdatePaused,
+            FindingKind::RolledBack => ServiceSymptom::RolledBack,
+            kind if kind.is_shortage() || kind == FindingKind::Outage => ServiceSymptom::LacksTasks,
+            _ => return None,
+        };
+        Some((finding.subject.name.as_str(), symptom))
+    });
+    all.collect()
+}
+
+/// The explanations of a run's outages and other problems, indexed by the service or command that each is about.
+pub(crate) struct ChainIndex<'v>(FlatMap<&'v str, Vec<&'v Arc<CauseChain>>>);
+
+impl<'v> ChainIndex<'v> {
+    pub(crate) fn new(chains: &'v [Arc<CauseChain>]) -> Self {
+        let mut index = FlatMap::<_, Vec<_>>::new();
+        for chain in chains {
+            index.entry(chain.subject.as_str()).or_default().push(chain);
+        }
+        Self(index)
+    }
+
+    /// Returns the chain that explains a finding of the same run.
+    pub(crate) fn of_finding(&self, finding: &RatedFinding) -> Option<Arc<CauseChain>> {
+        // Times cannot be matched exactly for lost data. A moved task's finding is dated just before its chain of
+        // causes, and a wiped disk's finding after it.
+        let is_later =
+            |it: &CauseChain| it.effect == EffectKind::Data && it.from_ns >= finding.from;
+        let has_moved = self.longest(&finding.subject.name, &is_later).is_some();
+        let is_same = |chain: &CauseChain| match finding.kind {
+            FindingKind::Outage if chain.effect == EffectKind::LateStart => !chain.is_over,
+            FindingKind::Outage | FindingKind::Quorum => chain.from_ns == finding.from,
+            FindingKind::Short | FindingKind::RestartsUsedUp => !chain.is_over,
+            FindingKind::DataLeftBehind if has_moved => is_later(chain),
+            _ => true,
+        };
+        let effects = EffectKind::of(finding.kind);
+        self.longest(&finding.subject.name, &|it| {
+            effects.contains(&it.effect) && is_same(it)
+        })
+    }
+
+    /// Returns the longest-lasting chain of causes about `subject` that `is_meant` accepts. Of equal ones, the first
+    /// wins.
+    pub(crate) fn longest(
+        &self,
+        subject: &str,
+        is_meant: &dyn Fn(&CauseChain) -> bool,
+    ) -> Option<Arc<CauseChain>> {
+        let own = self.0.get(subject)?.iter().rev().filter(|it| is_meant(it));
+        own.max_by_key(|it| it.lasting_ns).map(|it| Arc::clone(it))
+    }
+}
+
+/// Attaches to each finding its chain of causes, if it has one. The run must have kept its trace.
+pub(crate) fn explain_findings(run: &Simulation, findings: &mut [RatedFinding]) {
+    let mut services = uptime::of(run);
+    services.retain(|own| findings.iter().any(|it| it.subject.name == own.service));
+    let chains =
+        CauseFinder::new(run.swarm(), SimTime::ZERO).chains(&services, &symptoms(findings));
+    let chains: Vec<_> = chains.into_iter().map(Arc::new).collect();
+    let index = ChainIndex::new(&chains);
+    for finding in findings {
+        finding.cause = index.of_finding(finding);
+    }
+}
+
+impl Verdict {
+    /// Adds the availability of services since a moment, and the causes of what has gone wrong since then.
+    pub(crate) fn note_causes(
+        &mut self,
+        swarm: &Swarm,
+        since: SimTime,
+        uptime: Vec<ServiceUptime>,
+    ) {
+        let chains = CauseFinder::new(swarm, since).chains(&uptime, &symptoms(&self.findings));
+        (self.causes, self.uptime) = (chains.into_iter().map(Arc::new).collect(), uptime);
+        let index = ChainIndex::new(&self.causes);
+        for finding in &mut self.findings {
+            finding.cause = index.of_finding(finding);
+        }
+        if swarm.causes.is_full() {
+            self.cut_short.push(
+                "the causes of late events were not recorded, because the run is too long"
+                    .to_owned(),
+            );
+        }
+    }
+}

@@ -1,0 +1,302 @@
+//! What a result takes for granted, with the table of all kinds of assumptions.
+
+use serde::{Deserialize, Serialize};
+
+use super::Verdict;
+use crate::base::collections::FlatSet;
+use crate::state::context::GapKind;
+
+/// The text of an assumption names at most this many services, images and the like. Unset variables and skipped files
+/// are all named.
+const SUBJECTS_SHOWN: usize = 4;
+
+/// Declares [`AssumptionKind`]. A row has the ID, what is assumed, and how the user can avoid the assumption.
+macro_rules! assumptions {
+    ($($name:ident $id:literal, $what:literal, $remedy:literal;)*) => {
+        /// A kind of thing that the simulation takes for granted.
+        #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+        #[non_exhaustive]
+        pub enum AssumptionKind {
+            $(#[doc = concat!("It is assumed that ", $what, ".")] $name,)*
+        }
+
+        impl AssumptionKind {
+            /// All kinds.
+            pub const ALL: &[Self] = &[$(Self::$name),*];
+
+            const ROWS: &[[&str; 3]] = &[$([$id, $what, $remedy]),*];
+        }
+    };
+}
+
+assumptions! {
+    Image "image",
+        "these images start within a second and keep running",
+        "`images.NAME` with `size`, `warm_up` or `exits`";
+    DeployedImage "image",
+        "these images are on every node and start within a second",
+        "`--image-size`, `--start-time`";
+    WellKnownImage "well-known-image",
+        "these likely mistakes have no effect",
+        "correct them, or see their effect with `well_known_images: true`";
+    Server "server",
+        "commands that the simulator cannot run start a server that keeps running",
+        "`images.NAME.port` for a server, `images.NAME.exits` for a program that ends";
+    HealthCheck "health-check",
+        "health checks that the simulator cannot run pass once the task has started up",
+        "`images.NAME.health`";
+    Absent "absent",
+        "images and hosts lack these files and variables",
+        "mount them as configs, or put a host's files into `files`";
+    Port "port", "processes listen on the guessed ports", "`images.NAME.port`";
+    Answer "answer", "servers give these clients an empty or default page", "`images.NAME.answer`";
+    Internet "internet",
+        "`ping` finds its host on the internet and keeps running",
+        "`images.NAME.exits` if nodes have no access";
+    Program "program",
+        "images have these programs",
+        "use an image that has them; for a health check, describe it under `images`";
+    Route "route",
+        "requests succeed where a route is not understood or has to be guessed",
+        "use what `docs/reference/proxy-keys.md` lists, or `calls`";
+    Template "template",
+        "templates that are not understood are valid, and stay unexpanded",
+        "use only fields, `if`, `range`, `env`, `secret` and `config`";
+    LeftOut "left-out",
+        "what the import has left out makes no difference",
+        "see the warnings of `swarmlab import`";
+    Unread "unread",
+        "what the engine did not show exists, with the content of the files",
+        "let the socket proxy pass these routes";
+    Settings "settings",
+        "the swarm has the default settings",
+        "import the output of `docker info` as well";
+    Unfinished "unfinished",
+        "updates and starts that were in progress in the snapshot finish",
+        "import again when they have";
+    Failing "failing",
+        "tasks that kept failing keep failing until their spec changes",
+        "remove their `failures` from `cluster.snapshot` if the cause is gone";
+    Existing "existing", "what the files refer to exists", "`--against` with your cluster";
+    Placement "placement",
+        "tasks run where the scheduler would put them",
+        "import the tasks as well";
+    Volume "volume",
+        "no node has these volumes yet; a snapshot shows only those that tasks use",
+        "look with `docker volume ls` on each node";
+    Tag "tag",
+        "these tags still name the images that run; a moved tag replaces all tasks",
+        "write digests, or deploy with `--resolve-image changed`";
+    Content "content",
+        "the files have the content that the swarm has; docker refuses another",
+        "give changed content a new name";
+    Defaults "defaults",
+        "a restart policy or grace period that has its default is written as it was before",
+        "import with `--from-docker`: `docker service inspect` fills in defaults";
+    Expectations "expectations",
+        "the expectations of the scenario are not part of this question",
+        "`swarmlab run` and `swarmlab check` judge them";
+    Zone "zone",
+        "nodes with these labels do not fail together",
+        "`outage KEY=VALUE` in `operations.only`, or `swarmlab check` without `--depth`";
+    NewNode "new-node",
+        "a node that joins is like the last active one",
+        "a node with `joined: false`";
+    EngineBug "engine-bug",
+        "bugs that engines of these versions have do not strike",
+        "an `engine_version` with the fix, from `docs/reference/engine-bugs.md`";
+    Entrances "entrances",
+        "requests to these routes and host ports succeed while their services serve",
+        "clients under `traffic`, or `swarmlab check` without `--depth`";
+    Straggler "straggler",
+        "when managers fail, at most one worker keeps picking a lost one, and none picks one against odds of 1,000 to 1",
+        "`--seeds` draws all delays at random";
+    Cluster "cluster", "the cluster is like this generated one", "`--against` or `--from-docker` with your cluster";
+    Variable "variable", "these variables are not set, so they are empty", "export them";
+    MadeUpVariable "made-up-variable",
+        "these unset variables have placeholder values, since docker refuses the stack without them",
+        "export them";
+    StandIn "stand-in", "these missing files exist when you deploy, so placeholders are used", "create them";
+    OtherFiles "other-files",
+        "these stack files are not deployed",
+        "name such a file, or all files of its stack: `base.yml,override.yml`";
+    Variants "variants",
+        "the experiment is meant to be tested without its variants",
+        "`--set variant=NAME`";
+    Capacity "capacity",
+        "a task of these images handles any number of requests at once, so more traffic does no harm",
+        "`images.NAME.capacity` and `service_time`";
+    Clients "clients",
+        "each of these gets 10 requests per second, without retries, through the nodes that answer",
+        "clients under `traffic`";
+    Proxy "proxy",
+        "a proxy that is not simulated serves these routes",
+        "`--against` with a cluster that runs Traefik";
+    ImageVersion "image-version",
+        "images without a version in their tag are old enough for their mounts",
+        "write the version into the tag";
+    SystemFile "system-file",
+        "the changes to these system files have no effect on the swarm",
+        "try them on a real machine";
+    Unsearched "unsearched",
+        "nothing has to be deployed from these links and folders, which were not searched",
+        "name them on the command line";
+    Dollar "dollar",
+        "a `$` in these lines begins an unset variable, so docker drops a part of the value",
+        "write `$$` for a dollar sign, or `${NAME}` for a variable";
+    ComposeFiles "compose-files",
+        "these files are only meant for `docker compose`, so they are skipped",
+        "name such a file to deploy it";
+    OneOff "one-off",
+        "the tasks of these services are meant to end, so it is no outage if they are not running",
+        "the restart condition `any` for a server, `mode: replicated-job` for a task that has to complete";
+    ClientVersion "client-version",
+        "the docker client has the engine's version, which decides whether it reorders the ports of these services",
+        "list them as clients from 29.3 sort them: by published port, target port, protocol and mode";
+    Superseded "superseded",
+        "these expectations no longer apply after an operation whose intended result contradicts them",
+        "name `grow` or `drain` in `operations.only` to check them there too";
+    DeployOrder "deploy-order",
+        "docker deploys these services after those whose ports they take; it picks the order at random, and refuses any other",
+        "deploy twice, and remove the port from its old service first";
+    Calls "calls",
+        "calls are not followed, so these work while their `depends_on` is down",
+        "a `calls` step";
+    Placeholder "placeholder", "these unset variables have ordinary values when you deploy", "export them";
+    ManagerLabel "manager-label",
+        "these proxies need a manager's socket, so only managers have the labels and names that they ask for",
+        "the constraint `node.role==manager`";
+}
+
+impl AssumptionKind {
+    /// Returns the stable name of this kind, such as `health-check`.
+    pub const fn as_str(self) -> &'static str {
+        Self::ROWS[self as usize][0]
+    }
+
+    /// Returns a clause that states the assumption.
+    pub const fn what(self) -> &'static str {
+        Self::ROWS[self as usize][1]
+    }
+
+    /// Returns how the user can avoid the assumption, usually with an option or a scenario key.
+    pub const fn remedy(self) -> &'static str {
+        Self::ROWS[self as usize][2]
+    }
+
+    /// Returns the assumption that a run makes for something that it cannot simulate. Returns `None` if that kind of
+    /// thing fails the command instead.
+    pub(super) const fn of_gap(gap: GapKind) -> Option<Self> {
+        Some(match gap {
+            GapKind::NotSimulated | GapKind::Engine | GapKind::Limit => return None,
+            GapKind::Server => Self::Server,
+            GapKind::HealthCheck => Self::HealthCheck,
+            GapKind::Absent => Self::Absent,
+            GapKind::Port => Self::Port,
+            GapKind::Answer => Self::Answer,
+            GapKind::Internet => Self::Internet,
+            GapKind::Program => Self::Program,
+            GapKind::Route => Self::Route,
+            GapKind::Template => Self::Template,
+            GapKind::DeployOrder => Self::DeployOrder,
+        })
+    }
+}
+
+/// Something that the simulation has taken for granted.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct Assumption {
+    /// A stable name for what is assumed, such as `health-check`.
+    pub kind: String,
+    /// What is assumed.
+    pub what: String,
+    /// The services, images or other things to which the assumption applies.
+    pub subjects: Vec<String>,
+    /// How the user can avoid the assumption, usually with an option or a scenario key.
+    pub remedy: String,
+}
+
+impl std::fmt::Display for Assumption {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        // Never cut off a list of unset variables or skipped files. The user has to set each variable, and to know of
+        // each file.
+        let is_of_files = self.is(AssumptionKind::OtherFiles)
+            || self.is(AssumptionKind::ComposeFiles)
+            || self.is(AssumptionKind::Unsearched);
+        let count = if self.is_of_variables() || is_of_files {
+            usize::MAX
+        } else {
+            SUBJECTS_SHOWN
+        };
+        let (shown, more) = self.subjects.split_at(self.subjects.len().min(count));
+        write!(
+            f,
+            "{}{}{}",
+            self.what,
+            if shown.is_empty() { "" } else { ": " },
+            shown.join(", ")
+        )?;
+        if more.is_empty() {
+            Ok(())
+        } else {
+            write!(f, " and {} more", more.len())
+        }
+    }
+}
+
+impl Assumption {
+    /// Whether the assumption names variables that are not set.
+    pub fn is_of_variables(&self) -> bool {
+        self.is(AssumptionKind::Variable) || self.is(AssumptionKind::MadeUpVariable)
+    }
+
+    pub(crate) fn is(&self, kind: AssumptionKind) -> bool {
+        self.kind == kind.as_str()
+    }
+
+    /// Merges this assumption into `all`, which has one entry for each kind.
+    pub fn merge_into(self, all: &mut Vec<Self>) {
+        let Some(known) = all.iter_mut().find(|it| it.kind == self.kind) else {
+            return all.push(self);
+        };
+        for subject in self.subjects {
+            if !known.subjects.contains(&subject) {
+                known.subjects.push(subject);
+            }
+        }
+    }
+}
+
+impl Verdict {
+    /// Records that the assumption `kind` applies to `subjects`, such as services or images. Does nothing if `subjects`
+    /// is empty.
+    pub(crate) fn assume(
+        &mut self,
+        kind: AssumptionKind,
+        subjects: impl IntoIterator<Item = String>,
+    ) {
+        let subjects: FlatSet<String> = subjects.into_iter().collect();
+        match self.assumed.iter_mut().find(|it| it.is(kind)) {
+            Some(known) => known.subjects.extend(subjects),
+            None if subjects.is_empty() => {}
+            None => self.assumed.push(Assumption {
+                kind: kind.as_str().to_owned(),
+                what: kind.what().to_owned(),
+                subjects: subjects.into_iter().collect(),
+                remedy: kind.remedy().to_owned(),
+            }),
+        }
+    }
+
+    /// Adds an assumption that names no particular service, image or file.
+    pub(crate) fn assume_in_general(&mut self, kind: AssumptionKind) {
+        self.assumed.push(Assumption {
+            kind: kind.as_str().to_owned(),
+            what: kind.what().to_owned(),
+            subjects: Vec::new(),
+            remedy: kind.remedy().to_owned(),
+        });
+    }
+}

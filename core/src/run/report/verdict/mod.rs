@@ -1,0 +1,266 @@
+//! The result that every command and API shares: whether it passes, with its findings, limits and assumptions.
+//!
+//! `of_run` reads a verdict from a simulation, and `assumption` has what it takes for granted. `gate` decides which
+//! findings fail it. `sections` adds it to a full report, and `brief` writes the short one in the order of `ranking`.
+
+mod assumption;
+pub(crate) mod brief;
+mod gate;
+mod of_run;
+pub(crate) mod ranking;
+mod sections;
+
+use std::sync::Arc;
+
+use serde::Serialize;
+
+pub use self::assumption::{Assumption, AssumptionKind};
+pub use super::certainty::{Certainty, CertaintyKind, Odds};
+pub use super::engine_bugs::BugExposure;
+use super::finding::RatedFinding;
+use super::problems::Problem;
+pub use super::races::DecidingRace;
+use crate::base::collections::{FlatSet, StableSort as _};
+use crate::base::time::format_unix;
+use crate::docker::cli::Failure;
+use crate::run::availability::uptime::ServiceUptime;
+use crate::run::cause::CauseChain;
+
+/// Whether a command passes, with the findings, limits and assumptions of its result.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct Verdict {
+    /// Whether the exit code is 0. Assumptions do not change it.
+    pub passes: bool,
+    /// A line for each error and each failing finding.
+    pub failed: Vec<String>,
+    /// The requested features that the simulator does not support. Any entry fails the verdict.
+    pub not_simulated: Vec<String>,
+    /// The questions that remain open, for example because the run hit a limit or the search was only a sample.
+    pub cut_short: Vec<String>,
+    /// What the simulation has taken for granted, one entry for each kind.
+    pub assumed: Vec<Assumption>,
+    /// What is wrong with the swarm, the worst first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub findings: Vec<RatedFinding>,
+    /// When each service was available to its clients. Empty for a search, which has many runs.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub uptime: Vec<ServiceUptime>,
+    /// The causes of the outages and other effects of a single run, in order of time.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub causes: Vec<Arc<CauseChain>>,
+    /// How completely a search has covered the possible placements and timings. Only `check` sets this.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub certainty: Option<Certainty>,
+    /// The race conditions whose outcome decided the result.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub races: Vec<DecidingRace>,
+    /// The entries of the scenario's `choices` list, which dictates ties and timing, that the run could not follow.
+    /// They fail a strict run.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub unfollowed: Vec<String>,
+    /// The known bugs of engines that concern an imported cluster. Only `check` lists them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub engine_bugs: Vec<BugExposure>,
+    /// The IDs of the entries in the file of accepted findings that match no finding.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub stale: Vec<String>,
+    /// When the snapshot was taken, if the cluster is imported.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub snapshot: Option<SnapshotDate>,
+    /// The commands that failed while the cluster was being set up.
+    #[serde(skip)]
+    setup: Vec<String>,
+    /// Failures that are not findings, and so cannot be accepted.
+    #[serde(skip)]
+    pub(super) errors: Vec<String>,
+    /// Whether the command reached no result, for example because it hit a limit or was interrupted.
+    #[serde(skip)]
+    pub(super) is_aborted: bool,
+    /// The prefix of all finding IDs, such as `check/` or `plan/shop/`.
+    #[serde(skip)]
+    pub(super) question: String,
+    /// Whether [`Self::gate`] has applied the accepted findings and `--fail-on`.
+    #[serde(skip)]
+    pub(super) is_gated: bool,
+}
+
+/// When a snapshot of a real cluster was taken.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct SnapshotDate {
+    /// Seconds since 1970.
+    pub unix_s: u64,
+    /// Whether `unix_s` is exact. If not, the import had no `docker info`, and `unix_s` is the time of the last change
+    /// in the snapshot.
+    pub is_exact: bool,
+}
+
+impl std::fmt::Display for SnapshotDate {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        let or_later = if self.is_exact { "" } else { " or later" };
+        write!(f, "Snapshot of {}Z{or_later}", format_unix(self.unix_s))
+    }
+}
+
+impl Verdict {
+    /// Returns a verdict that passes, and has no findings or assumptions.
+    pub(crate) fn empty() -> Self {
+        Self {
+            passes: true,
+            failed: Vec::new(),
+            not_simulated: Vec::new(),
+            cut_short: Vec::new(),
+            assumed: Vec::new(),
+            findings: Vec::new(),
+            uptime: Vec::new(),
+            causes: Vec::new(),
+            certainty: None,
+            races: Vec::new(),
+            unfollowed: Vec::new(),
+            engine_bugs: Vec::new(),
+            stale: Vec::new(),
+            snapshot: None,
+            setup: Vec::new(),
+            errors: Vec::new(),
+            is_aborted: false,
+            question: String::new(),
+            is_gated: false,
+        }
+    }
+
+    /// Returns a copy with the limits and assumptions but no failures, for a command that evaluates failures itself.
+    pub(crate) fn without_failures(&self) -> Self {
+        Self {
+            passes: !self.is_aborted,
+            failed: Vec::new(),
+            errors: Vec::new(),
+            not_simulated: Vec::new(),
+            findings: Vec::new(),
+            uptime: Vec::new(),
+            causes: Vec::new(),
+            // Drop the entries of the scenario's `choices` that this run did not follow. They may be meant for the runs
+            // with injected failures.
+            unfollowed: Vec::new(),
+            ..self.clone()
+        }
+    }
+
+    /// Adds `problems` to the verdict. Any problem fails it.
+    pub(crate) fn add_problems<'p>(&mut self, problems: impl IntoIterator<Item = &'p Problem>) {
+        let mut known: FlatSet<String> = self
+            .failed
+            .iter()
+            .chain(&self.not_simulated)
+            .cloned()
+            .collect();
+        for problem in problems {
+            let text = Some(problem.to_string()).filter(|text| known.insert(text.clone()));
+            match problem {
+                Problem::Line(line) if line.failure == Some(Failure::NotSimulated) => {
+                    self.not_simulated.extend(text);
+                }
+                _ => self.fail(text),
+            }
+            self.passes = false;
+        }
+    }
+
+    /// Adds errors that fail the verdict and cannot be accepted.
+    pub(crate) fn fail(&mut self, reasons: impl IntoIterator<Item = String>) {
+        for reason in reasons {
+            self.errors.push(reason.clone());
+            self.failed.push(reason);
+            self.passes = false;
+        }
+    }
+
+    /// Fails the command because it reached no result, for example after hitting a limit. `why` goes into `cut_short`.
+    pub(crate) fn abort(&mut self, why: String) {
+        self.cut_short.push(why);
+        (self.is_aborted, self.passes) = (true, false);
+    }
+
+    /// Whether the command reached no result, for example because it hit a limit or was interrupted.
+    pub(crate) const fn is_aborted(&self) -> bool {
+        self.is_aborted
+    }
+
+    /// Whether a command failed while the scenario's cluster was being set up for `plan`, `maintain` or `size`.
+    pub(crate) const fn has_failed_setup(&self) -> bool {
+        !self.setup.is_empty()
+    }
+
+    /// Returns the number of reasons, other than findings, for which the verdict fails.
+    pub(crate) fn error_count(&self) -> usize {
+        self.errors.len() + self.not_simulated.len() + usize::from(self.is_aborted)
+    }
+
+    /// Merges in the result of a later deployment to the same cluster. The merged result passes only if both do.
+    pub(crate) fn join(&mut self, later: Self) {
+        for (own, mut more) in [
+            (&mut self.failed, later.failed),
+            (&mut self.not_simulated, later.not_simulated),
+            (&mut self.cut_short, later.cut_short),
+            (&mut self.stale, later.stale),
+            (&mut self.errors, later.errors),
+        ] {
+            more.retain(|it| !own.contains(it));
+            own.append(&mut more);
+        }
+        for one in later.assumed {
+            one.merge_into(&mut self.assumed);
+        }
+        self.findings.extend(later.findings);
+        self.findings
+            .order_by_key(|it| std::cmp::Reverse(it.severity));
+        self.races = later.races;
+        self.passes &= later.passes;
+        self.is_aborted |= later.is_aborted;
+    }
+
+    /// Applies `edit` to the texts that may quote the user's files, for example to mask the values of variables.
+    pub(crate) fn edit_texts(&mut self, edit: &dyn Fn(&mut String)) {
+        let subjects = self.assumed.iter_mut().map(|it| &mut it.subjects);
+        let lists = [
+            &mut self.failed,
+            &mut self.not_simulated,
+            &mut self.cut_short,
+            &mut self.setup,
+            &mut self.errors,
+        ];
+        lists.into_iter().chain(subjects).flatten().for_each(edit);
+        for race in &mut self.races {
+            [&mut race.service, &mut race.what, &mut race.otherwise]
+                .into_iter()
+                .for_each(edit);
+        }
+        for finding in &mut self.findings {
+            let file = finding.place.iter_mut().map(|it| &mut it.file);
+            let names = [
+                &mut finding.id,
+                &mut finding.subject.name,
+                &mut finding.text,
+            ];
+            file.chain(names).for_each(edit);
+            for message in finding.remedy.iter_mut().chain([&mut finding.message]) {
+                message.edit_texts(edit);
+            }
+        }
+    }
+
+    /// Records how thorough a search was. If it was a sample and `is_any_sampled` is set, also notes what was not
+    /// tested. Call this last, once it is known whether the search was aborted.
+    pub(crate) fn set_certainty(&mut self, certainty: Certainty, is_any_sampled: bool) {
+        let certainty = certainty.unless(self.is_aborted);
+        self.cut_short.extend(
+            certainty
+                .unknown()
+                .filter(|_| is_any_sampled)
+                .map(str::to_owned),
+        );
+        self.certainty = Some(certainty);
+    }
+}

@@ -1,0 +1,72 @@
+//! The actions that `swarmlab check` injects as faults. The table of actions declares [`FaultKind`].
+
+use serde::{Serialize, Serializer};
+
+use super::{Action, FaultKind, Operand, Verb};
+use crate::state::message::AnyOf;
+
+/// What a fault affects.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum FaultTarget {
+    /// A node.
+    Node,
+    /// All nodes with a label, such as `zone=a`.
+    Zone,
+    /// A task.
+    Task,
+}
+
+impl FaultKind {
+    /// The kinds that a check tries unless it is told others. They determine the numbers of its cases.
+    pub const DEFAULT: &[Self] = &[
+        Self::Power,
+        Self::Zone,
+        Self::Network,
+        Self::Engine,
+        Self::Freeze,
+        Self::Process,
+    ];
+
+    /// The general description for the program's help: `A node loses power`.
+    pub fn help(self) -> String {
+        let subject = match self.target() {
+            FaultTarget::Node => "a node",
+            FaultTarget::Zone => "the same label",
+            FaultTarget::Task => "a container",
+        };
+        let text = self.happens_to(AnyOf::names(&[subject])).to_string();
+        let (first, rest) = text.split_at(1);
+        first.to_uppercase() + rest
+    }
+
+    /// The action that causes it, and the one that reverts it.
+    pub(crate) fn actions(self, subject: &str) -> (Action, Option<Action>) {
+        let on_subject = |verb: &Verb| {
+            let words = match verb.operand {
+                Operand::Network => Vec::new(),
+                _ => vec![subject.to_owned()],
+            };
+            verb.action(words).expect("a fault takes one name")
+        };
+        let verb = self.verb();
+        (on_subject(verb), verb.inverse.map(on_subject))
+    }
+}
+
+impl Serialize for FaultKind {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_str(self.as_str())
+    }
+}
+
+#[cfg(feature = "schema")]
+impl schemars::JsonSchema for FaultKind {
+    fn schema_name() -> std::borrow::Cow<'static, str> {
+        "FaultKind".into()
+    }
+
+    fn json_schema(_: &mut schemars::SchemaGenerator) -> schemars::Schema {
+        let names: Vec<&str> = Self::ALL.iter().map(|kind| kind.as_str()).collect();
+        schemars::json_schema!({"description": "A kind of fault.", "enum": names})
+    }
+}

@@ -1,0 +1,464 @@
+//! The actions of a scenario, one table row each.
+//!
+//! The table defines the keys of the scenario file with their JSON Schema, the shell's commands
+//! with help and completion, and the faults of `swarmlab check`. What an action does is implemented
+//! in `simulation::stage::faults`.
+
+mod fault;
+mod operands;
+
+use serde::{Deserialize, Serialize};
+
+pub use self::fault::FaultTarget;
+pub(crate) use self::operands::Operand;
+use self::operands::OperandWords;
+use crate::base::time::SECOND;
+use crate::base::units::Duration;
+use crate::state::message::{AnyOf, Message, check as message};
+
+/// In a step, this names the leader of that moment, unless a machine has this name.
+pub(crate) const LEADER: &str = "leader";
+/// In a reboot, the engine has this long to stop its containers before the power goes.
+pub(crate) const SHUTDOWN_NS: u64 = SECOND;
+
+/// The action of a step.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Action {
+    /// Runs a command on a node.
+    Run {
+        /// The node.
+        on: String,
+        /// The command line.
+        line: String,
+    },
+    /// A node loses power.
+    Crash {
+        /// The node, or all nodes with a label (`zone=a`).
+        node: String,
+    },
+    /// The engine of a node is killed. Its containers keep running.
+    KillEngine {
+        /// The node.
+        node: String,
+    },
+    /// The engine of a node shuts down and stops its containers.
+    StopEngine {
+        /// The node.
+        node: String,
+    },
+    /// A crashed node boots, or a stopped engine starts.
+    Recover {
+        /// The node, or all nodes with a label (`zone=a`).
+        node: String,
+    },
+    /// A machine joins the swarm, with the role that the scenario gives it.
+    Join {
+        /// The machine.
+        node: String,
+    },
+    /// The process of a running container is killed.
+    Kill {
+        /// The task of the container, such as `web.1`.
+        task: String,
+    },
+    /// The engine of a node hangs. Its containers keep running.
+    Freeze {
+        /// The node.
+        node: String,
+    },
+    /// A frozen engine continues.
+    Thaw {
+        /// The node.
+        node: String,
+    },
+    /// Nodes are partitioned from all others.
+    Partition {
+        /// The nodes, or node labels.
+        nodes: Vec<String>,
+        /// Whether they still receive messages.
+        one_way: bool,
+    },
+    /// Sets the latency of the link between two nodes.
+    Slow {
+        /// One end.
+        node: String,
+        /// The other end.
+        other: String,
+        /// The one-way latency; `None` resets it to the default.
+        latency_ns: Option<u64>,
+    },
+    /// A machine restarts with an empty disk and is no longer part of a swarm.
+    Wipe {
+        /// The machine.
+        node: String,
+    },
+    /// A new build of an image is pushed under its tag.
+    Push {
+        /// The image.
+        image: String,
+    },
+    /// Ends all partitions and resets all slow links.
+    Heal,
+    /// Ctrl-C: interrupts the newest running command on a node.
+    Interrupt {
+        /// The node.
+        node: String,
+    },
+    /// The data path port of nodes is closed: overlay networks carry nothing from or to them.
+    BlockData {
+        /// The nodes, or node labels.
+        nodes: Vec<String>,
+    },
+    /// The gossip port of nodes is closed: they and the others drop each other's tasks from their tables.
+    BlockGossip {
+        /// The nodes, or node labels.
+        nodes: Vec<String>,
+    },
+    /// The health check of a running container fails from now on.
+    Unhealthy {
+        /// The task of the container, such as `web.1`.
+        task: String,
+    },
+    /// The agent and the manager of a node hang. Its engine still takes commands and gossips.
+    Stall {
+        /// The node.
+        node: String,
+    },
+    /// From now on, the tasks of a service answer each request by calling others.
+    Calls {
+        /// The service.
+        service: String,
+        /// The names that it calls, one after the other, each with a port or without: `api`, `db:5432`.
+        upstreams: Vec<String>,
+    },
+}
+
+/// An action as written in a scenario file or typed in the shell.
+#[derive(Debug)]
+pub(crate) struct Verb {
+    /// The key in a step. The shell uses `-` instead of `_`.
+    pub(crate) key: &'static str,
+    pub(crate) operand: Operand,
+    /// The help text of the shell.
+    pub(crate) help: &'static str,
+    /// The action that reverts it.
+    pub(crate) inverse: Option<&'static Self>,
+    build: fn(Vec<String>) -> Result<Action, String>,
+}
+
+/// Defines the actions other than `run`. A row consists of
+///
+/// - the description of the key in the JSON Schema;
+/// - the key with its kind of operand, and the action that it creates;
+/// - the help text of the shell;
+/// - `undone by`: the action that reverts it, if there is one;
+/// - `fault`, for faults that `swarmlab check` injects: what it injects them into, the name, and the
+///   message in `message::check`. An action can be several faults.
+macro_rules! actions {
+    ($(
+        $(#[doc = $doc:literal])+
+        $key:ident($operand:ident) = $action:ident { $($part:ident),* $(; $fixed:ident: $value:literal)? },
+            $help:literal
+            $(, undone by $inverse:ident)?
+            $(, fault of $target:ident $fault:ident = $name:literal: $happens:ident)*;
+    )+) => {
+        /// A time and one action: a command or a failure.
+        #[derive(Clone, Debug, Default, Serialize, Deserialize)]
+        #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+        #[cfg_attr(feature = "schema", schemars(rename = "Step"))]
+        #[serde(default, deny_unknown_fields)]
+        pub(super) struct StepFile {
+            /// Time since the start of the run. Without `at` and `after`: the same time as the
+            /// previous step.
+            #[serde(skip_serializing_if = "Option::is_none")]
+            pub(super) at: Option<super::time::Time>,
+            /// Time since the previous step.
+            #[serde(skip_serializing_if = "Option::is_none")]
+            pub(super) after: Option<Duration>,
+            /// The node on which `run` is executed; the first manager by default.
+            #[serde(skip_serializing_if = "Option::is_none")]
+            pub(super) on: Option<String>,
+            /// A shell command, such as `docker service scale web=5`.
+            #[serde(skip_serializing_if = "Option::is_none")]
+            pub(super) run: Option<String>,
+            /// `true`: the command is expected to fail. Without this key, `swarmlab run` exits with
+            /// 1 if the command is invalid; with it, if the command succeeds.
+            #[serde(skip_serializing_if = "std::ops::Not::not")]
+            pub(super) fails: bool,
+            $(
+                $(#[doc = $doc])+
+                #[serde(skip_serializing_if = "Option::is_none")]
+                pub(super) $key: Option<String>,
+            )+
+            /// A note for the reader about this step.
+            #[serde(skip_serializing_if = "Option::is_none")]
+            pub(super) note: Option<String>,
+        }
+
+        impl StepFile {
+            /// The actions in this step, except `run`, with their operands.
+            pub(super) fn verbs(&self) -> impl Iterator<Item = (&'static Verb, &str)> {
+                let operands = [$(&self.$key),+];
+                let verbs = Verb::ALL.iter().zip(operands);
+                verbs.filter_map(|(verb, operand)| Some((*verb, operand.as_deref()?)))
+            }
+
+            pub(super) fn set_action(&mut self, action: &Action) {
+                if let Action::Run { on, line } = action {
+                    (self.on, self.run) = (Some(on.clone()), Some(line.clone()));
+                }
+                let Some((verb, words)) = action.written() else {
+                    return;
+                };
+                match verb.key {
+                    $(stringify!($key) => self.$key = Some(words.join(", ")),)+
+                    _ => {}
+                }
+            }
+        }
+
+        impl Action {
+            /// The action with its operands as words; `None` for `run`.
+            fn written(&self) -> Option<(&'static Verb, Vec<String>)> {
+                match self {
+                    Self::Run { .. } => None,
+                    $(Self::$action { $($part,)* $($fixed: $value)? } => {
+                        let parts = ($(ToOwned::to_owned($part),)*);
+                        Some((&rows::$key, parts.into_words()))
+                    })+
+                }
+            }
+        }
+
+        #[allow(non_upper_case_globals, reason = "named after the keys in the file")]
+        mod rows {
+            use super::{Action, Operand, OperandWords, Verb};
+
+            $(pub(super) const $key: Verb = Verb {
+                key: stringify!($key),
+                operand: Operand::$operand,
+                help: $help,
+                inverse: [$(Some(&$inverse),)? None][0],
+                build: |words| {
+                    let ($($part,)*) = OperandWords::from_words(words)?;
+                    Ok(Action::$action { $($part,)* $($fixed: $value)? })
+                },
+            };)+
+        }
+
+        impl Verb {
+            /// All actions except `run`, in the order of the shell's help.
+            pub(crate) const ALL: &[&Self] = &[$(&rows::$key),+];
+        }
+
+        /// A fault that `swarmlab check` can inject.
+        #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+        pub enum FaultKind {
+            $($(#[doc = $help] $fault,)*)+
+        }
+
+        impl FaultKind {
+            /// All kinds of faults.
+            pub const ALL: &[Self] = &[$($(Self::$fault,)*)+];
+
+            /// The name on the command line and in JSON, such as `power`.
+            pub const fn as_str(self) -> &'static str {
+                match self { $($(Self::$fault => $name,)*)+ }
+            }
+
+            /// What it affects.
+            pub const fn target(self) -> FaultTarget {
+                match self { $($(Self::$fault => FaultTarget::$target,)*)+ }
+            }
+
+            /// What happens: `worker1 or worker2 loses power`.
+            pub fn happens_to(self, subjects: AnyOf) -> Message {
+                match self { $($(Self::$fault => message::$happens(subjects),)*)+ }
+            }
+
+            /// The action that causes the fault.
+            pub(crate) const fn verb(self) -> &'static Verb {
+                match self { $($(Self::$fault => &rows::$key,)*)+ }
+            }
+        }
+    };
+}
+
+actions! {
+    /// The node that loses power, or all nodes with a label, such as `zone=a`.
+    crash(NodeOrLabel) = Crash { node },
+        "a node, or all nodes with a label, loses power",
+        undone by recover,
+        fault of Node Power = "power": power,
+        fault of Zone Zone = "zone": zone;
+    /// The nodes that are partitioned from all others, separated by commas.
+    partition(NodesOrLabels) = Partition { nodes; one_way: false },
+        "nodes are cut off from all others",
+        undone by heal,
+        fault of Node Network = "network": network;
+    /// The node whose engine is killed; its containers keep running.
+    kill_engine(Node) = KillEngine { node },
+        "the engine of a node is killed; its containers run on",
+        undone by recover,
+        fault of Node Engine = "engine": engine;
+    /// The node whose engine hangs; its containers keep running.
+    freeze(Node) = Freeze { node },
+        "the engine of a node hangs; its containers run on",
+        undone by thaw,
+        fault of Node Freeze = "freeze": freeze;
+    /// The task whose container is killed, such as `web.1`.
+    kill(Task) = Kill { task },
+        "the container of a task is killed",
+        fault of Task Process = "process": process;
+    /// The node whose engine shuts down and stops its containers.
+    stop_engine(Node) = StopEngine { node },
+        "the engine of a node shuts down and stops its containers",
+        undone by recover,
+        fault of Node Stop = "stop": stop;
+    /// The node whose agent and manager hang. Its engine still takes commands and gossips.
+    stall(Node) = Stall { node },
+        "the agent and the manager of a node hang; its engine goes on",
+        undone by thaw;
+    /// The nodes whose messages no other node receives, separated by commas.
+    mute(NodesOrLabels) = Partition { nodes; one_way: true },
+        "no other node receives what these nodes send",
+        undone by heal;
+    /// The nodes whose data path port (4789/udp) is closed, separated by commas. They stay Ready, but
+    /// overlay networks and the routing mesh carry nothing between them and any other node.
+    block_data(NodesOrLabels) = BlockData { nodes },
+        "overlay traffic of nodes is dropped; they stay Ready",
+        undone by heal,
+        fault of Node Data = "data": data;
+    /// The nodes whose gossip port (7946) is closed, separated by commas. They stay Ready, but they and the
+    /// other nodes drop each other's tasks from the routing mesh, from virtual IPs and from DNS.
+    block_gossip(NodesOrLabels) = BlockGossip { nodes },
+        "gossip of nodes is dropped; they stay Ready",
+        undone by heal,
+        fault of Node Gossip = "gossip": gossip;
+    /// The task whose health check fails from now on, such as `web.1`. Its replacement is healthy.
+    unhealthy(Task) = Unhealthy { task },
+        "the health check of a task fails from now on",
+        fault of Task Unhealthy = "unhealthy": unhealthy;
+    /// Two nodes and the one-way latency between them, separated by commas: `manager1, manager2,
+    /// 300ms`; at most `1s`. `usual` instead of a duration resets the latency.
+    slow(Link) = Slow { node, other, latency_ns },
+        "set the one-way latency between two nodes",
+        undone by heal;
+    /// The machine that restarts with an empty disk. It is no longer part of a swarm and can join
+    /// as a new node.
+    wipe(Node) = Wipe { node },
+        "a machine restarts with an empty disk";
+    /// The node that boots after a crash, or whose engine starts again, or all nodes with a label.
+    recover(NodeOrLabel) = Recover { node },
+        "a crashed node boots, or an engine starts again";
+    /// The node whose frozen engine continues.
+    thaw(Node) = Thaw { node },
+        "a frozen engine continues";
+    /// `network`: all partitions end, closed ports open, and slow links are reset.
+    heal(Network) = Heal {},
+        "all partitions and slow links end";
+    /// The machine (one with `joined: false`) that joins the swarm.
+    join(Node) = Join { node },
+        "a machine joins the swarm";
+    /// The image of which a new build is pushed to its registry, so that the tag has another digest.
+    push(Image) = Push { image },
+        "a new build of an image is pushed under its tag";
+    /// A service and the names that it calls for each request from now on, separated by commas: `web, api`.
+    calls(Services) = Calls { service, upstreams },
+        "a service answers each request by calling others";
+    /// The node on which Ctrl-C interrupts the newest running command.
+    interrupt(Terminal) = Interrupt { node },
+        "Ctrl-C for the newest command that still runs on a node";
+}
+
+impl Action {
+    /// The names of the nodes that the action applies to, except those selected by a label.
+    pub(crate) fn nodes(&self) -> Vec<String> {
+        let Some((verb, words)) = self.written() else {
+            return Vec::new();
+        };
+        verb.nodes(&words).cloned().collect()
+    }
+
+    /// The words after the name of a fault; none for a command.
+    pub(super) fn operands(&self) -> Vec<String> {
+        self.written().map(|it| it.1).unwrap_or_default()
+    }
+
+    /// As it is typed in the shell.
+    pub(crate) fn line(&self) -> String {
+        match (self, self.written()) {
+            (Self::Run { line, .. }, _) => line.trim().to_owned(),
+            (_, Some((verb, words))) => format!("{} {}", verb.word(), words.join(" ")),
+            (_, None) => String::new(),
+        }
+    }
+
+    /// Its row of the table; none for a command.
+    pub(crate) fn verb(&self) -> Option<&'static Verb> {
+        Some(self.written()?.0)
+    }
+
+    /// The same fault for another node. A command stays as it is.
+    pub(crate) fn with_node(&self, node: &str, other: &str) -> Self {
+        let changed = self.written().and_then(|(verb, mut words)| {
+            let nodes = words.iter_mut().take(verb.operand.node_count());
+            for word in nodes.filter(|word| *word == node) {
+                other.clone_into(word);
+            }
+            verb.action(words).ok()
+        });
+        changed.unwrap_or_else(|| self.clone())
+    }
+}
+
+impl Verb {
+    /// Finds an action by name, as written in a scenario file or in the shell.
+    pub(crate) fn find(name: &str) -> Option<&'static Self> {
+        let key = name.replace('-', "_");
+        Self::ALL.iter().copied().find(|verb| verb.key == key)
+    }
+
+    /// The faults of nodes that can be reverted, each with what reverts it.
+    #[cfg(feature = "schema")]
+    pub(crate) fn node_faults() -> impl Iterator<Item = (&'static Self, &'static Self)> {
+        let of_nodes = |verb: &&Self| verb.operand.node_count() == 1 || verb.operand.has_labels();
+        let all = Self::ALL.iter().copied().filter(of_nodes);
+        all.filter_map(|verb| Some((verb, verb.inverse?)))
+    }
+
+    /// Its name as the shell writes it.
+    pub(crate) fn word(&self) -> String {
+        self.key.replace('_', "-")
+    }
+
+    /// Splits an operand into words. `separates` returns whether a character separates list items.
+    pub(crate) fn words(&self, operand: &str, separates: fn(char) -> bool) -> Vec<String> {
+        let separates = |c| self.operand.is_list() && separates(c);
+        let words = operand.split(separates).map(str::trim);
+        let words = words.filter(|word| !word.is_empty());
+        words.map(str::to_owned).collect()
+    }
+
+    /// Creates the action with these operands.
+    pub(crate) fn action(&self, words: Vec<String>) -> Result<Action, String> {
+        let is_wrong = |word: &&String| {
+            word.contains('@') || !crate::manager::control::is_image_reference(word)
+        };
+        if self.operand == Operand::Image
+            && let Some(word) = words.iter().find(is_wrong)
+        {
+            return Err(format!(
+                "`{word}` is not an image with a tag, such as `app:latest`"
+            ));
+        }
+        (self.build)(words)
+    }
+
+    /// The node names among the operands.
+    pub(crate) fn nodes<'a>(&self, words: &'a [String]) -> impl Iterator<Item = &'a String> {
+        let nodes = words.iter().take(self.operand.node_count());
+        let has_labels = self.operand.has_labels();
+        nodes.filter(move |name| !(has_labels && name.contains('=')))
+    }
+}

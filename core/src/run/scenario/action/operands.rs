@@ -1,0 +1,174 @@
+//! Parses the operands of actions from words, and writes them as words.
+
+use crate::base::time::{SECOND, format_duration, parse_duration};
+
+/// What an action applies to.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Operand {
+    Node,
+    NodeOrLabel,
+    NodesOrLabels,
+    /// Two nodes and a latency.
+    Link,
+    Task,
+    /// A service and the names that it calls.
+    Services,
+    Image,
+    Network,
+    /// A node; in the shell, the current one by default.
+    Terminal,
+}
+
+impl Operand {
+    /// The usage text in the shell's help.
+    pub(crate) const fn usage(self) -> &'static str {
+        match self {
+            Self::Node => "NODE",
+            Self::NodeOrLabel => "NODE|zone=a",
+            Self::NodesOrLabels => "NODE...",
+            Self::Link => "NODE NODE 300ms|usual",
+            Self::Task => "web.1",
+            Self::Services => "SERVICE NAME...",
+            Self::Image => "IMAGE",
+            Self::Network => "",
+            Self::Terminal => "[NODE]",
+        }
+    }
+
+    /// How many of the first words are node names.
+    pub(crate) const fn node_count(self) -> usize {
+        match self {
+            Self::Node | Self::NodeOrLabel | Self::Terminal => 1,
+            Self::NodesOrLabels => usize::MAX,
+            Self::Link => 2,
+            Self::Task | Self::Services | Self::Image | Self::Network => 0,
+        }
+    }
+
+    pub(crate) const fn is_list(self) -> bool {
+        matches!(self, Self::NodesOrLabels | Self::Link | Self::Services)
+    }
+
+    pub(super) const fn has_labels(self) -> bool {
+        matches!(self, Self::NodeOrLabel | Self::NodesOrLabels)
+    }
+}
+
+/// Conversion between the operands of an action and their words.
+pub(super) trait OperandWords: Sized {
+    fn from_words(words: Vec<String>) -> Result<Self, String>;
+    fn into_words(self) -> Vec<String>;
+}
+
+const NAME_MISSING: &str = "this needs a name";
+
+impl OperandWords for (String,) {
+    fn from_words(words: Vec<String>) -> Result<Self, String> {
+        let name = words.into_iter().next();
+        name.map(|name| (name,)).ok_or(NAME_MISSING.to_owned())
+    }
+
+    fn into_words(self) -> Vec<String> {
+        vec![self.0]
+    }
+}
+
+impl OperandWords for (Vec<String>,) {
+    fn from_words(words: Vec<String>) -> Result<Self, String> {
+        if words.is_empty() {
+            return Err(NAME_MISSING.to_owned());
+        }
+        Ok((words,))
+    }
+
+    fn into_words(self) -> Vec<String> {
+        self.0
+    }
+}
+
+/// A service and what it calls.
+impl OperandWords for (String, Vec<String>) {
+    fn from_words(mut words: Vec<String>) -> Result<Self, String> {
+        if words.len() < 2 {
+            return Err(
+                "write a service and what it calls, such as `web, api, db:5432`".to_owned(),
+            );
+        }
+        let is_wrong = |word: &&String| {
+            let (name, port) = word.split_once(':').unwrap_or((word, "1"));
+            let is_of_name = |c: char| c.is_ascii_alphanumeric() || "._-".contains(c);
+            name.is_empty()
+                || !name.chars().all(is_of_name)
+                || !port.parse().is_ok_and(|it: u16| it > 0)
+        };
+        match words.iter().find(is_wrong) {
+            Some(word) => Err(format!(
+                "`{word}` is not a name, such as `api` or `db:5432`"
+            )),
+            None => Ok((words.remove(0), words)),
+        }
+    }
+
+    fn into_words(self) -> Vec<String> {
+        std::iter::once(self.0).chain(self.1).collect()
+    }
+}
+
+/// No operands: the action applies to the whole network.
+impl OperandWords for () {
+    fn from_words(words: Vec<String>) -> Result<Self, String> {
+        match words.first() {
+            Some(word) if word != NETWORK => {
+                Err(format!("only the `{NETWORK}` can be healed, not `{word}`"))
+            }
+            _ => Ok(()),
+        }
+    }
+
+    fn into_words(self) -> Vec<String> {
+        vec![NETWORK.to_owned()]
+    }
+}
+
+const NETWORK: &str = "network";
+/// Resets a link to the default latency.
+const USUAL: &str = "usual";
+/// Connections break if a message and its answer take more than two seconds (`SendTimeout`); use a
+/// partition for that.
+const LATENCY_MAX_NS: u64 = SECOND;
+
+/// A link and its latency.
+impl OperandWords for (String, String, Option<u64>) {
+    fn from_words(words: Vec<String>) -> Result<Self, String> {
+        let [node, other, latency] = <[String; 3]>::try_from(words).map_err(|_| {
+            "write two nodes and a latency, such as `manager1, manager2, 300ms`".to_owned()
+        })?;
+        if node == other {
+            return Err(format!("there is no link between {node} and itself"));
+        }
+        let latency_ns = match latency.as_str() {
+            USUAL => None,
+            text => match parse_duration(text) {
+                Ok(ns) if ns <= LATENCY_MAX_NS => Some(ns),
+                Ok(_) => {
+                    return Err(format!(
+                        "{text} is too slow: connections break when a message takes more than 1s; \
+                         `partition` cuts them"
+                    ));
+                }
+                Err(_) => {
+                    return Err(format!(
+                        "`{text}` is not a duration; write 300ms, 1s or `usual`"
+                    ));
+                }
+            },
+        };
+        Ok((node, other, latency_ns))
+    }
+
+    fn into_words(self) -> Vec<String> {
+        let (node, other, latency_ns) = self;
+        let latency = latency_ns.map_or_else(|| USUAL.to_owned(), format_duration);
+        vec![node, other, latency]
+    }
+}

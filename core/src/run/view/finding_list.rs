@@ -1,0 +1,28 @@
+//! Lists findings one by one, for the playground, which shows each at its line of the stack file.
+
+use std::cmp::Reverse;
+
+use crate::base::collections::{FlatSet, StableSort as _};
+use crate::run::report::finding::{FindingKind, RatedFinding};
+use crate::run::report::verdict::Verdict;
+
+impl Verdict {
+    /// Returns the findings in the order of the short report, each with whether it is minor. Of the findings that
+    /// follow from a service's single replica or node, only one is kept: a failing one first, then an outage.
+    pub(crate) fn finding_list(&self) -> Vec<(&RatedFinding, bool)> {
+        let mut obvious: Vec<_> = self.findings.iter().filter(|it| it.is_obvious()).collect();
+        obvious.order_by_key(|it| Reverse((it.fails, it.kind == FindingKind::Outage, it.severity)));
+        let mut services = FlatSet::new();
+        obvious.retain(|&it| services.insert(it.service()));
+        let ranked = self
+            .ranked()
+            .into_iter()
+            .flatten()
+            .map(|it| (it, !it.is_notable()));
+        let mut all: Vec<_> = ranked
+            .chain(obvious.into_iter().map(|it| (it, false)))
+            .collect();
+        all.order_by_key(|(_, is_minor)| *is_minor);
+        all
+    }
+}

@@ -1,0 +1,98 @@
+//! Incremental views for the playground: only what has changed since the last one.
+//!
+//! Each movement of the time slider updates the page. Even in a swarm of a thousand nodes, few nodes change each time,
+//! so only those are sent.
+
+use serde::Serialize;
+
+use super::{CutView, NodeView, Sight, View};
+use crate::base::ids::NodeId;
+use crate::run::scenario::Scenario;
+use crate::run::simulation::Simulation;
+use crate::run::view;
+use crate::state::model::Version;
+
+/// The changes since the last view.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct News {
+    /// Whether the view has all nodes. Otherwise it has only the changed ones.
+    pub is_whole: bool,
+    /// The current state of the swarm.
+    pub view: View,
+}
+
+/// Remembers the last view of a run, to report only what has changed. Each run needs its own instance.
+#[derive(Clone, Debug, Default)]
+pub struct IncrementalView {
+    nodes: Vec<Sight>,
+    /// The view without its nodes, and the state that it was made from.
+    surroundings: Option<(Stand, View)>,
+    tasks: Option<(Version, Vec<u32>)>,
+}
+
+/// The inputs of a [`View`] other than its nodes. If neither they nor the nodes have changed, the view is not rebuilt.
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct Stand {
+    store: Version,
+    is_quiet: bool,
+    cuts: Vec<CutView>,
+    stopped_machines: Vec<String>,
+}
+
+impl IncrementalView {
+    /// Returns the current view, usually with only the nodes that changed since the last call. Returns `None` if
+    /// nothing has changed.
+    pub fn look(&mut self, simulation: &Simulation, scenario: &Scenario) -> Option<News> {
+        let nodes = view::sights(simulation);
+        let is_whole = self.surroundings.is_none()
+            || self
+                .nodes
+                .iter()
+                .any(|one| find(&nodes, one.node.id).is_none());
+        let is_new = |one: &&Sight| is_whole || find(&self.nodes, one.node.id) != Some(*one);
+        let changed: Vec<NodeView> = nodes.iter().filter(is_new).map(Sight::view).collect();
+        self.nodes = nodes;
+        let context = &simulation.swarm().kernel;
+        let stand = Stand {
+            store: context.store.version(),
+            is_quiet: simulation.is_quiet(),
+            cuts: view::cuts(&context.network),
+            stopped_machines: view::stopped_machines(simulation, scenario),
+        };
+        let before = self.surroundings.take();
+        let is_still = |(known, _): &(Stand, View)| changed.is_empty() && *known == stand;
+        if before.as_ref().is_some_and(is_still) {
+            self.surroundings = before;
+            return None;
+        }
+        let now = view::surroundings(simulation, scenario);
+        let is_same = before.is_some_and(|(_, before)| before == now);
+        self.surroundings = Some((stand, now.clone()));
+        let view = View {
+            nodes: changed,
+            ..now
+        };
+        (!is_same || !view.nodes.is_empty()).then_some(News { is_whole, view })
+    }
+
+    /// The tasks at the current time as rows of numbers (see [`view::task_rows`]). Absent if they have
+    /// not changed.
+    pub fn look_at_tasks(&mut self, simulation: &Simulation) -> Option<Vec<u32>> {
+        let store = &simulation.swarm().kernel.store;
+        let version = store.version();
+        if self.tasks.as_ref().is_some_and(|(at, _)| *at == version) {
+            return None;
+        }
+        let rows = view::task_rows(store);
+        let before = self.tasks.replace((version, rows.clone()));
+        before
+            .is_none_or(|(_, before)| before != rows)
+            .then_some(rows)
+    }
+}
+
+fn find(nodes: &[Sight], id: NodeId) -> Option<&Sight> {
+    let place = nodes.binary_search_by_key(&id, |one| one.node.id);
+    place.ok().map(|place| &nodes[place])
+}

@@ -1,0 +1,236 @@
+//! The scheduler's explanation of a placement, for the playground.
+
+use std::fmt::Write as _;
+
+use serde::Serialize;
+
+use crate::base::collections::StableSort as _;
+use crate::base::ids::TaskId;
+use crate::manager::scheduler::explain::remedy::Remedy;
+use crate::manager::scheduler::explain::{Explanation, PlacementVerdict, text};
+use crate::manager::scheduler::filters::{FilterChange as _, Mismatch, UpdateFlag};
+use crate::manager::scheduler::placement::Turn;
+use crate::run::simulation::Simulation;
+use crate::shell::quoted;
+use crate::state::message::{Message, narration, placement as message};
+
+/// Why a task was placed on its node, or on none.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", schemars(rename = "Why"))]
+pub struct PlacementReasons {
+    /// The time of the decision in nanoseconds; the current time for a task that waits.
+    pub at_ns: u64,
+    /// The node of the task, if it has one.
+    pub node: Option<String>,
+    /// Why this node was chosen, or SwarmKit's error about a task that fits on no node.
+    pub verdict: String,
+    /// `verdict` in structured form.
+    pub message: Message,
+    /// The names of the filters that apply to the task, in the order in which they run.
+    pub filters: Vec<String>,
+    /// `filters` in structured form.
+    pub filter_messages: Vec<Message>,
+    /// The results of the filters for each node.
+    pub matrix: Vec<WhyNode>,
+    /// The nodes that passed all filters: first the candidates, then the others, each best first.
+    pub ranking: Vec<WhyRank>,
+    /// How the spread preferences distributed the task group.
+    pub branches: Vec<WhyBranch>,
+    /// The smallest changes that would place the task.
+    pub remedies: Vec<WhyRemedy>,
+}
+
+/// A change that would place the task.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct WhyRemedy {
+    /// The change as text.
+    pub text: String,
+    /// `text` in structured form.
+    pub message: Message,
+    /// The docker command that makes the change, if a single one can.
+    pub line: Option<String>,
+}
+
+/// The results of the filters for a node.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct WhyNode {
+    /// The node's hostname.
+    pub name: String,
+    /// The failed checks of each filter as text; empty for filters that the node passes.
+    pub failed: Vec<Vec<String>>,
+    /// `failed` in structured form.
+    pub findings: Vec<Vec<Message>>,
+    /// The index of the filter under which SwarmKit's error text counts the node.
+    pub counted_under: Option<u32>,
+}
+
+/// A node that passed all filters.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct WhyRank {
+    /// The node's hostname.
+    pub name: String,
+    /// Recent failures of the service on the node, if there are enough to affect the ranking.
+    pub failures: u32,
+    /// Active tasks of the service on the node.
+    pub service_tasks: u32,
+    /// Active tasks on the node.
+    pub active_tasks: u32,
+    /// Whether the node was a candidate.
+    pub is_candidate: bool,
+    /// Whether the task was placed on the node.
+    pub is_chosen: bool,
+}
+
+/// A branch of the tree of spread preferences.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct WhyBranch {
+    /// The branch's depth in the tree, which is 0 for the first spread preference.
+    pub level: u32,
+    /// The label value of the branch.
+    pub value: String,
+    /// The number of tasks of the service in the branch before the decision.
+    pub tasks: i64,
+    /// The number of tasks that the scheduler aims to have in this branch and in each of its siblings.
+    pub target: i64,
+    /// The number of tasks the branch was asked to take.
+    pub asked: i64,
+    /// The number of tasks the branch took.
+    pub took: i64,
+    /// Whether the branch took the task that is being explained.
+    pub has_task: bool,
+}
+
+/// Explains the placement of a task at the current time. Absent if the scheduler never decided about it.
+pub fn of(simulation: &Simulation, task: TaskId) -> Option<PlacementReasons> {
+    let (at, explanation) = simulation.explain(task)?;
+    let store = &simulation.swarm().kernel.store;
+    let service = store.task(task).and_then(|task| task.service_id);
+    let service = service.and_then(|service| store.service(service));
+    let service = service.map_or("", |service| service.name());
+    Some(words(at.as_nanos(), &explanation, service))
+}
+
+/// Returns the `docker node update` or `docker service update` command that applies `remedy`, or `None` if no single
+/// command can.
+fn line(remedy: &Remedy, service: &str) -> Option<String> {
+    let mut flags = String::new();
+    let mut subjects = Vec::new();
+    for change in &remedy.changes {
+        let UpdateFlag {
+            subject,
+            name,
+            value,
+        } = change.flag()?;
+        let _ = write!(flags, "--{name} {} ", quoted(&value));
+        subjects.push(subject);
+    }
+    subjects.dedup();
+    let name = match subjects[..] {
+        ["node"] => &remedy.hostname,
+        ["service"] => service,
+        _ => return None,
+    };
+    Some(format!(
+        "docker {} update {flags}{}",
+        subjects[0],
+        quoted(name)
+    ))
+}
+
+/// If the task went to the best-ranked node, returns a message that names the candidates that tied with it, if any.
+fn tie(explanation: &Explanation, turn: Turn) -> Option<Message> {
+    let chosen = explanation
+        .ranking
+        .iter()
+        .find(|it| it.is_chosen && matches!(turn, Turn::Best))?;
+    let equal = explanation.ranking.iter().filter(|it| {
+        it.is_candidate
+            && !it.is_chosen
+            && (it.failures, it.service_tasks, it.active_tasks)
+                == (chosen.failures, chosen.service_tasks, chosen.active_tasks)
+    });
+    let names: Vec<String> = equal.map(|it| it.hostname.clone()).collect();
+    (!names.is_empty()).then(|| narration::tie(&names))
+}
+
+fn words(at_ns: u64, explanation: &Explanation, service: &str) -> PlacementReasons {
+    let (node, verdict) = match &explanation.verdict {
+        PlacementVerdict::Placed { hostname, turn, .. } => (
+            Some(hostname),
+            tie(explanation, *turn).unwrap_or_else(|| text::why(*turn)),
+        ),
+        PlacementVerdict::Confirmed { hostname, .. } => (Some(hostname), message::belongs_here()),
+        PlacementVerdict::Unplaced { err } => (None, message::no_node(err)),
+    };
+    let reports = explanation.matrix.iter().flat_map(|report| &report.filters);
+    let mut filters: Vec<_> = reports.map(|report| report.filter).collect();
+    filters.order();
+    filters.dedup();
+    let place = |level: usize| u32::try_from(level).unwrap_or(u32::MAX);
+    let matrix = explanation.matrix.iter().map(|report| {
+        let findings = filters.iter().map(|filter| {
+            let found = report.filters.iter().find(|one| one.filter == *filter);
+            let failed = found.into_iter().flat_map(|one| &one.failed);
+            failed.map(Mismatch::message).collect()
+        });
+        let findings: Vec<Vec<Message>> = findings.collect();
+        let first = report.first_failure();
+        let first = filters.iter().position(|filter| Some(*filter) == first);
+        WhyNode {
+            name: report.hostname.clone(),
+            failed: findings.iter().map(|failed| texts(failed)).collect(),
+            findings,
+            counted_under: first.map(place),
+        }
+    });
+    let ranking = explanation.ranking.iter().map(|ranked| WhyRank {
+        name: ranked.hostname.clone(),
+        failures: ranked.failures,
+        service_tasks: ranked.service_tasks,
+        active_tasks: ranked.active_tasks,
+        is_candidate: ranked.is_candidate,
+        is_chosen: ranked.is_chosen,
+    });
+    let branches = explanation.branches.iter().map(|branch| WhyBranch {
+        level: place(branch.level),
+        value: branch.value.clone(),
+        tasks: branch.tasks,
+        target: branch.target,
+        asked: branch.asked,
+        took: branch.took,
+        has_task: branch.has_task,
+    });
+    let remedies = explanation.remedies.iter().map(|remedy| {
+        let message = remedy.message();
+        WhyRemedy {
+            text: message.to_string(),
+            message,
+            line: line(remedy, service),
+        }
+    });
+    let filter_messages: Vec<Message> = filters.iter().map(|filter| filter.title()).collect();
+    PlacementReasons {
+        at_ns,
+        node: node.cloned(),
+        verdict: verdict.to_string(),
+        message: verdict,
+        matrix: matrix.collect(),
+        ranking: ranking.collect(),
+        branches: branches.collect(),
+        remedies: remedies.collect(),
+        filters: texts(&filter_messages),
+        filter_messages,
+    }
+}
+
+/// Renders messages as English text.
+fn texts(messages: &[Message]) -> Vec<String> {
+    messages.iter().map(ToString::to_string).collect()
+}
+
+pub use crate::compat::in_run_view_reasons::*;

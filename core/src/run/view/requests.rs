@@ -1,0 +1,436 @@
+//! The requests of one second for the playground: the nodes they entered at and the tasks that answered.
+//!
+//! The trace has the number of requests that entered at each node, the number that each task answered,
+//! and the failures by result, but not the path of each request. Here, the requests of each node are
+//! distributed over all answering tasks, as the routing mesh does it. All sums are exact; a single path
+//! is an example. Answers to requests of earlier seconds have no path.
+
+use serde::Serialize;
+
+use super::notices::Notice;
+use crate::base::ids::{NodeId, TaskId};
+use crate::base::time::SimTime;
+use crate::node::traffic::{ClientSetup, TrafficTarget};
+use crate::run::report::traffic::{Latency, RequestFailure, is_updated};
+use crate::run::scenario::Scenario;
+use crate::run::simulation::Simulation;
+use crate::state::context::{Record, RecordKind};
+use crate::state::request_stats::{Counts, INTERVAL_NS, Interval};
+
+/// The limit on entry nodes times answering tasks. Above it, no request paths are listed, because a picture could not
+/// show them.
+const PATH_COUNT_MAX: usize = 2_000;
+/// The maximum number of points in a chart.
+const PULSE_COUNT_MAX: u64 = 1_000;
+
+/// The requests of a client in one second.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct Requests {
+    /// The name of the client.
+    pub client: String,
+    /// The client's target: a published port or the name of a service.
+    pub to: String,
+    /// The node on which the client runs as a container. Absent for clients outside of the swarm.
+    pub on: Option<String>,
+    /// The time at which the client starts sending, in nanoseconds.
+    pub begins_ns: u64,
+    /// The time at which the client stops sending, in nanoseconds.
+    pub ends_ns: u64,
+    /// The start of the second, in nanoseconds.
+    pub from_ns: u64,
+    /// The numbers of requests in the second, by result.
+    pub counts: Counts,
+    /// The latency of the answered requests.
+    pub latency: Latency,
+    /// The numbers of all the client's requests up to now, by result.
+    pub total: Counts,
+    /// The reasons for failures in the second, with numbers, as text.
+    pub failures: Vec<String>,
+    /// `failures` in structured form.
+    pub notices: Vec<Notice>,
+    /// The paths of the requests in the second. Empty if there are too many.
+    pub ways: Vec<WayView>,
+}
+
+/// Requests with the same path and result.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct WayView {
+    /// The number of the node at which the requests entered the swarm.
+    pub door: u32,
+    /// The number of the task that answered, if any.
+    pub task: Option<u32>,
+    /// The result of the requests.
+    pub fate: Fate,
+    /// The number of requests.
+    pub count: u64,
+}
+
+/// The result of requests at the end of their second.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(rename_all = "snake_case")]
+pub enum Fate {
+    /// The requests were answered.
+    Ok,
+    /// The connection was refused, or the service name could not be resolved.
+    Refused,
+    /// The connection was reset because the process exited.
+    Reset,
+    /// There is no answer yet.
+    Open,
+}
+
+/// The results of the requests of all clients in an interval.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct Pulse {
+    /// The start of the interval, in nanoseconds.
+    pub from_ns: u64,
+    /// The length of the interval: a second, or more in a long run to limit the number of intervals.
+    pub length_ns: u64,
+    /// The number of answered requests.
+    pub ok: u64,
+    /// The number of failed requests.
+    pub failed: u64,
+}
+
+/// Returns each client's requests in the current second. If those are not recorded yet and the client is still sending,
+/// returns those of the previous second.
+pub fn requests(simulation: &Simulation, scenario: &Scenario) -> Vec<Requests> {
+    let now = simulation.moment().time;
+    let present = SimTime(now.0 / INTERVAL_NS * INTERVAL_NS);
+    let before = SimTime(present.0.saturating_sub(INTERVAL_NS));
+    let clients = scenario.traffic.iter().zip(0..);
+    let sums = simulation.swarm().traffic.sums();
+    clients
+        .zip(sums)
+        .map(|((client, number), (_, sums))| {
+            let records = simulation.known_records();
+            let is_sending = now < client.until;
+            let found = interval(records, number, present)
+                .or_else(|| interval(records, number, before).filter(|_| is_sending));
+            view(simulation, client, found, present, sums.counts)
+        })
+        .collect()
+}
+
+/// Returns the numbers of answered and failed requests for each interval of the run. Intervals without traffic are left
+/// out.
+pub fn pulse(simulation: &Simulation) -> Vec<Pulse> {
+    let spans = simulation.moment().time.0 / INTERVAL_NS / PULSE_COUNT_MAX + 1;
+    let length_ns = INTERVAL_NS * spans.next_power_of_two();
+    let mut pulses: Vec<Pulse> = Vec::new();
+    for record in simulation.records() {
+        let RecordKind::Traffic(interval) = &record.what else {
+            continue;
+        };
+        let from_ns = interval.from_ns.0 / length_ns * length_ns;
+        if pulses.last().is_none_or(|last| last.from_ns < from_ns) {
+            pulses.push(Pulse {
+                from_ns,
+                length_ns,
+                ok: 0,
+                failed: 0,
+            });
+        }
+        if let Some(last) = pulses.last_mut() {
+            last.ok += interval.counts.ok;
+            last.failed += interval.counts.failed();
+        }
+    }
+    pulses
+}
+
+/// The traffic of a client in the second that starts at `from`. It is recorded when the second ends.
+fn interval(records: &[Record], client: u32, from: SimTime) -> Option<&Interval> {
+    let end = SimTime(from.0 + INTERVAL_NS);
+    let first = records.partition_point(|record| record.at <= from);
+    let records = records[first..].iter();
+    let mut records = records.take_while(|record| record.at <= end);
+    records.find_map(|record| match &record.what {
+        RecordKind::Traffic(interval) if interval.client == client && interval.from_ns >= from => {
+            Some(&**interval)
+        }
+        _ => None,
+    })
+}
+
+fn view(
+    simulation: &Simulation,
+    client: &ClientSetup,
+    interval: Option<&Interval>,
+    present: SimTime,
+    total: Counts,
+) -> Requests {
+    let (to, on) = match &client.target {
+        TrafficTarget::Port { port, .. } => (port.to_string(), None),
+        TrafficTarget::Name { service, on, .. } => (service.clone(), Some(on.clone())),
+    };
+    let causes = interval.map_or(&[][..], |interval| &interval.causes);
+    let failures = causes.iter();
+    let is_updated = is_updated(simulation.swarm(), client);
+    let failures = failures.map(|&(cause, count)| RequestFailure {
+        cause,
+        count,
+        is_updated,
+    });
+    let failures: Vec<RequestFailure> = failures.collect();
+    Requests {
+        client: client.name.clone(),
+        to,
+        on,
+        begins_ns: client.from.0,
+        ends_ns: client.until.0,
+        from_ns: interval.map_or(present, |interval| interval.from_ns).0,
+        counts: interval.map_or_else(Counts::default, |interval| interval.counts),
+        latency: interval.map_or_else(Latency::default, |it| Latency::of_buckets(&it.latencies)),
+        total,
+        failures: failures.iter().map(ToString::to_string).collect(),
+        notices: failures
+            .iter()
+            .map(|failure| Notice::new(failure.message(), failure.remedy()))
+            .collect(),
+        ways: interval.map_or_else(Vec::new, |interval| {
+            let is_open = |node| is_open(simulation, node);
+            ways(interval, is_open)
+        }),
+    }
+}
+
+/// Whether a node is up and connected, so that requests that enter at it can be answered.
+fn is_open(simulation: &Simulation, node: NodeId) -> bool {
+    let swarm = simulation.swarm();
+    swarm.is_up(node) && swarm.kernel.network.connects_outside(node)
+}
+
+/// Returns example paths for the requests of `interval`, by distributing each entry node's requests over the tasks that
+/// answered. Unanswered requests count as failed or pending. Returns none if there would be too many paths.
+fn ways(interval: &Interval, is_open: impl Fn(NodeId) -> bool) -> Vec<WayView> {
+    let Interval {
+        counts,
+        nodes,
+        tasks,
+        ..
+    } = interval;
+    if nodes.len().saturating_mul(tasks.len()) > PATH_COUNT_MAX {
+        return Vec::new();
+    }
+    let (open, shut): (Vec<_>, Vec<_>) = nodes.iter().partition(|(node, _)| is_open(*node));
+    let entered: u64 = open.iter().map(|(_, count)| count).sum();
+    let answered: u64 = tasks.iter().map(|(.., count)| count).sum();
+    let mut answers: Vec<(TaskId, u64)> = tasks.iter().map(|&(id, _, count)| (id, count)).collect();
+    let mut ways = Vec::new();
+    let mut left = Vec::new();
+    let mut seen = 0;
+    for (door, count) in open {
+        let share = part(seen, count, entered, answered.min(entered));
+        seen += count;
+        deal(door, share, &mut answers, &mut ways);
+        left.push((door, count - share));
+    }
+    left.extend(shut);
+    let mut fates = [
+        (
+            Fate::Refused,
+            counts.refused + counts.unresolved + counts.errors,
+        ),
+        (Fate::Reset, counts.reset),
+        (Fate::Open, u64::MAX),
+    ];
+    for (door, mut count) in left {
+        for (fate, rest) in &mut fates {
+            let taken = count.min(*rest);
+            (count, *rest) = (count - taken, *rest - taken);
+            push(&mut ways, door, None, *fate, taken);
+        }
+    }
+    ways
+}
+
+/// Assigns `count` requests that entered at the node `door` to tasks, in proportion to the answers that each has left.
+/// Then rotates the tasks, so that the next node starts with another one.
+fn deal(door: NodeId, count: u64, answers: &mut [(TaskId, u64)], ways: &mut Vec<WayView>) {
+    let all: u64 = answers.iter().map(|(_, rest)| rest).sum();
+    let mut seen = 0;
+    for (task, rest) in &mut *answers {
+        let taken = part(seen, *rest, all, count);
+        seen += *rest;
+        *rest -= taken;
+        push(ways, door, Some(task.0), Fate::Ok, taken);
+    }
+    if !answers.is_empty() {
+        answers.rotate_left(1);
+    }
+}
+
+/// Returns one item's proportional share of `count`. The item has the weight `own`, the items before it weigh `seen`,
+/// and all items together weigh `all`. The shares add up to `count`, and none is larger than `own` as long as `count`
+/// is not larger than `all`.
+fn part(seen: u64, own: u64, all: u64, count: u64) -> u64 {
+    let up_to = |place: u64| {
+        let share = u128::from(place) * u128::from(count) / u128::from(all.max(1));
+        u64::try_from(share).unwrap_or(u64::MAX)
+    };
+    up_to(seen + own) - up_to(seen)
+}
+
+fn push(ways: &mut Vec<WayView>, door: NodeId, task: Option<u32>, fate: Fate, count: u64) {
+    if count > 0 {
+        let door = door.0;
+        ways.push(WayView {
+            door,
+            task,
+            fate,
+            count,
+        });
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::fmt::Write as _;
+
+    use expect_test::{Expect, expect};
+
+    use super::*;
+
+    /// Takes the requests that entered at each node, the answers of each task, the numbers of refused and
+    /// reset requests, and the nodes that are down or disconnected.
+    fn check(
+        doors: &[u64],
+        tasks: &[u64],
+        refused: u64,
+        reset: u64,
+        shut: &[u32],
+        expected: &Expect,
+    ) {
+        let number = |index: usize| u32::try_from(index).unwrap_or_default();
+        let nodes = doors.iter().enumerate();
+        let answers = tasks.iter().enumerate();
+        let interval = Interval {
+            client: 0,
+            from_ns: SimTime::ZERO,
+            counts: Counts {
+                sent: doors.iter().sum(),
+                ok: tasks.iter().sum(),
+                refused,
+                reset,
+                ..Counts::default()
+            },
+            latencies: Vec::new(),
+            upstream: Vec::new(),
+            tasks: answers
+                .map(|(index, &count)| (TaskId(number(index)), NodeId(0), count))
+                .collect(),
+            nodes: nodes
+                .map(|(index, &count)| (NodeId(number(index)), count))
+                .collect(),
+            causes: Vec::new(),
+            requests: Vec::new(),
+        };
+        let ways = ways(&interval, |node| !shut.contains(&node.0));
+        let mut text = String::new();
+        for way in &ways {
+            let to = way
+                .task
+                .map_or_else(|| "-".to_owned(), |task| format!("t{task}"));
+            let _ = writeln!(text, "n{} {to} {:?} {}", way.door, way.fate, way.count);
+        }
+        for (index, &count) in tasks.iter().enumerate() {
+            let own = ways.iter().filter(|way| way.task == Some(number(index)));
+            assert_eq!(
+                own.map(|way| way.count).sum::<u64>(),
+                count,
+                "what a task answered"
+            );
+        }
+        for (index, &count) in doors.iter().enumerate() {
+            let own = ways.iter().filter(|way| way.door == number(index));
+            assert_eq!(own.map(|way| way.count).sum::<u64>(), count, "what came in");
+        }
+        expected.assert_eq(&text);
+    }
+
+    #[test]
+    fn every_node_leads_to_all_who_answer() {
+        check(
+            &[4, 4],
+            &[4, 4],
+            0,
+            0,
+            &[],
+            &expect![[r#"
+            n0 t0 Ok 2
+            n0 t1 Ok 2
+            n1 t1 Ok 2
+            n1 t0 Ok 2
+        "#]],
+        );
+        check(
+            &[3, 3, 4],
+            &[3, 2, 3, 2],
+            0,
+            0,
+            &[],
+            &expect![[r#"
+            n0 t1 Ok 1
+            n0 t2 Ok 1
+            n0 t3 Ok 1
+            n1 t2 Ok 1
+            n1 t0 Ok 2
+            n2 t2 Ok 1
+            n2 t3 Ok 1
+            n2 t0 Ok 1
+            n2 t1 Ok 1
+        "#]],
+        );
+    }
+
+    #[test]
+    fn failures_are_what_is_left() {
+        check(
+            &[4, 4],
+            &[5],
+            2,
+            1,
+            &[],
+            &expect![[r#"
+            n0 t0 Ok 2
+            n1 t0 Ok 3
+            n0 - Refused 2
+            n1 - Reset 1
+        "#]],
+        );
+        check(
+            &[5, 5],
+            &[],
+            10,
+            0,
+            &[],
+            &expect![[r#"
+            n0 - Refused 5
+            n1 - Refused 5
+        "#]],
+        );
+    }
+
+    #[test]
+    fn a_node_without_power_answers_nobody() {
+        check(
+            &[3, 3, 3],
+            &[3, 3],
+            0,
+            0,
+            &[1],
+            &expect![[r#"
+            n0 t0 Ok 1
+            n0 t1 Ok 2
+            n2 t1 Ok 1
+            n2 t0 Ok 2
+            n1 - Open 3
+        "#]],
+        );
+    }
+}

@@ -1,0 +1,530 @@
+//! The state of a swarm for the playground: nodes and services as objects, and tasks as rows of
+//! numbers, because there can be many.
+//!
+//! Everything that the playground shows about the swarm comes from this crate.
+
+use std::sync::Arc;
+
+use serde::Serialize;
+
+use super::notices::{self, Notice};
+use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _};
+use crate::base::ids::{NodeId, TaskId};
+use crate::base::time::MILLISECOND;
+use crate::docker::cli::print::ManagerStatus;
+use crate::docker::daemon::manager_status;
+use crate::node::agent::Agent;
+use crate::run::scenario::Scenario;
+use crate::run::simulation::Simulation;
+use crate::state::context::Context;
+use crate::state::model::{Node, PublishMode, Service, ServiceMode, Task, TaskState};
+use crate::state::network::HostNetwork;
+use crate::state::store::Store;
+use crate::swarm::Swarm;
+
+/// A swarm at a moment.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct View {
+    /// The title of the scenario.
+    pub title: Option<String>,
+    /// The description of the scenario.
+    pub description: Option<String>,
+    /// The nodes, in order of joining.
+    pub nodes: Vec<NodeView>,
+    /// The names of the scenario's machines that have not joined the swarm.
+    pub machines: Vec<String>,
+    /// The services, in order of creation.
+    pub services: Vec<ServiceView>,
+    /// The network partitions, ordered by name.
+    pub cuts: Vec<CutView>,
+    /// What is wrong with the swarm right now, such as nodes that are down, with the remedies.
+    pub notices: Vec<Notice>,
+    /// The entries of `machines` whose engine is not running, because they were removed from the swarm while down.
+    pub stopped_machines: Vec<String>,
+}
+
+/// A network partition: messages from some nodes do not reach others.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct CutView {
+    /// The numbers of the nodes on one side.
+    pub from: Vec<u32>,
+    /// The numbers of the nodes on the other side. Absent if that is all other nodes.
+    pub to: Option<Vec<u32>>,
+    /// Whether messages in the other direction are lost, too.
+    pub is_both_ways: bool,
+}
+
+/// A node as the playground shows it: what the managers know of it, and the real state of its machine.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[expect(clippy::struct_excessive_bools, reason = "independent faults")]
+pub struct NodeView {
+    /// The node's number, by which tasks refer to it.
+    pub id: u32,
+    /// The node's hostname.
+    pub name: String,
+    /// `manager` or `worker`.
+    pub role: String,
+    /// The node's manager status: `leader`, `reachable` or `unreachable`. Absent for workers.
+    pub manager: Option<String>,
+    /// The node's Raft state. Absent for nodes that are not Raft members.
+    pub raft: Option<RaftView>,
+    /// `active`, `pause` or `drain`.
+    pub availability: String,
+    /// The node's state as seen by the managers: `ready`, `down`, `unknown` or `disconnected`.
+    pub state: String,
+    /// The reason for the node's `state`. It is often empty.
+    pub message: String,
+    /// The node's address.
+    pub address: String,
+    /// Whether the node's engine really runs, whatever state the managers see.
+    pub is_up: bool,
+    /// Whether the machine is on. Without an engine its containers may still run.
+    pub has_power: bool,
+    /// Whether the node's processes are suspended.
+    pub is_frozen: bool,
+    /// Whether the node's overlay traffic is dropped.
+    pub is_data_blocked: bool,
+    /// The node's labels.
+    pub labels: BTreeMap<String, String>,
+    /// CPU in billionths of a core.
+    pub cpu_nano: i64,
+    /// CPU that is not reserved, in billionths of a core.
+    pub cpu_free_nano: i64,
+    /// Memory in bytes.
+    pub memory_bytes: i64,
+    /// Memory that is not reserved, in bytes.
+    pub memory_free_bytes: i64,
+    /// Whether the node's machine has left the swarm. The managers list it until it is removed.
+    pub has_left: bool,
+    /// The node's ID, if a node with this hostname has left the swarm. A machine that joins again has two nodes with
+    /// one name, so commands may need the ID.
+    pub id_text: Option<String>,
+    /// The tasks that the managers see running although their containers have ended.
+    pub dead_tasks: Vec<u32>,
+    /// Whether the node's machine or its engine is starting.
+    pub is_booting: bool,
+}
+
+/// The Raft state of a manager, from its own point of view.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct RaftView {
+    /// `leader`, `follower`, `candidate (1/3)`, `down`, `locked`; with `(frozen)` if its process does not run.
+    pub role: String,
+    /// The latest term that the manager knows.
+    pub term: u64,
+    /// The index of the last entry in the manager's log.
+    pub last_index: u64,
+    /// The highest index that the manager knows to be committed.
+    pub commit: u64,
+    /// The candidate the manager voted for in this term.
+    pub vote: Option<String>,
+    /// The leader, as far as the manager knows.
+    pub leader: Option<String>,
+    /// The other members that the manager considers reachable.
+    pub reaches: Vec<String>,
+}
+
+/// The Raft state of the managers, by node number.
+pub fn raft(context: &Context) -> BTreeMap<u32, RaftView> {
+    let name = |node: NodeId| {
+        let node = context.store.node(node);
+        node.map_or("?", |node| node.hostname()).to_owned()
+    };
+    let standings = context.raft.standings(context.now).map(|standing| {
+        let view = RaftView {
+            role: standing.role,
+            term: standing.term,
+            last_index: standing.last_index,
+            commit: standing.commit,
+            vote: standing.vote.map(name),
+            leader: standing.leader.map(name),
+            reaches: standing.reaches.into_iter().map(name).collect(),
+        };
+        (standing.host.0, view)
+    });
+    standings.collect_tree()
+}
+
+/// The Raft state of the managers as a table.
+pub fn raft_table(context: &Context) -> String {
+    let name = |node: NodeId| {
+        let node = context.store.node(node);
+        node.map_or("?", |node| node.hostname()).to_owned()
+    };
+    context.raft.table(name, context.now)
+}
+
+/// A service as the playground shows it: its main settings, its task counts and its last update.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct ServiceView {
+    /// The service's number, by which tasks refer to it.
+    pub id: u32,
+    /// The service's name.
+    pub name: String,
+    /// `replicated`, `global`, `replicated job` or `global job`.
+    pub mode: String,
+    /// The service's image, as given in its spec.
+    pub image: String,
+    /// The number of replicas. Absent for global services and jobs.
+    pub replicas: Option<u64>,
+    /// The number of the service's tasks that should run.
+    pub wanted: u64,
+    /// The number of wanted tasks that the managers see as running.
+    pub running: u64,
+    /// How many of the `running` tasks really run. The managers learn of the end of a container with a delay.
+    pub alive: u64,
+    /// The service's published ports: `8081→80/tcp`.
+    pub ports: Vec<String>,
+    /// The service's placement constraints.
+    pub constraints: Vec<String>,
+    /// The state of the service's last update: `updating`, `paused`, ... Absent if there was none.
+    pub update: Option<String>,
+    /// The status message of the service's last update.
+    pub update_message: String,
+}
+
+/// The length of a row of [`task_rows`].
+pub const TASK_ROW_LENGTH: u32 = 8;
+
+/// The view of a simulation. Machines that have not joined the swarm come from `scenario`.
+pub fn view(simulation: &Simulation, scenario: &Scenario) -> View {
+    View {
+        nodes: sights(simulation).iter().map(Sight::view).collect(),
+        ..surroundings(simulation, scenario)
+    }
+}
+
+/// The view without its nodes.
+pub(super) fn surroundings(simulation: &Simulation, scenario: &Scenario) -> View {
+    let store = &simulation.swarm().kernel.store;
+    let joined: BTreeSet<&str> = store.nodes().map(|node| node.hostname()).collect_tree();
+    let machines = scenario.nodes.iter().map(|setup| &setup.name);
+    let machines = machines.filter(|name| !joined.contains(name.as_str()));
+    View {
+        title: scenario.title.clone(),
+        description: scenario.description.clone(),
+        machines: machines.cloned().collect(),
+        services: store
+            .services()
+            .map(|one| of_service(simulation, one))
+            .collect(),
+        nodes: Vec::new(),
+        cuts: cuts(&simulation.swarm().kernel.network),
+        notices: notices::of(simulation),
+        stopped_machines: stopped_machines(simulation, scenario),
+    }
+}
+
+pub(super) fn stopped_machines(simulation: &Simulation, scenario: &Scenario) -> Vec<String> {
+    let (swarm, mut found) = (simulation.swarm(), Vec::new());
+    for setup in &scenario.nodes {
+        let node = simulation.node_of(&setup.name);
+        if node.is_some_and(|it| !swarm.is_up(it) && swarm.kernel.store.node(it).is_none()) {
+            found.push(setup.name.clone());
+        }
+    }
+    found
+}
+
+pub(super) fn cuts(network: &HostNetwork) -> Vec<CutView> {
+    let numbers = |side: &BTreeSet<NodeId>| side.iter().map(|node| node.0).collect();
+    let cuts = network.partitions().map(|(_, partition)| CutView {
+        from: numbers(&partition.from),
+        to: partition.to.as_ref().map(numbers),
+        is_both_ways: partition.is_both_ways,
+    });
+    cuts.collect()
+}
+
+/// The data behind a [`NodeView`]: quick to collect, and quick to compare with an earlier one.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[expect(clippy::struct_excessive_bools, reason = "independent faults")]
+pub(super) struct Sight {
+    pub(super) node: Arc<Node>,
+    manager: Option<ManagerStatus>,
+    raft: Option<RaftView>,
+    is_up: bool,
+    has_power: bool,
+    is_frozen: bool,
+    is_data_blocked: bool,
+    is_booting: bool,
+    has_left: bool,
+    id_text: Option<String>,
+    dead_tasks: Vec<u32>,
+    /// CPU and memory that are free according to the scheduler.
+    free: Option<(i64, i64)>,
+}
+
+/// Returns the data behind each node's [`NodeView`], ordered by node number.
+pub(super) fn sights(simulation: &Simulation) -> Vec<Sight> {
+    let swarm = simulation.swarm();
+    let mut raft = raft(&swarm.kernel);
+    let scheduler = swarm.leader.scheduler.as_ref();
+    let known = |id| scheduler.and_then(|scheduler| scheduler.view().node(id));
+    let has_left =
+        |node: &Node| !swarm.is_up(node.id) && simulation.node_of(node.hostname()) != Some(node.id);
+    let left = swarm.kernel.store.nodes().filter(|node| has_left(node));
+    let left: Vec<&str> = left.map(|node| node.hostname()).collect();
+    let nodes = swarm.kernel.store.nodes().map(|node| Sight {
+        is_booting: swarm.agent(node.id).is_some_and(Agent::is_booting),
+        has_left: has_left(node),
+        id_text: left
+            .contains(&node.hostname())
+            .then(|| swarm.kernel.ids.text(node.id)),
+        dead_tasks: dead_tasks(swarm, node.id),
+        node: Arc::clone(node),
+        manager: manager_status(&swarm.kernel, node),
+        raft: raft.remove(&node.id.0),
+        is_up: swarm.is_up(node.id),
+        has_power: swarm.has_power(node.id),
+        is_frozen: swarm.is_frozen(node.id),
+        is_data_blocked: swarm.kernel.network.is_data_blocked(node.id),
+        free: known(node.id)
+            .map(|info| (info.available_cpu_nano, info.available_memory_bytes))
+            .or_else(|| free_by_tasks(&swarm.kernel.store, node)),
+    });
+    nodes.collect()
+}
+
+/// Returns the tasks of a node that the managers see as running although their containers have ended. A connected node
+/// soon reports such an end. So on a connected node, tasks that are being shut down are skipped, and in a large swarm
+/// all tasks are, because checking them in every frame is not worth the time.
+fn dead_tasks(swarm: &Swarm, node: NodeId) -> Vec<u32> {
+    const TASK_COUNT_MAX: usize = 1_000;
+    let store = &swarm.kernel.store;
+    let is_in_touch = swarm.kernel.network.partitions().next().is_none()
+        && swarm.is_up(node)
+        && !swarm.is_frozen(node)
+        && swarm.has_session(node);
+    if is_in_touch && store.task_count() > TASK_COUNT_MAX {
+        return Vec::new();
+    }
+    let dead = store.tasks_of_node(node).filter(|task| {
+        task.status.state == TaskState::Running
+            && (task.is_wanted() || !is_in_touch)
+            && !swarm.is_alive(task)
+    });
+    dead.map(|task| task.id.0).collect()
+}
+
+/// Computes the unreserved CPU and memory of a node from its tasks. This is the fallback when there is no leader, and
+/// so no scheduler that tracks them.
+fn free_by_tasks(store: &Store, node: &Node) -> Option<(i64, i64)> {
+    let all = node.description.as_ref()?.resources.as_ref()?;
+    let tasks = store.tasks_of_node(node.id);
+    let reserved = tasks
+        .filter(|task| task.status.state <= TaskState::Running)
+        .map(|task| &task.spec.resources.reservations);
+    Some(reserved.fold((all.cpu_nano, all.memory_bytes), |free, it| {
+        (
+            free.0.saturating_sub(it.cpu_nano),
+            free.1.saturating_sub(it.memory_bytes),
+        )
+    }))
+}
+
+impl Sight {
+    pub(super) fn view(&self) -> NodeView {
+        let node = &self.node;
+        let description = node.description.as_ref();
+        let resources = description.and_then(|one| one.resources.as_ref());
+        let all = resources.map_or((0, 0), |all| (all.cpu_nano, all.memory_bytes));
+        let free = self.free.unwrap_or(all);
+        NodeView {
+            id: node.id.0,
+            name: node.hostname().to_owned(),
+            role: node.role.to_string(),
+            manager: self
+                .manager
+                .map(|status| status.as_str().to_ascii_lowercase()),
+            raft: self.raft.clone(),
+            availability: node.spec.availability.to_string(),
+            state: node.status.state.to_string(),
+            message: node.status.message.to_string(),
+            address: node.status.addr.clone(),
+            is_up: self.is_up,
+            has_power: self.has_power,
+            is_frozen: self.is_frozen,
+            is_data_blocked: self.is_data_blocked,
+            labels: node.spec.annotations.labels.clone(),
+            cpu_nano: all.0,
+            cpu_free_nano: free.0,
+            memory_bytes: all.1,
+            memory_free_bytes: free.1,
+            is_booting: self.is_booting,
+            has_left: self.has_left,
+            id_text: self.id_text.clone(),
+            dead_tasks: self.dead_tasks.clone(),
+        }
+    }
+}
+
+fn of_service(simulation: &Simulation, service: &Service) -> ServiceView {
+    let swarm = simulation.swarm();
+    let (mut wanted, mut running, mut alive) = (0, 0, 0);
+    for task in swarm.kernel.store.tasks_of_service(service.id) {
+        if task.desired_state > TaskState::Running {
+            continue;
+        }
+        wanted += 1;
+        if task.status.state == TaskState::Running {
+            running += 1;
+            alive += u64::from(swarm.is_alive(task));
+        }
+    }
+    let ports = service.endpoint.iter().flat_map(|endpoint| &endpoint.ports);
+    let ports = ports.map(|port| {
+        let mode = match port.publish_mode {
+            PublishMode::Host => " (host)",
+            PublishMode::Ingress => "",
+        };
+        let (outside, inside) = (port.published_port, port.target_port);
+        format!("{outside}→{inside}/{}{mode}", port.protocol)
+    });
+    let update = service.update_status.as_ref();
+    ServiceView {
+        id: service.id.0,
+        name: service.name().to_owned(),
+        mode: service.spec.mode.as_str().to_owned(),
+        image: service.spec.task.container.image.clone(),
+        replicas: match service.spec.mode {
+            ServiceMode::Replicated { replicas } => Some(replicas),
+            _ => None,
+        },
+        wanted,
+        running,
+        alive,
+        ports: ports.collect(),
+        constraints: service.spec.task.placement.constraints.clone(),
+        update: update.map(|status| status.state.to_string()),
+        update_message: update.map_or_else(String::new, |status| status.message.to_string()),
+    }
+}
+
+/// Each task as [`TASK_ROW_LENGTH`] numbers: its number, those of its service and its node plus 1 (0 for
+/// none), its slot, its state and its desired state (indexes in [`TaskState::ALL`]), the time at which
+/// its state was observed in milliseconds, and 1 if it has an error.
+pub fn task_rows(store: &Store) -> Vec<u32> {
+    let number = |number: u64| u32::try_from(number).unwrap_or(u32::MAX);
+    let place = |state: TaskState| {
+        let place = TaskState::ALL.iter().position(|&one| one == state);
+        place.map_or(0, |place| number(place as u64))
+    };
+    let row = |task: &Task| {
+        [
+            task.id.0,
+            task.service_id.map_or(0, |id| id.0 + 1),
+            task.node_id.map_or(0, |id| id.0 + 1),
+            number(task.slot),
+            place(task.status.state),
+            place(task.desired_state),
+            number(task.status.timestamp.as_nanos() / MILLISECOND),
+            u32::from(!task.status.err.is_empty()),
+        ]
+    };
+    let mut rows = Vec::with_capacity(store.task_count() * TASK_ROW_LENGTH as usize);
+    for task in store.tasks() {
+        rows.extend(row(task));
+    }
+    rows
+}
+
+/// The details of a task.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct TaskView {
+    /// The task's number.
+    pub id: u32,
+    /// The task's id, as docker prints it.
+    pub id_text: String,
+    /// The task's name: `web.3`.
+    pub name: String,
+    /// The task's service.
+    pub service: String,
+    /// The task's image.
+    pub image: String,
+    /// The task's node, if it has one.
+    pub node: Option<String>,
+    /// The task's state.
+    pub state: String,
+    /// The task's desired state.
+    pub desired: String,
+    /// The task's status message.
+    pub message: String,
+    /// The task's error; empty if there is none.
+    pub err: String,
+    /// The exit code of the task's process, if that has ended.
+    pub exit_code: Option<i32>,
+    /// The time of the task's creation, in nanoseconds.
+    pub created_at_ns: u64,
+    /// The time at which the task's state was observed, in nanoseconds.
+    pub since_ns: u64,
+    /// Earlier tasks of the task's slot (of its node for a global service), the newest first.
+    pub before: Vec<PredecessorView>,
+}
+
+/// An earlier task of the same slot or node.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "schema", schemars(rename = "Predecessor"))]
+pub struct PredecessorView {
+    /// The task's number.
+    pub id: u32,
+    /// The task's node, if it had one.
+    pub node: Option<String>,
+    /// The task's last state.
+    pub state: String,
+    /// The task's error; empty if there was none.
+    pub err: String,
+}
+
+/// The details of a task, if it exists at the current time.
+pub fn task(simulation: &Simulation, id: TaskId) -> Option<TaskView> {
+    let context = &simulation.swarm().kernel;
+    let store = &context.store;
+    let task = store.task(id)?;
+    let node = |id: Option<NodeId>| {
+        let node = id.and_then(|id| store.node(id));
+        node.map(|node| node.hostname().to_owned())
+    };
+    let service = task.service_id.and_then(|id| store.service(id));
+    let name = store.task_name(task);
+    let service = service.map_or("", |service| service.name());
+    let others = task.service_id.into_iter();
+    let others = others.flat_map(|id| store.tasks_of_slot(id, task.slot_key()));
+    let mut before: Vec<PredecessorView> = others
+        .filter(|other| other.id < task.id)
+        .map(|other| PredecessorView {
+            id: other.id.0,
+            node: node(other.node_id),
+            state: other.status.state.to_string(),
+            err: other.status.err.to_string(),
+        })
+        .collect();
+    before.reverse();
+    let has_ended = task.status.state > TaskState::Running;
+    let container = task.status.container.as_ref().filter(|_| has_ended);
+    Some(TaskView {
+        id: task.id.0,
+        id_text: context.ids.text(task.id),
+        name,
+        service: service.to_owned(),
+        image: task.spec.container.image.clone(),
+        node: node(task.node_id),
+        state: task.status.state.to_string(),
+        desired: task.desired_state.to_string(),
+        message: task.status.message.to_string(),
+        err: task.status.err.to_string(),
+        exit_code: container.map(|container| container.exit_code),
+        created_at_ns: task.meta.created_at.as_nanos(),
+        since_ns: task.status.timestamp.as_nanos(),
+        before,
+    })
+}
+
+pub use crate::compat::in_run_view_swarm::*;

@@ -1,0 +1,54 @@
+//! Explains a result of a run by counts and settings, for results that have no [chain of
+//! causes](crate::run::cause).
+
+use crate::base::units::Duration;
+use crate::run::report::finding::RatedFinding;
+use crate::state::message::{Argument, Message, experiment as message};
+use crate::state::model::{Service, UpdateOrder};
+use crate::state::registry::image_of;
+use crate::swarm::{ServiceStatus, Swarm};
+
+/// Returns only the reason from the message of a finding about a service. The table row that quotes it already shows
+/// the service's name and task counts.
+pub(super) fn of_finding(finding: &RatedFinding) -> Message {
+    reason_of(finding).unwrap_or_else(|| finding.message.clone())
+}
+
+/// Returns the reason from the message of a finding about a service, if it has one.
+pub(super) fn reason_of(finding: &RatedFinding) -> Option<Message> {
+    match finding.message.args().last()? {
+        (_, Argument::Message(reason)) => Some(Message::clone(reason)),
+        _ => None,
+    }
+}
+
+/// Describes the settings that determine how long an update of a service takes.
+pub(super) fn of_update(swarm: &Swarm, service: &Service) -> Message {
+    let (config, task) = (service.spec.update.unwrap_or_default(), &service.spec.task);
+    let count = ServiceStatus::of(swarm, service).wanted;
+    let at_once = match config.parallelism {
+        0 => count,
+        most => most.min(count),
+    };
+    let mut cause = if config.order == UpdateOrder::StartFirst {
+        message::update_start_first(count, at_once)
+    } else {
+        message::update_stop_first(count, at_once)
+    };
+    let of_image = || image_of(&swarm.kernel.settings, task).is_some_and(|it| it.health.is_some());
+    let own = task
+        .container
+        .healthcheck
+        .as_ref()
+        .and_then(|it| it.test.first());
+    if own.map_or_else(of_image, |it| it != "NONE") {
+        cause = message::with_health_check(cause);
+    }
+    if config.delay_ns > 0 {
+        cause = message::with_update_delay(cause, Duration(config.delay_ns));
+    }
+    match swarm.kernel.overrides.start_delay_ns {
+        0 => cause,
+        delay_ns => message::with_slow_image(cause, Duration(delay_ns)),
+    }
+}

@@ -1,0 +1,475 @@
+//! Extracts the facts by which runs are compared: availability, data, requests and findings.
+
+use std::cell::Cell;
+use std::sync::Arc;
+
+use serde::{Deserialize, Serialize};
+
+use super::harms::FactHarm;
+use super::placement;
+use crate::base::collections::{CollectTree as _, FlatMap, FlatSet, StableSort as _};
+use crate::base::time::{SimTime, briefly};
+use crate::base::units::Duration;
+use crate::docker::cli::Invocation;
+use crate::run::cause::SWARM;
+use crate::run::cause::command_name::shortened;
+use crate::run::cause::{CauseChain, CauseFinder, EffectKind};
+use crate::run::report::finding::causes::ChainIndex;
+use crate::run::report::finding::{FindingKind, FindingSeverity, RatedFinding};
+use crate::run::report::outcome::Outcome;
+use crate::run::report::traffic::{TrafficView, why_requests_failed};
+use crate::run::scenario::{Action, Scenario};
+use crate::run::simulation::{ExpectationOutcome, Simulation};
+use crate::shell::{Call, Line, Outside, UNKNOWN};
+use crate::state::message::{Argument, Message, compare, experiment as message, finding};
+
+/// The topics on which runs are compared: what was measured, the most important first, and then the state.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum FactTopic {
+    /// Whether the tasks of a service have kept their volumes.
+    Data,
+    /// For how many nanoseconds the managers had no majority, at a stretch.
+    Quorum,
+    /// For how many nanoseconds no task of a service was available, in total.
+    Outage,
+    /// How many requests have failed.
+    Requests,
+    /// Whether the command of a step has succeeded.
+    Command,
+    /// How many tasks of a service run at the end.
+    Tasks,
+    /// How many tasks of a service were available at the worst moment.
+    Fewest,
+    /// How many nanoseconds the last update of a service took.
+    Update,
+    /// For how many nanoseconds a service with one replica had two containers.
+    Copies,
+    /// A finding that no other topic has, such as a locked manager.
+    Notice,
+    /// The 99th percentile of a client's response times, in nanoseconds.
+    Latency,
+    /// On how many nodes a service runs at the end.
+    Nodes,
+    /// Behaviour that is by design, but surprises operators.
+    Pitfall,
+    /// Whether an expectation holds.
+    Expectation,
+    /// How many nanoseconds it took until a service was first available.
+    Start,
+    /// In how many zones a service runs at the end.
+    Zones,
+    /// For how many nanoseconds a service had fewer available tasks than both its earlier peak and its desired number.
+    Shortage,
+    /// For how many nanoseconds no leader could act, in total. Unlike `Quorum`, it includes elections.
+    Leader,
+    /// The image of a service at the end, and any other that its tasks still run.
+    Image,
+    /// The published ports of a service at the end.
+    Ports,
+    /// How many tasks of a service got a successor.
+    Replaced,
+    /// How many tasks of a service the managers removed without a successor.
+    Removed,
+    /// The replicas that `docker service ls` shows at the end, if they are not those of `Tasks`.
+    ListedReplicas,
+    /// The tasks that `docker service ps` lists at the end. Only the rows of a result have this topic.
+    ListedTasks,
+    /// The manager that leads at the end.
+    LeadingNode,
+    /// How many managers the swarm has at the end. Its value names them.
+    Managers,
+    /// How many workers the swarm has at the end. Its value names them.
+    Workers,
+    /// The nodes that were marked as down, or that are unreachable at the end.
+    NodeStatus,
+    /// The nodes that are drained or paused at the end.
+    Availability,
+    /// The state at the end of a container that no task manages.
+    Container,
+    /// How many lines a step that changes nothing has printed. Its value is that output. Only the rows of a result have
+    /// this topic.
+    Output,
+    /// How often a job has run.
+    JobRuns,
+    /// How many nanoseconds the last run of a job took. Absent unless it has completed.
+    JobTime,
+    /// How many tasks of a service failed by themselves. Its cause says how the last one did.
+    Failed,
+}
+
+impl FactTopic {
+    /// Whether facts of this topic come from the state as Docker lists it.
+    pub(crate) fn is_of_state(self) -> bool {
+        self > Self::Leader
+    }
+
+    /// Whether the subject of such a fact is a service.
+    pub(super) const fn is_of_service(self) -> bool {
+        use FactTopic as It;
+        !matches!(
+            self,
+            It::Quorum
+                | It::Requests
+                | It::Command
+                | It::Notice
+                | It::Latency
+                | It::Pitfall
+                | It::Expectation
+                | It::Leader
+                | It::LeadingNode
+                | It::Managers
+                | It::Workers
+                | It::NodeStatus
+                | It::Availability
+                | It::Container
+                | It::Output
+        )
+    }
+}
+
+/// One comparable result of a run of a variant, such as the downtime of a service.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct OutcomeFact {
+    /// What the fact is about.
+    pub topic: FactTopic,
+    /// The service, client, command or expectation; empty for the whole swarm.
+    pub subject: String,
+    /// The topic and the subject in words.
+    pub title: Message,
+    /// What has happened, in a few words.
+    pub value: Message,
+    /// The duration or count that `topic` defines, or 0 if it defines none.
+    pub amount: u64,
+    /// Whether the outcome is bad.
+    pub is_bad: bool,
+    /// The cause of the outcome, if it is known.
+    pub cause: Option<Message>,
+    /// `cause` in structured form, if it is a chain of events.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub chain: Option<Arc<CauseChain>>,
+    /// Distinguishes facts with the same topic and subject, such as two steps that run the same command.
+    #[serde(skip)]
+    pub(crate) place: u64,
+    /// How bad the fact is, if a user would call it a problem. A replica that is briefly missing is none.
+    #[serde(skip)]
+    pub(crate) harm: Option<FactHarm>,
+    /// What keeps a service from getting its tasks at the end, if it lacks them for good.
+    #[serde(skip)]
+    pub(crate) obstacle: Option<Message>,
+    /// The value without the names that chance decides, such as `2+1` for a placement.
+    #[serde(skip)]
+    pub(crate) shape: Option<Message>,
+    /// Whether the value is the one that the scenario sets up, such as the replicas with which a service is created.
+    #[serde(skip)]
+    pub(crate) is_as_created: bool,
+}
+
+impl OutcomeFact {
+    pub(crate) fn new(topic: FactTopic, subject: &str, title: Message, value: Message) -> Self {
+        Self {
+            topic,
+            subject: subject.to_owned(),
+            title,
+            value,
+            amount: 0,
+            is_bad: false,
+            cause: None,
+            chain: None,
+            place: 0,
+            harm: None,
+            obstacle: None,
+            shape: None,
+            is_as_created: false,
+        }
+    }
+
+    pub(super) fn bad(self, value: Message, amount: u64, cause: Option<Message>) -> Self {
+        Self {
+            value,
+            amount,
+            cause,
+            is_bad: true,
+            ..self
+        }
+    }
+
+    pub(super) fn harming(self, harm: Option<FactHarm>) -> Self {
+        Self { harm, ..self }
+    }
+
+    /// Sets the fact's cause to the summary of `chain`. Keeps the existing cause if `chain` is `None`.
+    pub(super) fn because(self, chain: Option<Arc<CauseChain>>) -> Self {
+        Self {
+            cause: chain.as_ref().map(|it| it.summary()).or(self.cause),
+            chain,
+            ..self
+        }
+    }
+
+    /// Whether `value` states a duration.
+    pub(super) fn is_time(&self) -> bool {
+        self.value
+            .args()
+            .any(|(_, it)| matches!(it, Argument::Duration(_)))
+    }
+
+    /// Returns `amount`, with a duration rounded as it is in `value`.
+    pub(crate) fn stated_amount(&self) -> u64 {
+        if self.is_time() {
+            briefly(self.amount)
+        } else {
+            self.amount
+        }
+    }
+}
+
+/// Collects the results of a finished run by which variants are compared, such as the downtime of each service.
+pub(super) struct FactSource<'r> {
+    scenario: &'r Scenario,
+    pub(super) simulation: &'r Simulation,
+    /// The findings that have not been turned into a fact yet.
+    pub(super) unreported: FlatMap<(FindingKind, &'r str), &'r RatedFinding>,
+    pub(super) chains: ChainIndex<'r>,
+    pub(super) facts: Vec<OutcomeFact>,
+}
+
+pub(super) fn of(
+    scenario: &Scenario,
+    simulation: &Simulation,
+    outcome: &Outcome,
+) -> Vec<OutcomeFact> {
+    let findings = outcome.verdict.findings.iter();
+    // Skip the findings about requests and expectations. Their facts are built from the run's traffic and expectation
+    // results, which also include the successes.
+    let findings =
+        findings.filter(|it| !matches!(it.kind, FindingKind::Requests | FindingKind::Expected));
+    let mut source = FactSource {
+        scenario,
+        simulation,
+        unreported: findings
+            .map(|it| ((it.kind, it.subject.name.as_str()), it))
+            .collect_tree(),
+        chains: ChainIndex::new(&outcome.verdict.causes),
+        facts: Vec::new(),
+    };
+    let finder = CauseFinder::new(simulation.swarm(), SimTime::ZERO);
+    source.quorum();
+    source.leader(&finder);
+    source.commands();
+    source.clients(&outcome.traffic);
+    source.services(outcome, &finder);
+    source.expectations(outcome);
+    let FactSource {
+        unreported,
+        mut facts,
+        ..
+    } = source;
+    facts.extend(unreported.into_iter().map(|((kind, name), finding)| {
+        let (topic, value, harm) = match kind {
+            FindingKind::Pitfall => (FactTopic::Pitfall, message::yes(), None),
+            _ => (
+                FactTopic::Notice,
+                compare::value(kind.as_str()),
+                Some(FactHarm::of(finding)),
+            ),
+        };
+        let fact = OutcomeFact::new(topic, name, message::notice_of(name), value.clone());
+        OutcomeFact {
+            place: kind as u64,
+            harm,
+            ..fact.bad(value, 0, Some(finding.message.clone()))
+        }
+    }));
+    facts.order_by_key(|it| it.topic);
+    facts
+}
+
+impl<'r> FactSource<'r> {
+    /// Marks the findings of `kinds` about `subject` as reported, and returns the first of them.
+    pub(super) fn take(
+        &mut self,
+        kinds: &[FindingKind],
+        subject: &'r str,
+    ) -> Option<&'r RatedFinding> {
+        let all = kinds
+            .iter()
+            .map(|&kind| self.unreported.remove(&(kind, subject)));
+        all.fold(None, Option::or)
+    }
+
+    fn quorum(&mut self) {
+        let mut fact = OutcomeFact::new(FactTopic::Quorum, "", message::quorum(), message::kept());
+        if let Some(lost) = self.take(&[FindingKind::Quorum], SWARM) {
+            let value = if lost.is_over {
+                message::lost_for(lasting(lost.lasting_ns))
+            } else {
+                message::lost()
+            };
+            fact = fact
+                .bad(value, lost.lasting_ns, None)
+                .harming(Some(FactHarm::of(lost)))
+                .because(lost.cause.clone());
+        }
+        self.facts.push(fact);
+    }
+
+    /// Adds the time without a leader. The fact is not marked as bad, because an election is how a swarm recovers.
+    fn leader(&mut self, finder: &CauseFinder<'_>) {
+        let (value, amount) = match self.simulation.swarm().causes.leaderless_ns() {
+            None => return,
+            Some((_, true)) => (message::lost(), 0),
+            Some((0, false)) => (message::kept(), 0),
+            Some((total_ns, false)) => (message::lost_for(lasting(total_ns)), total_ns),
+        };
+        self.facts.push(OutcomeFact {
+            amount,
+            cause: (amount > 0).then(|| finder.of_election()).flatten(),
+            ..OutcomeFact::new(FactTopic::Leader, "", message::leader(), value)
+        });
+    }
+
+    fn commands(&mut self) {
+        let run = self.simulation;
+        let failed = run.failed_lines().iter();
+        let failed: FlatMap<_, _> = failed
+            .map(|it| ((it.at_ns, it.command.trim()), it))
+            .collect_tree();
+        let waiting: FlatSet<_> = run.waiting_lines().map(|(_, line)| line.trim()).collect();
+        for step in self
+            .scenario
+            .steps
+            .iter()
+            .filter(|it| it.at <= run.moment().time)
+        {
+            let Action::Run { line, .. } = &step.action else {
+                continue;
+            };
+            let line = line.trim();
+            if step.fails && is_mistyped(self.scenario, line) {
+                continue;
+            }
+            let shown = &run.mask().text(line);
+            let title = compare::value(&shortened(shown));
+            let mut fact = OutcomeFact::new(FactTopic::Command, shown, title, message::works());
+            fact.place = step.at.0;
+            let harm = Some(FactHarm::passing(FindingSeverity::Medium));
+            // `failed` only has the commands that failed or succeeded against what their step expects.
+            let surprise = failed.get(&(step.at, line));
+            self.facts
+                .push(if surprise.map_or(step.fails, |it| it.failure.is_some()) {
+                    let error =
+                        surprise.map(|it| finding::task_error(&it.masked(run.mask()).error));
+                    let is_own =
+                        |it: &CauseChain| it.effect == EffectKind::Command && it.from_ns == step.at;
+                    let chain = self.chains.longest(shown, &is_own);
+                    fact.is_as_created = surprise.is_none() && chain.is_none();
+                    fact.bad(message::refused(), 0, error)
+                        .harming(harm)
+                        .because(chain)
+                } else if waiting.contains(&line) {
+                    fact.bad(message::hangs(), 0, Some(message::never_converges()))
+                        .harming(harm)
+                } else {
+                    fact
+                });
+        }
+    }
+
+    fn clients(&mut self, clients: &[TrafficView]) {
+        let requests = |subject: &str, title, clients: &[TrafficView]| {
+            let fact = OutcomeFact::new(FactTopic::Requests, subject, title, message::none_fail());
+            let sent = clients.iter().map(|it| it.counts.sent).sum();
+            match clients.iter().map(|it| it.counts.failed()).sum() {
+                0 => fact,
+                failed => fact.bad(
+                    message::some_fail(failed, sent),
+                    failed,
+                    why_requests_failed(clients),
+                ),
+            }
+        };
+        if !clients.is_empty() {
+            let all = requests("", message::requests(), clients);
+            let harm = all
+                .is_bad
+                .then_some(FactHarm::passing(FindingSeverity::Medium));
+            self.facts.push(all.harming(harm));
+        }
+        for client in clients {
+            let (name, p99_ns) = (&client.client, client.latency.p99_ns);
+            if clients.len() > 1 {
+                self.facts.push(requests(
+                    name,
+                    message::requests_of(name),
+                    std::slice::from_ref(client),
+                ));
+            }
+            self.facts.extend((p99_ns > 0).then(|| OutcomeFact {
+                amount: p99_ns,
+                ..OutcomeFact::new(
+                    FactTopic::Latency,
+                    name,
+                    message::latency_of(name),
+                    message::within(lasting(p99_ns)),
+                )
+            }));
+        }
+    }
+
+    fn expectations(&mut self, outcome: &Outcome) {
+        let mut counts: FlatMap<&str, u64> = FlatMap::new();
+        let totals =
+            placement::counted(&mut outcome.expectations.iter().map(|it| it.claim.as_str()));
+        for one in &outcome.expectations {
+            let title = if totals[one.claim.as_str()] > 1 {
+                message::expected_in(one.message.clone(), one.line.into())
+            } else {
+                message::expected(one.message.clone())
+            };
+            let mut fact =
+                OutcomeFact::new(FactTopic::Expectation, &one.claim, title, message::holds());
+            let count = counts.entry(&one.claim).or_default();
+            fact.place = *count;
+            *count += 1;
+            self.facts.push(match one.judgement.outcome {
+                ExpectationOutcome::Holds => fact,
+                ExpectationOutcome::Fails => {
+                    // Rank it low, so that the answer first names what has made it fail.
+                    fact.bad(message::fails(), 0, Some(one.judgement.observed.clone()))
+                        .harming(Some(FactHarm::passing(FindingSeverity::Low)))
+                }
+                ExpectationOutcome::Open => OutcomeFact {
+                    value: compare::not_judged(),
+                    ..fact
+                },
+            });
+        }
+    }
+}
+
+/// Whether a line has a command or a flag that docker does not know. A saved session keeps such lines, but they say
+/// nothing about the swarm.
+fn is_mistyped(scenario: &Scenario, line: &str) -> bool {
+    let is_found = Cell::new(false);
+    let note = |call: &Call| {
+        if call.program == Some(Outside::Docker)
+            && !call.words.iter().any(|it| it.contains(UNKNOWN))
+            && Invocation::of_call(call).is_none()
+        {
+            is_found.set(true);
+        }
+        false
+    };
+    let client = scenario.client();
+    Line::from(line).forecast((client.shell(), client.files()), false, &note);
+    is_found.get()
+}
+
+pub(super) fn lasting(duration_ns: u64) -> Duration {
+    Duration(briefly(duration_ns))
+}

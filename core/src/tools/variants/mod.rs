@@ -1,0 +1,349 @@
+//! The outcomes of variants, side by side: of an experiment, a sweep, a comparison or `--what-if`.
+//!
+//! A [`VariantOutcome`] is one run as a list of `facts`, `service_facts`, its `end_state` and `readings`, each with its
+//! chain of causes or other `details`. `sample` groups the runs of a variant by one fact, and decides whether
+//! variants differ. `cell`, `rows` and `causes` put variants beside each other.
+//!
+//! `harms` counts each run under the worst thing that goes wrong in it. `differences` groups the variants that do not
+//! differ. `answer` chooses what to say of each group, `sentence` says it, and `evidence` picks the runs that show it.
+//! `document` writes the [`ExperimentResult`] with a `table` and a `strip`, which is a time chart. `board` has
+//! the same for the playground.
+
+mod answer;
+mod board;
+mod causes;
+mod cell;
+mod details;
+mod differences;
+mod document;
+mod end_state;
+mod evidence;
+mod facts;
+mod harms;
+mod placement;
+mod readings;
+mod rows;
+mod sample;
+mod sentence;
+mod service_facts;
+mod strip;
+pub(crate) mod table;
+
+use std::cmp::Reverse;
+
+use serde::Serialize;
+
+pub use board::{BoardAnswer, BoardFact, BoardRun, ExperimentBoard};
+pub use cell::{CellOutcome, OutcomeCell};
+pub(crate) use document::titled;
+pub use facts::{FactTopic, OutcomeFact};
+pub use harms::RunOutcome;
+pub use rows::OutcomeRow;
+pub(crate) use rows::VariantRuns;
+pub use sample::OutcomeGap;
+pub use strip::RunPeriod;
+
+use self::answer::Statement;
+use self::differences::VariantGroups;
+use self::evidence::ShownAnswer;
+use self::rows::{RowFacts, pooled};
+use crate::base::kernel::Fingerprint;
+use crate::base::time::SimTime;
+use crate::run::report::outcome::Outcome;
+use crate::run::report::verdict::{Assumption, Verdict};
+use crate::run::scenario::Scenario;
+use crate::run::simulation::Simulation;
+use crate::state::message::Message;
+
+/// The results of one run of one variant of a scenario.
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct VariantOutcome {
+    /// The variant's name.
+    pub name: String,
+    /// What the variant changes in the scenario.
+    pub changes: Vec<String>,
+    /// The machines that this variant adds or removes compared with the first one: `+manager4 (zone=a)`, `-worker3`.
+    pub machines: Vec<String>,
+    /// The worst frequent outcomes of the variant's runs, and how it differs from the other variants. Variants that do
+    /// not differ have the same answer, which counts the runs of all of them.
+    pub answer: Message,
+    /// Whether `answer` describes a bad outcome.
+    pub is_bad: bool,
+    /// The runs that count for the variant, grouped by the worst thing that goes wrong in each, the worst first. Only
+    /// the variants of an [`ExperimentResult`] have them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub outcomes: Vec<RunOutcome>,
+    /// The results of the run that can be compared between variants, the most important first.
+    pub facts: Vec<OutcomeFact>,
+    /// Why the variant fails, such as mistakes in commands, or unmet expectations that are required to hold.
+    pub failed: Vec<String>,
+    /// What the run could not find out because of a limit, and the entries of the scenario's `choices` list that it did
+    /// not follow.
+    pub cut_short: Vec<String>,
+    /// The assumptions of the run.
+    pub assumed: Vec<Assumption>,
+    /// A hash of the events that the run has recorded.
+    pub fingerprint: Fingerprint,
+    /// The seed of the run.
+    pub seed: u64,
+    /// When services were down or under-replicated, the quorum was lost, and updates went on.
+    pub periods: Vec<RunPeriod>,
+    /// The time up to which `periods` is known. It is [`SimTime::MAX`] if the swarm had settled when the run ended.
+    #[serde(skip)]
+    pub(crate) known_until: SimTime,
+    /// The name by which the report calls the variant.
+    #[serde(skip)]
+    pub(crate) label: String,
+    /// Whether the experiment has added the variant, to show the scenario without the changes that were asked for.
+    #[serde(skip)]
+    pub(crate) is_baseline: bool,
+}
+
+impl VariantOutcome {
+    /// The outcome of a simulation that has ended. `verdict` says whether it fails.
+    pub(crate) fn of(
+        name: &str,
+        (scenario, simulation): (&Scenario, &Simulation),
+        outcome: &Outcome,
+        verdict: &Verdict,
+    ) -> Self {
+        let facts = facts::of(scenario, simulation, outcome);
+        let worst = worst(&facts);
+        let aborted = verdict.cut_short.iter().filter(|_| verdict.is_aborted());
+        let failed = verdict
+            .failed
+            .iter()
+            .chain(&verdict.not_simulated)
+            .chain(aborted);
+        Self {
+            name: name.to_owned(),
+            changes: Vec::new(),
+            machines: Vec::new(),
+            label: name.to_owned(),
+            is_baseline: false,
+            answer: answer::of_fact(worst),
+            outcomes: Vec::new(),
+            is_bad: worst.is_some(),
+            failed: failed.cloned().collect(),
+            cut_short: [&verdict.cut_short[..], &verdict.unfollowed].concat(),
+            assumed: verdict.assumed.clone(),
+            fingerprint: outcome.fingerprint,
+            seed: simulation.swarm().kernel.settings.seed,
+            known_until: if simulation.is_settled() {
+                SimTime::MAX
+            } else {
+                outcome.ended_at_ns
+            },
+            periods: strip::periods(simulation.swarm(), outcome),
+            facts,
+        }
+    }
+
+    /// Adds the facts about the state in which the run has ended. A sweep does without them, since it keeps the facts
+    /// of very many runs.
+    pub(crate) fn with_end_state(mut self, scenario: &Scenario, simulation: &Simulation) -> Self {
+        self.facts
+            .extend(end_state::facts(scenario, simulation.swarm()));
+        self
+    }
+
+    /// Whether the run has more services than a sentence can name.
+    fn has_many_services(&self) -> bool {
+        let services = self.facts.iter().filter(|it| it.topic == FactTopic::Outage);
+        services.count() > answer::NAME_COUNT_MAX
+    }
+
+    /// Returns the fact about the worst thing that goes wrong in the run.
+    pub(crate) fn worst(&self) -> Option<&OutcomeFact> {
+        worst(&self.facts)
+    }
+
+    /// Returns the result on `topic` for the service or client `subject`. For the quorum, and for the requests of all
+    /// clients together, `subject` is empty.
+    pub fn fact(&self, topic: FactTopic, subject: &str) -> Option<&OutcomeFact> {
+        self.facts
+            .iter()
+            .find(|it| it.topic == topic && it.subject == subject)
+    }
+}
+
+fn worst(facts: &[OutcomeFact]) -> Option<&OutcomeFact> {
+    let harms = facts.iter().filter(|it| it.harm.is_some());
+    harms.min_by_key(|it| Reverse(it.badness()))
+}
+
+/// The result of an experiment: the outcomes of its variants side by side.
+#[derive(Clone, Debug, Serialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[non_exhaustive]
+pub struct ExperimentResult {
+    /// The title of the scenario.
+    pub question: Option<String>,
+    /// The run of each variant with the scenario's own seed.
+    pub variants: Vec<VariantOutcome>,
+    /// The rows of the table. The rows that differ come first, followed by those with bad outcomes and a few more.
+    pub rows: Vec<OutcomeRow>,
+    /// With how many further seeds each variant was run, to see what depends on chance.
+    pub runs: usize,
+    /// The verdict, which passes if no variant has failed. Each of its lines begins with the name of a variant.
+    pub verdict: Verdict,
+    /// The changes that all variants have.
+    pub shared_changes: Vec<String>,
+    /// Notes on the variants' changes that had no effect, and on the variants that were left out.
+    pub notes: Vec<String>,
+    /// The command line that started the experiment. If it is set, the document shows how to replay the runs that
+    /// it quotes.
+    #[serde(skip)]
+    pub command: Option<String>,
+    /// The sentences on what all variants share.
+    #[serde(skip)]
+    pub(crate) story: Vec<String>,
+    /// The description of the scenario.
+    #[serde(skip)]
+    pub(crate) description: Option<String>,
+    #[serde(skip)]
+    answers: Vec<ShownAnswer>,
+}
+
+impl ExperimentResult {
+    /// Compares `count` variants. `outcomes` has one run of each variant with the scenario's own seed, followed by any
+    /// number of such rounds with other seeds.
+    pub(crate) fn of(question: Option<String>, outcomes: &[VariantOutcome], count: usize) -> Self {
+        let (own, sampled) = outcomes.split_at(count.min(outcomes.len()));
+        let runs = sampled.len().checked_div(count).unwrap_or(0);
+        let sampled = &sampled[..runs * count];
+        let mut rows = RowFacts::all(&variant_runs(own, sampled));
+        let counted = |variant: usize| {
+            let all = if runs == 0 { own } else { sampled };
+            all.iter()
+                .skip(variant)
+                .step_by(own.len())
+                .map(|it| ((runs > 0).then_some(it.seed), it))
+        };
+        let mut variants = own.to_vec();
+        for (index, variant) in variants.iter_mut().enumerate() {
+            let seeds: Vec<_> = counted(index).map(|(seed, _)| seed).collect();
+            // These are long, and an output may have a secret. They are only reported as rows, where they differ.
+            variant
+                .facts
+                .retain(|it| !matches!(it.topic, FactTopic::ListedTasks | FactTopic::Output));
+            variant.outcomes = harms::outcomes(&pooled(&rows, &[index]), &seeds);
+        }
+        let groups = VariantGroups::of(&rows, own.len());
+        let (mut shown, mut left_out) = (Vec::new(), Vec::new());
+        for answer in answer::of(&rows, &groups, own) {
+            for &it in &answer.variants {
+                (variants[it].answer, variants[it].is_bad) =
+                    (answer.message.clone(), answer.is_bad);
+            }
+            let unsaid = answer.statements.iter().filter(|it| !it.is_in_answer);
+            left_out.extend(unsaid.flat_map(Statement::rows));
+            let runs: Vec<_> = answer.variants.iter().flat_map(|&it| counted(it)).collect();
+            shown.push(ShownAnswer::of(&answer, &rows, &runs, own));
+        }
+        for row in left_out {
+            rows[row].row.is_left_out = true;
+        }
+        for &row in &groups.deciding {
+            rows[row].is_shown = true;
+        }
+        let rows: Vec<OutcomeRow> = rows
+            .into_iter()
+            .filter(|it| it.is_shown)
+            .map(|it| it.row)
+            .collect();
+        Self {
+            question,
+            verdict: verdict(&variants, sampled, &rows),
+            story: Vec::new(),
+            description: None,
+            answers: shown,
+            shared_changes: Vec::new(),
+            notes: Vec::new(),
+            command: None,
+            variants,
+            rows,
+            runs,
+        }
+    }
+
+    /// Returns the results of the variant called `name`, from its run with the scenario's own seed.
+    pub fn variant(&self, name: &str) -> Option<&VariantOutcome> {
+        self.variants.iter().find(|it| it.name == name)
+    }
+}
+
+/// Returns the facts of each variant. `own` has each variant's run with the scenario's seed. `sampled` has a round of
+/// runs for each further seed, with one run of every variant.
+pub(crate) fn variant_runs<'r>(
+    own: &'r [VariantOutcome],
+    sampled: &'r [VariantOutcome],
+) -> Vec<VariantRuns<'r>> {
+    let variants = own.iter().enumerate().map(|(column, variant)| VariantRuns {
+        name: &variant.name,
+        own: variant.facts.iter().collect(),
+        sampled: sampled
+            .iter()
+            .skip(column)
+            .step_by(own.len())
+            .map(|it| (it.seed, it.facts.iter().collect()))
+            .collect(),
+    });
+    variants.collect()
+}
+
+/// Returns the verdict of an experiment. The runs with other seeds in `sampled` do not decide whether it passes, but
+/// their additional failures are noted in `cut_short`.
+fn verdict(
+    variants: &[VariantOutcome],
+    sampled: &[VariantOutcome],
+    rows: &[OutcomeRow],
+) -> Verdict {
+    let mut verdict = Verdict::empty();
+    for (index, variant) in variants.iter().enumerate() {
+        let named = |line: &String| format!("{}: {line}", variant.name);
+        verdict.fail(variant.failed.iter().map(named));
+        let unknown = variant
+            .cut_short
+            .iter()
+            .filter(|it| !variant.failed.contains(it));
+        verdict.cut_short.extend(unknown.map(named));
+        let others = || sampled.iter().skip(index).step_by(variants.len());
+        // An expectation that fails with some seeds needs no note if the table already shows that the runs vary.
+        let has_odds = rows
+            .iter()
+            .any(|it| it.cells[index].same_runs < others().count());
+        let is_reported = |run: &VariantOutcome| {
+            has_odds
+                && run.cut_short.len() <= variant.cut_short.len()
+                && run
+                    .facts
+                    .iter()
+                    .any(|it| it.topic == FactTopic::Expectation && it.is_bad)
+        };
+        let mut note = |what: &str, lines: fn(&VariantOutcome) -> &[String]| {
+            let more =
+                others().filter(|it| lines(it).len() > lines(variant).len() && !is_reported(it));
+            let first = more
+                .clone()
+                .flat_map(lines)
+                .find(|it| !lines(variant).contains(it));
+            let (count, runs) = (more.count(), others().count());
+            verdict.cut_short.extend(
+                first.map(|it| named(&format!("{count} of {runs} more runs {what}: {it}"))),
+            );
+        };
+        note("fail", |it| &it.failed);
+        note("leave open", |it| &it.cut_short);
+        for one in [variant]
+            .into_iter()
+            .chain(others())
+            .flat_map(|it| &it.assumed)
+        {
+            one.clone().merge_into(&mut verdict.assumed);
+        }
+    }
+    verdict
+}
