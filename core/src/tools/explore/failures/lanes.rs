@@ -190,7 +190,8 @@ impl Check {
         self.cases = granted.map(|it| draws.lanes[it].0.clone()).collect();
         self.cases.order_by(Case::report_order);
         let mut left = (self.search.run_count_max).saturating_sub(draws.scheduler.spent_count());
-        if draws.finish_count.is_some() {
+        // A sample keeps to its limit. Only a check that may go on to try every choice has more room.
+        if draws.finish_count.is_some() && draws.scheduler.exceeds_sample() {
             left = left.max(10 * self.repeat_count);
         }
         draws.random.share(&self.cases, left);
@@ -249,8 +250,7 @@ impl Check {
         Ok(check)
     }
 
-    /// Lets the check exceed its limit: to give each failure its random runs, and to try every choice if `finish_count`
-    /// runs are enough.
+    /// Lets the check exceed its limit if `finish_count` runs are enough to try every choice.
     pub(crate) fn lift_limit(&mut self, finish_count: usize) {
         if let Some(draws) = &mut self.draws {
             draws.finish_count = Some(finish_count);

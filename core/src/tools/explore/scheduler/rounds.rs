@@ -174,6 +174,11 @@ impl RunScheduler {
         self.spent_count
     }
 
+    /// Whether the search may go beyond a sample, because it expects to try every choice within its limit.
+    pub(crate) const fn exceeds_sample(&self) -> bool {
+        self.exceeds_sample
+    }
+
     /// Ends the current turns, and returns their lanes. [`Self::note`] takes the result of each.
     pub(crate) fn take_turns(&mut self) -> Vec<usize> {
         self.turn_count += self.turns.len();
