@@ -5,8 +5,8 @@ use std::io::{self, IsTerminal as _};
 use std::ops::Range;
 
 use swarmlab_core::explore::batch::{Batch, Invalid};
+use swarmlab_core::explore::conclusion::ListedSearch;
 
-use super::listed::ListedSearch;
 use crate::batch::Reaction;
 use crate::output::complain;
 use crate::{args, batch};

@@ -1,6 +1,5 @@
 //! `swarmlab check`
 
-mod listed;
 mod live;
 
 use std::io::{self, Write as _};
@@ -9,7 +8,7 @@ use std::path::Path;
 use swarmlab_core::explore::check::Search;
 use swarmlab_core::explore::check_batch::CaseBatch;
 use swarmlab_core::explore::conclusion::{
-    RemedyJob, ReportRequest, ReviewedInput, SearchReport, conclude,
+    ListedSearch, RemedyJob, ReportRequest, ReviewedInput, SearchReport, conclude,
 };
 use swarmlab_core::explore::document::Extent;
 use swarmlab_core::explore::fault::Kind;
@@ -19,7 +18,6 @@ use swarmlab_core::report::metrics::prometheus;
 use swarmlab_core::report::verdict::Verdict;
 use swarmlab_core::scenario::ParsedScenario;
 
-use self::listed::ListedSearch;
 use self::live::Live;
 use crate::args::{self, CheckFormat, Color, ReportFormat};
 use crate::batch::{self, End, Reaction, Sink};
@@ -205,7 +203,7 @@ impl CheckReport<'_> {
         let (mut results, mut shard_holds) = (Vec::new(), true);
         let see = |result| {
             if parts.shard.is_some() {
-                shard_holds &= S::holds(&result);
+                shard_holds &= S::broken(&result).next().is_none();
                 return Reaction::default();
             }
             let lines = live.lines(search.violations(results.len(), &result));

@@ -27,7 +27,7 @@ pub const RUN_COUNT_MAX: usize = 100_000_000;
 const FIRST_VERSION: &str = "0.1.0";
 
 /// The values of [`Batch::id`] and [`Batch::job_id`].
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub(crate) struct BatchIds {
     pub(crate) batch: String,
     pub(crate) job: String,

@@ -7,6 +7,7 @@
 pub(crate) mod chains;
 pub(crate) mod counterexample;
 pub(crate) mod failures;
+mod listed;
 pub(crate) mod odds;
 pub(crate) mod operations;
 pub(crate) mod reduction;
@@ -20,6 +21,7 @@ use serde::Serialize;
 
 use self::failures::document::document;
 use self::failures::findings::{Findings, ZONE_BOUND};
+pub use self::listed::ListedSearch;
 use self::odds::note_slow_nodes;
 use self::operations::findings::SequenceFindings;
 use self::report::Extent;

@@ -1,6 +1,7 @@
 //! Tests remedies for the findings of either search: replays the counterexample with a change, and then searches again.
 
-use super::{ReportRequest, ReviewedInput};
+use super::report::Extent;
+use super::{ListedSearch, ReportRequest, ReviewedInput};
 use crate::base::time::{SECOND, SimTime};
 use crate::run::report::finding::{Advice, FindingKind, RatedFinding, SwarmObserver};
 use crate::run::report::verdict::Verdict;
@@ -156,6 +157,37 @@ pub(crate) fn try_changes<'n>(
         coverage,
         idle_at: next_second(settled),
     })
+}
+
+/// Plays a search that has a change, and returns its findings. It stops as soon as the requirement with the index
+/// `requirement` breaks, and `rejection` then describes the turn or the run with that number.
+pub(crate) fn play_trial<S: ListedSearch>(
+    mut search: S,
+    requirement: Option<usize>,
+    go_on: GoOn<'_>,
+    rejection: fn(&S, usize) -> TrialFailure,
+) -> Result<S::Findings, TrialFailure> {
+    let proceed = |search: &S, breaks: bool, number, count| {
+        if breaks {
+            return Err(rejection(search, number));
+        }
+        (go_on(number, count).then_some(())).ok_or(TrialFailure::Untried)
+    };
+    let mut player = S::Player::default();
+    while let Some(level) = search.level() {
+        let turns = level.clone().map(|number| {
+            let turn = search.play_level(&mut player, number);
+            let breaks = requirement.is_some_and(|it| S::turn_breaks(&turn, it));
+            proceed(&search, breaks, number, level.end).map(|()| turn)
+        });
+        search.add_level(turns.collect::<Result<_, _>>()?);
+    }
+    let results = (0..search.run_count()).map(|number| {
+        let result = (search.play(&mut player, number, None)).or(Err(TrialFailure::Rejected))?;
+        let breaks = S::broken(&result).any(|it| Some(it) == requirement);
+        proceed(&search, breaks, number, search.run_count()).map(|()| result)
+    });
+    Ok(search.evaluate(&results.collect::<Result<Vec<_>, _>>()?, Extent::BRIEF))
 }
 
 /// The scenario of a search, with its cluster after all steps have run and the swarm has settled.

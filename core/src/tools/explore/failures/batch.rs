@@ -110,12 +110,18 @@ impl CaseBatch {
             None => json!({ "check": search }),
             Some(count) => json!({ "check": search, "random_runs": count }),
         };
-        Ok(Self {
-            ids: input.ids(&parameters),
-            order: check.play_order(),
-            mask: ValueMask::of_records(scenario),
+        let mask = ValueMask::of_records(scenario);
+        Ok(Self::of(input.ids(&parameters), mask, check))
+    }
+
+    pub(crate) fn of(ids: BatchIds, mask: ValueMask, check: Check) -> Self {
+        let order = check.play_order();
+        Self {
+            ids,
             check,
-        })
+            order,
+            mask,
+        }
     }
 
     /// Returns the numbers of the turns that must be played before the runs are listed. In a turn, one case tries further
@@ -141,9 +147,8 @@ impl CaseBatch {
         self.order = self.check.play_order();
     }
 
-    /// Lets the check exceed its limit: to try every choice if twenty times the runs are enough, and to give each failure
-    /// its random runs. This is meant for users who have set no limit. It changes neither the cases nor the ID of the
-    /// batch.
+    /// Lets the check exceed its limit if twenty times the runs are enough to try every choice. This is meant for users who
+    /// have set no limit. It changes neither the cases nor the ID of the batch.
     pub fn allow_proof(&mut self) {
         let is_listed = self.level().is_none();
         let finish_count = self

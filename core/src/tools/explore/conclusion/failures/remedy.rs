@@ -5,16 +5,20 @@ use serde::Serialize;
 use super::causes::groups;
 use super::findings::Findings;
 use crate::base::collections::FlatSet;
+use crate::run::mask::ValueMask;
 use crate::run::report::finding::{Advice, RatedFinding, trial_lines};
 use crate::run::report::verdict::{Certainty, Verdict};
 use crate::run::scenario::ParsedScenario;
 use crate::run::simulation::Budget;
 use crate::state::message::Message;
 use crate::swarm::Swarm;
-use crate::tools::explore::conclusion::remedies::{RemedySearch, try_changes, try_remedies};
+use crate::tools::batch::BatchIds;
+use crate::tools::explore::conclusion::remedies::{
+    RemedySearch, play_trial, try_changes, try_remedies,
+};
 use crate::tools::explore::conclusion::{FullRequest, ReportRequest};
+use crate::tools::explore::failures::batch::CaseBatch;
 use crate::tools::explore::failures::check::Check;
-use crate::tools::explore::failures::player::CheckPlayer;
 use crate::tools::explore::operations::tree::Coverage;
 use crate::tools::explore::requirements::requirement::{MonitoredRequirement, Requirement};
 use crate::tools::explore::scheduler::GoOn;
@@ -214,32 +218,10 @@ impl RemedySearch for Findings {
         requirement: Option<&Requirement>,
         go_on: GoOn<'_>,
     ) -> Result<(Verdict, Option<Coverage>), TrialFailure> {
-        let mut check = (self.check.begin_again(scenario)).or(Err(TrialFailure::Rejected))?;
+        let check = (self.check.begin_again(scenario)).or(Err(TrialFailure::Rejected))?;
         let index = (check.requirements.iter()).position(|it| Some(&it.requirement) == requirement);
-        let judge = |breaks: bool, number, count| {
-            if breaks {
-                return Err(TrialFailure::Rejected);
-            }
-            go_on(number, count)
-                .then_some(())
-                .ok_or(TrialFailure::Untried)
-        };
-        let mut player = CheckPlayer::default();
-        while let Some(turns) = check.turns() {
-            let played = turns.clone().map(|number| {
-                let progress = check.play_turn(&mut player, number);
-                let breaks = index.is_some_and(|it| progress.breaks(it));
-                judge(breaks, number, turns.end).map(|()| progress)
-            });
-            check.add_turns(played.collect::<Result<_, _>>()?);
-        }
-        let mut results = vec![None; check.cases.len()];
-        for number in check.play_order() {
-            let result = player.observe(&check, &check.cases[number]);
-            let breaks = result.broken.iter().any(|it| Some(it.0) == index);
-            judge(breaks, number, results.len())?;
-            results[number] = Some(result);
-        }
-        Ok((check.findings_without_odds(results).verdict, None))
+        let batch = CaseBatch::of(BatchIds::default(), ValueMask::default(), check);
+        let findings = play_trial(batch, index, go_on, |_, _| TrialFailure::Rejected)?;
+        Ok((findings.verdict, None))
     }
 }

@@ -15,11 +15,9 @@ use crate::tools::batch::BatchInput;
 use crate::tools::explore::conclusion::ReportRequest;
 use crate::tools::explore::conclusion::counterexample::Counterexample;
 use crate::tools::explore::conclusion::remedies::{
-    FindingTrials, RemedySearch, try_changes, try_remedies,
+    FindingTrials, RemedySearch, play_trial, try_changes, try_remedies,
 };
-use crate::tools::explore::conclusion::report::Extent;
 use crate::tools::explore::operations::batch::SequenceBatch;
-use crate::tools::explore::operations::play::{SequencePlayer, SequenceResult};
 use crate::tools::explore::operations::space::SearchSpace;
 use crate::tools::explore::operations::tree::Coverage;
 use crate::tools::explore::requirements::requirement::{MonitoredRequirement, Requirement};
@@ -239,39 +237,16 @@ impl RemedySearch for SearchedSequences<'_> {
             space.afterwards = Some(Operation::update(service));
         }
         let index = (space.requirements.iter()).position(|it| Some(&it.requirement) == requirement);
-        let judge = |batch: &SequenceBatch, result: &SequenceResult, number: usize| {
-            if index.is_some_and(|it| result.broken.contains(&it)) {
-                return Err(match &batch.run(number).operations()[..] {
-                    [] => TrialFailure::Rejected,
-                    path => TrialFailure::RejectedFor(match &batch.space.afterwards {
-                        Some(_) => format!(
-                            "`{}` still breaks it, or that update does",
-                            batch.space.name(path)
-                        ),
-                        None => format!("`{}` still breaks it", batch.space.name(path)),
-                    }),
-                });
+        let batch = SequenceBatch::of(&BatchInput::default(), ValueMask::default(), space);
+        let findings = play_trial(batch, index, go_on, |batch, number| {
+            let path = batch.run(number).operations();
+            let why = format!("`{}` still breaks it", batch.space.name(&path));
+            match batch.space.afterwards {
+                _ if path.is_empty() => TrialFailure::Rejected,
+                Some(_) => TrialFailure::RejectedFor(why + ", or that update does"),
+                None => TrialFailure::RejectedFor(why),
             }
-            let count = batch.level().map_or(batch.tree.runs.len(), |it| it.end);
-            go_on(number, count)
-                .then_some(())
-                .ok_or(TrialFailure::Untried)
-        };
-        let mut batch = SequenceBatch::of(&BatchInput::default(), ValueMask::default(), space);
-        let mut player = SequencePlayer::default();
-        while let Some(level) = batch.level() {
-            let runs = level.map(|number| {
-                let run = batch.play_level(&mut player, number);
-                judge(&batch, run.result(), number).map(|()| run)
-            });
-            let played = runs.collect::<Result<_, _>>()?;
-            batch.add_level(played);
-        }
-        let results = (0..batch.tree.runs.len()).map(|number| {
-            let result = batch.result(&mut player, number);
-            judge(&batch, &result, number).map(|()| result)
-        });
-        let findings = batch.findings_for(&results.collect::<Result<Vec<_>, _>>()?, Extent::BRIEF);
+        })?;
         Ok((findings.verdict, Some(findings.coverage)))
     }
 }

@@ -1,22 +1,25 @@
-//! What the program needs of either search while it runs.
+//! Either search while it runs, for the program's threads and for the test of a remedy.
 
 use std::ops::Range;
 
-use swarmlab_core::explore::batch::Batch;
-use swarmlab_core::explore::check::{CaseProgress, CaseResult};
-use swarmlab_core::explore::check_batch::CaseBatch;
-use swarmlab_core::explore::conclusion::PlayedSearch;
-use swarmlab_core::explore::sequences::{LevelRun, SequenceBatch, SequenceResult};
-use swarmlab_core::report::verdict::Verdict;
+use super::PlayedSearch;
+use crate::run::report::verdict::Verdict;
+use crate::tools::batch::Batch;
+use crate::tools::explore::failures::batch::CaseBatch;
+use crate::tools::explore::failures::check::CaseResult;
+use crate::tools::explore::failures::player::CaseProgress;
+use crate::tools::explore::operations::batch::SequenceBatch;
+use crate::tools::explore::operations::play::{LevelRun, SequenceResult};
 
 /// A search whose runs are numbered.
-pub(super) trait ListedSearch: Batch + PlayedSearch<Run = <Self as Batch>::Summary> {
+pub trait ListedSearch: Batch + PlayedSearch<Run = <Self as Batch>::Summary> {
     /// The result of a turn, which the search needs to list its runs.
     type Turn: Send;
 
     /// Returns the numbers of the turns that have to be played next. None once the runs are listed.
     fn level(&self) -> Option<Range<usize>>;
 
+    /// Simulates one turn.
     fn play_level(&self, player: &mut Self::Player, number: usize) -> Self::Turn;
 
     /// Takes the results of the turns. Returns the size of the search and a line about it, once these are known.
@@ -27,8 +30,11 @@ pub(super) trait ListedSearch: Batch + PlayedSearch<Run = <Self as Batch>::Summa
         Vec::new()
     }
 
-    /// Whether a run has met every requirement.
-    fn holds(result: &Self::Run) -> bool;
+    /// Whether a turn has broken the requirement with this index.
+    fn turn_breaks(turn: &Self::Turn, requirement: usize) -> bool;
+
+    /// Returns the indexes of the requirements that a run has broken.
+    fn broken(result: &Self::Run) -> impl Iterator<Item = usize>;
 
     /// Returns the index of each requirement that a run breaks, and a line about it.
     fn violations(
@@ -67,8 +73,12 @@ impl ListedSearch for CaseBatch {
         None
     }
 
-    fn holds(result: &CaseResult) -> bool {
-        result.broken.is_empty()
+    fn turn_breaks(turn: &CaseProgress, requirement: usize) -> bool {
+        turn.breaks(requirement)
+    }
+
+    fn broken(result: &CaseResult) -> impl Iterator<Item = usize> {
+        result.broken.iter().map(|it| it.0)
     }
 
     fn violations(
@@ -105,8 +115,12 @@ impl ListedSearch for SequenceBatch {
         self.news(number, turn.result()).collect()
     }
 
-    fn holds(result: &SequenceResult) -> bool {
-        result.broken.is_empty()
+    fn turn_breaks(turn: &LevelRun, requirement: usize) -> bool {
+        turn.result().broken.contains(&requirement)
+    }
+
+    fn broken(result: &SequenceResult) -> impl Iterator<Item = usize> {
+        result.broken.iter().copied()
     }
 
     fn violations(
