@@ -85,14 +85,14 @@ pub(crate) type Sink<'s> = &'s mut dyn FnMut(&str) -> io::Result<()>;
 
 /// What a command makes of a run.
 #[derive(Default)]
-pub(crate) struct Reaction {
+pub(crate) struct RunFeedback {
     /// For standard error.
     pub(crate) lines: Vec<String>,
     /// Whether no further run can change its result.
     pub(crate) is_enough: bool,
 }
 
-impl Reaction {
+impl RunFeedback {
     /// Writes its lines, and returns whether it is enough.
     fn show(self, counter: &Counter) -> bool {
         self.lines.iter().for_each(|it| counter.say(it));
@@ -116,9 +116,9 @@ pub(crate) fn run<B: Batch>(
     sink: Option<Sink<'_>>,
     mut see: impl FnMut(B::Summary),
 ) -> io::Result<End> {
-    run_telling(batch, parts, sink, |summary| {
+    run_with_feedback(batch, parts, sink, |summary| {
         see(summary);
-        Reaction::default()
+        RunFeedback::default()
     })
 }
 
@@ -127,7 +127,7 @@ pub(crate) fn run_plain<B: Batch>(
     batch: &B,
     parts: &Parts,
     unit: String,
-    mut see: impl FnMut(B::Summary) -> Reaction,
+    mut see: impl FnMut(B::Summary) -> RunFeedback,
 ) -> io::Result<()> {
     let (total, stops) = (batch.run_count(), AtomicBool::new(false));
     let work = Work {
@@ -155,16 +155,16 @@ fn job_count(parts: &Parts) -> usize {
         .map_or_else(rayon::current_num_threads, usize::from)
 }
 
-/// The same as [`run`], where `see` has something to say.
-pub(crate) fn run_telling<B: Batch>(
+/// The same as [`run`], but `see` returns lines to print and can stop the batch.
+pub(crate) fn run_with_feedback<B: Batch>(
     batch: &B,
     parts: &Parts,
     mut sink: Option<Sink<'_>>,
-    mut see: impl FnMut(B::Summary) -> Reaction,
+    mut see: impl FnMut(B::Summary) -> RunFeedback,
 ) -> io::Result<End> {
     let shard = parts.shard.unwrap_or(Shard::ALL);
     let total = shard.run_count(batch.run_count());
-    let prints = sink.is_some() && output::is_watched();
+    let prints = sink.is_some() && output::is_stdout_terminal();
     let has_records = sink.is_some() || parts.resume.is_some();
     let mut write = |records: &str| sink.as_mut().map_or(Ok(()), |sink| sink(records));
     let mut cursor = Cursor::new(shard);
@@ -263,7 +263,7 @@ pub(crate) fn catch_ctrl_c() -> io::Result<()> {
     let press = move || {
         IS_INTERRUPTED.store(true, Ordering::Relaxed);
         // Wrappers such as `timeout` deliver one Ctrl-C twice.
-        if first_at.get_or_insert_with(Instant::now).elapsed() > crate::progress::PATIENCE {
+        if first_at.get_or_insert_with(Instant::now).elapsed() > crate::progress::SHOW_DELAY {
             std::process::exit(KILLED_BY_CTRL_C);
         }
     };

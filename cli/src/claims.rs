@@ -11,7 +11,7 @@ use same_file::Handle;
 
 use crate::files::target;
 use crate::mask;
-use crate::writable::{self, Writing};
+use crate::writable::{self, WriteMode};
 
 /// The files of the running command.
 struct Claims {
@@ -28,7 +28,7 @@ fn claims() -> MutexGuard<'static, Option<Claims>> {
 
 /// Runs a command that writes these files.
 pub(crate) fn within<T>(
-    outputs: &[(PathBuf, Writing)],
+    outputs: &[(PathBuf, WriteMode)],
     command: impl FnOnce() -> io::Result<T>,
 ) -> io::Result<T> {
     *claims() = Some(Claims {
@@ -37,7 +37,7 @@ pub(crate) fn within<T>(
     });
     let result = outputs.iter().try_for_each(|(path, writing)| {
         // A file that is revised counts as an input, once it is read.
-        if *writing != Writing::Revision {
+        if *writing != WriteMode::Revision {
             output(path)?;
         }
         writable::check(path, *writing)

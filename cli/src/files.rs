@@ -181,7 +181,7 @@ pub(crate) fn write_scenario(
 
 /// Refuses a path that holds something other than a scenario, unless that is `forced`.
 pub(crate) fn check_replaceable(path: &Path, forced: bool) -> io::Result<()> {
-    if !forced && holds_other(path) {
+    if !forced && is_non_scenario_file(path) {
         let why = "the file exists and is not a scenario; --force replaces it";
         let error = io::Error::new(ErrorKind::AlreadyExists, why);
         return Err(explained(path, &error));
@@ -190,7 +190,7 @@ pub(crate) fn check_replaceable(path: &Path, forced: bool) -> io::Result<()> {
 }
 
 /// Whether a path holds a file with something other than a scenario.
-fn holds_other(path: &Path) -> bool {
+fn is_non_scenario_file(path: &Path) -> bool {
     let is_file = std::fs::metadata(path).is_ok_and(|present| present.is_file());
     if !is_file {
         return false;

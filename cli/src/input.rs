@@ -42,7 +42,7 @@ pub(crate) fn loader() -> Loader {
 
 /// How much of a run's history is needed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Past {
+pub(crate) enum HistoryRetention {
     /// All of it.
     Kept,
     /// Each record once, as it is written.
@@ -51,7 +51,7 @@ pub(crate) enum Past {
     Forgotten,
 }
 
-impl Past {
+impl HistoryRetention {
     /// The options of a run that needs this much.
     pub(crate) fn options(self, overrides: &Overrides, budget: Budget) -> RunOptions {
         let mut options = RunOptions::from(options(overrides));
@@ -67,7 +67,7 @@ impl Past {
 pub(crate) fn load(
     path: &Path,
     overrides: &Overrides,
-    past: Past,
+    past: HistoryRetention,
     budget: Budget,
     color: Color,
 ) -> Option<(ParsedScenario, Simulation)> {

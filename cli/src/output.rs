@@ -29,13 +29,13 @@ pub(crate) fn stdout(color: Color) -> SafeStdout {
 /// Writes a line to standard error: `complain!("swarmlab: {error}")`.
 macro_rules! complain {
     ($($text:tt)*) => {
-        $crate::output::write_complaint(format_args!($($text)*))
+        $crate::output::write_stderr_line(format_args!($($text)*))
     };
 }
 pub(crate) use complain;
 
 /// See [`complain!`]. Errors are ignored: standard error may be closed.
-pub(crate) fn write_complaint(text: std::fmt::Arguments<'_>) {
+pub(crate) fn write_stderr_line(text: std::fmt::Arguments<'_>) {
     let text = text.to_string();
     let _ = writeln!(io::stderr(), "{}", escape::terminal(&text));
 }
@@ -50,7 +50,7 @@ pub(crate) fn write_diagnostic(diagnostic: &Diagnostic, text: &str, name: &str, 
 /// Writes the output of a simulated terminal. `clear` clears the real terminal, too.
 pub(crate) fn write_shown(out: &mut impl Write, text: &str) -> io::Result<()> {
     for (index, part) in text.split(escape::CLEAR_SCREEN).enumerate() {
-        if index > 0 && is_watched() {
+        if index > 0 && is_stdout_terminal() {
             out.write_all(escape::CLEAR_SCREEN.as_bytes())?;
         }
         out.write_all(part.as_bytes())?;
@@ -62,7 +62,7 @@ pub(crate) fn write_shown(out: &mut impl Write, text: &str) -> io::Result<()> {
 /// that is a terminal.
 pub(crate) fn write_document(text: &str) -> io::Result<()> {
     let mut out = io::stdout();
-    if is_watched() {
+    if is_stdout_terminal() {
         out.write_all(escape::terminal(text).as_bytes())
     } else {
         out.write_all(text.as_bytes())
@@ -109,7 +109,7 @@ fn is_color(text: &str) -> bool {
 }
 
 /// Whether standard output is a terminal.
-pub(crate) fn is_watched() -> bool {
+pub(crate) fn is_stdout_terminal() -> bool {
     io::stdout().is_terminal()
 }
 
@@ -148,15 +148,15 @@ pub(crate) fn write_races(out: &mut impl Write, races: &[DecidingRace]) -> io::R
 }
 
 /// Writes the races and the assumptions of a verdict on standard error.
-pub(crate) fn complain_of_doubts(verdict: &Verdict) {
+pub(crate) fn eprint_races_and_assumptions(verdict: &Verdict) {
     for it in &verdict.races {
         complain!("race: {it} → {}", it.otherwise);
     }
-    complain_of_assumptions(&verdict.assumed);
+    eprint_assumptions(&verdict.assumed);
 }
 
 /// Writes assumptions on standard error, beside a format that has no place for them.
-pub(crate) fn complain_of_assumptions(assumed: &[Assumption]) {
+pub(crate) fn eprint_assumptions(assumed: &[Assumption]) {
     for it in assumed {
         complain!("assumed: {it} → {}", it.remedy);
     }

@@ -12,7 +12,7 @@ use swarmlab_core::time::{MILLISECOND, SECOND, format_duration};
 use crate::output::complain;
 
 /// The bar is shown only for operations that take longer than this.
-pub(crate) const PATIENCE: Duration = Duration::from_millis(500);
+pub(crate) const SHOW_DELAY: Duration = Duration::from_millis(500);
 /// How often the bar is redrawn, in Hz.
 const DRAWS_PER_SECOND: u8 = 10;
 /// The bar's unit of simulated time.
@@ -37,7 +37,7 @@ impl Progress {
 
     /// Updates the bar. Call it regularly.
     pub(crate) fn show(&mut self, simulation: &Simulation) {
-        if !self.is_wanted || self.started_at.elapsed() < PATIENCE {
+        if !self.is_wanted || self.started_at.elapsed() < SHOW_DELAY {
             return;
         }
         let moment = simulation.moment();
@@ -96,7 +96,7 @@ impl Counter {
     /// Counts finished runs.
     pub(crate) fn add(&self, count: usize) {
         let done = (count + self.done.fetch_add(count, Ordering::Relaxed)) as u64;
-        if self.started_at.elapsed() > PATIENCE {
+        if self.started_at.elapsed() > SHOW_DELAY {
             let new = || {
                 let bar = bar(
                     self.total as u64,

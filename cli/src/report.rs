@@ -52,7 +52,7 @@ impl Report {
     }
 
     /// Adds the command that accepts the failing findings to the short report.
-    pub(crate) fn offering(mut self, command: Option<String>) -> Self {
+    pub(crate) fn with_accept_command(mut self, command: Option<String>) -> Self {
         if let Some((folded, command)) = self.folded.as_mut().zip(command) {
             let text = "Only trade-offs fail. If you can live with them, run this once, and then without `--write-accepted`";
             folded.parts.extend([

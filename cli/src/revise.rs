@@ -10,7 +10,7 @@ use crate::files::{self, Encoding, Readers, explained};
 
 const BYTE_ORDER_MARK: &str = "\u{feff}";
 /// How long to wait for the lock. swarmlab holds it only for one write, so after this the file is written without it.
-const LOCK_PATIENCE: Duration = Duration::from_secs(10);
+const LOCK_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Replaces the text of a file, which is empty if there is none, and returns the new one. The file keeps its encoding,
 /// its mode and the links to it.
@@ -50,7 +50,7 @@ fn lock(path: &Path) -> Option<File> {
     loop {
         match folder.try_lock() {
             Ok(()) => return Some(folder),
-            Err(TryLockError::WouldBlock) if started_at.elapsed() < LOCK_PATIENCE => {
+            Err(TryLockError::WouldBlock) if started_at.elapsed() < LOCK_TIMEOUT => {
                 std::thread::sleep(Duration::from_millis(5));
             }
             Err(_) => return None,

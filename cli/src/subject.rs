@@ -1,5 +1,5 @@
 //! The one reader of `run`, `plan`, `check`, `maintain`, `size` and `sweep`: a scenario, an import or a real engine gives the
-//! cluster, and stack files are deployed to it or to a made-up one.
+//! cluster, and stack files are deployed to it or to a generated one.
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -10,7 +10,7 @@ use swarmlab_core::project::{StackProject, StackReview};
 use swarmlab_core::scenario::{ParsedScenario, Setting};
 use swarmlab_core::simulation::{Budget, RunOptions};
 
-use crate::args::{Color, Inputs, MadeUp, Overrides};
+use crate::args::{Color, GeneratedClusterArgs, Inputs, Overrides};
 use crate::cluster::{self, ClusterText};
 use crate::output::{self, complain};
 use crate::stacks::{self, PlainFiles};
@@ -70,7 +70,7 @@ impl Sources {
     }
 
     /// The cluster before the stacks are deployed, with their files. `make_up` gives one if the user does not.
-    pub(crate) fn ground(
+    pub(crate) fn base_cluster(
         &mut self,
         color: Color,
         make_up: impl FnOnce(&mut StackProject) -> io::Result<ParsedScenario>,
@@ -105,7 +105,7 @@ impl Sources {
         Ok(Some(scenario))
     }
 
-    /// Refuses options for a made-up cluster if there is a real one.
+    /// Refuses options for a generated cluster if there is a real one.
     pub(crate) fn refuse_beside_cluster(&self, is_given: bool, options: &str) -> io::Result<()> {
         match self.cluster.as_ref().filter(|_| is_given) {
             Some(it) => Err(io::Error::other(format!(
@@ -117,7 +117,7 @@ impl Sources {
     }
 }
 
-impl MadeUp {
+impl GeneratedClusterArgs {
     pub(crate) fn cluster(self, project: &mut StackProject) -> io::Result<ParsedScenario> {
         project
             .make_up(self.nodes)
@@ -139,7 +139,7 @@ pub(crate) struct Subject {
 impl Subject {
     /// `varied` has a value for each parameter of a sweep. `None` if the errors have been printed.
     pub(crate) fn read(
-        inputs: (&Inputs, MadeUp),
+        inputs: (&Inputs, GeneratedClusterArgs),
         overrides: &Overrides,
         varied: &[Setting],
         budget: Budget,
@@ -151,7 +151,7 @@ impl Subject {
     /// Like [`Self::read`]. `finish` changes the scenario that deploys stack files, before the settings do.
     pub(crate) fn read_with(
         finish: fn(&mut ParsedScenario, &RunOptions) -> Result<(), Diagnostics>,
-        (inputs, made_up): (&Inputs, MadeUp),
+        (inputs, made_up): (&Inputs, GeneratedClusterArgs),
         overrides: &Overrides,
         varied: &[Setting],
         budget: Budget,
@@ -169,7 +169,7 @@ impl Subject {
                 (given.text, name, given.path)
             }
             None => {
-                let ground = sources.ground(color, |it| {
+                let ground = sources.base_cluster(color, |it| {
                     it.allow_made_up_variables();
                     made_up.cluster(it)
                 })?;
@@ -211,9 +211,9 @@ impl Subject {
     }
 
     /// Says what the stack files take for granted, for a format that has no place for it. Returns whether all are deployed.
-    pub(crate) fn complain_of_stacks(&self) -> bool {
+    pub(crate) fn eprint_stack_notes(&self) -> bool {
         self.project.as_ref().is_none_or(|project| {
-            output::complain_of_assumptions(&project.assumed());
+            output::eprint_assumptions(&project.assumed());
             for why in project.refusals() {
                 complain!("swarmlab: {why}");
             }

@@ -22,7 +22,7 @@ tried. --ties, the key `ties` and --seeds fix the draws instead, and get no rand
 
 Examples:
   swarmlab check docker-compose.yml
-      the three worst findings of a stack, on a made-up cluster; a folder gives all its stacks
+      the three worst findings of a stack, on a generated cluster; a folder gives all its stacks
   swarmlab check scenario.yaml
   swarmlab check --kind power --lasting 10m scenario.yaml
       nodes that stay down for 10 minutes
@@ -58,7 +58,7 @@ pub(crate) struct Check {
     #[command(flatten)]
     pub(crate) inputs: super::Inputs,
     #[command(flatten)]
-    pub(crate) made_up: super::MadeUp,
+    pub(crate) made_up: super::GeneratedClusterArgs,
     #[command(flatten)]
     pub(crate) overrides: Overrides,
     #[command(flatten)]

@@ -24,16 +24,16 @@ pub(crate) struct Inputs {
     /// Take the files as one stack with this name, or name the stack at the top of the checkout; default: the name of its first file
     #[arg(long, value_name = "STACK")]
     pub(crate) name: Option<String>,
-    /// Scenario with the cluster to deploy to, after its steps have run; default: a made-up cluster
+    /// Scenario with the cluster to deploy to, after its steps have run; default: a generated cluster
     #[arg(long, value_name = "FILE", conflicts_with = "from_docker")]
     pub(crate) against: Option<PathBuf>,
     #[command(flatten)]
     pub(crate) engine: Engine,
 }
 
-/// The size of a made-up cluster.
+/// The size of a generated cluster.
 #[derive(Clone, Copy, Debug, Args)]
-pub(crate) struct MadeUp {
+pub(crate) struct GeneratedClusterArgs {
     /// Number of managers and workers, such as 1+3; default: 3 managers and enough workers
     #[arg(long, value_name = "M+W", conflicts_with_all = ["against", "from_docker"], value_parser = nodes)]
     pub(crate) nodes: Option<(u32, u32)>,

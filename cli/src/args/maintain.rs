@@ -14,7 +14,7 @@ import` creates one from your own cluster.
 Examples:
   swarmlab maintain cluster.yaml
   swarmlab maintain docker-compose.yml
-      a stack on a made-up cluster
+      a stack on a generated cluster
   swarmlab maintain --reboot 5m cluster.yaml
   swarmlab maintain --order zone=a,zone=b cluster.yaml
       only these nodes, in this order
@@ -32,7 +32,7 @@ pub(crate) struct Maintain {
     #[command(flatten)]
     pub(crate) inputs: super::Inputs,
     #[command(flatten)]
-    pub(crate) made_up: super::MadeUp,
+    pub(crate) made_up: super::GeneratedClusterArgs,
     #[command(flatten)]
     pub(crate) detail: super::Detail,
     /// How long each node is away

@@ -47,7 +47,7 @@ pub(crate) use example::Example;
 pub(crate) use explain::Explain;
 pub(crate) use gate::Gate;
 pub(crate) use import::Import;
-pub(crate) use inputs::{Detail, Inputs, MadeUp};
+pub(crate) use inputs::{Detail, GeneratedClusterArgs, Inputs};
 pub(crate) use lesson::{Learn, Lesson, LessonCommand, LessonTest, Mark, MarkFormat};
 pub(crate) use lint::Lint;
 pub(crate) use listen::Listen;

@@ -29,7 +29,7 @@ Examples:
   swarmlab run --set update=web --vary down=worker2@update cluster.yaml
       an update, with and without a node that dies during it
   swarmlab run docker-compose.yml --vary down=worker1
-      a stack on a made-up cluster, with and without the loss of a node
+      a stack on a generated cluster, with and without the loss of a node
   swarmlab run --replay '5 managers' what-if-two-managers-fail
       the timeline of one variant of an example
   swarmlab run --what-if scenario.yaml
@@ -53,7 +53,7 @@ pub(crate) struct Run {
     #[command(flatten)]
     pub(crate) inputs: super::Inputs,
     #[command(flatten)]
-    pub(crate) made_up: super::MadeUp,
+    pub(crate) made_up: super::GeneratedClusterArgs,
     #[command(flatten)]
     pub(crate) overrides: Overrides,
     /// Output format

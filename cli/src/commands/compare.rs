@@ -12,7 +12,7 @@ use swarmlab_core::simulation::RunOptions;
 
 use crate::args::{Color, Compare, ExplainFormat, Overrides};
 use crate::exit_code::ExitCode;
-use crate::input::{self, Past};
+use crate::input::{self, HistoryRetention};
 use crate::mask;
 use crate::output::{self, complain};
 use crate::progress::Progress;
@@ -30,7 +30,7 @@ pub(crate) fn run(arguments: &Compare, color: Color) -> io::Result<ExitCode> {
         let loaded = input::load(
             path,
             &settings,
-            Past::Forgotten,
+            HistoryRetention::Forgotten,
             arguments.limits.budget(),
             color,
         );
@@ -90,7 +90,7 @@ pub(crate) fn run(arguments: &Compare, color: Color) -> io::Result<ExitCode> {
         ExplainFormat::Text => {
             let names = names.as_ref().map(String::as_str);
             write!(out, "{}", compare::render(&comparison, names))?;
-            write_doubts(&mut out, comparison.verdicts.clone())?;
+            write_races_and_assumptions(&mut out, comparison.verdicts.clone())?;
         }
         ExplainFormat::Json => {
             let record = Record {
@@ -114,7 +114,10 @@ pub(crate) fn run(arguments: &Compare, color: Color) -> io::Result<ExitCode> {
 }
 
 /// Writes the races and the assumptions of both runs, each once.
-fn write_doubts(out: &mut impl io::Write, Both { a, b }: Both<Verdict>) -> io::Result<()> {
+fn write_races_and_assumptions(
+    out: &mut impl io::Write,
+    Both { a, b }: Both<Verdict>,
+) -> io::Result<()> {
     let (mut races, mut assumed) = (a.races, a.assumed);
     for it in b.races {
         it.merge_into(&mut races);
@@ -147,9 +150,9 @@ fn overrides(arguments: &Compare) -> Option<Both<Overrides>> {
     let is_twice = [seed.len(), ties.len(), until.len()].contains(&2);
     // Without a second file or an option given twice, options apply to B alone, so that the runs differ.
     let is_for_b = arguments.other.is_none() && !is_twice;
-    let seed = shared_out(seed, is_for_b)?;
-    let ties = shared_out(ties, is_for_b)?;
-    let until = shared_out(until, is_for_b)?;
+    let seed = option_per_run(seed, is_for_b)?;
+    let ties = option_per_run(ties, is_for_b)?;
+    let until = option_per_run(until, is_for_b)?;
     let all = seed.zip(ties).zip(until);
     let mut all = all.map(|((seed, ties), until)| Overrides {
         seed,
@@ -162,7 +165,7 @@ fn overrides(arguments: &Compare) -> Option<Both<Overrides>> {
 }
 
 /// An option given twice is for A and B in this order; one given once is for both, or for B alone.
-fn shared_out<T: Copy>(given: &[T], is_for_b: bool) -> Option<Both<Option<T>>> {
+fn option_per_run<T: Copy>(given: &[T], is_for_b: bool) -> Option<Both<Option<T>>> {
     let (a, b) = match *given {
         [] => (None, None),
         [one] if is_for_b => (None, Some(one)),

@@ -6,14 +6,14 @@ use swarmlab_core::report::why;
 
 use crate::args::{Color, Explain, ExplainFormat};
 use crate::exit_code::ExitCode;
-use crate::input::{self, Past};
+use crate::input::{self, HistoryRetention};
 use crate::output::{self, complain};
 
 pub(crate) fn run(arguments: &Explain, color: Color) -> io::Result<ExitCode> {
     let loaded = input::load(
         &arguments.file,
         &arguments.overrides,
-        Past::Kept,
+        HistoryRetention::Kept,
         arguments.limits.budget(),
         color,
     );

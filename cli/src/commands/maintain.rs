@@ -100,7 +100,11 @@ pub(crate) fn run(
         ReportSubject::Other(&best.verdict, ""),
         arguments.detail,
     )
-    .offering(gate.accepting_command(&best.verdict, &arguments.inputs, subject.project.as_ref()))
+    .with_accept_command(gate.accepting_command(
+        &best.verdict,
+        &arguments.inputs,
+        subject.project.as_ref(),
+    ))
     .or_folded(shorter);
     report::write("Maintenance", &report, &best, &arguments.reports, color)?;
     Ok(if best.succeeds() {

@@ -34,7 +34,8 @@ pub(crate) fn run(arguments: &args::Plan, typed: &[String], color: Color) -> io:
         return Ok(wrong_input);
     };
     sources.refuse_beside_cluster(arguments.made_up.nodes.is_some(), "--nodes")?;
-    let Some(mut scenario) = sources.ground(color, |it| arguments.made_up.cluster(it))? else {
+    let Some(mut scenario) = sources.base_cluster(color, |it| arguments.made_up.cluster(it))?
+    else {
         return Ok(wrong_input);
     };
     let mut project = sources.project.ok_or_else(no_stack)?;
@@ -64,7 +65,11 @@ pub(crate) fn run(arguments: &args::Plan, typed: &[String], color: Color) -> io:
         ReportSubject::Plan(&plan),
         arguments.detail,
     )
-    .offering(gate.accepting_command(&plan.verdict, &arguments.inputs, Some(&project)));
+    .with_accept_command(gate.accepting_command(
+        &plan.verdict,
+        &arguments.inputs,
+        Some(&project),
+    ));
     report::write(
         &format!("Stack {}", plan.stack),
         &report,

@@ -37,7 +37,7 @@ use exec::Execs;
 use output::Output;
 
 /// How often events are printed while no request arrives.
-const TELL_INTERVAL: Duration = Duration::from_millis(250);
+const EVENT_PRINT_INTERVAL: Duration = Duration::from_millis(250);
 
 /// A swarm that is being served.
 struct Served {
@@ -149,7 +149,7 @@ async fn serve(served: &Arc<Served>, nodes: Vec<String>, arguments: &Serve) -> i
         let (typed, exit) = (Arc::clone(served), exit.clone());
         std::thread::spawn(move || typing::type_lines(&typed, &exit));
     }
-    let mut ticks = tokio::time::interval(TELL_INTERVAL);
+    let mut ticks = tokio::time::interval(EVENT_PRINT_INTERVAL);
     let mut ports = ports::Ports::default();
     // One future for the whole loop, or a signal between two of them would be lost.
     let mut interrupt = std::pin::pin!(tokio::signal::ctrl_c());

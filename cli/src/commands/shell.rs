@@ -41,7 +41,7 @@ pub(crate) fn run(arguments: &Shell, color: Color) -> io::Result<ExitCode> {
 /// Runs the lines that the user types, or those of a file or pipe.
 pub(super) fn hold(console: Console, guide: &mut impl Guide, strict: bool) -> io::Result<ExitCode> {
     if io::stdin().is_terminal() {
-        converse(console, guide, strict)
+        run_interactive(console, guide, strict)
     } else {
         transcribe(console, guide, strict)
     }
@@ -291,7 +291,7 @@ fn greeting(console: &Console) -> String {
 }
 
 /// Runs the lines typed at a terminal.
-fn converse(console: Console, guide: &mut impl Guide, strict: bool) -> io::Result<ExitCode> {
+fn run_interactive(console: Console, guide: &mut impl Guide, strict: bool) -> io::Result<ExitCode> {
     let clock = Arc::new(TerminalClock::new(&console));
     let pressed = Arc::clone(&clock);
     // The line editor handles Ctrl-C while a line is typed; this handles it while a command runs.
@@ -304,8 +304,8 @@ fn converse(console: Console, guide: &mut impl Guide, strict: bool) -> io::Resul
     // Complete as bash does: the common prefix first, then a list.
     let config = Config::builder().completion_type(CompletionType::List);
     let editor = Editor::with_config(config.build());
-    let mut editor: Editor<Typist, FileHistory> = editor.map_err(io::Error::other)?;
-    editor.set_helper(Some(Typist {
+    let mut editor: Editor<LineEditorHelper, FileHistory> = editor.map_err(io::Error::other)?;
+    editor.set_helper(Some(LineEditorHelper {
         console: RefCell::new(console),
         clock: Arc::clone(&clock),
         hinter: HistoryHinter::new(),
@@ -388,7 +388,7 @@ fn ask_to_overwrite(path: &str) -> io::Result<bool> {
 }
 
 /// The helper of the line editor: completion and hints.
-struct Typist {
+struct LineEditorHelper {
     /// Time passes in it before a completion, for which the editor lends it only to read.
     console: RefCell<Console>,
     clock: Arc<TerminalClock>,
@@ -396,10 +396,10 @@ struct Typist {
     files: FilenameCompleter,
 }
 
-impl Helper for Typist {}
-impl Validator for Typist {}
+impl Helper for LineEditorHelper {}
+impl Validator for LineEditorHelper {}
 
-impl Completer for Typist {
+impl Completer for LineEditorHelper {
     type Candidate = Pair;
 
     fn complete(
@@ -430,7 +430,7 @@ impl Completer for Typist {
     }
 }
 
-impl Hinter for Typist {
+impl Hinter for LineEditorHelper {
     type Hint = String;
 
     fn hint(&self, line: &str, cursor: usize, context: &Context<'_>) -> Option<String> {
@@ -438,7 +438,7 @@ impl Hinter for Typist {
     }
 }
 
-impl Highlighter for Typist {
+impl Highlighter for LineEditorHelper {
     fn highlight_hint<'h>(&self, hint: &'h str) -> Cow<'h, str> {
         let dim = anstyle::Style::new().dimmed();
         Cow::Owned(format!("{dim}{hint}{dim:#}"))

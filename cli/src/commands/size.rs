@@ -24,7 +24,7 @@ pub(crate) fn run(arguments: &args::Size, color: Color) -> io::Result<ExitCode> 
     let is_described =
         arguments.managers.is_some() || arguments.cpus.is_some() || arguments.memory.is_some();
     sources.refuse_beside_cluster(is_described, "--managers, --cpus and --memory")?;
-    let Some(scenario) = sources.ground(color, |it| new_cluster(arguments, it))? else {
+    let Some(scenario) = sources.base_cluster(color, |it| new_cluster(arguments, it))? else {
         return Ok(ExitCode::Input);
     };
     let mut cluster = ResizableCluster::of(scenario.clone(), &arguments.limits.budget().into());

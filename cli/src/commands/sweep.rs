@@ -51,7 +51,7 @@ pub(crate) fn run(arguments: &args::Sweep, color: Color) -> io::Result<ExitCode>
         SweepBatch::prepare(subject.input.clone(), sweep, budget).masked_by(mask::current());
     let sweep = batch.sweep();
     let (mut runs, mut records, mut fails) =
-        (Vec::new(), String::new(), !subject.complain_of_stacks());
+        (Vec::new(), String::new(), !subject.eprint_stack_notes());
     let sink: Option<Sink<'_>> = match format {
         SweepFormat::Text | SweepFormat::Csv => None,
         SweepFormat::Jsonl => Some(&mut output::write_document),
@@ -91,7 +91,7 @@ pub(crate) fn run(arguments: &args::Sweep, color: Color) -> io::Result<ExitCode>
         }
         SweepFormat::Csv => {
             out.write_all(csv_table(sweep, &runs)?.as_bytes())?;
-            output::complain_of_assumptions(&assumed);
+            output::eprint_assumptions(&assumed);
         }
         SweepFormat::Json => {
             let variations = sweep.variations().iter();

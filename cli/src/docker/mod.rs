@@ -34,7 +34,7 @@ const KINDS: [(&str, bool); 6] = [
     ("secrets", true),
 ];
 /// How long an engine may take for an answer.
-const PATIENCE: Duration = Duration::from_mins(1);
+const RESPONSE_TIMEOUT: Duration = Duration::from_mins(1);
 
 /// An answer of the engine.
 pub(crate) struct Answer {
@@ -107,7 +107,7 @@ impl<'e> Connection<'e> {
             );
             io::Error::new(error.kind(), message)
         };
-        let opened = tokio::time::timeout(PATIENCE, async {
+        let opened = tokio::time::timeout(RESPONSE_TIMEOUT, async {
             let stream = connect::open(endpoint).await?;
             let (sender, connection) = http1::handshake(TokioIo::new(stream))
                 .await
@@ -158,7 +158,7 @@ impl<'e> Connection<'e> {
         let request = request
             .body(Empty::new())
             .map_err(|it| self.failed(io::ErrorKind::InvalidInput, path, &it.to_string()))?;
-        let answered = tokio::time::timeout(PATIENCE, async {
+        let answered = tokio::time::timeout(RESPONSE_TIMEOUT, async {
             let (head, body) = self.sender.send_request(request).await?.into_parts();
             Ok::<_, hyper::Error>(Response::from_parts(head, body.collect().await?.to_bytes()))
         });

@@ -73,7 +73,10 @@ impl Trust {
             ));
         }
         let shown = ShownCertificate::of(own, &fields);
-        let restoring: Vec<_> = algorithms.iter().map(|it| Restoring(*it, &shown)).collect();
+        let restoring: Vec<_> = algorithms
+            .iter()
+            .map(|it| OriginalSignatureVerifier(*it, &shown))
+            .collect();
         let algorithms: Vec<&dyn SignatureVerificationAlgorithm> =
             restoring.iter().map(|it| it as _).collect();
         let is_root = self.roots.contains(own);
@@ -163,9 +166,9 @@ impl ShownCertificate {
 
 /// An algorithm that checks the signature of a shown certificate against its original.
 #[derive(Debug)]
-struct Restoring<'a>(&'a dyn SignatureVerificationAlgorithm, &'a ShownCertificate);
+struct OriginalSignatureVerifier<'a>(&'a dyn SignatureVerificationAlgorithm, &'a ShownCertificate);
 
-impl SignatureVerificationAlgorithm for Restoring<'_> {
+impl SignatureVerificationAlgorithm for OriginalSignatureVerifier<'_> {
     fn verify_signature(
         &self,
         key: &[u8],

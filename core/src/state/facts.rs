@@ -1,6 +1,6 @@
 //! Collects what the future of a swarm at rest depends on, so that a search can tell when it has seen a state before.
 //!
-//! Each part of the swarm implements [`HasFuture`] by naming every one of its fields, without `..`. So a new field does not
+//! Each part of the swarm implements [`HasStateFacts`] by naming every one of its fields, without `..`. So a new field does not
 //! compile until it is added to the key or marked as ignored.
 
 use std::hash::{DefaultHasher, Hash, Hasher as _};
@@ -12,15 +12,15 @@ use crate::state::model::{SlotKey, Task};
 use crate::state::store::Store;
 
 /// A part of a swarm.
-pub(crate) trait HasFuture {
-    /// Tells all of its state that can change what happens next, once nothing is left to do.
-    fn tell(&self, facts: &mut StateFacts<'_>);
+pub(crate) trait HasStateFacts {
+    /// Adds all of its state that can change what happens next, once nothing is left to do.
+    fn add_facts(&self, facts: &mut StateFacts<'_>);
 }
 
-impl<T: HasFuture> HasFuture for Option<T> {
-    fn tell(&self, facts: &mut StateFacts<'_>) {
+impl<T: HasStateFacts> HasStateFacts for Option<T> {
+    fn add_facts(&self, facts: &mut StateFacts<'_>) {
         if let Some(part) = self {
-            part.tell(facts);
+            part.add_facts(facts);
         }
     }
 }

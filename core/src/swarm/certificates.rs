@@ -122,12 +122,12 @@ impl Swarm {
         });
         let nodes: Vec<NodeId> = self.kernel.store.nodes().map(|node| node.id).collect();
         for node in nodes {
-            self.tell_root(node);
+            self.send_root_ca(node);
         }
     }
 
     /// Tells a node in its session which root to trust.
-    pub(super) fn tell_root(&mut self, node: NodeId) {
+    pub(super) fn send_root_ca(&mut self, node: NodeId) {
         let number = self.kernel.store.cluster().root_ca.root.number;
         let known = self.kernel.store.node(node);
         if known.is_some_and(|node| node.certificate.trusts != number) && self.has_session(node) {

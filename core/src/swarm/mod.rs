@@ -27,7 +27,6 @@ mod containers;
 mod degraded_periods;
 mod entrances;
 mod expiry;
-mod future;
 mod invariants;
 mod leader;
 pub(crate) mod local_data;
@@ -42,6 +41,7 @@ mod roles;
 mod service_status;
 mod sessions;
 mod split;
+mod state_facts;
 mod write_lock;
 
 pub(crate) use adoption::OldTask;
@@ -461,7 +461,7 @@ impl Swarm {
     }
 
     /// Sends assignments to an agent, delayed by the latency of its links.
-    fn tell(&mut self, node: NodeId, assignments: Assignments) {
+    fn send_assignments(&mut self, node: NodeId, assignments: Assignments) {
         match self.arrival(node, Direction::ToAgent) {
             None => self.deliver(node, &assignments),
             Some(at) => {
@@ -493,7 +493,7 @@ impl Swarm {
                 if let Some(assignments) = assignments
                     && self.has_session(node)
                 {
-                    self.tell(node, assignments);
+                    self.send_assignments(node, assignments);
                 }
             }
             Event::AssignmentsArrive { node, assignments } => {

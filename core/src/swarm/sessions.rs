@@ -103,8 +103,8 @@ impl Sessions {
         }
     }
 
-    /// As [`HasFuture::tell`](crate::state::facts::HasFuture::tell).
-    pub(super) fn tell(&self, raft: &Group, facts: &mut StateFacts<'_>) {
+    /// As [`HasStateFacts::add_facts`](crate::state::facts::HasStateFacts::add_facts).
+    pub(super) fn add_facts(&self, raft: &Group, facts: &mut StateFacts<'_>) {
         let Self {
             of,
             remotes,
@@ -416,7 +416,7 @@ impl Swarm {
     fn catch_up(&mut self, node: NodeId) {
         self.join_gossip(node);
         let assignments = self.leader.all_assignments(&self.kernel, node);
-        self.tell_all(node, assignments);
+        self.send_full_assignments(node, assignments);
         self.report_news(node);
     }
 
@@ -447,11 +447,11 @@ impl Swarm {
             self.set_session(node, AgentSession::Held(via));
             self.settle_role(node);
             self.ask_for_certificate(node);
-            self.tell_root(node);
+            self.send_root_ca(node);
         }
         self.join_gossip(node);
         let assignments = self.leader.register(&mut self.kernel, node);
-        self.tell_all(node, assignments);
+        self.send_full_assignments(node, assignments);
         true
     }
 
@@ -464,11 +464,11 @@ impl Swarm {
     }
 
     /// Sends a node its full assignment set, if there is a dispatcher.
-    fn tell_all(&mut self, node: NodeId, assignments: Option<Assignments>) {
+    fn send_full_assignments(&mut self, node: NodeId, assignments: Option<Assignments>) {
         if let Some(assignments) = assignments {
             let agent = self.agents.get_mut(node);
             agent.keep_only(&mut self.kernel, &assignments.changed);
-            self.tell(node, assignments);
+            self.send_assignments(node, assignments);
         }
     }
 }

@@ -228,7 +228,7 @@ fn assert_drawn(text: &str) {
         Simulation::start(&scenario, &RunOptions::default()).expect("a valid scenario");
     let mut run = replay.fork();
     run.run_until(SimTime::from_secs(330));
-    let drawn = narration(&run);
+    let drawn = narration::narration(&run);
     assert_complete(&run, &drawn);
     assert_sent(replay.fork(), &drawn);
     assert!(drawn.stops.is_sorted_by(|a, b| a.at_ns < b.from_ns));

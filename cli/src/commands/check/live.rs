@@ -7,7 +7,7 @@ use std::ops::Range;
 use swarmlab_core::explore::batch::{Batch, Invalid};
 use swarmlab_core::explore::conclusion::ListedSearch;
 
-use crate::batch::Reaction;
+use crate::batch::RunFeedback;
 use crate::output::complain;
 use crate::{args, batch};
 
@@ -96,7 +96,7 @@ pub(super) fn list(
                 let news = search.turn_violations(level.start + played.len(), &run);
                 let lines = live.lines(news.into_iter());
                 played.push(run);
-                Reaction {
+                RunFeedback {
                     lines,
                     is_enough: false,
                 }

@@ -20,7 +20,7 @@ use swarmlab_core::scenario::ParsedScenario;
 
 use self::live::Live;
 use crate::args::{self, CheckFormat, Color, ReportFormat};
-use crate::batch::{self, End, Reaction, Sink};
+use crate::batch::{self, End, RunFeedback, Sink};
 use crate::exit_code::ExitCode;
 use crate::gate::Gate;
 use crate::output::{self, complain};
@@ -98,7 +98,7 @@ pub(crate) fn run(arguments: &args::Check, typed: &[String], color: Color) -> io
     }
     let mut search = search(arguments);
     if arguments.kind.is_empty() && subject.is_made_up() {
-        // Nodes that share a made-up label do not fail together.
+        // Nodes that share a generated label do not fail together.
         search.kinds.retain(|it| *it != Kind::Zone);
     }
     let wanted = (&search, arguments.random_runs.map(|it| it as usize));
@@ -120,7 +120,7 @@ pub(crate) fn run(arguments: &args::Check, typed: &[String], color: Color) -> io
 fn sequence_search(arguments: &args::Check, depth: u8, is_made_up: bool) -> SequenceSearch {
     let mut search = SequenceSearch::new(depth.into());
     search.lasting_ns = arguments.lasting;
-    // A full search takes minutes, and a sample is enough for a made-up cluster.
+    // A full search takes minutes, and a sample is enough for a generated cluster.
     search.run_count_max = arguments
         .runs
         .unwrap_or(if is_made_up { 10_000 } else { 100_000 }) as usize;
@@ -204,21 +204,24 @@ impl CheckReport<'_> {
         let see = |result| {
             if parts.shard.is_some() {
                 shard_holds &= S::broken(&result).next().is_none();
-                return Reaction::default();
+                return RunFeedback::default();
             }
             let lines = live.lines(search.violations(results.len(), &result));
             results.push(result);
-            Reaction {
+            RunFeedback {
                 lines,
                 is_enough: search.is_decided(&results),
             }
         };
         let is_complete = search.is_listed()
-            && matches!(batch::run_telling(search, parts, sink, see)?, End::Complete);
+            && matches!(
+                batch::run_with_feedback(search, parts, sink, see)?,
+                End::Complete
+            );
         let passes = if parts.shard.is_some() {
             let verdict = search.baseline();
-            shard_holds &= self.subject.complain_of_stacks();
-            complain_of(&verdict);
+            shard_holds &= self.subject.eprint_stack_notes();
+            eprint_verdict(&verdict);
             shard_holds && verdict.passes
         } else {
             let findings = conclude(search, &results, self)?;
@@ -231,7 +234,7 @@ impl CheckReport<'_> {
             if self.is_written {
                 self.write(&findings)?;
             } else {
-                complain_of(findings.verdict());
+                eprint_verdict(findings.verdict());
             }
             findings.verdict().passes
         };
@@ -269,7 +272,7 @@ impl CheckReport<'_> {
             ReportSubject::Other(verdict, &findings.scope()),
             arguments.detail,
         )
-        .offering(self.gate.accepting_command(
+        .with_accept_command(self.gate.accepting_command(
             verdict,
             &arguments.inputs,
             self.subject.project.as_ref(),
@@ -294,14 +297,14 @@ impl CheckReport<'_> {
 }
 
 /// Writes a verdict to standard error, because standard output has the records.
-fn complain_of(verdict: &Verdict) {
+fn eprint_verdict(verdict: &Verdict) {
     for line in verdict.failed.iter().chain(&verdict.not_simulated) {
         complain!("swarmlab: {line}");
     }
     for what in &verdict.cut_short {
         complain!("swarmlab: not known: {what}");
     }
-    output::complain_of_doubts(verdict);
+    output::eprint_races_and_assumptions(verdict);
     if let Some(certainty) = verdict.certainty.filter(|_| verdict.passes) {
         complain!("swarmlab: no requirement broke {certainty}");
     }

@@ -213,10 +213,10 @@ impl Teacher {
         }
         self.open.explained.clear();
         self.open.missed = None;
-        text + &self.tell(&goals, console)
+        text + &self.report_goals(&goals, console)
     }
 
-    fn tell(&mut self, goals: &[Goal], console: &Console) -> String {
+    fn report_goals(&mut self, goals: &[Goal], console: &Console) -> String {
         let verdict = LessonVerdict::of(goals);
         let has_changed = self.open.undo_counts != console.undo_counts();
         self.open.undo_counts = console.undo_counts();
@@ -401,7 +401,7 @@ impl Guide for Teacher {
         if self.open.is_solved && LessonVerdict::of(&goals).is_solved() {
             return unread;
         }
-        let text = self.skip_question() + &self.tell(&goals, console);
+        let text = self.skip_question() + &self.report_goals(&goals, console);
         unread + &self.show(&text)
     }
 }

@@ -52,7 +52,7 @@ pub(super) fn run(
     let copy = (arguments.write_marked.as_ref())
         .map(|target| (target, marked_copy(&page, &text, path, &start, &runs)));
     if !arguments.repair {
-        page.suggest_repairs(&start, &mut bring_beside(path), &mut runs);
+        page.suggest_repairs(&start, &mut page_file_loader(path), &mut runs);
     }
     for run in &mut runs {
         run.hide_values(&mask::current());
@@ -159,11 +159,11 @@ fn play(
     } else {
         MarkdownPage::play
     };
-    play(page, console, &mut bring_beside(path))
+    play(page, console, &mut page_file_loader(path))
 }
 
 /// Returns a function that gives a console the files which a line reads, from the folder of a page.
-fn bring_beside(path: &Path) -> impl FnMut(&mut Console, &str) -> Result<(), String> {
+fn page_file_loader(path: &Path) -> impl FnMut(&mut Console, &str) -> Result<(), String> {
     let loader = input::loader().beside(path);
     move |console, line| {
         let mut asked = BTreeSet::new();

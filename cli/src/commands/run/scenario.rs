@@ -16,10 +16,10 @@ use swarmlab_core::view::picture;
 use super::experiment;
 use super::result::Played;
 use super::source::RunInput;
-use super::timeline::{DIM, HEADING, Telling};
+use super::timeline::{DIM, HEADING, TimelineSink};
 use crate::args::{Color, Live, Picture, Run, Show};
 use crate::exit_code::ExitCode;
-use crate::input::{self, Past};
+use crate::input::{self, HistoryRetention};
 use crate::output::{self, SafeStdout};
 use crate::progress::Progress;
 use crate::{files, mask, report};
@@ -39,7 +39,7 @@ pub(super) fn play(
         Ok(live) => (Some(live), None),
         Err(format) => (None, Some(format)),
     };
-    let mut telling = Telling {
+    let mut timeline_sink = TimelineSink {
         prints: live == Some(Live::Text) && !arguments.quiet,
         keeps: report.is_some() || !arguments.report.is_empty(),
         kept: Vec::new(),
@@ -47,7 +47,7 @@ pub(super) fn play(
     };
     let (path, text) = (&source.path, &source.batch.text);
     options.forget_past = true;
-    options.hand_over_records = telling.past(live) == Past::Passing;
+    options.hand_over_records = timeline_sink.past(live) == HistoryRetention::Passing;
     options.notes_choices = arguments.show.contains(&Show::Choices);
     let started = Simulation::start(scenario, &options).map_err(|why| {
         input::report_with(
@@ -62,9 +62,9 @@ pub(super) fn play(
         return Ok(ExitCode::Input);
     };
     draw(&arguments.picture, scenario, &simulation)?;
-    let is_streamed = telling.prints || live == Some(Live::Jsonl);
-    let mut progress = Progress::new(!(is_streamed && output::is_watched()));
-    let mut watch = if live == Some(Live::Json) || telling.keeps {
+    let is_streamed = timeline_sink.prints || live == Some(Live::Jsonl);
+    let mut progress = Progress::new(!(is_streamed && output::is_stdout_terminal()));
+    let mut watch = if live == Some(Live::Json) || timeline_sink.keeps {
         AvailabilityWatch::default()
     } else {
         // The records contain this already, and the series of a long run is long.
@@ -89,8 +89,8 @@ pub(super) fn play(
                 }
                 Some(Live::Text) | None => {}
             }
-            if telling.prints || telling.keeps {
-                telling.tell(out, timeline_builder.see(&record))?;
+            if timeline_sink.prints || timeline_sink.keeps {
+                timeline_sink.write_entries(out, timeline_builder.see(&record))?;
             }
         }
         if let Some(end) = end {
@@ -100,7 +100,7 @@ pub(super) fn play(
         progress.show(&simulation);
     };
     drop(progress);
-    telling.tell(out, timeline_builder.finish())?;
+    timeline_sink.write_entries(out, timeline_builder.finish())?;
     let services = watch.services(simulation.moment().time);
     let traffic = seconds.with_sums(&simulation);
     let mut outcome = Outcome::of(scenario, &simulation, end, services, traffic);
@@ -113,11 +113,11 @@ pub(super) fn play(
         what_if: what_if(arguments, source),
     };
     played.write(out, live, arguments)?;
-    if telling.keeps {
+    if timeline_sink.keeps {
         let story = Story {
             scenario,
             file: &path.to_string_lossy(),
-            lines: &telling.kept,
+            lines: &timeline_sink.kept,
             picture: picture::svg(&simulation, scenario),
         };
         let document = played.document(story, arguments);
@@ -173,7 +173,7 @@ fn draw(
 }
 
 pub(super) fn options(arguments: &Run) -> RunOptions {
-    Past::Kept.options(&arguments.overrides, arguments.limits.budget())
+    HistoryRetention::Kept.options(&arguments.overrides, arguments.limits.budget())
 }
 
 fn timeline_builder<'s>(scenario: &'s ParsedScenario, arguments: &Run) -> TimelineBuilder<'s> {

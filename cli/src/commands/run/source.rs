@@ -10,7 +10,7 @@ use swarmlab_core::scenario::{ParsedScenario, Setting};
 use swarmlab_core::shell::quoted;
 
 use super::page;
-use crate::args::{Color, Inputs, MadeUp, Overrides, Run};
+use crate::args::{Color, GeneratedClusterArgs, Inputs, Overrides, Run};
 use crate::examples;
 use crate::output::complain;
 use crate::subject::Subject;
@@ -106,7 +106,7 @@ impl RunInput {
             }
         }
         Ok(Some(Self {
-            lacks_stacks: !subject.complain_of_stacks(),
+            lacks_stacks: !subject.eprint_stack_notes(),
             batch: subject.input,
             scenario: subject.scenario,
             path: subject.name.into(),
@@ -131,7 +131,7 @@ impl RunInput {
 }
 
 /// Writes inputs as they are typed.
-fn words((inputs, made_up): (&Inputs, MadeUp)) -> String {
+fn words((inputs, made_up): (&Inputs, GeneratedClusterArgs)) -> String {
     let text = |path: &PathBuf| path.to_string_lossy().into_owned();
     let options = [
         ("--name", inputs.name.clone()),

@@ -8,7 +8,7 @@ use swarmlab_core::report::timeline::{EntryKind, TimelineEntry};
 use swarmlab_core::time::SimTime;
 
 use crate::args::Live;
-use crate::input::Past;
+use crate::input::HistoryRetention;
 use crate::report;
 
 pub(super) const HEADING: Style = Style::new().bold();
@@ -19,7 +19,7 @@ pub(super) const TROUBLE: Style = AnsiColor::Yellow.on_default();
 const TYPED: Style = AnsiColor::Cyan.on_default();
 
 /// Where the lines of the timeline go.
-pub(super) struct Telling {
+pub(super) struct TimelineSink {
     /// Whether they are printed.
     pub(super) prints: bool,
     /// Whether they are kept for a report.
@@ -29,17 +29,17 @@ pub(super) struct Telling {
     pub(super) last: Option<SimTime>,
 }
 
-impl Telling {
+impl TimelineSink {
     /// How much of the history it needs.
-    pub(super) fn past(&self, live: Option<Live>) -> Past {
+    pub(super) fn past(&self, live: Option<Live>) -> HistoryRetention {
         if live == Some(Live::Text) && !self.prints && !self.keeps {
-            Past::Forgotten
+            HistoryRetention::Forgotten
         } else {
-            Past::Passing
+            HistoryRetention::Passing
         }
     }
 
-    pub(super) fn tell(
+    pub(super) fn write_entries(
         &mut self,
         out: &mut impl Write,
         lines: impl IntoIterator<Item = TimelineEntry>,

@@ -15,7 +15,7 @@ use swarmlab_core::shell::file_bytes;
 use tokio::net::TcpListener;
 use tokio::task::JoinHandle;
 
-use super::{Served, TELL_INTERVAL};
+use super::{EVENT_PRINT_INTERVAL, Served};
 
 /// A service can publish thousands of ports; file descriptors must be left for the engines.
 const LISTENERS_MAX: usize = 128;
@@ -76,7 +76,7 @@ async fn accept(listener: TcpListener, served: Arc<Served>, port: PublishedPort)
     loop {
         let Ok((stream, _)) = listener.accept().await else {
             // Probably out of file descriptors: wait for connections to end.
-            tokio::time::sleep(TELL_INTERVAL).await;
+            tokio::time::sleep(EVENT_PRINT_INTERVAL).await;
             continue;
         };
         let (served, port) = (Arc::clone(&served), port.clone());

@@ -16,7 +16,7 @@ use tokio_stream::wrappers::ReceiverStream;
 use super::State;
 use super::http::{Engine, refuse, respond, with_head};
 
-const LOOK_INTERVAL: Duration = Duration::from_millis(100);
+const STREAM_POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 /// The same request, limited to the time between `since` and `until`.
 fn between(target: &str, since: SimTime, until: SimTime) -> String {
@@ -52,7 +52,7 @@ fn follow(
             if !new.is_empty() && sender.send(Ok(new)).await.is_err() {
                 break;
             }
-            tokio::time::sleep(LOOK_INTERVAL).await;
+            tokio::time::sleep(STREAM_POLL_INTERVAL).await;
         }
     });
     let body = Body::from_stream(ReceiverStream::new(receiver));
@@ -110,7 +110,7 @@ pub(super) fn logs(engine: Engine, name: String, address: &str) -> Response<Body
         streams: streams.unwrap_or([true; 2]),
     };
     let mut seen = None;
-    attach::stream(encoding.content_type(), LOOK_INTERVAL, move || {
+    attach::stream(encoding.content_type(), STREAM_POLL_INTERVAL, move || {
         let mut state = engine.served.now();
         let now = state.console.simulation().moment().time;
         let later = seen

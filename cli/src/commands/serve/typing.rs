@@ -42,17 +42,17 @@ fn await_input() -> io::Result<()> {
     use rustix::event::{PollFd, PollFlags, Timespec, poll};
     use rustix::io::Errno;
 
-    const LOOK: Duration = Duration::from_millis(200);
+    const INPUT_POLL_INTERVAL: Duration = Duration::from_millis(200);
     let stdin = io::stdin();
     let is_in_foreground = || match rustix::termios::tcgetpgrp(&stdin) {
         // Only the controlling terminal has jobs. Any other may always be read.
         Err(Errno::NOTTY) => Ok(true),
         group => group.map(|it| it == rustix::process::getpgrp()),
     };
-    let timeout = Timespec::try_from(LOOK).map_err(io::Error::other)?;
+    let timeout = Timespec::try_from(INPUT_POLL_INTERVAL).map_err(io::Error::other)?;
     loop {
         if !is_in_foreground()? {
-            std::thread::sleep(LOOK);
+            std::thread::sleep(INPUT_POLL_INTERVAL);
             continue;
         }
         let mut polled = [PollFd::new(&stdin, PollFlags::IN)];

@@ -86,8 +86,8 @@ fn begins_with(line: &str, word: &str) -> bool {
     rest.is_some_and(|it| it.is_empty() || it.starts_with([' ', '\t', '\r', '\n']))
 }
 
-/// Items for a list with dashes. Its first dash is its own, whereas a later one may be a part of a text.
-pub(crate) fn dashed(text: &str, items: &[NewItem], line_break: &str) -> String {
+/// Formats items for a block list. Its first dash is its own, whereas a later one may be a part of a text.
+pub(crate) fn format_block_items(text: &str, items: &[NewItem], line_break: &str) -> String {
     let first = lines(text).find(|it| begins_with(it.trim_start_matches(' '), "-"));
     let indent = first
         .and_then(|it| it.split('-').next())
@@ -108,7 +108,10 @@ pub(crate) fn dashed(text: &str, items: &[NewItem], line_break: &str) -> String 
 fn with_dashes(text: &str, items: &[NewItem], line_break: &str) -> String {
     let document = lines(text).take_while(|it| !begins_with(it, "..."));
     let (document, rest) = text.split_at(document.map(str::len).sum());
-    format!("{document}{}{rest}", dashed(document, items, line_break))
+    format!(
+        "{document}{}{rest}",
+        format_block_items(document, items, line_break)
+    )
 }
 
 /// The items are written as JSON, since the file may be that.

@@ -22,7 +22,7 @@ mod scalar;
 mod tests;
 mod tree;
 
-pub(crate) use append::{NewItem, append, dashed};
+pub(crate) use append::{NewItem, append, format_block_items};
 pub use build::Limits;
 pub use decode::UnknownKey;
 pub(crate) use edit::first_key;

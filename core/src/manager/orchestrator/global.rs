@@ -18,7 +18,7 @@ use super::update::{SlotOrder, UpdateSupervisor};
 use crate::base::collections::{BTreeMap, BTreeSet};
 use crate::base::ids::{NodeId, ServiceId, TaskId};
 use crate::state::context::Context;
-use crate::state::facts::{HasFuture, StateFacts};
+use crate::state::facts::{HasStateFacts, StateFacts};
 use crate::state::model::{Availability, Node, Service, ServiceMode, SlotKey, Task, TaskState};
 use crate::state::store::{Change, Delta, Store};
 
@@ -241,15 +241,15 @@ fn delete_tasks_of_node(context: &mut Context, node: NodeId) {
     batch.commit();
 }
 
-impl HasFuture for GlobalOrchestrator {
-    fn tell(&self, facts: &mut StateFacts<'_>) {
+impl HasStateFacts for GlobalOrchestrator {
+    fn add_facts(&self, facts: &mut StateFacts<'_>) {
         let Self {
             restart,
             updates,
             restart_tasks,
         } = self;
         facts.require(restart_tasks.is_empty());
-        restart.tell(facts);
-        updates.tell(facts);
+        restart.add_facts(facts);
+        updates.add_facts(facts);
     }
 }

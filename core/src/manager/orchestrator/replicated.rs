@@ -15,7 +15,7 @@ use super::update::{SlotOrder, UpdateSupervisor};
 use crate::base::collections::{BTreeMap, BTreeSet, FlatSet, StableSort as _};
 use crate::base::ids::{NodeId, ServiceId, TaskId};
 use crate::state::context::Context;
-use crate::state::facts::{HasFuture, StateFacts};
+use crate::state::facts::{HasStateFacts, StateFacts};
 use crate::state::model::{Service, ServiceMode, SlotKey, Task, TaskState};
 use crate::state::store::{Change, Delta, Store};
 
@@ -252,8 +252,8 @@ fn remove_slots(context: &mut Context, slots: Vec<Slot>) {
     batch.commit();
 }
 
-impl HasFuture for ReplicatedOrchestrator {
-    fn tell(&self, facts: &mut StateFacts<'_>) {
+impl HasStateFacts for ReplicatedOrchestrator {
+    fn add_facts(&self, facts: &mut StateFacts<'_>) {
         let Self {
             restart,
             updates,
@@ -261,7 +261,7 @@ impl HasFuture for ReplicatedOrchestrator {
             reconcile_services,
         } = self;
         facts.require(restart_tasks.is_empty() && reconcile_services.is_empty());
-        restart.tell(facts);
-        updates.tell(facts);
+        restart.add_facts(facts);
+        updates.add_facts(facts);
     }
 }

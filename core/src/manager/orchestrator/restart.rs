@@ -13,7 +13,7 @@ use crate::base::ids::{IdTexts, ServiceId, TaskId};
 use crate::base::kernel::{EventQueue, Timer};
 use crate::base::time::{MINUTE, SimTime};
 use crate::state::context::{Context, Event};
-use crate::state::facts::{HasFuture, StateFacts};
+use crate::state::facts::{HasStateFacts, StateFacts};
 use crate::state::model::{
     Availability, NodeState, RestartCondition, Service, ServiceMode, SlotKey, Task, TaskState,
     Version,
@@ -467,8 +467,8 @@ fn goal_of(store: &crate::state::store::Store, task: &Task) -> TaskState {
     }
 }
 
-impl HasFuture for RestartSupervisor {
-    fn tell(&self, facts: &mut StateFacts<'_>) {
+impl HasStateFacts for RestartSupervisor {
+    fn add_facts(&self, facts: &mut StateFacts<'_>) {
         let Self {
             delays,
             awaited,

@@ -43,7 +43,7 @@ use crate::base::time::{MILLISECOND, SECOND, SimTime};
 use crate::state::chance::{ChoiceKind, ChoiceSubject, Chooser};
 use crate::state::context::{Context, Event};
 use crate::state::engine::bugs::EngineBug;
-use crate::state::facts::{HasFuture, StateFacts, digest_all};
+use crate::state::facts::{HasStateFacts, StateFacts, digest_all};
 use crate::state::model::{Node, Task, TaskState, Text, Volume};
 use crate::state::store::{Change, Delta, Store};
 use decisions::SchedulingDecision;
@@ -550,8 +550,8 @@ impl Scheduler {
     }
 }
 
-impl HasFuture for Scheduler {
-    fn tell(&self, facts: &mut StateFacts<'_>) {
+impl HasStateFacts for Scheduler {
+    fn add_facts(&self, facts: &mut StateFacts<'_>) {
         let Self {
             view,
             node_map,
@@ -578,7 +578,7 @@ impl HasFuture for Scheduler {
                 facts.of_task(task, what, ());
             }
         }
-        view.tell(facts);
+        view.add_facts(facts);
     }
 }
 

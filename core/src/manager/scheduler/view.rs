@@ -15,7 +15,7 @@ use super::volumes::VolumeSet;
 use crate::base::collections::{BTreeSet, CopyOnWrite, FlatMap, StableSort as _, VecDeque};
 use crate::base::ids::{NodeId, ServiceId, TaskId};
 use crate::base::time::{MINUTE, SimTime};
-use crate::state::facts::{HasFuture, StateFacts};
+use crate::state::facts::{HasStateFacts, StateFacts};
 use crate::state::model::{
     Availability, GenericResource, Node, NodeState, PortProtocol, PublishMode, Task,
 };
@@ -409,8 +409,8 @@ impl NodeInfo {
     }
 }
 
-impl HasFuture for SchedulerView {
-    fn tell(&self, facts: &mut StateFacts<'_>) {
+impl HasStateFacts for SchedulerView {
+    fn add_facts(&self, facts: &mut StateFacts<'_>) {
         let Self {
             nodes,
             failures,

@@ -387,7 +387,7 @@ impl Controller {
         {
             note_image_program(context, &self.owner.service_name, &self.spec);
         }
-        self.tell_runner(context);
+        self.notify_runner(context);
         Ok(())
     }
 
@@ -418,7 +418,7 @@ impl Controller {
     }
 
     /// Tells what runs the container's command and health check that the container has changed.
-    pub(super) fn tell_runner(&self, context: &mut Context) {
+    pub(super) fn notify_runner(&self, context: &mut Context) {
         if self.container.as_ref().is_some_and(Container::needs_runner) {
             context.container_news.tasks.push((self.task, self.node));
         }

@@ -100,7 +100,12 @@ impl Container {
     }
 
     /// Makes every probe fail from now on. False unless it is healthy.
-    pub(super) fn sicken(&mut self, settings: &Settings, spec: &TaskSpec, now: SimTime) -> bool {
+    pub(super) fn make_unhealthy(
+        &mut self,
+        settings: &Settings,
+        spec: &TaskSpec,
+        now: SimTime,
+    ) -> bool {
         let is_healthy = self.runs_at(now) && self.health_at(now) == Some(HealthState::Healthy);
         let (Some(plan), Some(started_at), true) = (&mut self.health, self.started_at, is_healthy)
         else {

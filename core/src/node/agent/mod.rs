@@ -633,14 +633,14 @@ impl Agent {
     }
 
     /// Makes the health check of a task fail from now on. False if it has none, or does not pass it now.
-    pub(crate) fn sicken(&mut self, context: &mut Context, task: TaskId) -> bool {
+    pub(crate) fn make_unhealthy(&mut self, context: &mut Context, task: TaskId) -> bool {
         let Some(manager) = self.tasks.get_mut(&task) else {
             return false;
         };
         let controller = &mut manager.controller;
         let container = controller.container.as_mut();
-        let is_sick =
-            container.is_some_and(|it| it.sicken(&context.settings, &controller.spec, context.now));
+        let is_sick = container
+            .is_some_and(|it| it.make_unhealthy(&context.settings, &controller.spec, context.now));
         if is_sick {
             manager.watch_anew(context);
         }

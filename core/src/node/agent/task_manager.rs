@@ -146,7 +146,7 @@ impl TaskManager {
         self.abandon(&mut context.queue);
         self.controller.release_endpoint(context);
         self.controller.remove(context.now);
-        self.controller.tell_runner(context);
+        self.controller.notify_runner(context);
         self.controller
     }
 
@@ -212,7 +212,7 @@ impl TaskManager {
         }
         self.proceed(context, reports);
         if self.status.state > TaskState::Running {
-            self.controller.tell_runner(context);
+            self.controller.notify_runner(context);
         }
     }
 
@@ -316,7 +316,7 @@ impl TaskManager {
 
     /// Updates the timer after a change to the container.
     pub(super) fn watch_anew(&mut self, context: &mut Context) {
-        self.controller.tell_runner(context);
+        self.controller.notify_runner(context);
         let now = context.now;
         if let Some(operation) = self.operation
             && matches!(operation, TaskOperation::AwaitHealth | TaskOperation::Wait)
@@ -351,14 +351,14 @@ impl TaskManager {
     pub(super) fn end_engine(&mut self, context: &mut Context, how: EngineEnd) {
         self.abandon(&mut context.queue);
         self.controller.end_engine(context, how);
-        self.controller.tell_runner(context);
+        self.controller.notify_runner(context);
     }
 
     /// Handles a power loss of the machine.
     pub(super) fn crash(&mut self, context: &mut Context) {
         self.abandon(&mut context.queue);
         self.controller.crash(context.now);
-        self.controller.tell_runner(context);
+        self.controller.notify_runner(context);
     }
 
     /// Starts the next operation, as upstream's `exec.Do`.

@@ -252,8 +252,8 @@ impl AvailabilityWatch {
     pub fn see(&mut self, record: &Record) {
         self.enter(record.at);
         match &record.what {
-            RecordKind::Change(Change::Service(delta)) => self.see_service(delta),
-            RecordKind::Change(Change::Task(delta)) => self.see_task(delta),
+            RecordKind::Change(Change::Service(delta)) => self.observe_service(delta),
+            RecordKind::Change(Change::Task(delta)) => self.observe_task(delta),
             RecordKind::Change(Change::Node(delta)) => {
                 let is_down = |node: &Node| node.status.state == NodeState::Down;
                 if delta.present().is_none_or(|node| is_down(node)) {
@@ -297,7 +297,7 @@ impl AvailabilityWatch {
             .collect()
     }
 
-    fn see_service(&mut self, delta: &Delta<Service>) {
+    fn observe_service(&mut self, delta: &Delta<Service>) {
         let service = delta.object();
         if service.spec.mode.is_job() {
             return;
@@ -311,7 +311,7 @@ impl AvailabilityWatch {
         self.changed.insert(service.id);
     }
 
-    fn see_task(&mut self, delta: &Delta<Task>) {
+    fn observe_task(&mut self, delta: &Delta<Task>) {
         let task = delta.object();
         let (Some(service), Some(node)) = (task.service_id, task.node_id) else {
             return;

@@ -1,6 +1,6 @@
 //! Whether the tasks of a service still have what they wrote to the disks of their nodes.
 
-use super::past::{SwarmPast, TaskPast};
+use super::index::{SwarmCauseIndex, TaskLifecycle};
 use super::triggers::Trigger;
 use crate::base::collections::StableSort as _;
 use crate::base::ids::ServiceId;
@@ -30,7 +30,7 @@ pub(super) struct DataLoss<'s> {
     pub(super) triggers: Vec<Trigger<'s>>,
 }
 
-impl<'s> SwarmPast<'s> {
+impl<'s> SwarmCauseIndex<'s> {
     /// Returns the worst thing that has happened to the local data of any replica of a service. Returns `None` if no
     /// task has run with local data.
     pub(super) fn data_fate(&self, service: ServiceId) -> Option<DataFate> {
@@ -78,7 +78,7 @@ impl<'s> SwarmPast<'s> {
     }
 
     /// Returns the loss of a mount that has been wiped or removed since a task ran with it.
-    fn destruction(&self, life: &TaskPast<'s>, mount: &Mount) -> Option<DataLoss<'s>> {
+    fn destruction(&self, life: &TaskLifecycle<'s>, mount: &Mount) -> Option<DataLoss<'s>> {
         let (name, storage, node) = (
             &self.task_name(life),
             &mount.source,
@@ -108,8 +108,8 @@ impl<'s> SwarmPast<'s> {
     /// Returns a data loss if `next`, the successor of a task, no longer has `mount` or runs on another node.
     fn parting(
         &self,
-        life: &TaskPast<'s>,
-        next: &TaskPast<'s>,
+        life: &TaskLifecycle<'s>,
+        next: &TaskLifecycle<'s>,
         mount: &Mount,
     ) -> Option<DataLoss<'s>> {
         let (name, storage) = (&self.task_name(life), &mount.source);
@@ -139,7 +139,7 @@ impl<'s> SwarmPast<'s> {
                     // Name no cause after a scale-down, because the log does not say why the slot later got another
                     // node.
                     Some((_, ShutdownReason::ScaledDown)) => Vec::new(),
-                    _ => self.why_given_up(life),
+                    _ => self.why_terminated(life),
                 },
             )
         } else {
@@ -154,7 +154,7 @@ impl<'s> SwarmPast<'s> {
     }
 }
 
-fn mounts<'s>(life: &TaskPast<'s>) -> impl Iterator<Item = &'s Mount> {
+fn mounts<'s>(life: &TaskLifecycle<'s>) -> impl Iterator<Item = &'s Mount> {
     life.task
         .spec
         .container

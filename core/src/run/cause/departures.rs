@@ -9,10 +9,10 @@ use crate::swarm::cause_log::ShutdownReason;
 impl CauseFinder<'_> {
     /// Returns how many tasks have failed by themselves, and how the last one did. Returns `None` if none has.
     pub(crate) fn failed_tasks(&self, service: &Service) -> Option<(u64, Message)> {
-        let past = self.whole_past()?;
+        let past = self.complete_cause_index()?;
         let tasks = past.services.get(&service.id)?.slots.values().flatten();
         let failures = tasks.filter(|it| it.ended().is_some()).filter_map(|life| {
-            let last = past.why_given_up(life).pop()?;
+            let last = past.why_terminated(life).pop()?;
             let how = match last.kind {
                 TriggerKind::Unhealthy => message::by_health_check(),
                 TriggerKind::Failed(error) | TriggerKind::LacksLogin(error) => {
@@ -30,7 +30,9 @@ impl CauseFinder<'_> {
     /// Returns the tasks that got a successor on a node, and those that the managers removed without one, each as
     /// `web.1 (worker1)`. Returns `None` for a job, or if the log is not complete.
     pub(crate) fn departed_tasks(&self, service: &Service) -> Option<[Vec<String>; 2]> {
-        let past = self.whole_past().filter(|_| !service.spec.mode.is_job())?;
+        let past = self
+            .complete_cause_index()
+            .filter(|_| !service.spec.mode.is_job())?;
         let (mut replaced, mut removed) = (Vec::new(), Vec::new());
         let slots = past.services.get(&service.id).into_iter();
         for tasks in slots.flat_map(|it| it.slots.values()) {
@@ -38,7 +40,7 @@ impl CauseFinder<'_> {
                 let has_successor = tasks[index + 1..].iter().any(|it| it.node.is_some());
                 let list = match life.unwanted() {
                     Some((_, ShutdownReason::ScaledDown)) => &mut removed,
-                    _ if has_successor && life.given_up_at().is_some() => &mut replaced,
+                    _ if has_successor && life.terminated_at().is_some() => &mut replaced,
                     Some(_) if service.spec.mode.is_of_nodes() => &mut removed,
                     _ => continue,
                 };

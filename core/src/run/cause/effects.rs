@@ -3,8 +3,8 @@
 use std::cell::OnceCell;
 use std::cmp::Reverse;
 
-use super::past::{LeaderGap, SwarmPast, TaskPast};
-use super::replicas::LackingPeriod;
+use super::index::{LeaderGap, SwarmCauseIndex, TaskLifecycle};
+use super::replicas::UnderReplicatedPeriod;
 use super::triggers::{Trigger, TriggerKind, blames_one_node, merged};
 use super::waits::WaitList;
 use super::{CauseChain, CausePart, CauseTrigger, DataFate, EffectKind, SWARM, reason, rounded};
@@ -38,7 +38,7 @@ pub(crate) enum ServiceSymptom {
 pub(crate) struct CauseFinder<'s> {
     swarm: &'s Swarm,
     since: SimTime,
-    past: OnceCell<SwarmPast<'s>>,
+    past: OnceCell<SwarmCauseIndex<'s>>,
 }
 
 impl<'s> CauseFinder<'s> {
@@ -51,15 +51,15 @@ impl<'s> CauseFinder<'s> {
     }
 
     /// Returns the indexed cause log, or `None` if the log is not complete up to `until`.
-    fn past(&self, until: SimTime) -> Option<&SwarmPast<'s>> {
+    fn past(&self, until: SimTime) -> Option<&SwarmCauseIndex<'s>> {
         self.swarm
             .causes
             .covers(until)
-            .then(|| self.past.get_or_init(|| SwarmPast::of(self.swarm)))
+            .then(|| self.past.get_or_init(|| SwarmCauseIndex::of(self.swarm)))
     }
 
     /// Returns the indexed cause log, or `None` if it does not cover the whole run.
-    pub(super) fn whole_past(&self) -> Option<&SwarmPast<'s>> {
+    pub(super) fn complete_cause_index(&self) -> Option<&SwarmCauseIndex<'s>> {
         self.past(self.swarm.kernel.now)
     }
 
@@ -101,13 +101,13 @@ impl<'s> CauseFinder<'s> {
 
     /// Returns what has become of the local data of a service. None if it has had none, or the log is not complete.
     pub(crate) fn data_fate(&self, service: &Service) -> Option<DataFate> {
-        self.past_of_data(service)?.data_fate(service.id)
+        self.cause_index_for_data(service)?.data_fate(service.id)
     }
 
     /// Explains why a replica ran twice, if the managers replaced a task whose node was unreachable but still running.
     pub(crate) fn of_copies(&self, service: &Service) -> Option<Message> {
         use NodeSetback::{CutOff, EngineKilled, Frozen, Stalled};
-        let past = self.whole_past()?;
+        let past = self.complete_cause_index()?;
         let mut tasks = past.services.get(&service.id)?.slots.values().flatten();
         tasks.find_map(|life| {
             let (at, ShutdownReason::NodeDown) = life.ran_at().and(life.unwanted())? else {
@@ -158,7 +158,7 @@ impl<'s> CauseFinder<'s> {
         errors
     }
 
-    fn past_of_data(&self, service: &Service) -> Option<&SwarmPast<'s>> {
+    fn cause_index_for_data(&self, service: &Service) -> Option<&SwarmCauseIndex<'s>> {
         let mut specs = service.previous_spec.iter().chain([&service.spec]);
         let has_data = !service.spec.mode.is_job() && specs.any(|it| has_local_data(&it.task));
         has_data.then(|| self.past(self.swarm.kernel.now))?
@@ -167,7 +167,7 @@ impl<'s> CauseFinder<'s> {
     /// Explains the worst losses of the data of a service, the worst first.
     pub(crate) fn of_data(&self, service: &Service) -> Vec<CauseChain> {
         let losses = self
-            .past_of_data(service)
+            .cause_index_for_data(service)
             .into_iter()
             .flat_map(|it| it.data_losses(service.id, self.since));
         let chains = losses.map(|it| {
@@ -188,8 +188,8 @@ impl<'s> CauseFinder<'s> {
         from: SimTime,
         until: Option<SimTime>,
         available: u64,
-    ) -> LackingPeriod {
-        LackingPeriod {
+    ) -> UnderReplicatedPeriod {
+        UnderReplicatedPeriod {
             service,
             from,
             until: until.unwrap_or(self.swarm.kernel.now),
@@ -202,7 +202,7 @@ impl<'s> CauseFinder<'s> {
         &self,
         effect: EffectKind,
         service: &str,
-        period: LackingPeriod,
+        period: UnderReplicatedPeriod,
         sentence: Message,
     ) -> Option<CauseChain> {
         let (triggers, parts) = self.past(period.until)?.explain_period(period);
@@ -331,7 +331,7 @@ impl<'s> CauseFinder<'s> {
                 Some((_, ShutdownReason::Updated | ShutdownReason::ScaledDown))
             )
         });
-        let culprit: &TaskPast<'s> = if symptom == ServiceSymptom::UpdateStuck {
+        let culprit: &TaskLifecycle<'s> = if symptom == ServiceSymptom::UpdateStuck {
             tasks
                 .filter(|it| it.ended().is_none() && !it.was_reported_running())
                 .min_by_key(|it| it.task.id)?
@@ -350,7 +350,7 @@ impl<'s> CauseFinder<'s> {
                 vec![past.of_task(culprit, at, TriggerKind::Unplaced(error))],
             ]
             .concat(),
-            None => past.why_given_up(culprit),
+            None => past.why_terminated(culprit),
         };
         // Leave the update out of the "because" clause, since the sentence is about it. The `triggers` field still
         // lists it.

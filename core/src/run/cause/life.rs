@@ -120,8 +120,12 @@ pub fn of(records: &[Record], task: TaskId, ids: &IdTexts) -> Option<Life> {
 
 /// Returns the events of `task`, and a reader that holds the other tasks of its slot (of its node for a global
 /// service). Returns `None` if no record mentions the task.
-fn read(records: &[Record], task: TaskId, ids: &IdTexts) -> Option<(LifeReader, Vec<Chapter>)> {
-    let mut reader = LifeReader::default();
+fn read(
+    records: &[Record],
+    task: TaskId,
+    ids: &IdTexts,
+) -> Option<(TaskHistoryReader, Vec<Chapter>)> {
+    let mut reader = TaskHistoryReader::default();
     for record in records {
         reader.read(record, task);
     }
@@ -178,7 +182,7 @@ pub fn render(life: &Life) -> String {
 
 /// The state of the swarm as far as the records have been read.
 #[derive(Default)]
-struct LifeReader {
+struct TaskHistoryReader {
     nodes: FlatMap<NodeId, Arc<Node>>,
     services: FlatMap<crate::base::ids::ServiceId, Arc<Service>>,
     /// The requested task and the others of its slot or node.
@@ -192,7 +196,7 @@ struct LifeReader {
     service_at_end: Option<Arc<Service>>,
 }
 
-impl LifeReader {
+impl TaskHistoryReader {
     /// Returns whether the restart policy has created `next` for the task that has ended, and not an update. A restart
     /// takes the current spec of the service, so another spec counts only if it is from that very moment.
     fn is_restart(&self, ended: &Task, next: &Task) -> bool {

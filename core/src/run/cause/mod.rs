@@ -3,7 +3,7 @@
 //! A chain is read from what the run has logged about the tasks and the nodes concerned, never from the order of the
 //! steps. Where the log has no cause, the chain names none.
 //!
-//! `past` sorts the log by task and by node, `triggers` follows a lost task back to a step, and `waits` divides the time.
+//! `index` sorts the log by task and by node, `triggers` follows a lost task back to a step, and `waits` divides the time.
 //! `replicas` applies both to the missing tasks of a service, `data` compares the mounts of each task with those of its
 //! successor, and `effects` builds the chain of each effect.
 //! `departures` lists the tasks that failed, or were replaced or removed.
@@ -13,8 +13,8 @@ pub(crate) mod command_name;
 mod data;
 mod departures;
 mod effects;
+pub(super) mod index;
 pub mod life;
-pub(super) mod past;
 mod replicas;
 pub(super) mod triggers;
 mod waits;

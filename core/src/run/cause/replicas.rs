@@ -1,7 +1,7 @@
 //! Explains a period in which a service lacked available tasks: why each was missing, and how the first came back.
 
 use super::CausePart;
-use super::past::{SwarmPast, TaskPast};
+use super::index::{SwarmCauseIndex, TaskLifecycle};
 use super::triggers::{Trigger, TriggerKind};
 use super::waits::WaitList;
 use crate::base::collections::FlatSet;
@@ -13,7 +13,7 @@ use crate::swarm::cause_log::{NodeSetback, ShutdownReason, TaskEvent};
 
 /// A period in which a service had a constant number of available tasks, and fewer than it should.
 #[derive(Clone, Copy)]
-pub(super) struct LackingPeriod {
+pub(super) struct UnderReplicatedPeriod {
     pub(super) service: ServiceId,
     pub(super) from: SimTime,
     pub(super) until: SimTime,
@@ -25,21 +25,21 @@ pub(super) struct LackingPeriod {
 struct EmptySlot<'p, 's> {
     /// The slot's tasks up to the end of the period. They begin with the last that was available, or with the oldest if
     /// none was.
-    tasks: &'p [TaskPast<'s>],
+    tasks: &'p [TaskLifecycle<'s>],
     /// When and how the first of `tasks` ceased to be available, if it ever was.
     loss: Option<(SimTime, TaskObstacle)>,
-    predecessor: Option<&'p TaskPast<'s>>,
+    predecessor: Option<&'p TaskLifecycle<'s>>,
     /// Events in this slot after this time do not count as causes.
     matters_until: SimTime,
 }
 
 impl<'p, 's> EmptySlot<'p, 's> {
-    fn of(tasks: &'p [TaskPast<'s>], period: LackingPeriod) -> Option<Self> {
+    fn of(tasks: &'p [TaskLifecycle<'s>], period: UnderReplicatedPeriod) -> Option<Self> {
         let tasks = &tasks[..tasks.partition_point(|it| it.created_at <= period.until)];
         // Ignore the earlier history of a slot that was emptied by scaling down. Do the same for a global service's
         // lost node, as long as tasks on other nodes still answer.
         let is_retired =
-            |it: &TaskPast<'s>| match it.unwanted().filter(|(at, _)| *at <= period.from) {
+            |it: &TaskLifecycle<'s>| match it.unwanted().filter(|(at, _)| *at <= period.from) {
                 Some((_, ShutdownReason::ScaledDown)) => true,
                 Some((_, ShutdownReason::Updated)) | None => false,
                 Some(_) => matches!(it.task.slot_key(), SlotKey::Node(_)) && period.available > 0,
@@ -66,10 +66,10 @@ impl<'p, 's> EmptySlot<'p, 's> {
     }
 }
 
-impl<'s> SwarmPast<'s> {
+impl<'s> SwarmCauseIndex<'s> {
     pub(super) fn explain_period(
         &self,
-        period: LackingPeriod,
+        period: UnderReplicatedPeriod,
     ) -> (Vec<Trigger<'s>>, Vec<CausePart>) {
         let all = || {
             self.services
@@ -136,7 +136,11 @@ impl<'s> SwarmPast<'s> {
         (triggers, waits.parts)
     }
 
-    fn why_empty(&self, slots: &[EmptySlot<'_, 's>], period: LackingPeriod) -> Vec<Trigger<'s>> {
+    fn why_empty(
+        &self,
+        slots: &[EmptySlot<'_, 's>],
+        period: UnderReplicatedPeriod,
+    ) -> Vec<Trigger<'s>> {
         let (mut all, mut asked) = (Vec::new(), FlatSet::new());
         for slot in slots {
             let first = &slot.tasks[0];
@@ -160,7 +164,8 @@ impl<'s> SwarmPast<'s> {
             for life in slot.tasks[usize::from(slot.loss.is_some())..]
                 .iter()
                 .filter(|it| {
-                    !it.has_wrong_port() && !self.was_overtaken(it, period.from..period.until)
+                    !it.has_wrong_port()
+                        && !self.is_superseded_by_update(it, period.from..period.until)
                 })
             {
                 // Look up why a task had no node only once per moment, because tasks that wait together share their
@@ -168,7 +173,7 @@ impl<'s> SwarmPast<'s> {
                 if let Some((at, _)) = life.unplaced()
                     && life
                         .assigned_at()
-                        .or(life.given_up_at())
+                        .or(life.terminated_at())
                         .is_none_or(|end| end > period.from)
                     && asked.insert((at, life.task.node_id))
                 {
@@ -200,7 +205,7 @@ impl<'s> SwarmPast<'s> {
                         own.extend(self.why_lost(life, at, obstacle));
                     }
                 }
-                if let Some(at) = life.given_up_at().filter(|at| *at <= period.until) {
+                if let Some(at) = life.terminated_at().filter(|at| *at <= period.until) {
                     let has_failed = own.iter().any(Trigger::is_failure);
                     let has_run_on = life.events.iter().any(|(_, event)| {
                         matches!(event, TaskEvent::Available { started_at, .. } if *started_at < at)
@@ -213,7 +218,7 @@ impl<'s> SwarmPast<'s> {
                         TriggerKind::Spec(_) => at <= period.from,
                         _ => !(has_failed && it.is_failure()),
                     };
-                    own.extend(self.why_given_up(life).into_iter().filter(is_new));
+                    own.extend(self.why_terminated(life).into_iter().filter(is_new));
                 } else if life.last_change(period.until).is_none()
                     && life.assigned_at().is_some_and(|at| at <= period.until)
                 {
@@ -231,11 +236,11 @@ impl<'s> SwarmPast<'s> {
         let old = slot
             .predecessor
             .filter(|it| it.node != slot.tasks[0].node)?;
-        let mut triggers = self.why_given_up(old).into_iter();
+        let mut triggers = self.why_terminated(old).into_iter();
         let trigger = triggers.find(|it| matches!(it.kind, TriggerKind::Node(_)))?;
         let mut setbacks = self.setbacks(old.node).iter();
         let has_failed_since =
             setbacks.any(|it| it.silences() && trigger.at < it.time.start && it.time.start <= at);
-        (!has_failed_since).then(|| trigger.having_moved(self.task_name(old)))
+        (!has_failed_since).then(|| trigger.with_moved_task(self.task_name(old)))
     }
 }

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use super::past::{LeaderGap, PastSpecChange, SetbackPeriod, SwarmPast, TaskPast};
+use super::index::{LeaderGap, PastSpecChange, SetbackPeriod, SwarmCauseIndex, TaskLifecycle};
 use super::{BlamedStep, CauseTrigger, rounded};
 use crate::base::collections::{FlatMap, StableSort as _};
 use crate::base::ids::NodeId;
@@ -50,7 +50,7 @@ impl Trigger<'_> {
         self.kind.message(std::slice::from_ref(&self.subject))
     }
 
-    pub(crate) fn having_moved(self, task: String) -> Self {
+    pub(crate) fn with_moved_task(self, task: String) -> Self {
         Self {
             moved: Some(task),
             ..self
@@ -81,11 +81,11 @@ impl<'s> From<&SetbackPeriod<'s>> for Trigger<'s> {
     }
 }
 
-impl<'s> SwarmPast<'s> {
+impl<'s> SwarmCauseIndex<'s> {
     /// Returns why a task ceased to be available at a moment.
     pub(crate) fn why_lost(
         &self,
-        life: &TaskPast<'s>,
+        life: &TaskLifecycle<'s>,
         at: SimTime,
         obstacle: TaskObstacle,
     ) -> Vec<Trigger<'s>> {
@@ -102,7 +102,9 @@ impl<'s> SwarmPast<'s> {
                     Kind::EngineKilled,
                 ]);
             }
-            TaskObstacle::Paused => return Vec::from_iter(self.last_strike(life, at, true)),
+            TaskObstacle::Paused => {
+                return Vec::from_iter(self.last_container_fault(life, at, true));
+            }
             TaskObstacle::Exited(code) => Some(TriggerKind::Exited(code)),
             TaskObstacle::Unhealthy => Some(TriggerKind::Unhealthy),
             _ => None,
@@ -114,8 +116,8 @@ impl<'s> SwarmPast<'s> {
     }
 
     /// Returns why a task ended or was shut down, whether or not it had been available.
-    pub(crate) fn why_given_up(&self, life: &TaskPast<'s>) -> Vec<Trigger<'s>> {
-        let Some(at) = life.given_up_at() else {
+    pub(crate) fn why_terminated(&self, life: &TaskLifecycle<'s>) -> Vec<Trigger<'s>> {
+        let Some(at) = life.terminated_at() else {
             return Vec::from_iter(
                 self.silence(life.node, self.swarm.kernel.now)
                     .map(Into::into),
@@ -143,7 +145,7 @@ impl<'s> SwarmPast<'s> {
 
     /// Returns the failures or commands that had stopped a task by the time `by`. Returns `None` if there were none,
     /// which means that the task ended by itself.
-    fn why_stopped(&self, life: &TaskPast<'s>, by: SimTime) -> Option<Vec<Trigger<'s>>> {
+    fn why_stopped(&self, life: &TaskLifecycle<'s>, by: SimTime) -> Option<Vec<Trigger<'s>>> {
         use NodeSetback as Kind;
         let since = life.assigned_at().unwrap_or(SimTime::MAX);
         let of_node = self.setbacks(life.node).iter().find(|it| {
@@ -163,7 +165,7 @@ impl<'s> SwarmPast<'s> {
         let direct = of_node
             .map(Into::into)
             .into_iter()
-            .chain(self.last_strike(life, by, false))
+            .chain(self.last_container_fault(life, by, false))
             .max();
         let displacement = self.swarm.kernel.incidents.displacement(life.task.id);
         let displacement = displacement.filter(|(at, _)| *at <= by);
@@ -178,7 +180,7 @@ impl<'s> SwarmPast<'s> {
 
     fn why_unwanted(
         &self,
-        life: &TaskPast<'s>,
+        life: &TaskLifecycle<'s>,
         at: SimTime,
         reason: ShutdownReason,
     ) -> Vec<Trigger<'s>> {
@@ -208,7 +210,7 @@ impl<'s> SwarmPast<'s> {
     }
 
     /// Returns why the managers have marked the node of a task as down although the node was working at that moment.
-    fn why_no_session(&self, life: &TaskPast<'s>, at: SimTime) -> Vec<Trigger<'s>> {
+    fn why_no_session(&self, life: &TaskLifecycle<'s>, at: SimTime) -> Vec<Trigger<'s>> {
         let at = self.down_since(life.node, at).unwrap_or(at);
         let mut triggers = vec![Trigger {
             subject: self.hostname(life.node).to_owned(),
@@ -233,7 +235,7 @@ impl<'s> SwarmPast<'s> {
     /// one.
     fn why_failed(
         &self,
-        life: &TaskPast<'s>,
+        life: &TaskLifecycle<'s>,
         at: SimTime,
         kind: TriggerKind<'s>,
     ) -> Vec<Trigger<'s>> {
@@ -242,12 +244,12 @@ impl<'s> SwarmPast<'s> {
             .time_of(|it| matches!(it, TaskEvent::Unhealthy))
             .filter(|it| *it <= at);
         let (at, kind) = unhealthy_at.map_or((at, kind), |at| (at, TriggerKind::Unhealthy));
-        let update = self.why_this_program(life).into_iter();
+        let update = self.program_change_trigger(life).into_iter();
         update.chain([self.of_task(life, at, kind)]).collect()
     }
 
     /// Returns the update that has given a task another image, command or health check than its service had before.
-    pub(crate) fn why_this_program(&self, life: &TaskPast<'s>) -> Option<Trigger<'s>> {
+    pub(crate) fn program_change_trigger(&self, life: &TaskLifecycle<'s>) -> Option<Trigger<'s>> {
         let settings = &self.swarm.kernel.settings;
         let program = |spec: &'s TaskSpec| {
             let container = &spec.container;
@@ -271,7 +273,7 @@ impl<'s> SwarmPast<'s> {
 
     /// Returns the events, such as crashes and drains, that ruled out nodes that could otherwise have taken a pending
     /// task at a moment.
-    pub(crate) fn why_no_node(&self, life: &TaskPast<'s>, at: SimTime) -> Vec<Trigger<'s>> {
+    pub(crate) fn why_no_node(&self, life: &TaskLifecycle<'s>, at: SimTime) -> Vec<Trigger<'s>> {
         let spec = &life.task.spec;
         let nodes = self
             .nodes
@@ -294,8 +296,9 @@ impl<'s> SwarmPast<'s> {
                 self.disqualification(Some(node), spec, at),
             ];
             let first = all.into_iter().flatten().min_by_key(|it| it.time.start)?;
-            (first.node.spec.availability == Availability::Active && self.suits(first.node, spec))
-                .then(|| first.into())
+            (first.node.spec.availability == Availability::Active
+                && self.can_run_spec(first.node, spec))
+            .then(|| first.into())
         });
         closures.collect()
     }
@@ -345,14 +348,15 @@ impl<'s> SwarmPast<'s> {
                 .iter()
                 .filter(|it| it.kind == NodeSetback::Changed)
         };
-        let last_suited = changes().rfind(|it| it.time.start <= at && self.suits(it.node, spec))?;
+        let last_suited =
+            changes().rfind(|it| it.time.start <= at && self.can_run_spec(it.node, spec))?;
         let then = changes().find(|it| it.time.start > at).map(|it| it.node);
         let then = then.or_else(|| Some(self.swarm.kernel.store.node(node?)?))?;
-        (!self.suits(then, spec)).then_some(last_suited)
+        (!self.can_run_spec(then, spec)).then_some(last_suited)
     }
 
     /// Whether a node meets the constraints of a spec, and is large enough for its reservations.
-    fn suits(&self, node: &Node, spec: &TaskSpec) -> bool {
+    fn can_run_spec(&self, node: &Node, spec: &TaskSpec) -> bool {
         let reserved = &spec.resources.reservations;
         let size = node
             .description
@@ -380,7 +384,12 @@ impl<'s> SwarmPast<'s> {
 
     /// Returns the last time up to `by` that the task's container was paused if `is_pause`, and otherwise the last
     /// attempt to end the container.
-    fn last_strike(&self, life: &TaskPast<'s>, by: SimTime, is_pause: bool) -> Option<Trigger<'s>> {
+    fn last_container_fault(
+        &self,
+        life: &TaskLifecycle<'s>,
+        by: SimTime,
+        is_pause: bool,
+    ) -> Option<Trigger<'s>> {
         life.events
             .iter()
             .rev()
@@ -397,7 +406,7 @@ impl<'s> SwarmPast<'s> {
             })
     }
 
-    fn spec_changes(&self, life: &TaskPast<'s>, by: SimTime) -> &[PastSpecChange<'s>] {
+    fn spec_changes(&self, life: &TaskLifecycle<'s>, by: SimTime) -> &[PastSpecChange<'s>] {
         let service = life.task.service_id.and_then(|it| self.services.get(&it));
         service.map_or(&[], |it| {
             &it.specs[..it.specs.partition_point(|change| change.at <= by)]
@@ -406,7 +415,7 @@ impl<'s> SwarmPast<'s> {
 
     fn updates(
         &self,
-        life: &TaskPast<'s>,
+        life: &TaskLifecycle<'s>,
         by: SimTime,
     ) -> impl DoubleEndedIterator<Item = &PastSpecChange<'s>> {
         self.spec_changes(life, by)
@@ -416,7 +425,11 @@ impl<'s> SwarmPast<'s> {
 
     /// Returns whether a task's service was updated during `period`, before the task would have become available. The
     /// update might have replaced the task anyway, so its loss is not known to have cost any time.
-    pub(crate) fn was_overtaken(&self, life: &TaskPast<'s>, period: Range<SimTime>) -> bool {
+    pub(crate) fn is_superseded_by_update(
+        &self,
+        life: &TaskLifecycle<'s>,
+        period: Range<SimTime>,
+    ) -> bool {
         let due = life.find(|it| match it {
             TaskEvent::AvailableAt(at) => Some(*at),
             _ => None,
@@ -429,7 +442,7 @@ impl<'s> SwarmPast<'s> {
 
     /// Returns the last update of a task's service up to `by`. For an automatic rollback, also returns the update that
     /// it undid.
-    pub(crate) fn last_update(&self, life: &TaskPast<'s>, by: SimTime) -> Vec<Trigger<'s>> {
+    pub(crate) fn last_update(&self, life: &TaskLifecycle<'s>, by: SimTime) -> Vec<Trigger<'s>> {
         let mut updates = self.updates(life, by).rev().peekable();
         let rollback = updates.next_if(|it| it.event == SpecEvent::RolledBackItself);
         rollback
@@ -439,14 +452,18 @@ impl<'s> SwarmPast<'s> {
             .collect()
     }
 
-    pub(crate) fn last_scaling(&self, life: &TaskPast<'s>, by: SimTime) -> Option<Trigger<'s>> {
+    pub(crate) fn last_scaling(
+        &self,
+        life: &TaskLifecycle<'s>,
+        by: SimTime,
+    ) -> Option<Trigger<'s>> {
         let mut changes = self.spec_changes(life, by).iter();
         changes
             .rfind(|it| it.event == SpecEvent::Scaled)
             .map(|it| self.of_spec(life, it))
     }
 
-    fn of_spec(&self, life: &TaskPast<'s>, change: &PastSpecChange<'s>) -> Trigger<'s> {
+    fn of_spec(&self, life: &TaskLifecycle<'s>, change: &PastSpecChange<'s>) -> Trigger<'s> {
         Trigger {
             at: change.at,
             kind: TriggerKind::Spec(change.event),
@@ -458,7 +475,7 @@ impl<'s> SwarmPast<'s> {
 
     pub(crate) fn of_task(
         &self,
-        life: &TaskPast<'s>,
+        life: &TaskLifecycle<'s>,
         at: SimTime,
         kind: TriggerKind<'s>,
     ) -> Trigger<'s> {

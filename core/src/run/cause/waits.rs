@@ -4,7 +4,7 @@
 //! came before the end of an earlier wait has cost no time, and is left out.
 
 use super::CausePart;
-use super::past::{SwarmPast, TaskPast};
+use super::index::{SwarmCauseIndex, TaskLifecycle};
 use super::triggers::Trigger;
 use crate::base::ids::NodeId;
 use crate::base::time::{MILLISECOND, SECOND, SimTime};
@@ -21,7 +21,7 @@ const PREPARATION_MIN_NS: u64 = SECOND;
 
 /// Builds the list of consecutive waits that make up an outage or a similar period.
 pub(super) struct WaitList<'p, 's> {
-    past: &'p SwarmPast<'s>,
+    past: &'p SwarmCauseIndex<'s>,
     /// The end of the last wait.
     reached: SimTime,
     until: SimTime,
@@ -31,7 +31,7 @@ pub(super) struct WaitList<'p, 's> {
 }
 
 impl<'p, 's> WaitList<'p, 's> {
-    pub(super) const fn new(past: &'p SwarmPast<'s>, from: SimTime, until: SimTime) -> Self {
+    pub(super) const fn new(past: &'p SwarmCauseIndex<'s>, from: SimTime, until: SimTime) -> Self {
         Self {
             past,
             reached: from,
@@ -83,7 +83,7 @@ impl<'p, 's> WaitList<'p, 's> {
     }
 
     /// Adds the waits of the tasks of a slot, oldest first, up to the time when the last task is ready to start.
-    pub(super) fn follow(&mut self, tasks: &[TaskPast<'s>]) {
+    pub(super) fn follow(&mut self, tasks: &[TaskLifecycle<'s>]) {
         let from = self.reached;
         let failures: Vec<_> = tasks.iter().map(|it| self.failed_start(it, from)).collect();
         let mut failed_count = 0;
@@ -110,7 +110,7 @@ impl<'p, 's> WaitList<'p, 's> {
 
     /// Returns when a task ended and docker's error, if it was an attempt to end the period that began at `from`, and
     /// has failed. A container whose start fails is available for no time, so only the ends of the period count.
-    fn failed_start(&self, life: &TaskPast<'s>, from: SimTime) -> Option<(SimTime, &'s str)> {
+    fn failed_start(&self, life: &TaskLifecycle<'s>, from: SimTime) -> Option<(SimTime, &'s str)> {
         let (at, (state, error)) = life.ended()?;
         // The managers reject a task that does not fit on its node, and that can repeat as any other failure does.
         let was_wanted = life.unwanted().is_none_or(|(_, reason)| {
@@ -122,7 +122,7 @@ impl<'p, 's> WaitList<'p, 's> {
     }
 
     /// Adds the wait for the managers to notice that the node of a task is down.
-    fn await_notice(&mut self, life: &TaskPast<'s>) {
+    fn await_notice(&mut self, life: &TaskLifecycle<'s>) {
         if let Some((at, ShutdownReason::NodeDown)) = life.unwanted() {
             if let Some(loss) = self.past.silence(life.node, at).map(Trigger::from) {
                 self.reach(loss.at, message::until_event(loss.message()));
@@ -135,7 +135,7 @@ impl<'p, 's> WaitList<'p, 's> {
         }
     }
 
-    fn await_start(&mut self, old: Option<&TaskPast<'s>>, life: &TaskPast<'s>) {
+    fn await_start(&mut self, old: Option<&TaskLifecycle<'s>>, life: &TaskLifecycle<'s>) {
         let name = &self.past.task_name(life);
         if let Some((error, assigned_at)) = life.longest_error().zip(life.assigned_at())
             && let Some(setback) = self
@@ -181,7 +181,7 @@ impl<'p, 's> WaitList<'p, 's> {
                 .delay_ns;
             self.reach(
                 at,
-                match old.and_then(TaskPast::ended) {
+                match old.and_then(TaskLifecycle::ended) {
                     Some((ended_at, _)) if is_just_before(ended_at) => message::until_stopped(name),
                     _ if is_just_before(life.created_at + delay_ns) => {
                         message::until_restart_delay()
@@ -207,7 +207,11 @@ impl<'p, 's> WaitList<'p, 's> {
 
     /// Describes the wait that ended with the creation of a task. If an update created the task, the message also says
     /// what was wrong with the old task, because the update only ended the wait and did not cause it.
-    fn wait_for_creation(&self, old: Option<&TaskPast<'s>>, life: &TaskPast<'s>) -> Message {
+    fn wait_for_creation(
+        &self,
+        old: Option<&TaskLifecycle<'s>>,
+        life: &TaskLifecycle<'s>,
+    ) -> Message {
         let (name, at) = (&self.past.task_name(life), life.created_at);
         if let Some(scaling) = self
             .past
@@ -216,7 +220,7 @@ impl<'p, 's> WaitList<'p, 's> {
         {
             return message::until_event(scaling.message());
         }
-        let is_updated = |it: &&TaskPast<'s>| {
+        let is_updated = |it: &&TaskLifecycle<'s>| {
             it.task.spec != life.task.spec
                 || matches!(it.unwanted(), Some((_, ShutdownReason::Updated)))
         };
@@ -227,7 +231,7 @@ impl<'p, 's> WaitList<'p, 's> {
             message::had_wrong_port()
         } else if let Some((_, error)) = old.unplaced().filter(|_| old.assigned_at().is_none()) {
             message::was_pending(error)
-        } else if old.given_up_at().is_some_and(|it| it + SECOND < at) && may_give_up(old.task) {
+        } else if old.terminated_at().is_some_and(|it| it + SECOND < at) && may_give_up(old.task) {
             message::was_given_up(restart_policy(old.task))
         } else if old
             .last_change(at)
@@ -243,7 +247,7 @@ impl<'p, 's> WaitList<'p, 's> {
     /// Finishes the list of waits for a period that ended because the task `life` became available.
     pub(super) fn end_with(
         &mut self,
-        life: &TaskPast<'s>,
+        life: &TaskLifecycle<'s>,
         started_at: SimTime,
         after: Option<TaskObstacle>,
     ) {
@@ -260,7 +264,7 @@ impl<'p, 's> WaitList<'p, 's> {
         );
     }
 
-    fn await_container(&mut self, life: &TaskPast<'s>, started_at: SimTime) {
+    fn await_container(&mut self, life: &TaskLifecycle<'s>, started_at: SimTime) {
         let (name, node) = (&self.past.task_name(life), self.past.hostname(life.node));
         self.await_node(life.node, started_at);
         let prepared_at = life.time_of(|it| matches!(it, TaskEvent::Prepared));
@@ -274,7 +278,7 @@ impl<'p, 's> WaitList<'p, 's> {
 
     /// Finishes the list for a period that ended because fewer tasks were desired, not because a task came back. Clears
     /// the list if its waits do not cover the whole period.
-    pub(super) fn end_without_task(&mut self, life: &TaskPast<'s>) {
+    pub(super) fn end_without_task(&mut self, life: &TaskLifecycle<'s>) {
         self.await_notice(life);
         if self.reached < self.until {
             self.parts.clear();
@@ -282,7 +286,7 @@ impl<'p, 's> WaitList<'p, 's> {
     }
 
     /// Finishes the list for an ongoing period with what the newest task of the slot is waiting for now.
-    pub(super) fn leave_open(&mut self, life: &TaskPast<'s>) {
+    pub(super) fn leave_open(&mut self, life: &TaskLifecycle<'s>) {
         if let Some(at) = self
             .past
             .swarm
@@ -299,7 +303,7 @@ impl<'p, 's> WaitList<'p, 's> {
         });
     }
 
-    fn present_state(&mut self, life: &TaskPast<'s>) -> Message {
+    fn present_state(&mut self, life: &TaskLifecycle<'s>) -> Message {
         let past = self.past;
         let (name, node) = (&past.task_name(life), past.hostname(life.node));
         let Some(task) = past
@@ -329,7 +333,7 @@ impl<'p, 's> WaitList<'p, 's> {
             (Some(TaskObstacle::AwaitsHealth), _) => message::not_healthy(name),
             (Some(TaskObstacle::WarmingUp), _) => message::not_listening(name),
             (Some(TaskObstacle::WrongPort), _) => {
-                self.triggers.extend(past.why_this_program(life));
+                self.triggers.extend(past.program_change_trigger(life));
                 message::wrong_port(name)
             }
             (Some(TaskObstacle::Paused), _) => {

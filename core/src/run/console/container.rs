@@ -101,7 +101,7 @@ impl Console {
     }
 
     /// Enters a container if the last line started an interactive shell there.
-    pub(super) fn look_inside(&mut self, node: &str) {
+    pub(super) fn enter_container_shell(&mut self, node: &str) {
         let simulation = &self.state.simulation;
         let Some(left) = simulation.container_shell().filter(|it| it.is_interactive) else {
             return;
@@ -135,7 +135,7 @@ impl Console {
     }
 
     /// Runs a line while the console is in a container. None if it is in none.
-    pub(super) fn answer_inside(&mut self, line: &Line) -> Option<Answered> {
+    pub(super) fn run_line_in_container(&mut self, line: &Line) -> Option<Answered> {
         let inside = self.inside.as_ref()?;
         let forecast = inside.forecast(line);
         match (forecast.head(), line.script()) {

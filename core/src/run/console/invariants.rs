@@ -23,7 +23,7 @@ pub(crate) struct CallerInvariants {
 struct BrokenInvariant {
     /// What was wrong, with its time.
     what: String,
-    is_told: AtomicBool,
+    is_reported: AtomicBool,
 }
 
 impl CallerInvariants {
@@ -38,21 +38,21 @@ impl CallerInvariants {
             };
             self.broken.push(Arc::new(BrokenInvariant {
                 what: format!("at {}: {what}", swarm.kernel.now),
-                is_told: AtomicBool::new(false),
+                is_reported: AtomicBool::new(false),
             }));
             false
         });
     }
 
-    /// Whether one is broken that [`tell`](Self::tell) has not returned yet.
-    pub(crate) fn has_untold(&self) -> bool {
-        (self.broken.iter()).any(|it| !it.is_told.load(Ordering::Relaxed))
+    /// Whether one is broken that [`report_violations`](Self::report_violations) has not returned yet.
+    pub(crate) fn has_unreported_violation(&self) -> bool {
+        (self.broken.iter()).any(|it| !it.is_reported.load(Ordering::Relaxed))
     }
 
     /// All that was wrong. The caller has to pass it on to the test.
-    pub(crate) fn tell(&self) -> Vec<String> {
+    pub(crate) fn report_violations(&self) -> Vec<String> {
         for broken in &self.broken {
-            broken.is_told.store(true, Ordering::Relaxed);
+            broken.is_reported.store(true, Ordering::Relaxed);
         }
         self.broken.iter().map(|it| it.what.clone()).collect()
     }
@@ -62,7 +62,7 @@ impl Drop for BrokenInvariant {
     fn drop(&mut self) {
         // A second panic would abort the whole test program.
         assert!(
-            *self.is_told.get_mut() || std::thread::panicking(),
+            *self.is_reported.get_mut() || std::thread::panicking(),
             "a session has ended with a broken invariant:\n  {}",
             self.what
         );

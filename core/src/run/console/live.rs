@@ -10,10 +10,10 @@ use std::sync::Arc;
 use super::output::LineOutput;
 use super::state::{ConsoleState, StopReason};
 use super::words::ConsoleCall;
-use super::{Answer, Console, Said, programs};
+use super::{Answer, Console, ConsoleResult, programs};
 use crate::base::time::{MILLISECOND, SECOND, SimTime};
 use crate::run::scenario::Action;
-use crate::run::simulation::{Halt, RunLimit};
+use crate::run::simulation::{HaltReason, RunLimit};
 use crate::shell::Printed;
 use crate::state::context::RecordKind;
 
@@ -86,17 +86,20 @@ impl Console {
         let until = steps.map(|it| SimTime(it.at.0.saturating_sub(LESSON_WAIT_NS)));
         let until = until.fold(now + LESSON_WAIT_NS, SimTime::min);
         let mut run = self.simulation().fork();
-        let is_at_work = |run: &_| super::tips::is_at_work(run, self.machine());
-        match run.run_while(RunLimit::until(until.max(now)), |run| is_at_work(run)) {
-            Halt::Condition if run.moment().time == now => 0,
+        let has_changes_in_progress =
+            |run: &_| super::tips::has_changes_in_progress(run, self.machine());
+        match run.run_while(RunLimit::until(until.max(now)), |run| {
+            has_changes_in_progress(run)
+        }) {
+            HaltReason::Condition if run.moment().time == now => 0,
             // Other nodes learn of the last change a little later.
-            Halt::Condition => until.min(run.moment().time + SECOND).since(now),
+            HaltReason::Condition => until.min(run.moment().time + SECOND).since(now),
             _ => until.since(now),
         }
     }
 
     /// `pause`, `resume` and `speed`
-    pub(super) fn set_clock(&mut self, it: &ConsoleCall<'_>) -> Said {
+    pub(super) fn set_clock(&mut self, it: &ConsoleCall<'_>) -> ConsoleResult {
         if it.name == "pause" && !it.text.is_empty() {
             return Err(programs::unknown(it.name));
         }

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use super::programs::{printed, unknown};
 use super::route::refuse_at_node;
 use super::words::{Called, ConsoleCall};
-use super::{Console, Said};
+use super::{Console, ConsoleResult};
 use crate::docker::cli::CommandOutput;
 use crate::run::scenario::Action;
 use crate::shell::syntax::Script;
@@ -76,7 +76,7 @@ impl Console {
     }
 
     /// The machine of `[USER@]HOST`, if it is on.
-    fn reach(&self, host: &str) -> Said {
+    fn reach(&self, host: &str) -> ConsoleResult {
         let host = host.rsplit('@').next().unwrap_or(host);
         let listed = self
             .state
@@ -95,7 +95,7 @@ impl Console {
     }
 
     /// `scp`: the files are written by commands at the other machine.
-    pub(super) fn scp(&mut self, it: &ConsoleCall<'_>) -> Said {
+    pub(super) fn scp(&mut self, it: &ConsoleCall<'_>) -> ConsoleResult {
         let place = |word: &str| match word.split_once(':').filter(|it| !it.0.contains('/')) {
             Some((host, name)) => {
                 let path = absolute(
@@ -231,7 +231,7 @@ impl Console {
         }))
     }
 
-    pub(super) fn systemctl(&mut self, it: &ConsoleCall<'_>) -> Said {
+    pub(super) fn systemctl(&mut self, it: &ConsoleCall<'_>) -> ConsoleResult {
         match it.operands {
             ["daemon-reload"] => Ok(String::new()),
             [verb, units @ ..]
@@ -249,7 +249,7 @@ impl Console {
         }
     }
 
-    pub(super) fn service(&mut self, it: &ConsoleCall<'_>) -> Said {
+    pub(super) fn service(&mut self, it: &ConsoleCall<'_>) -> ConsoleResult {
         match it.operands {
             ["docker", verb] => self.control_engine(verb),
             _ => Err(self.unsupported(unknown("service"))),
@@ -257,7 +257,7 @@ impl Console {
     }
 
     /// `systemctl VERB docker`
-    fn control_engine(&mut self, verb: &str) -> Said {
+    fn control_engine(&mut self, verb: &str) -> ConsoleResult {
         let node = self.state.node.clone();
         let is_running = self.simulation().swarm_at(&node).is_some();
         let (stop, start) = (
@@ -278,7 +278,7 @@ impl Console {
     }
 
     /// The engine shuts down before the machine does.
-    pub(super) fn reboot(&mut self, it: &ConsoleCall<'_>) -> Said {
+    pub(super) fn reboot(&mut self, it: &ConsoleCall<'_>) -> ConsoleResult {
         if !matches!(it.operands, [] | ["now"]) {
             return Err("usage: reboot [now]".to_owned());
         }
@@ -293,7 +293,7 @@ impl Console {
     }
 
     /// Applies actions to the current node, and waits for its engine if the last one starts it.
-    fn switch(&mut self, actions: Vec<Action>) -> Said {
+    fn switch(&mut self, actions: Vec<Action>) -> ConsoleResult {
         let name = &self.state.node.clone();
         let starts = matches!(actions.last(), Some(Action::Recover { .. }));
         if !self.simulation().is_up(name) {
@@ -342,7 +342,7 @@ impl Console {
         })
     }
 
-    fn address_of(&self, name: &str) -> Said {
+    fn address_of(&self, name: &str) -> ConsoleResult {
         let name = self.known_node(name)?;
         let mut machines = self.state.scenario.nodes.iter();
         let machine = machines.find(|it| it.name == name);
@@ -350,7 +350,7 @@ impl Console {
     }
 
     /// `ip addr`, with the default bridge of the engine.
-    pub(super) fn interfaces(&mut self, operands: &[&str]) -> Said {
+    pub(super) fn interfaces(&mut self, operands: &[&str]) -> ConsoleResult {
         if !matches!(
             operands,
             ["a" | "addr" | "address"] | ["a" | "addr" | "address", "show"]

@@ -112,7 +112,7 @@ pub struct Console {
 }
 
 /// The result of a console command; an error is a message for the user.
-type Said = Result<String, String>;
+type ConsoleResult = Result<String, String>;
 
 impl Console {
     /// The conditions of a test, which are checked after every event.

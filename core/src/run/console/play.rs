@@ -5,7 +5,7 @@
 
 use super::Console;
 use crate::base::time::SimTime;
-use crate::run::simulation::{Halt, RunLimit};
+use crate::run::simulation::{HaltReason, RunLimit};
 
 /// The state after [`Console::look_ahead`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -45,17 +45,17 @@ impl Console {
             !run.is_quiet() || run.next_at().is_some_and(|at| at <= last)
         });
         match halt {
-            Halt::Condition => {
+            HaltReason::Condition => {
                 simulation.run_until(last);
                 simulation.finish();
                 Ahead::Quiet
             }
-            Halt::Idle | Halt::TimeLimit => {
+            HaltReason::Idle | HaltReason::TimeLimit => {
                 simulation.run_until(limit);
                 Ahead::Limit
             }
-            Halt::EventLimit if simulation.is_over_budget() => Ahead::Quiet,
-            Halt::EventLimit => Ahead::More,
+            HaltReason::EventLimit if simulation.is_over_budget() => Ahead::Quiet,
+            HaltReason::EventLimit => Ahead::More,
         }
     }
 }

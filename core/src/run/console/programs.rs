@@ -2,7 +2,7 @@
 
 use super::state::ConsoleState;
 use super::words::{self, Called, ConsoleCall, ConsoleProgram, ProgramBody};
-use super::{CallerRequest, Console, Said, moment, short};
+use super::{CallerRequest, Console, ConsoleResult, moment, short};
 use crate::base::diagnostic::nearest;
 use crate::docker::cli::{self, CommandOutput};
 use crate::run::report::why;
@@ -50,12 +50,12 @@ impl Console {
         }
     }
 
-    pub(super) fn switch_to(&mut self, node: &str) -> Said {
+    pub(super) fn switch_to(&mut self, node: &str) -> ConsoleResult {
         self.state.node = self.known_node(node)?;
         Ok(String::new())
     }
 
-    pub(super) fn go_to(&mut self, it: &ConsoleCall<'_>) -> Said {
+    pub(super) fn go_to(&mut self, it: &ConsoleCall<'_>) -> ConsoleResult {
         self.detach_steps();
         if moment(it.text)? < self.now() {
             return self.moving(|state| state.go_to(it.text));
@@ -64,7 +64,7 @@ impl Console {
     }
 
     /// `save` and `load`
-    pub(super) fn ask_for_file(&mut self, it: &ConsoleCall<'_>) -> Said {
+    pub(super) fn ask_for_file(&mut self, it: &ConsoleCall<'_>) -> ConsoleResult {
         let path = it.text.to_owned();
         if path.is_empty() {
             return Err(format!("usage: {} FILE", it.name));
@@ -81,7 +81,7 @@ impl Console {
     }
 
     /// Returns to the machine from which `ssh` has led here, or else ends the session.
-    pub(super) fn exit(&mut self, it: &ConsoleCall<'_>) -> Said {
+    pub(super) fn exit(&mut self, it: &ConsoleCall<'_>) -> ConsoleResult {
         match it.name {
             "exit" | "logout" if let Some(back) = self.state.logins.pop() => {
                 let left = std::mem::replace(&mut self.state.node, back);
@@ -96,7 +96,7 @@ impl Console {
     }
 
     /// Runs an action, such as a fault.
-    pub(super) fn act(&mut self, it: &ConsoleCall<'_>) -> Said {
+    pub(super) fn act(&mut self, it: &ConsoleCall<'_>) -> ConsoleResult {
         let verb = Verb::find(it.name).ok_or_else(|| unknown(it.name))?;
         let mut words = verb.words(it.text, |letter| letter == ',' || letter.is_whitespace());
         if words.is_empty() && verb.operand == Operand::Terminal {
@@ -120,7 +120,10 @@ impl Console {
     }
 
     /// Lets time pass. The events that it reports begin with those of the commands before, if these are few.
-    pub(super) fn passing(&mut self, act: impl FnOnce(&mut ConsoleState) -> Said) -> Said {
+    pub(super) fn passing(
+        &mut self,
+        act: impl FnOnce(&mut ConsoleState) -> ConsoleResult,
+    ) -> ConsoleResult {
         self.moving(|state| {
             let reported_count = state.reported_count;
             let earlier = state.leave_out_earlier_events(EARLIER_LINE_COUNT_MAX);
@@ -130,14 +133,17 @@ impl Console {
     }
 
     /// Runs something that counts as a change if the simulation moves.
-    pub(super) fn moving(&mut self, act: impl FnOnce(&mut ConsoleState) -> Said) -> Said {
+    pub(super) fn moving(
+        &mut self,
+        act: impl FnOnce(&mut ConsoleState) -> ConsoleResult,
+    ) -> ConsoleResult {
         let before = self.state.simulation.position();
         let said = act(&mut self.state);
         self.steps.has_changed |= self.state.simulation.position() != before;
         said
     }
 
-    pub(super) fn explain(&self, rest: &str) -> Said {
+    pub(super) fn explain(&self, rest: &str) -> ConsoleResult {
         let words: Vec<&str> = rest.split_whitespace().collect();
         let (task, at) = match words.as_slice() {
             [task] => (*task, None),
@@ -156,7 +162,7 @@ impl Console {
         why::ask_with_causes(run, task).map(|why| why.to_string())
     }
 
-    pub(super) fn seed(&mut self, rest: &str) -> Said {
+    pub(super) fn seed(&mut self, rest: &str) -> ConsoleResult {
         if rest.is_empty() {
             return Ok(format!("{}\n", self.state.scenario.seed));
         }
@@ -216,7 +222,7 @@ pub(super) fn unknown(word: &str) -> String {
     }
 }
 
-pub(super) fn help(rest: &str) -> Said {
+pub(super) fn help(rest: &str) -> ConsoleResult {
     if rest.is_empty() {
         let rows: String = words::listed().filter_map(ConsoleProgram::help).collect();
         let names: Vec<&str> = shell::PROGRAMS.iter().map(|it| it.name).collect();

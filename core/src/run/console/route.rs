@@ -17,7 +17,11 @@ impl Console {
     /// What a line will do in the shell of a node.
     pub(super) fn forecast(&self, node: &str, line: &Line, has_input: bool) -> Forecast {
         let (shell, host) = (self.shell_at(node), self.state.host(node));
-        line.forecast((&shell, host.files()), has_input, &words::may_be_own)
+        line.forecast(
+            (&shell, host.files()),
+            has_input,
+            &words::may_be_console_call,
+        )
     }
 
     /// The commands of a line, each with the operator before it, so that those for a machine are saved as they
@@ -49,7 +53,7 @@ impl Console {
         if let Some((node, rest)) = addressed(line.text()) {
             return self.answer_at(&self.known_node(&node)?, &Line::new(rest));
         }
-        if let Some(answer) = self.answer_inside(line) {
+        if let Some(answer) = self.run_line_in_container(line) {
             return Ok(answer);
         }
         if let Err(why) = line.parsed()
@@ -108,7 +112,7 @@ impl Console {
         self.state.hand_over_shell(node);
         self.undoable(|console| {
             let answer = console.state.docker(node, line.clone());
-            console.look_inside(node);
+            console.enter_container_shell(node);
             answer
         })
     }

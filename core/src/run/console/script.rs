@@ -57,7 +57,7 @@ impl Console {
                 ProcessStep::Run(call) => {
                     self.state.flush(&mut printed, false);
                     let (output, note) = self.call_into(&call, !process.shows_output());
-                    has_travelled |= output.exit_code == 0 && words::travels(&call.words);
+                    has_travelled |= output.exit_code == 0 && words::replaces_state(&call.words);
                     if self.state.was_interrupted || !note.is_empty() {
                         process.interrupt(output.exit_code);
                     }
@@ -218,7 +218,7 @@ impl Console {
     /// Types a pipeline at a machine, and waits until it returns.
     pub(super) fn type_at(&mut self, node: &str, pipeline: BuiltPipeline) -> Called {
         let typed = self.state.enter(node, pipeline.line());
-        self.look_inside(node);
+        self.enter_container_shell(node);
         let output = CommandOutput {
             stdout: typed.stdout,
             stderr: typed.stderr,

@@ -8,7 +8,7 @@ use super::ending::LineEnding;
 use super::invariants::CallerInvariants;
 use super::live::LiveLine;
 use super::output::LineOutput;
-use super::{Said, moment, short};
+use super::{ConsoleResult, moment, short};
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::base::diagnostic::Diagnostics;
 use crate::base::time::{HOUR, MILLISECOND, SECOND, SimTime, format_duration};
@@ -19,7 +19,7 @@ use crate::run::report::timeline;
 use crate::run::scenario::SharedScenario;
 use crate::run::scenario::{Action, ParsedScenario, Step};
 use crate::run::simulation::{
-    Budget, ClientCall, ConvergenceWatch, Halt, Input, LiveOutput, RunLimit, Simulation,
+    Budget, ClientCall, ConvergenceWatch, HaltReason, Input, LiveOutput, RunLimit, Simulation,
 };
 use crate::shell::syntax::ListOperator;
 use crate::shell::{HostShells, Line, Shell, replay};
@@ -178,9 +178,9 @@ impl ConsoleState {
             let most = self.simulation.record_count() + UNREPORTED_RECORDS_MAX;
             match self.run_while(limit, |run| run.record_count() <= most) {
                 None => return StopReason::Interrupted,
-                Some(Halt::EventLimit) => return StopReason::TooLong,
-                Some(Halt::Condition) => on_many_records(self),
-                Some(Halt::Idle | Halt::TimeLimit) => break,
+                Some(HaltReason::EventLimit) => return StopReason::TooLong,
+                Some(HaltReason::Condition) => on_many_records(self),
+                Some(HaltReason::Idle | HaltReason::TimeLimit) => break,
             }
         }
         let is_free = self.is_free || self.now() != moment;
@@ -441,7 +441,7 @@ impl ConsoleState {
         ))
     }
 
-    pub(super) fn tick(&mut self, rest: &str) -> Said {
+    pub(super) fn tick(&mut self, rest: &str) -> ConsoleResult {
         if rest.is_empty() {
             if !self.simulation.step() {
                 return Ok("the swarm is idle\n".to_owned());
@@ -453,7 +453,7 @@ impl ConsoleState {
         Ok(self.go_on(moment))
     }
 
-    pub(super) fn run(&mut self, rest: &str) -> Said {
+    pub(super) fn run(&mut self, rest: &str) -> ConsoleResult {
         let goal = rest.strip_prefix("until").unwrap_or(rest).trim();
         match goal {
             "converged" => {
@@ -534,7 +534,7 @@ impl ConsoleState {
         &mut self,
         limit: RunLimit,
         mut condition: impl FnMut(&mut Simulation) -> bool,
-    ) -> Option<Halt> {
+    ) -> Option<HaltReason> {
         let (before, mut is_interrupted) = (self.simulation.moment(), false);
         let halt = self.simulation.run_while(limit, |run| {
             self.invariants.check(run.swarm());
@@ -574,7 +574,7 @@ impl ConsoleState {
         text
     }
 
-    pub(super) fn go_to(&mut self, rest: &str) -> Said {
+    pub(super) fn go_to(&mut self, rest: &str) -> ConsoleResult {
         let at = moment(rest)?;
         if at >= self.now() {
             return Ok(self.go_on(at));

@@ -116,7 +116,7 @@ impl Console {
         let is_recent = |at: SimTime| at <= now && now < at + SECOND;
         let looks =
             has(&["ls", "ps", "services"]) || self.exit_code != 0 && words.contains(&"curl");
-        if looks && is_recent(from) && is_at_work(simulation, node) {
+        if looks && is_recent(from) && has_changes_in_progress(simulation, node) {
             let memory = &mut self.tips;
             // A repeated command means that the user is polling, so show the tip again.
             if !memory.explained_clock_at.is_some_and(is_recent) || memory.looks.contains(&line) {
@@ -209,7 +209,7 @@ impl Console {
 }
 
 /// Whether lists will change by themselves: tasks start, containers of removed tasks stop, or a role changes.
-pub(super) fn is_at_work(simulation: &Simulation, machine: &str) -> bool {
+pub(super) fn has_changes_in_progress(simulation: &Simulation, machine: &str) -> bool {
     let (swarm, here) = (simulation.swarm(), simulation.node_of(machine));
     let (store, raft) = (&swarm.kernel.store, &swarm.kernel.raft);
     let is_removed = |task| {

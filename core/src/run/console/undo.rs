@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use super::container::Inside;
 use super::state::ConsoleState;
-use super::{Console, Said, short};
+use super::{Console, ConsoleResult, short};
 use crate::base::collections::{FlatMap, FlatSet};
 use crate::base::kernel::HistoryPosition;
 use crate::run::scenario::SharedScenario;
@@ -109,13 +109,13 @@ impl Console {
         }
     }
 
-    pub(super) fn undo(&mut self) -> Said {
+    pub(super) fn undo(&mut self) -> ConsoleResult {
         self.turn(["undo", "undid"], |steps| {
             (&mut steps.undo, &mut steps.redo)
         })
     }
 
-    pub(super) fn redo(&mut self) -> Said {
+    pub(super) fn redo(&mut self) -> ConsoleResult {
         self.turn(["redo", "redid"], |steps| {
             (&mut steps.redo, &mut steps.undo)
         })
@@ -126,7 +126,7 @@ impl Console {
         &mut self,
         [word, done]: [&str; 2],
         lists: fn(&mut UndoSteps) -> (&mut Vec<Bookmark>, &mut Vec<Bookmark>),
-    ) -> Said {
+    ) -> ConsoleResult {
         self.close_step();
         self.open_step();
         self.detach_steps();

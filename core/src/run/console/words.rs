@@ -2,7 +2,7 @@
 //! scenario.
 
 use super::machine::SSH_OPTIONS;
-use super::{Console, Said, jq, programs};
+use super::{Console, ConsoleResult, jq, programs};
 use crate::docker::cli::{AttendedCommand, CommandOutput};
 use crate::run::scenario::Verb;
 use crate::shell::{Call, OptionTable, ParsedOptions};
@@ -33,7 +33,7 @@ pub(super) enum ConsoleProgramKind {
 #[derive(Clone, Copy)]
 pub(super) enum ProgramBody {
     /// Returns what it prints.
-    Says(fn(&mut Console, &ConsoleCall<'_>) -> Said),
+    Says(fn(&mut Console, &ConsoleCall<'_>) -> ConsoleResult),
     /// Types commands at machines, and returns their result.
     Types(fn(&mut Console, &ConsoleCall<'_>) -> Result<Called, String>),
 }
@@ -205,7 +205,7 @@ impl ConsoleProgram {
 }
 
 /// Whether a call of a forecast may be one for the console.
-pub(super) fn may_be_own(call: &Call) -> bool {
+pub(super) fn may_be_console_call(call: &Call) -> bool {
     ConsoleProgram::of(call).is_some() || AttendedCommand::may_hide_in(call)
 }
 
@@ -220,7 +220,7 @@ pub(crate) fn is_console_program(name: &str) -> bool {
 }
 
 /// Whether a call replaces the state of the console.
-pub(super) fn travels(words: &[String]) -> bool {
+pub(super) fn replaces_state(words: &[String]) -> bool {
     match words {
         [name, ..] if ["undo", "redo", "goto"].contains(&name.as_str()) => true,
         [name, _] => name == "seed",

@@ -182,7 +182,7 @@ impl AcceptedFindings {
         let mark = &text[..text.len() - own.len()];
         let own = if own.trim().is_empty() { HEADER } else { own };
         let whole = mark.to_owned() + &yaml::append(own, &items)?;
-        let new = Self::parse(&yaml::dashed("", &items, "\n")).ok()?;
+        let new = Self::parse(&yaml::format_block_items("", &items, "\n")).ok()?;
         let expected = self.entries.iter().chain(&new.entries);
         let read = Self::parse(&whole).ok()?;
         read.entries.iter().eq(expected).then_some(whole)
@@ -192,9 +192,9 @@ impl AcceptedFindings {
     pub fn additions(&self, text: &str, verdict: &Verdict, reason: &str) -> String {
         let items = self.items(verdict, reason);
         if text.trim().is_empty() {
-            HEADER.to_owned() + &yaml::dashed("", &items, "\n")
+            HEADER.to_owned() + &yaml::format_block_items("", &items, "\n")
         } else {
-            yaml::dashed(text, &items, "\n")
+            yaml::format_block_items(text, &items, "\n")
         }
     }
 

@@ -60,12 +60,12 @@ impl fmt::Display for BugExposure {
 }
 
 /// The role and Docker Engine version of each node of a swarm, and the swarm's data path port.
-struct Fleet {
+struct SwarmEngines {
     engines: Vec<(NodeRole, EngineVersion)>,
     data_path_port: u16,
 }
 
-impl Fleet {
+impl SwarmEngines {
     /// Returns the engine versions in which `bug` can occur in this cluster. For a bug of the leader, only managers
     /// count.
     fn versions_with(&self, bug: EngineBug) -> FlatSet<EngineVersion> {
@@ -120,7 +120,7 @@ pub(super) fn assumed_absent(context: &Context) -> Vec<String> {
     let engines = store
         .nodes()
         .filter_map(|it| Some((it.role, EngineVersion::of(it.description.as_ref()?)?)));
-    let fleet = Fleet {
+    let fleet = SwarmEngines {
         engines: engines.collect(),
         data_path_port: store.cluster().founding.data_path_port,
     };
@@ -146,7 +146,7 @@ pub(super) fn exposures(scenario: &ParsedScenario) -> Vec<BugExposure> {
             ))
         });
     let port = existing.snapshot.as_ref().and_then(|it| it.data_path_port);
-    let fleet = Fleet {
+    let fleet = SwarmEngines {
         engines: engines.collect(),
         data_path_port: port.unwrap_or(Founding::default().data_path_port),
     };
@@ -161,7 +161,7 @@ pub(super) fn exposures(scenario: &ParsedScenario) -> Vec<BugExposure> {
         .map(|it| it.what.to_model())
         .collect();
     let exposures = EngineBug::ALL.iter().map(|&bug| {
-        let services = specs.iter().filter(|it| can_meet(it, bug, &encrypted));
+        let services = specs.iter().filter(|it| is_exposed_to(it, bug, &encrypted));
         BugExposure {
             bug: bug.as_str().to_owned(),
             what: format!("{}, if {}", bug.what(), bug.when()),
@@ -180,7 +180,7 @@ pub(super) fn exposures(scenario: &ParsedScenario) -> Vec<BugExposure> {
 }
 
 /// Whether a service uses the feature that `bug` affects.
-fn can_meet(spec: &ServiceSpec, bug: EngineBug, encrypted: &[String]) -> bool {
+fn is_exposed_to(spec: &ServiceSpec, bug: EngineBug, encrypted: &[String]) -> bool {
     let task = &spec.task;
     let has_vip = spec
         .endpoint

@@ -26,7 +26,7 @@ use crate::state::message::{Message, listed};
 use crate::state::model::UpdateState;
 
 /// Records are processed and dropped after this many events, so that a long run needs little memory.
-const EVENTS_PER_LOOK: u64 = 4096;
+const EVENTS_PER_FLUSH: u64 = 4096;
 
 /// The result of a run.
 #[derive(Clone, Debug, Serialize)]
@@ -150,7 +150,7 @@ impl Outcome {
         };
         let mut simulation = Simulation::prepared(scenario, prepared, &options)?;
         loop {
-            let end = simulation.run_events(EVENTS_PER_LOOK);
+            let end = simulation.run_events(EVENTS_PER_FLUSH);
             for record in simulation.take_records() {
                 watch.see(&record);
                 see(&record);

@@ -152,7 +152,7 @@ pub fn of_service(swarm: &Swarm, service: &Service) -> Vec<Stall> {
     } else {
         let awaited = look.find_updates();
         look.find_unplaced(&awaited);
-        look.find_given_up();
+        look.find_not_restarted();
     }
     look.found.extend(pitfalls::of_service(swarm, service));
     let stalls = look.found.into_iter().map(|it| {
@@ -361,7 +361,7 @@ impl<'s> StallFinder<'s> {
         };
         match own.update_status.as_ref().map(|status| status.state) {
             Some(state @ (UpdateState::Paused | UpdateState::RollbackPaused)) => {
-                let remedy = self.against_pause(state);
+                let remedy = self.paused_update_advice(state);
                 self.say(StallKind::Stopped, paused, remedy);
             }
             Some(UpdateState::Updating | UpdateState::RollbackStarted) if old.is_empty() => {
@@ -398,7 +398,7 @@ impl<'s> StallFinder<'s> {
 
     /// Returns what to do about a paused update or rollback. Resuming is no advice while the new version fails: the
     /// update would pause again, and docker would forget the version that worked.
-    fn against_pause(&self, state: UpdateState) -> Message {
+    fn paused_update_advice(&self, state: UpdateState) -> Message {
         let (own, resume) = (self.service, self.line("docker service update"));
         let roll_back = (state == UpdateState::Paused
             && own.previous_spec.is_some()
@@ -523,7 +523,7 @@ impl<'s> StallFinder<'s> {
 
     /// Reports slots whose task ended and that the restart policy does not refill. An exit code of 0 is reported too,
     /// because it does not show that the end was intended: a container that is stopped as unhealthy can exit with 0.
-    fn find_given_up(&mut self) {
+    fn find_not_restarted(&mut self) {
         if (self.tasks.iter()).all(|task| task.desired_state != TaskState::Shutdown) {
             return;
         }
@@ -555,7 +555,7 @@ impl<'s> StallFinder<'s> {
         let lost: Vec<&Task> = lost
             .take(usize::try_from(missing).unwrap_or(usize::MAX))
             .collect();
-        self.say_given_up(&lost);
+        self.report_not_restarted(&lost);
     }
 
     /// Whether the restart supervisor does not replace a task.
@@ -564,7 +564,7 @@ impl<'s> StallFinder<'s> {
         restart.is_some_and(|restart| !restart.should_restart(task, self.service))
     }
 
-    fn say_given_up(&mut self, tasks: &[&Task]) {
+    fn report_not_restarted(&mut self, tasks: &[&Task]) {
         let Some(first) = tasks.first() else { return };
         let (names, policy) = (self.names(tasks), restart_policy(first));
         let message = if self.service.spec.mode.is_job() {
@@ -600,7 +600,7 @@ impl<'s> StallFinder<'s> {
             let failed: Vec<&Task> = last
                 .filter(|task| !task.is_wanted() && task.status.state > TaskState::Complete)
                 .collect();
-            self.say_given_up(&failed);
+            self.report_not_restarted(&failed);
         }
     }
 }

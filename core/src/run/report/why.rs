@@ -47,7 +47,7 @@ pub struct Why {
 pub fn ask(simulation: &Simulation, task: &str) -> Result<Why, String> {
     let now = simulation.moment().time;
     let Some(subject) = simulation.find_task(task) else {
-        return Err(there_is_none(simulation, task));
+        return Err(unknown_task_message(simulation, task));
     };
     let (decided_at_ns, explanation) = simulation.explain(subject.task).unzip();
     let swarm = simulation.swarm();
@@ -153,7 +153,7 @@ impl fmt::Display for Why {
     }
 }
 
-fn there_is_none(simulation: &Simulation, task: &str) -> String {
+fn unknown_task_message(simulation: &Simulation, task: &str) -> String {
     let now = simulation.moment().time;
     let context = &simulation.swarm().kernel;
     let mut names: Vec<String> = context

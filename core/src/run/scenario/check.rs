@@ -33,7 +33,7 @@ impl<'d> Checker<'d> {
         tree: NodeRef<'_>,
         key: &str,
     ) -> Option<SimTime> {
-        Some(time?.lower(tree.value_span(key), self))
+        Some(time?.into_sim_time(tree.value_span(key), self))
     }
 
     /// Adds an error and returns it, so that a help text can be added.

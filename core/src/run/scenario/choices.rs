@@ -33,18 +33,18 @@ pub(super) struct ChoiceFile {
     order: Vec<String>,
 }
 
-pub(super) fn lower(
+pub(super) fn from_file(
     files: &[ChoiceFile],
     tree: NodeRef<'_>,
     names: &DefinedNames,
     checker: &mut Checker<'_>,
 ) -> ChoiceList {
     let entries = files.iter().zip(tree.elements());
-    let entries = entries.filter_map(|(file, tree)| lower_one(file, tree, names, checker));
+    let entries = entries.filter_map(|(file, tree)| entry_from_file(file, tree, names, checker));
     entries.collect()
 }
 
-fn lower_one(
+fn entry_from_file(
     file: &ChoiceFile,
     tree: NodeRef<'_>,
     names: &DefinedNames,
@@ -107,7 +107,7 @@ fn value(file: &ChoiceFile, kind: ChoiceKind) -> Option<ChoiceValue> {
     })
 }
 
-pub(super) fn raise(choice: &Choice) -> ChoiceFile {
+pub(super) fn to_file(choice: &Choice) -> ChoiceFile {
     let (is, order) = match &choice.is {
         ChoiceValue::Word(word) => (Some(word.clone()), Vec::new()),
         ChoiceValue::Order(names) => (None, names.clone()),

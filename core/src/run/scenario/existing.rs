@@ -45,7 +45,7 @@ pub struct Located<T> {
 }
 
 /// Collects the objects with their positions and checks their data.
-pub(super) fn lower(
+pub(super) fn from_file(
     file: &ClusterFile,
     tree: Option<NodeRef<'_>>,
     nodes: &[NodeSetup],
@@ -60,7 +60,7 @@ pub(super) fn lower(
         snapshot: file.snapshot.clone(),
     };
     let tasks = tree.and_then(|tree| tree.get("tasks"));
-    existing.tasks = running::lower(file.tasks.as_ref(), tasks, &existing, nodes, checker);
+    existing.tasks = running::from_file(file.tasks.as_ref(), tasks, &existing, nodes, checker);
     if let Some((snapshot, tree)) =
         (file.snapshot.as_ref()).zip(tree.and_then(|it| it.get("snapshot")))
     {
@@ -111,12 +111,12 @@ impl Existing {
 }
 
 /// Converts the objects back to their file form, without defaults.
-pub(super) fn raise(existing: &Existing, file: &mut ClusterFile) {
+pub(super) fn to_file(existing: &Existing, file: &mut ClusterFile) {
     file.networks = bare(&existing.networks);
     file.configs = bare(&existing.configs);
     file.secrets = bare(&existing.secrets);
     file.services = bare(&existing.services);
-    file.tasks = running::raise(existing);
+    file.tasks = running::to_file(existing);
     file.snapshot.clone_from(&existing.snapshot);
     let data = file.configs.iter_mut().chain(&mut file.secrets);
     data.for_each(api::DataSpec::drop_defaults);

@@ -2,9 +2,9 @@
 
 use std::fmt;
 
-/// A kind of thing in the world of a lesson.
+/// A kind of object in a lesson.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum ThingKind {
+pub(crate) enum LessonObjectKind {
     Swarm,
     Node,
     Service,
@@ -19,7 +19,7 @@ pub(crate) enum ThingKind {
 /// The property of being there at all.
 pub(crate) const EXISTS: &str = "exists";
 
-impl ThingKind {
+impl LessonObjectKind {
     /// Each kind in order, with its word and its properties.
     const ROWS: [(Self, &str, &str); 9] = [
         (Self::Swarm, "swarm", "exists autolock settings"),
@@ -49,28 +49,28 @@ impl ThingKind {
 
 /// One entry, such as `service web replicas env=DEBUG`.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Freedom {
-    kind: ThingKind,
+pub(crate) struct AllowedChange {
+    kind: LessonObjectKind,
     /// `*` for all. The swarm has none.
     name: String,
     /// All if it is empty. With a key, only the values `KEY=...` are meant.
     properties: Vec<(&'static str, Option<String>)>,
 }
 
-impl Freedom {
+impl AllowedChange {
     /// The error says what is wrong, and what would be right.
     pub(super) fn parse(text: &str) -> Result<Self, (String, String)> {
         let mut words = text.split_whitespace();
         let first = words.next().unwrap_or_default();
-        let Some(&(kind, ..)) = ThingKind::ROWS.iter().find(|it| it.1 == first) else {
-            let kinds = ThingKind::ROWS.map(|it| it.1).join(", ");
+        let Some(&(kind, ..)) = LessonObjectKind::ROWS.iter().find(|it| it.1 == first) else {
+            let kinds = LessonObjectKind::ROWS.map(|it| it.1).join(", ");
             return Err((
                 format!("`{first}` cannot be free"),
                 format!("begin with one of: {kinds}"),
             ));
         };
         let name = match kind {
-            ThingKind::Swarm => "",
+            LessonObjectKind::Swarm => "",
             _ => words.next().ok_or_else(|| {
                 (
                     format!("`{first}` needs a name"),
@@ -99,7 +99,13 @@ impl Freedom {
     }
 
     /// Whether it frees a value of a property of a thing.
-    pub(crate) fn covers(&self, kind: ThingKind, name: &str, property: &str, value: &str) -> bool {
+    pub(crate) fn covers(
+        &self,
+        kind: LessonObjectKind,
+        name: &str,
+        property: &str,
+        value: &str,
+    ) -> bool {
         let is_named = |(own, key): &(&str, Option<String>)| {
             *own == property && (key.is_none() || key.as_deref() == value.split('=').next())
         };
@@ -109,7 +115,7 @@ impl Freedom {
     }
 }
 
-impl fmt::Display for Freedom {
+impl fmt::Display for AllowedChange {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str([self.kind.as_str(), &self.name].join(" ").trim_end())?;
         self.properties

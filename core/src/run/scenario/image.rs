@@ -162,7 +162,7 @@ struct HealthFile {
 }
 
 /// Checks an image for contradictions and converts it.
-pub(super) fn lower(
+pub(super) fn from_file(
     name: &str,
     file: &ImageFile,
     tree: NodeRef<'_>,
@@ -338,7 +338,7 @@ fn refuse_several(given: &[(&str, bool)], tree: NodeRef<'_>, checker: &mut Check
 }
 
 /// Converts an image back to its file form, without defaults.
-pub(super) fn raise(image: &Image) -> ImageFile {
+pub(super) fn to_file(image: &Image) -> ImageFile {
     let mut file = ImageFile {
         size: image.size,
         start: image.start,

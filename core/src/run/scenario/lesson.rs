@@ -323,7 +323,7 @@ pub struct Question {
     pub steps: Vec<Step>,
 }
 
-pub(super) fn lower(
+pub(super) fn from_file(
     file: &LessonFile,
     tree: Option<NodeRef<'_>>,
     names: &DefinedNames,
@@ -332,11 +332,11 @@ pub(super) fn lower(
     let ask = file.ask.as_ref().map(|ask| {
         let tree = tree.and_then(|tree| tree.get("ask"));
         let get = |key: &str| tree.and_then(|tree| tree.get(key));
-        let steps = step::lower(&ask.steps, get("steps"), names, checker);
+        let steps = step::from_file(&ask.steps, get("steps"), names, checker);
         let mut answers = Vec::new();
         let trees = get("answers").into_iter().flat_map(NodeRef::elements);
         for (answer, tree) in ask.answers.iter().zip(trees) {
-            let when = expect::lower_one(&answer.when, tree.get("when"), names, checker);
+            let when = expect::entry_from_file(&answer.when, tree.get("when"), names, checker);
             answers.extend(when.map(|when| (answer.text.clone(), when)));
         }
         Question {
@@ -347,7 +347,7 @@ pub(super) fn lower(
     });
     let countdown = file.countdown.as_ref().and_then(|countdown| {
         let span = tree?.get("countdown")?.value_span("to");
-        let to = countdown.to.lower(span, checker);
+        let to = countdown.to.into_sim_time(span, checker);
         if to <= file.begins() {
             let message = "the countdown is over when the lesson begins";
             checker.error(Code::EmptyRange, span, message).help =
@@ -373,7 +373,7 @@ pub(super) fn lower(
     }
 }
 
-pub(super) fn raise(lesson: &Lesson, teaching: &Teaching, scenario: &Scenario) -> LessonFile {
+pub(super) fn to_file(lesson: &Lesson, teaching: &Teaching, scenario: &Scenario) -> LessonFile {
     let first_manager = scenario.first_manager();
     // Without the fault that it is about, as in a scenario that was cut short, `any_of` is an error.
     let has_fault = teaching.struck(&scenario.steps, lesson.begins).is_some();
@@ -385,13 +385,13 @@ pub(super) fn raise(lesson: &Lesson, teaching: &Teaching, scenario: &Scenario) -
             .iter()
             .map(|(text, when)| AnswerFile {
                 text: text.clone(),
-                when: expect::raise(when, first_manager),
+                when: expect::to_file(when, first_manager),
             })
             .collect(),
         steps: ask
             .steps
             .iter()
-            .map(|step| step::raise(step, first_manager))
+            .map(|step| step::to_file(step, first_manager))
             .collect(),
     });
     LessonFile {

@@ -67,7 +67,7 @@ pub(crate) use expect::{
     NodeLimits, Percent, ReservedShares, Selector, SelectorIndex, SelectorTerm, TaskTotals,
     node_label,
 };
-pub(crate) use freedom::{EXISTS, Freedom, ThingKind};
+pub(crate) use freedom::{AllowedChange, EXISTS, LessonObjectKind};
 pub use lesson::{Countdown, Lesson, Question, Translated};
 pub(crate) use operations::OperationFilter;
 pub use operations::{Operation, OperationKind};
@@ -324,11 +324,15 @@ fn check_version_and_limits(
 }
 
 /// Resolves names, fills in defaults and checks values.
-fn lower(file: &ScenarioFile, root: NodeRef<'_>, diagnostics: &mut Diagnostics) -> ParsedScenario {
+fn from_file(
+    file: &ScenarioFile,
+    root: NodeRef<'_>,
+    diagnostics: &mut Diagnostics,
+) -> ParsedScenario {
     let mut checker = check::Checker::new(diagnostics);
     check_version_and_limits(file, root, &mut checker);
     let cluster_tree = root.get("cluster");
-    let (nodes, engine_versions) = cluster::lower(&file.cluster, cluster_tree, &mut checker);
+    let (nodes, engine_versions) = cluster::from_file(&file.cluster, cluster_tree, &mut checker);
     let cluster_is_whole =
         cluster_tree.is_none_or(|tree| !tree.has_dropped_below()) && !root.has_dropped("cluster");
     let cluster_span = match root.entry("cluster") {
@@ -351,23 +355,24 @@ fn lower(file: &ScenarioFile, root: NodeRef<'_>, diagnostics: &mut Diagnostics) 
         let message = "the number of old tasks to keep cannot be negative";
         checker.error(Code::InvalidValue, span, message);
     }
-    let existing = existing::lower(&file.cluster, cluster_tree, &nodes, &mut checker);
-    let images = lower_images(file, root, &names, &mut checker);
+    let existing = existing::from_file(&file.cluster, cluster_tree, &nodes, &mut checker);
+    let images = images_from_file(file, root, &names, &mut checker);
     checker.begins = file.lesson.as_ref().map(lesson::LessonFile::begins);
     let until = checker.time(file.until, root, "until");
     let traffic_tree = root.get("traffic");
-    let traffic = traffic::lower(&file.traffic, traffic_tree, until, &names, &mut checker);
+    let traffic = traffic::from_file(&file.traffic, traffic_tree, until, &names, &mut checker);
     names.clients = traffic.iter().map(|client| client.name.clone()).collect();
-    let mut steps = step::lower_calls(&file.calls, root.get("calls"), &mut checker);
-    steps.extend(step::lower(
+    let mut steps = step::calls_from_file(&file.calls, root.get("calls"), &mut checker);
+    steps.extend(step::from_file(
         &file.steps,
         root.get("steps"),
         &names,
         &mut checker,
     ));
-    let expectations = expect::lower(&file.expect, root.get("expect"), &names, &mut checker);
+    let expectations = expect::from_file(&file.expect, root.get("expect"), &names, &mut checker);
     let lesson = file.lesson.as_ref();
-    let lesson = lesson.map(|file| lesson::lower(file, root.get("lesson"), &names, &mut checker));
+    let lesson =
+        lesson.map(|file| lesson::from_file(file, root.get("lesson"), &names, &mut checker));
     let scenario = Scenario {
         title: file.title.clone(),
         description: file.description.clone(),
@@ -389,18 +394,18 @@ fn lower(file: &ScenarioFile, root: NodeRef<'_>, diagnostics: &mut Diagnostics) 
     let teaching = file.lesson.as_ref().map(lesson::LessonFile::teaching);
     let mut teaching = teaching.unwrap_or_default();
     if let Some(tree) = root.get("lesson") {
-        teaching.read_free(tree, &mut checker);
+        teaching.read_allowed_changes(tree, &mut checker);
         teaching.check(&scenario, tree, &names, &mut checker);
     }
     let operations = file.operations.as_ref().zip(root.get("operations"));
     let operations =
-        operations.map(|(file, tree)| OperationFilter::lower(file, tree, &mut checker));
+        operations.map(|(file, tree)| OperationFilter::from_file(file, tree, &mut checker));
     let choices = root.get("choices").filter(|_| !file.choices.is_empty());
-    let choices = choices.map(|tree| choices::lower(&file.choices, tree, &names, &mut checker));
+    let choices = choices.map(|tree| choices::from_file(&file.choices, tree, &names, &mut checker));
     warn_about_the_end(&scenario, diagnostics);
     let overrides = root
         .get("overrides")
-        .map(|tree| edit::lower_overrides(&file.overrides, tree, diagnostics));
+        .map(|tree| edit::overrides_from_file(&file.overrides, tree, diagnostics));
     ParsedScenario {
         scenario,
         uses_well_known_images: file.well_known_images,
@@ -420,7 +425,7 @@ fn lower(file: &ScenarioFile, root: NodeRef<'_>, diagnostics: &mut Diagnostics) 
 }
 
 /// The declared images, by name as written.
-fn lower_images(
+fn images_from_file(
     file: &ScenarioFile,
     root: NodeRef<'_>,
     names: &check::DefinedNames,
@@ -431,7 +436,10 @@ fn lower_images(
         let name = key.text().unwrap_or_default();
         if let Some(image) = file.images.get(name) {
             image::check_nodes(name, image, tree, names, checker);
-            images.insert(name.to_owned(), image::lower(name, image, tree, checker));
+            images.insert(
+                name.to_owned(),
+                image::from_file(name, image, tree, checker),
+            );
         }
     }
     images
@@ -461,7 +469,7 @@ fn warn_about_the_end(scenario: &Scenario, diagnostics: &mut Diagnostics) {
 }
 
 /// Converts a scenario back to its file form, without defaults.
-fn raise(parsed: &ParsedScenario) -> ScenarioFile {
+fn to_file(parsed: &ParsedScenario) -> ScenarioFile {
     // No `..`: a new field must not be forgotten here.
     let ParsedScenario {
         fixes_ties,
@@ -480,23 +488,23 @@ fn raise(parsed: &ParsedScenario) -> ScenarioFile {
         teaching,
     } = parsed;
     let first_manager = scenario.first_manager();
-    let mut cluster = cluster::raise(
+    let mut cluster = cluster::to_file(
         &scenario.nodes,
         engine_versions,
         scenario.task_history_limit,
     );
     cluster.join_order = *join_order;
-    existing::raise(&scenario.existing, &mut cluster);
+    existing::to_file(&scenario.existing, &mut cluster);
     ScenarioFile {
         version: Some(VERSION),
-        operations: operations.raise(),
-        overrides: edit::raise_overrides(overrides),
+        operations: operations.to_file(),
+        overrides: edit::overrides_to_file(overrides),
         variants: variants
             .iter()
-            .map(|it| variant::raise(it, first_manager))
+            .map(|it| variant::to_file(it, first_manager))
             .collect(),
         hide_outcomes: *hides_outcomes,
-        choices: choices.entries().iter().map(choices::raise).collect(),
+        choices: choices.entries().iter().map(choices::to_file).collect(),
         title: scenario.title.clone(),
         description: scenario.description.clone(),
         seed: (scenario.seed != 1).then_some(scenario.seed),
@@ -507,7 +515,7 @@ fn raise(parsed: &ParsedScenario) -> ScenarioFile {
         images: scenario
             .images
             .iter()
-            .map(|(name, image)| (name.clone(), image::raise(image)))
+            .map(|(name, image)| (name.clone(), image::to_file(image)))
             .collect_tree(),
         well_known_images: *uses_well_known_images,
         files: scenario.files.clone(),
@@ -517,21 +525,21 @@ fn raise(parsed: &ParsedScenario) -> ScenarioFile {
         traffic: scenario
             .traffic
             .iter()
-            .map(|client| traffic::raise(client, scenario.until))
+            .map(|client| traffic::to_file(client, scenario.until))
             .collect(),
         steps: scenario
             .steps
             .iter()
-            .map(|step| step::raise(step, first_manager))
+            .map(|step| step::to_file(step, first_manager))
             .collect(),
         lesson: scenario
             .lesson
             .as_ref()
-            .map(|lesson| lesson::raise(lesson, teaching, scenario)),
+            .map(|lesson| lesson::to_file(lesson, teaching, scenario)),
         expect: scenario
             .expectations
             .iter()
-            .map(|expectation| expect::raise(expectation, first_manager))
+            .map(|expectation| expect::to_file(expectation, first_manager))
             .collect(),
     }
 }

@@ -247,7 +247,7 @@ impl OperationFilter {
         }
     }
 
-    pub(super) fn lower(
+    pub(super) fn from_file(
         file: &OperationsFile,
         tree: NodeRef<'_>,
         checker: &mut Checker<'_>,
@@ -278,7 +278,7 @@ impl OperationFilter {
     }
 
     /// The key as a file has it; none if it says nothing.
-    pub(super) fn raise(&self) -> Option<OperationsFile> {
+    pub(super) fn to_file(&self) -> Option<OperationsFile> {
         let texts =
             |list: &Vec<(Operation, Span)>| list.iter().map(|(it, _)| it.to_string()).collect();
         let is_empty = self.only.is_none() && self.except.is_empty() && self.commands.is_empty();

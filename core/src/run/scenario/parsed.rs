@@ -95,7 +95,7 @@ impl<'t> ScenarioText<'t> {
         let mut diagnostics = Diagnostics::new();
         let file: Option<ScenarioFile> = document.decode(&mut diagnostics);
         let parsed = file.map(|file| {
-            let mut parsed = super::lower(&file, document.root(), &mut diagnostics);
+            let mut parsed = super::from_file(&file, document.root(), &mut diagnostics);
             // A change may name a service of a stack file.
             for (name, content) in self.files {
                 let own = parsed.files.entry(name.clone());
@@ -146,7 +146,7 @@ impl ParsedScenario {
         let (before, after) = later.edits.split_at(position);
         before.iter().try_for_each(|it| self.change(it))?;
         if let Some(tree) = root.get("variants").filter(|_| !file.variants.is_empty()) {
-            self.variants = variant::lower(&file.variants, tree, self, chosen, diagnostics);
+            self.variants = variant::from_file(&file.variants, tree, self, chosen, diagnostics);
         }
         if let Some(chosen) = chosen.filter(|_| !diagnostics.has_errors()) {
             *self = self.only_variant(&chosen.name)?;
@@ -225,6 +225,6 @@ impl DerefMut for ParsedScenario {
 
 impl Serialize for ParsedScenario {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        super::raise(self).serialize(serializer)
+        super::to_file(self).serialize(serializer)
     }
 }

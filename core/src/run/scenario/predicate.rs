@@ -58,7 +58,7 @@ impl Count {
     }
 
     /// Whether no number matches.
-    pub(super) fn is_void(&self) -> bool {
+    pub(super) fn is_unsatisfiable(&self) -> bool {
         match *self {
             Self::Between {
                 at_least: Some(least),

@@ -94,7 +94,7 @@ const fn first_slot(mode: ServiceMode) -> u64 {
 }
 
 /// Resolves the tasks and checks that each has a service, a node and a slot of its own.
-pub(super) fn lower(
+pub(super) fn from_file(
     file: Option<&TasksFile>,
     tree: Option<NodeRef<'_>>,
     existing: &Existing,
@@ -165,7 +165,7 @@ pub(super) fn lower(
 }
 
 /// Converts the tasks back to their shortest form in the file.
-pub(super) fn raise(existing: &Existing) -> Option<TasksFile> {
+pub(super) fn to_file(existing: &Existing) -> Option<TasksFile> {
     let tasks = existing.tasks.as_ref()?;
     let services = existing.services.iter();
     let modes: FlatMap<&str, ServiceMode> = services

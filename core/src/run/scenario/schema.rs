@@ -12,14 +12,14 @@ use crate::state::model::{Availability, NodeRole, UpdateState};
 pub fn json_schema() -> Value {
     let generator = SchemaSettings::draft2020_12().into_generator();
     let mut schema = generator.into_root_schema_for::<ScenarioFile>();
-    RecursiveTransform(polish).transform(&mut schema);
+    RecursiveTransform(adjust_for_authors).transform(&mut schema);
     schema.insert("title".to_owned(), json!("swarmlab scenario"));
     schema.to_value()
 }
 
 /// Allows `x-` keys everywhere, and removes `null` defaults and integer formats, which do not help
 /// authors.
-fn polish(schema: &mut Schema) {
+fn adjust_for_authors(schema: &mut Schema) {
     if schema.get("additionalProperties") == Some(&Value::Bool(false)) {
         schema.insert("patternProperties".to_owned(), json!({"^x-": {}}));
     }

@@ -155,7 +155,7 @@ impl Setting {
             // name the new machines.
             let is_path = name.starts_with("cluster.");
             if let Some(role) = edit.total_of().filter(|&it| {
-                if is_only_counted(document, it) {
+                if has_no_listed_machine(document, it) {
                     later.edits.is_empty() && later.variant.is_none()
                 } else {
                     is_path && has_count(document, it)
@@ -233,7 +233,7 @@ fn has_count(document: &YamlDocument<'_>, role: NodeRole) -> bool {
 }
 
 /// Whether a cluster lists no machine with a role.
-fn is_only_counted(document: &YamlDocument<'_>, role: NodeRole) -> bool {
+fn has_no_listed_machine(document: &YamlDocument<'_>, role: NodeRole) -> bool {
     let listed = |key: &str| {
         let list = document.root().get("cluster").and_then(|it| it.get(key));
         list.into_iter().flat_map(NodeRef::elements)

@@ -42,7 +42,7 @@ impl Step {
 }
 
 /// Converts steps and sorts them by time; steps at the same time keep their file order.
-pub(super) fn lower(
+pub(super) fn from_file(
     files: &[StepFile],
     tree: Option<NodeRef<'_>>,
     names: &DefinedNames,
@@ -87,7 +87,7 @@ pub(super) fn lower(
 }
 
 /// Converts the section `calls` to steps at the start of the run.
-pub(super) fn lower_calls(
+pub(super) fn calls_from_file(
     calls: &BTreeMap<String, Vec<String>>,
     tree: Option<NodeRef<'_>>,
     checker: &mut Checker<'_>,
@@ -179,7 +179,7 @@ fn action(
 }
 
 /// Converts a step back to its file form, without defaults.
-pub(super) fn raise(step: &Step, first_manager: &str) -> StepFile {
+pub(super) fn to_file(step: &Step, first_manager: &str) -> StepFile {
     let mut file = StepFile {
         at: Some(step.at.into()),
         fails: step.fails,

@@ -3,7 +3,7 @@
 
 use super::check::{Checker, DefinedNames};
 use super::lesson::Translated;
-use super::{Freedom, Scenario, Step};
+use super::{AllowedChange, Scenario, Step};
 use crate::base::collections::BTreeMap;
 use crate::base::diagnostic::Code;
 use crate::base::time::SimTime;
@@ -29,7 +29,7 @@ pub(crate) struct Teaching {
     pub(crate) chapter_title: Translated,
     pub(crate) captions: Vec<Translated>,
     pub(crate) is_closed: bool,
-    pub(crate) free: Vec<Freedom>,
+    pub(crate) free: Vec<AllowedChange>,
     /// The programs of images, by name or repository.
     pub(crate) programs: BTreeMap<String, Vec<String>>,
     /// The files that are deployed afresh, by the name of their stack.
@@ -138,9 +138,9 @@ impl Teaching {
     }
 
     /// Reads `free`. `tree` is the key `lesson`.
-    pub(super) fn read_free(&mut self, tree: NodeRef<'_>, checker: &mut Checker<'_>) {
+    pub(super) fn read_allowed_changes(&mut self, tree: NodeRef<'_>, checker: &mut Checker<'_>) {
         for entry in tree.get("free").into_iter().flat_map(NodeRef::elements) {
-            match Freedom::parse(entry.text().unwrap_or_default()) {
+            match AllowedChange::parse(entry.text().unwrap_or_default()) {
                 Ok(freedom) => self.free.push(freedom),
                 Err((message, help)) => {
                     checker

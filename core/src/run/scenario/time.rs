@@ -39,7 +39,7 @@ impl Time {
     }
 
     /// The time since the start of the run.
-    pub(super) fn lower(self, span: Span, checker: &mut Checker<'_>) -> SimTime {
+    pub(super) fn into_sim_time(self, span: Span, checker: &mut Checker<'_>) -> SimTime {
         match (self, checker.begins) {
             (Self::SinceStart(time), _) => SimTime(time.0),
             (Self::AfterBegins(offset), Some(begins)) => SimTime(begins.0.saturating_add(offset.0)),

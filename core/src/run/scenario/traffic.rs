@@ -96,7 +96,7 @@ pub(super) struct ClientFile {
 }
 
 /// Converts the clients, in file order.
-pub(super) fn lower(
+pub(super) fn from_file(
     files: &[ClientFile],
     tree: Option<NodeRef<'_>>,
     until: Option<SimTime>,
@@ -319,7 +319,7 @@ fn target_of(
 }
 
 /// Converts a client back to its file form, without defaults.
-pub(super) fn raise(client: &ClientSetup, until: Option<SimTime>) -> ClientFile {
+pub(super) fn to_file(client: &ClientSetup, until: Option<SimTime>) -> ClientFile {
     let unless = |value: Duration, default: Duration| (value != default).then_some(value);
     let mut file = ClientFile {
         name: Some(client.name.clone()),

@@ -88,13 +88,13 @@ impl ParsedScenario {
     }
 
     /// What all its variants have in common.
-    pub(crate) fn shared_story(&self) -> Self {
+    pub(crate) fn without_variants(&self) -> Self {
         self.edited(|it| (it.variants, it.hides_outcomes) = (Vec::new(), false))
     }
 
     /// The plain scenario of a variant, without the changes that [need clients](ScenarioEdit::needs_clients).
     pub(crate) fn with_variant(&self, variant: &ScenarioVariant) -> Result<Self, EditError> {
-        let mut plain = self.shared_story();
+        let mut plain = self.without_variants();
         for edit in variant.edits.iter().filter(|it| !it.needs_clients()) {
             plain.change(edit)?;
         }
@@ -114,7 +114,7 @@ impl ParsedScenario {
     }
 
     /// Takes the files that `bring` gives to each variant.
-    pub(crate) fn bring_to_variants(&mut self, bring: &dyn Fn(&mut Scenario)) {
+    pub(crate) fn load_variant_files(&mut self, bring: &dyn Fn(&mut Scenario)) {
         let all = self.plain_variants().flat_map(|mut it| {
             bring(&mut it);
             it.scenario.files
@@ -136,7 +136,7 @@ impl ParsedScenario {
 }
 
 /// Makes each change to a copy of the story, so that one which cannot be made is reported at its place.
-pub(super) fn lower(
+pub(super) fn from_file(
     files: &[VariantFile],
     tree: NodeRef<'_>,
     story: &ParsedScenario,
@@ -196,15 +196,15 @@ pub(super) fn lower(
         all.push(ScenarioVariant {
             name: file.name.clone(),
             edits,
-            steps: step::lower(&file.steps, tree.get("steps"), &names, checker),
-            expectations: expect::lower(&file.expect, tree.get("expect"), &names, checker),
+            steps: step::from_file(&file.steps, tree.get("steps"), &names, checker),
+            expectations: expect::from_file(&file.expect, tree.get("expect"), &names, checker),
             span: tree.head_span(),
         });
     }
     all
 }
 
-pub(super) fn raise(variant: &ScenarioVariant, first_manager: &str) -> VariantFile {
+pub(super) fn to_file(variant: &ScenarioVariant, first_manager: &str) -> VariantFile {
     let (steps, expectations) = (variant.steps.iter(), variant.expectations.iter());
     VariantFile {
         name: variant.name.clone(),
@@ -213,9 +213,9 @@ pub(super) fn raise(variant: &ScenarioVariant, first_manager: &str) -> VariantFi
             .iter()
             .map(|it| it.setting.to_string())
             .collect(),
-        steps: steps.map(|it| step::raise(it, first_manager)).collect(),
+        steps: steps.map(|it| step::to_file(it, first_manager)).collect(),
         expect: expectations
-            .map(|it| expect::raise(it, first_manager))
+            .map(|it| expect::to_file(it, first_manager))
             .collect(),
     }
 }

@@ -45,7 +45,7 @@ impl Stage {
         }
         let mut error = copy
             .lines
-            .asked_flaw()
+            .captured_program_failure()
             .map(|flaw| flaw.stderr.lines().next().unwrap_or(&flaw.error).to_owned());
         let output = match copy.lines.answer() {
             Some(output) => {
@@ -66,7 +66,7 @@ impl Stage {
                 shown.unwrap_or_else(|| CommandOutput::refused("the engine does not answer"))
             }
         };
-        self.note_asked(&copy);
+        self.note_query_work(&copy);
         Some(AskedOutput { output, error })
     }
 

@@ -1,7 +1,7 @@
 //! Runs a simulation while a condition holds, within limits.
 
 use super::Simulation;
-use super::stage::Account;
+use super::stage::BudgetUsage;
 use crate::base::budget::{Budget, BudgetPart, Meter};
 use crate::base::time::SimTime;
 use crate::run::scenario::Scenario;
@@ -18,7 +18,7 @@ pub(crate) struct RunLimit {
 
 /// Why a simulation has stopped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Halt {
+pub(crate) enum HaltReason {
     /// The condition no longer holds.
     Condition,
     /// No event is left.
@@ -39,7 +39,7 @@ impl RunLimit {
     }
 }
 
-impl Halt {
+impl HaltReason {
     /// Whether a limit has stopped it, so that its result is incomplete.
     pub(crate) const fn is_cut_short(self) -> bool {
         matches!(self, Self::TimeLimit | Self::EventLimit)
@@ -78,7 +78,7 @@ impl Simulation {
     /// Makes it the run of a console, which sheds its records, so that they do not count as memory.
     pub(crate) fn into_session(mut self, scenario: &Scenario) -> Self {
         self.history
-            .amend(|stage| stage.account = Account::new(&scenario.traffic, false));
+            .amend(|stage| stage.account = BudgetUsage::new(&scenario.traffic, false));
         self
     }
 
@@ -107,22 +107,22 @@ impl Simulation {
         &mut self,
         limit: RunLimit,
         mut condition: impl FnMut(&mut Self) -> bool,
-    ) -> Halt {
+    ) -> HaltReason {
         while condition(self) {
             if let Some(halt) = self.step_within(limit) {
                 return halt;
             }
         }
-        Halt::Condition
+        HaltReason::Condition
     }
 
     /// Processes the next event, or says why not.
-    fn step_within(&mut self, limit: RunLimit) -> Option<Halt> {
+    fn step_within(&mut self, limit: RunLimit) -> Option<HaltReason> {
         match self.next_at() {
-            None if self.is_over_budget() => Some(Halt::EventLimit),
-            None => Some(Halt::Idle),
-            Some(at) if at > limit.until => Some(Halt::TimeLimit),
-            Some(_) if self.moment().events >= limit.events => Some(Halt::EventLimit),
+            None if self.is_over_budget() => Some(HaltReason::EventLimit),
+            None => Some(HaltReason::Idle),
+            Some(at) if at > limit.until => Some(HaltReason::TimeLimit),
+            Some(_) if self.moment().events >= limit.events => Some(HaltReason::EventLimit),
             Some(_) => {
                 self.step();
                 None

@@ -100,12 +100,14 @@ impl Lines {
     /// Stops tracking a command after Ctrl-C: its exit code is not a failure.
     pub(super) fn interrupt(&mut self, process: u32) {
         let open = self.open.remove(&process);
-        self.failed
-            .extend(open.and_then(|open| open.flawed()).map(Arc::new));
+        self.failed.extend(
+            open.and_then(|open| open.line_with_program_failure())
+                .map(Arc::new),
+        );
     }
 
     /// Notes that a program of a command has failed. The refusals that a user sees while typing do not count.
-    pub(super) fn note_flaw(&mut self, process: u32, flaw: CommandOutput) {
+    pub(super) fn note_program_failure(&mut self, process: u32, flaw: CommandOutput) {
         let is_asked = self.is_asked(process);
         if let Some(open) = self.open.get_mut(&process)
             && (flaw.failure > Failure::Refused || open.place.is_some() || is_asked)
@@ -131,7 +133,7 @@ impl Lines {
     }
 
     /// That failure, of the command whose output is kept.
-    pub(super) fn asked_flaw(&self) -> Option<Arc<CommandOutput>> {
+    pub(super) fn captured_program_failure(&self) -> Option<Arc<CommandOutput>> {
         self.open.get(&self.asked.as_ref()?.0)?.flaw.clone()
     }
 
@@ -211,7 +213,7 @@ impl Lines {
     pub(super) fn overdue(&self) -> impl Iterator<Item = FailedLine> {
         self.open.values().filter_map(|open| {
             let error = || "it is still running, but `fails: true` expects a failure".to_owned();
-            open.flawed().or_else(|| {
+            open.line_with_program_failure().or_else(|| {
                 (open.is_to_fail && open.flaw.is_none())
                     .then(|| open.clone().failed(None, None, error()))
             })
@@ -241,7 +243,7 @@ fn is_unanswered(outcome: &CommandOutput) -> bool {
 }
 
 impl RunningLine {
-    fn flawed(&self) -> Option<FailedLine> {
+    fn line_with_program_failure(&self) -> Option<FailedLine> {
         let flaw = self.flaw.as_ref();
         let flaw = flaw.filter(|it| !self.is_to_fail || is_unanswered(it))?;
         Some(self.clone().failed_with(flaw))

@@ -130,14 +130,14 @@ impl Stage {
         change: impl FnOnce(&mut ClusterSpec),
     ) -> Launch {
         let begun = match self.begin_swarm(machine, command) {
-            Ok(Begun::After(stop_ns)) => {
+            Ok(SwarmInitProgress::After(stop_ns)) => {
                 return Launch::EndsLater(DeferredResult {
                     at: self.swarm.kernel.now + stop_ns,
                     execution: ended(call, Err(unavailable(daemon::NO_MANAGER))),
                     then: Some(JoinEnd::Forces(machine, call.clone())),
                 });
             }
-            Ok(Begun::As(node)) => self.set_first_settings(change).map(|()| node),
+            Ok(SwarmInitProgress::As(node)) => self.set_first_settings(change).map(|()| node),
             Err(refusal) => Err(refusal),
         };
         Launch::Runs(match (begun, call.request()) {
@@ -150,7 +150,11 @@ impl Stage {
     }
 
     /// Validates `docker swarm init` and starts the first manager.
-    fn begin_swarm(&mut self, machine: Machine, command: &SwarmInit) -> Result<Begun, Refusal> {
+    fn begin_swarm(
+        &mut self,
+        machine: Machine,
+        command: &SwarmInit,
+    ) -> Result<SwarmInitProgress, Refusal> {
         if self.machines.place(machine) != SwarmMembership::Outside && !command.force_new_cluster {
             return Err(unavailable(ALREADY));
         }
@@ -180,7 +184,7 @@ impl Stage {
                 }
                 let node = self.become_node(machine, NodeRole::Manager, command.availability, port);
                 self.swarm.found_managers(&[node]);
-                Ok(Begun::As(node))
+                Ok(SwarmInitProgress::As(node))
             }
             SwarmMembership::Member(node)
                 if port.is_some_and(|port| port != self.listen_port(node)) =>
@@ -238,7 +242,7 @@ impl Stage {
 
     /// `docker swarm init --force-new-cluster`: makes a machine's manager the only member, once it
     /// has stopped.
-    fn force_new_cluster(&mut self, place: SwarmMembership) -> Result<Begun, Refusal> {
+    fn force_new_cluster(&mut self, place: SwarmMembership) -> Result<SwarmInitProgress, Refusal> {
         let raft = &self.swarm.kernel.raft;
         let known = match place {
             SwarmMembership::Member(node) => raft.member_on(node).map(|_| node),
@@ -251,11 +255,11 @@ impl Stage {
         if !raft.is_stopping(node) {
             let stop_ns = self.swarm.stop_manager(node);
             if stop_ns > 0 {
-                return Ok(Begun::After(stop_ns));
+                return Ok(SwarmInitProgress::After(stop_ns));
             }
         }
         self.swarm.force_new_cluster(node);
-        Ok(Begun::As(node))
+        Ok(SwarmInitProgress::As(node))
     }
 
     /// Adds a machine to the swarm as a new node. The first one creates the swarm.
@@ -518,12 +522,12 @@ impl Stage {
             return Err(unavailable(print::leave_warning(managers)));
         }
         self.swarm.leave(node);
-        self.give_up_place(machine);
+        self.remove_from_swarm(machine);
         Ok(LEFT)
     }
 
     /// Removes a machine from the swarm.
-    pub(super) fn give_up_place(&mut self, machine: Machine) {
+    pub(super) fn remove_from_swarm(&mut self, machine: Machine) {
         self.machines.put(machine, SwarmMembership::Outside);
         self.clear_swarm_directory(machine);
         // Without any manager left, the swarm is gone.
@@ -589,7 +593,7 @@ fn founding(command: &SwarmInit) -> Result<Founding, Refusal> {
 }
 
 /// How far `docker swarm init` has come.
-enum Begun {
+enum SwarmInitProgress {
     /// The swarm runs, with the machine as this node.
     As(NodeId),
     /// The old manager stops first, which takes this many nanoseconds.

@@ -59,7 +59,7 @@ use crate::shell::Line;
 use crate::state::chance::{ChoiceList, ChoiceMade, Explorer};
 use crate::state::context::Record;
 use crate::state::engine::ENGINE_CONFIG;
-use crate::state::facts::{HasFuture, StateFacts};
+use crate::state::facts::{HasStateFacts, StateFacts};
 use crate::state::model::SpecEdit;
 use crate::swarm::Swarm;
 use std::borrow::Cow;
@@ -72,7 +72,7 @@ pub use expectations::{ExpectationOutcome, Judgement};
 pub use explain::Subject;
 pub use files::{bring_files, missing_files};
 pub(crate) use files::{bring_files_of, follow_calls, follow_lines};
-pub(crate) use limit::{Halt, RunLimit, excess_of};
+pub(crate) use limit::{HaltReason, RunLimit, excess_of};
 pub use lines::{FailedLine, IdleFault};
 pub use options::{Options, RunOptions};
 pub(crate) use prepared::Prepared;
@@ -233,8 +233,8 @@ impl Simulation {
     }
 
     /// Whether an expectation is false now, and still within its tolerance.
-    pub(crate) fn has_lapse(&self) -> bool {
-        self.history.world().expectations.has_lapse()
+    pub(crate) fn has_tolerated_violation(&self) -> bool {
+        self.history.world().expectations.has_tolerated_violation()
     }
 
     /// Returns the indexes of the expectations whose tolerance may not be enough in a similar run, each with the reason.
@@ -279,10 +279,10 @@ impl Simulation {
         };
         let end = match self.run_while(limit, |run| run.until.is_some() || !run.is_quiet()) {
             _ if self.is_over_budget() => End::TooManyEvents,
-            Halt::EventLimit => return None,
+            HaltReason::EventLimit => return None,
             _ if self.until.is_some() => End::Until,
-            Halt::TimeLimit => End::Overtime,
-            Halt::Condition | Halt::Idle => End::Quiet,
+            HaltReason::TimeLimit => End::Overtime,
+            HaltReason::Condition | HaltReason::Idle => End::Quiet,
         };
         if let (End::Until, Some(until)) = (end, self.until) {
             self.history.run_until(until);
@@ -591,9 +591,9 @@ impl Simulation {
     }
 }
 
-impl HasFuture for Simulation {
-    fn tell(&self, facts: &mut StateFacts<'_>) {
-        self.history.world().tell(facts);
+impl HasStateFacts for Simulation {
+    fn add_facts(&self, facts: &mut StateFacts<'_>) {
+        self.history.world().add_facts(facts);
     }
 }
 

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use super::machines::Machines;
 use super::prepared::{Prepared, StagedStep};
-use super::stage::Account;
+use super::stage::BudgetUsage;
 use super::{RunOptions, Stage, existing, imported};
 use crate::base::budget::Meter;
 use crate::base::collections::{BTreeMap, BTreeSet, CollectTree as _, StableSort as _};
@@ -85,9 +85,9 @@ pub(super) fn stage(
         is_traced: !options.untraced,
     };
     let mut swarm = Swarm::new(settings.with_well_known_images(scenario.has_real_images()));
-    give_choices(&mut swarm, scenario, options);
+    configure_choices(&mut swarm, scenario, options);
     swarm.kernel.chance.explore(explorer);
-    give_changes(&mut swarm, scenario);
+    configure_edits(&mut swarm, scenario);
     swarm.kernel.meter = Meter::new(options.budget);
     if let Some(latency) = scenario.timing.network_latency {
         swarm.kernel.network = crate::state::network::HostNetwork::new(latency.0);
@@ -152,14 +152,14 @@ pub(super) fn stage(
     swarm.kernel.hosts.machines = addresses.collect();
     let machines = Machines::new(scenario, nodes);
     let mut stage = Stage::new(swarm, machines, scenario, steps);
-    stage.account = Account::new(&scenario.traffic, !options.forget_past);
+    stage.account = BudgetUsage::new(&scenario.traffic, !options.forget_past);
     stage.supervise();
     stage.swarm.close_moment();
     Ok(stage)
 }
 
 /// Gives the swarm the choices that are decided in advance, and tells it whether to keep those that it makes.
-fn give_choices(swarm: &mut Swarm, scenario: &ParsedScenario, options: &RunOptions) {
+fn configure_choices(swarm: &mut Swarm, scenario: &ParsedScenario, options: &RunOptions) {
     if !scenario.choices.is_empty() {
         let own = scenario.choices.entries().iter().cloned();
         let recorded = options.choices.iter().flat_map(|it| it.listed());
@@ -289,7 +289,7 @@ pub(super) fn node(setup: &NodeSetup, engine_versions: &BTreeMap<String, String>
 }
 
 /// What a remedy or a what-if changes, and which what-ifs are left out.
-fn give_changes(swarm: &mut Swarm, scenario: &ParsedScenario) {
+fn configure_edits(swarm: &mut Swarm, scenario: &ParsedScenario) {
     swarm.kernel.edits = scenario.edits.as_slice().into();
     swarm.kernel.mask = scenario.mask.clone();
     swarm.kernel.overrides = scenario.overrides.clone().into();

@@ -5,7 +5,7 @@
 
 use serde::Serialize;
 
-use super::{CutView, NodeView, Sight, View};
+use super::{CutView, NodeView, NodeViewInputs, View};
 use crate::base::ids::NodeId;
 use crate::run::scenario::Scenario;
 use crate::run::simulation::Simulation;
@@ -25,15 +25,15 @@ pub struct News {
 /// Remembers the last view of a run, to report only what has changed. Each run needs its own instance.
 #[derive(Clone, Debug, Default)]
 pub struct IncrementalView {
-    nodes: Vec<Sight>,
+    nodes: Vec<NodeViewInputs>,
     /// The view without its nodes, and the state that it was made from.
-    surroundings: Option<(Stand, View)>,
+    surroundings: Option<(ViewCacheKey, View)>,
     tasks: Option<(Version, Vec<u32>)>,
 }
 
 /// The inputs of a [`View`] other than its nodes. If neither they nor the nodes have changed, the view is not rebuilt.
 #[derive(Clone, Debug, PartialEq, Eq)]
-struct Stand {
+struct ViewCacheKey {
     store: Version,
     is_quiet: bool,
     cuts: Vec<CutView>,
@@ -44,29 +44,34 @@ impl IncrementalView {
     /// Returns the current view, usually with only the nodes that changed since the last call. Returns `None` if
     /// nothing has changed.
     pub fn look(&mut self, simulation: &Simulation, scenario: &Scenario) -> Option<News> {
-        let nodes = view::sights(simulation);
+        let nodes = view::node_view_inputs(simulation);
         let is_whole = self.surroundings.is_none()
             || self
                 .nodes
                 .iter()
                 .any(|one| find(&nodes, one.node.id).is_none());
-        let is_new = |one: &&Sight| is_whole || find(&self.nodes, one.node.id) != Some(*one);
-        let changed: Vec<NodeView> = nodes.iter().filter(is_new).map(Sight::view).collect();
+        let is_new =
+            |one: &&NodeViewInputs| is_whole || find(&self.nodes, one.node.id) != Some(*one);
+        let changed: Vec<NodeView> = nodes
+            .iter()
+            .filter(is_new)
+            .map(NodeViewInputs::view)
+            .collect();
         self.nodes = nodes;
         let context = &simulation.swarm().kernel;
-        let stand = Stand {
+        let stand = ViewCacheKey {
             store: context.store.version(),
             is_quiet: simulation.is_quiet(),
             cuts: view::cuts(&context.network),
             stopped_machines: view::stopped_machines(simulation, scenario),
         };
         let before = self.surroundings.take();
-        let is_still = |(known, _): &(Stand, View)| changed.is_empty() && *known == stand;
+        let is_still = |(known, _): &(ViewCacheKey, View)| changed.is_empty() && *known == stand;
         if before.as_ref().is_some_and(is_still) {
             self.surroundings = before;
             return None;
         }
-        let now = view::surroundings(simulation, scenario);
+        let now = view::view_without_nodes(simulation, scenario);
         let is_same = before.is_some_and(|(_, before)| before == now);
         self.surroundings = Some((stand, now.clone()));
         let view = View {
@@ -92,7 +97,7 @@ impl IncrementalView {
     }
 }
 
-fn find(nodes: &[Sight], id: NodeId) -> Option<&Sight> {
+fn find(nodes: &[NodeViewInputs], id: NodeId) -> Option<&NodeViewInputs> {
     let place = nodes.binary_search_by_key(&id, |one| one.node.id);
     place.ok().map(|place| &nodes[place])
 }

@@ -97,7 +97,7 @@ fn of_managers(swarm: &Swarm) -> Option<Notice> {
     };
     let names: Vec<String> = away.iter().map(name).collect();
     let remedy = match away.first() {
-        Some(&first) => revival(swarm, first),
+        Some(&first) => recovery_advice(swarm, first),
         None => cluster::connect_majority(CommandLine::typed(HEAL)),
     };
     let (left, total) = (left as u64, count as u64);
@@ -151,7 +151,7 @@ fn of_failures(swarm: &Swarm, service: &Service) -> Vec<Notice> {
 }
 
 /// Returns advice with the command that brings an unreachable node back: `recover`, `thaw` or `heal`.
-fn revival(swarm: &Swarm, id: NodeId) -> Message {
+fn recovery_advice(swarm: &Swarm, id: NodeId) -> Message {
     let node = swarm.kernel.store.node(id);
     let name = node.map_or("?", |node| node.hostname());
     if !swarm.is_up(id) {
@@ -178,14 +178,17 @@ fn of_worker(swarm: &Swarm, node: &Node) -> Option<Notice> {
         tasks.any(|it| it.status.state <= TaskState::Running)
     };
     let (message, remedy) = match (node.status.state, node.spec.availability) {
-        (NodeState::Down, _) if !had_tasks() => {
-            (cluster::empty_node_down(name), revival(swarm, node.id))
-        }
+        (NodeState::Down, _) if !had_tasks() => (
+            cluster::empty_node_down(name),
+            recovery_advice(swarm, node.id),
+        ),
         (NodeState::Down, _) => (
             cluster::node_down(name),
-            cluster::tasks_stay_away(revival(swarm, node.id)),
+            cluster::tasks_stay_away(recovery_advice(swarm, node.id)),
         ),
-        (NodeState::Ready, _) if is_silent => (cluster::node_silent(name), revival(swarm, node.id)),
+        (NodeState::Ready, _) if is_silent => {
+            (cluster::node_silent(name), recovery_advice(swarm, node.id))
+        }
         (_, Availability::Drain) => (
             cluster::node_drained(name),
             stalls::possible_remedy(swarm, cluster::tasks_stay_away(activate())),

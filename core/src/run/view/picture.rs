@@ -188,7 +188,7 @@ fn cards(simulation: &Simulation, now: SimTime) -> Vec<Card> {
             TaskStyle::Stopped
         },
     };
-    let nodes = view::sights(simulation);
+    let nodes = view::node_view_inputs(simulation);
     let mut cards: Vec<Card> = nodes
         .iter()
         .map(|node| {

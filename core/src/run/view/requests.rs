@@ -227,7 +227,7 @@ fn ways(interval: &Interval, is_open: impl Fn(NodeId) -> bool) -> Vec<WayView> {
     for (door, count) in open {
         let share = part(seen, count, entered, answered.min(entered));
         seen += count;
-        deal(door, share, &mut answers, &mut ways);
+        distribute_requests(door, share, &mut answers, &mut ways);
         left.push((door, count - share));
     }
     left.extend(shut);
@@ -251,7 +251,12 @@ fn ways(interval: &Interval, is_open: impl Fn(NodeId) -> bool) -> Vec<WayView> {
 
 /// Assigns `count` requests that entered at the node `door` to tasks, in proportion to the answers that each has left.
 /// Then rotates the tasks, so that the next node starts with another one.
-fn deal(door: NodeId, count: u64, answers: &mut [(TaskId, u64)], ways: &mut Vec<WayView>) {
+fn distribute_requests(
+    door: NodeId,
+    count: u64,
+    answers: &mut [(TaskId, u64)],
+    ways: &mut Vec<WayView>,
+) {
     let all: u64 = answers.iter().map(|(_, rest)| rest).sum();
     let mut seen = 0;
     for (task, rest) in &mut *answers {

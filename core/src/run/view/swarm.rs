@@ -194,13 +194,16 @@ pub const TASK_ROW_LENGTH: u32 = 8;
 /// The view of a simulation. Machines that have not joined the swarm come from `scenario`.
 pub fn view(simulation: &Simulation, scenario: &Scenario) -> View {
     View {
-        nodes: sights(simulation).iter().map(Sight::view).collect(),
-        ..surroundings(simulation, scenario)
+        nodes: node_view_inputs(simulation)
+            .iter()
+            .map(NodeViewInputs::view)
+            .collect(),
+        ..view_without_nodes(simulation, scenario)
     }
 }
 
 /// The view without its nodes.
-pub(super) fn surroundings(simulation: &Simulation, scenario: &Scenario) -> View {
+pub(super) fn view_without_nodes(simulation: &Simulation, scenario: &Scenario) -> View {
     let store = &simulation.swarm().kernel.store;
     let joined: BTreeSet<&str> = store.nodes().map(|node| node.hostname()).collect_tree();
     let machines = scenario.nodes.iter().map(|setup| &setup.name);
@@ -244,7 +247,7 @@ pub(super) fn cuts(network: &HostNetwork) -> Vec<CutView> {
 /// The data behind a [`NodeView`]: quick to collect, and quick to compare with an earlier one.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[expect(clippy::struct_excessive_bools, reason = "independent faults")]
-pub(super) struct Sight {
+pub(super) struct NodeViewInputs {
     pub(super) node: Arc<Node>,
     manager: Option<ManagerStatus>,
     raft: Option<RaftView>,
@@ -261,7 +264,7 @@ pub(super) struct Sight {
 }
 
 /// Returns the data behind each node's [`NodeView`], ordered by node number.
-pub(super) fn sights(simulation: &Simulation) -> Vec<Sight> {
+pub(super) fn node_view_inputs(simulation: &Simulation) -> Vec<NodeViewInputs> {
     let swarm = simulation.swarm();
     let mut raft = raft(&swarm.kernel);
     let scheduler = swarm.leader.scheduler.as_ref();
@@ -270,7 +273,7 @@ pub(super) fn sights(simulation: &Simulation) -> Vec<Sight> {
         |node: &Node| !swarm.is_up(node.id) && simulation.node_of(node.hostname()) != Some(node.id);
     let left = swarm.kernel.store.nodes().filter(|node| has_left(node));
     let left: Vec<&str> = left.map(|node| node.hostname()).collect();
-    let nodes = swarm.kernel.store.nodes().map(|node| Sight {
+    let nodes = swarm.kernel.store.nodes().map(|node| NodeViewInputs {
         is_booting: swarm.agent(node.id).is_some_and(Agent::is_booting),
         has_left: has_left(node),
         id_text: left
@@ -328,7 +331,7 @@ fn free_by_tasks(store: &Store, node: &Node) -> Option<(i64, i64)> {
     }))
 }
 
-impl Sight {
+impl NodeViewInputs {
     pub(super) fn view(&self) -> NodeView {
         let node = &self.node;
         let description = node.description.as_ref();

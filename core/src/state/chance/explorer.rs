@@ -21,7 +21,7 @@ const COMPARISON_COUNT_MAX: usize = 200_000;
 /// What a scenario cannot tell apart.
 #[derive(Clone, Debug, Default)]
 #[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
-pub(crate) struct Likeness {
+pub(crate) struct Symmetry {
     /// By hostname: a number that equal machines have in common.
     pub(crate) kinds: FlatMap<String, usize>,
     /// Whether it matters which slot of a service is on which node.
@@ -46,7 +46,7 @@ pub(crate) struct Likeness {
 #[derive(Clone, Debug)]
 pub(crate) struct Explorer {
     pub(crate) tape: Tape,
-    pub(crate) likeness: Arc<Likeness>,
+    pub(crate) symmetry: Arc<Symmetry>,
     /// A service whose slots matter during the present operation.
     pub(crate) scaled: Option<String>,
     /// Whether no operation follows the present one.
@@ -72,10 +72,10 @@ impl Alike {
 }
 
 impl Explorer {
-    pub(crate) fn new(likeness: Arc<Likeness>, tape: Tape) -> Self {
+    pub(crate) fn new(symmetry: Arc<Symmetry>, tape: Tape) -> Self {
         Self {
             tape,
-            likeness,
+            symmetry,
             scaled: None,
             is_last: false,
             awaits_fault: false,
@@ -98,7 +98,7 @@ impl Explorer {
         decide: impl FnOnce(&mut Self),
     ) {
         let service = task.service_id.and_then(|it| store.service(it));
-        if service.is_some_and(|it| self.likeness.unrelated.contains(it.name())) {
+        if service.is_some_and(|it| self.symmetry.unrelated.contains(it.name())) {
             self.tape.priority = DrawPriority::Last;
         }
         decide(self);
@@ -173,7 +173,7 @@ impl Explorer {
 
     #[inline(never)]
     pub(super) fn delay_ns(&mut self, kind: ChoiceKind, node: NodeId, range_ns: [u64; 2]) -> u64 {
-        let differ = self.likeness.managers_differ;
+        let differ = self.symmetry.managers_differ;
         let is_of_loss = matches!(kind, ChoiceKind::LossNoticed | ChoiceKind::UnknownDown)
             && self.pace.is_lost(node);
         let priority = if is_of_loss {
@@ -193,7 +193,7 @@ impl Explorer {
         answering: &[NodeId],
         silent: Option<SilentManager>,
     ) -> Option<NodeId> {
-        let differ = self.likeness.managers_differ;
+        let differ = self.symmetry.managers_differ;
         self.tape.with_priority(DrawPriority::Last, |tape| {
             self.pace.manager(tape, node, (answering, silent), differ)
         })
@@ -203,13 +203,13 @@ impl Explorer {
     #[inline(never)]
     pub(crate) fn node_kind(&self, store: &Store, id: NodeId, now: SimTime) -> u64 {
         let known = store.node(id).filter(|it| it.role != NodeRole::Manager);
-        let known = known.and_then(|it| Some((it, self.likeness.kinds.get(it.hostname())?)));
+        let known = known.and_then(|it| Some((it, self.symmetry.kinds.get(it.hostname())?)));
         let Some((node, kind)) = known else {
             return digest(id);
         };
         let mut past: FlatSet<_> = FlatSet::new();
         let tasks = store.tasks_of_node(id).filter(|task| {
-            if self.likeness.has_slow_images || !task.spec.container.mounts.is_empty() {
+            if self.symmetry.has_slow_images || !task.spec.container.mounts.is_empty() {
                 past.insert(task.service_id);
             }
             let holds = !task.spec.resources.reservations.is_empty()
@@ -219,7 +219,7 @@ impl Explorer {
                 && (task.is_wanted()
                     || holds
                     || self.awaits_fault
-                    || self.likeness.counts_stopping_tasks)
+                    || self.symmetry.counts_stopping_tasks)
         });
         let tasks = digest_all(tasks.map(|it| (self.task_kind(store, it), it.status.state)));
         let spec = (&node.spec.annotations.labels, node.spec.availability as u8);
@@ -230,9 +230,9 @@ impl Explorer {
 
     /// Whether it matters which slot of a service is on which node.
     pub(crate) fn is_numbered(&self, service: &str) -> bool {
-        self.likeness.names_slots
+        self.symmetry.names_slots
             || self.scaled.as_deref() == Some(service)
-            || !self.is_last && self.likeness.scalable.contains(service)
+            || !self.is_last && self.symmetry.scalable.contains(service)
     }
 
     /// Equal for tasks that can be exchanged, apart from their nodes.

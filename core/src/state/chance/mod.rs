@@ -22,7 +22,7 @@ mod tape;
 
 use std::sync::Arc;
 
-pub(crate) use explorer::{Alike, Explorer, Likeness};
+pub(crate) use explorer::{Alike, Explorer, Symmetry};
 pub use kind::ChoiceKind;
 pub(crate) use kind::{ChoiceForm, ChoiceScope};
 pub(crate) use ledger::ChoiceFate;
@@ -39,7 +39,7 @@ use crate::base::collections::FlatMap;
 use crate::base::ids::{NodeId, ServiceId, TaskId};
 use crate::base::rng::Stream;
 use crate::base::time::SimTime;
-use crate::state::facts::{HasFuture, StateFacts};
+use crate::state::facts::{HasStateFacts, StateFacts};
 use crate::state::model::Task;
 use crate::state::store::{Change, Store};
 
@@ -180,8 +180,8 @@ impl Chance {
     }
 }
 
-impl HasFuture for Chance {
-    fn tell(&self, facts: &mut StateFacts<'_>) {
+impl HasStateFacts for Chance {
+    fn add_facts(&self, facts: &mut StateFacts<'_>) {
         let Self {
             // The context tells the seed.
             seed: _,

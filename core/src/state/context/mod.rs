@@ -6,13 +6,13 @@
 mod changed;
 mod choices;
 mod event;
-mod future;
 mod gaps;
 mod incidents;
 mod overrides;
 mod recent;
 mod record;
 mod settings;
+mod state_facts;
 
 pub use changed::Changed;
 pub(crate) use changed::{ChangedObjects, ContainerNews};

@@ -119,7 +119,7 @@ pub fn load(
     }));
     bring(scenario);
     scenario.steps.truncate(count);
-    parsed.bring_to_variants(&bring);
+    parsed.load_variant_files(&bring);
     Ok((parsed, warnings))
 }
 

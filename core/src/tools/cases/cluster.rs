@@ -13,7 +13,7 @@ const MANAGER_COUNTS: RangeInclusive<usize> = 1..=3;
 const NEARLY_ALWAYS: u64 = 1_000;
 
 /// A machine without a name. Its name comes from its position among those that shrinking has left.
-pub(super) struct DrawnMachine {
+pub(super) struct GeneratedMachine {
     is_manager: bool,
     /// The value for each of `LABEL_KEYS`.
     labels: [Option<&'static str>; 2],
@@ -25,7 +25,7 @@ pub(super) struct DrawnMachine {
 /// The weights that the machines of a cluster share. They are 0 in some clusters, because independent machines would
 /// hardly ever make one that is uniform, fully labelled, or in a single zone.
 #[derive(Clone, Copy)]
-struct ClusterOdds {
+struct ClusterWeights {
     zone_count: usize,
     unlabelled: u64,
     in_rack: u64,
@@ -38,9 +38,9 @@ struct ClusterOdds {
 pub(super) fn roll(
     dice: &mut CaseDice<'_>,
     workers: &RangeInclusive<usize>,
-) -> Vec<Option<DrawnMachine>> {
+) -> Vec<Option<GeneratedMachine>> {
     let inactive = [0, 1][dice.bias(&[3, 2])];
-    let odds = ClusterOdds {
+    let odds = ClusterWeights {
         zone_count: 1 + dice.bias(&[1, 4, 4]),
         unlabelled: [0, 2][dice.bias(&[3, 2])],
         in_rack: [0, 4][dice.bias(&[1, 1])],
@@ -55,7 +55,7 @@ pub(super) fn roll(
         (NEARLY_ALWAYS, odds.drained),
         (odds.unlabelled, NEARLY_ALWAYS),
     ][dice.bias(&[4, 4, 1, 1])];
-    let manager_odds = ClusterOdds {
+    let manager_odds = ClusterWeights {
         unlabelled,
         drained,
         ..odds
@@ -73,10 +73,10 @@ pub(super) fn roll(
     slots
 }
 
-fn machine(dice: &mut CaseDice<'_>, odds: ClusterOdds, is_manager: bool) -> DrawnMachine {
+fn machine(dice: &mut CaseDice<'_>, odds: ClusterWeights, is_manager: bool) -> GeneratedMachine {
     let zone = |number: usize| if number <= odds.zone_count { 3 } else { 0 };
     let (other, in_rack) = (odds.other_size, odds.in_rack);
-    DrawnMachine {
+    GeneratedMachine {
         is_manager,
         labels: [
             dice.one_of(&[
@@ -102,7 +102,7 @@ fn machine(dice: &mut CaseDice<'_>, odds: ClusterOdds, is_manager: bool) -> Draw
 }
 
 /// Returns the cluster of these machines, which are named `manager1`, `worker1` and so on.
-pub(super) fn cluster(slots: &[Option<DrawnMachine>]) -> ClusterBuilder {
+pub(super) fn cluster(slots: &[Option<GeneratedMachine>]) -> ClusterBuilder {
     let of_role = |is_manager| {
         let machines = slots.iter().flatten();
         machines
@@ -115,7 +115,7 @@ pub(super) fn cluster(slots: &[Option<DrawnMachine>]) -> ClusterBuilder {
     workers.fold(cluster, ClusterBuilder::worker)
 }
 
-impl DrawnMachine {
+impl GeneratedMachine {
     fn named(&self, name: &str) -> NodeBuilder {
         let mut node = node(name).cpus(self.cpus).memory_mib(self.memory_gib << 10);
         for (key, value) in LABEL_KEYS.into_iter().zip(self.labels) {

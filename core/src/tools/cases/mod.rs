@@ -18,10 +18,10 @@ pub use case::PlacementCase;
 pub use operation::DrawnOperation;
 pub use service::ServiceFeature;
 
-use self::cluster::DrawnMachine;
+use self::cluster::GeneratedMachine;
 use self::dice::CaseDice;
 use self::operation::{OperationTargets, SlotOperation};
-use self::service::DrawnService;
+use self::service::GeneratedService;
 use crate::base::collections::StableSort as _;
 use crate::run::scenario::{NodeSetup, is_zone_name};
 use crate::tools::lab::{DeployMode, Lab, ServiceBuilder};
@@ -52,8 +52,8 @@ pub struct PlacementCases {
 /// What the rows of a case stand for, before its parts have names.
 struct CaseSlots<'k> {
     seed: usize,
-    machines: Vec<Option<DrawnMachine>>,
-    services: Vec<Option<DrawnService<'k>>>,
+    machines: Vec<Option<GeneratedMachine>>,
+    services: Vec<Option<GeneratedService<'k>>>,
     operations: Vec<Option<SlotOperation>>,
 }
 
@@ -143,7 +143,10 @@ impl PlacementCases {
     #[doc(hidden)]
     pub fn case(&self, numbers: &[Vec<usize>]) -> Result<PlacementCase, String> {
         let slots = self.roll(&mut CaseDice::replaying(numbers))?;
-        let has_own_chance = self.own_lab.as_ref().is_some_and(|it| it.fixes_chance());
+        let has_own_chance = self
+            .own_lab
+            .as_ref()
+            .is_some_and(|it| it.fixes_seed_or_ties());
         let mut case = PlacementCase {
             cluster: cluster::cluster(&slots.machines),
             services: Vec::new(),

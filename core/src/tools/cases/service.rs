@@ -50,7 +50,7 @@ impl ServiceFeature {
 }
 
 /// A service, with the settings that depend on the cluster still relative to its anchor.
-pub(super) struct DrawnService<'k> {
+pub(super) struct GeneratedService<'k> {
     /// The settings that are the same on every cluster.
     fixed: ServiceBuilder,
     anchor_slot: usize,
@@ -100,7 +100,7 @@ pub(super) fn roll<'k, T>(
     features: &[ServiceFeature],
     keys: &'k [String],
     machines: &[Option<T>],
-) -> DrawnService<'k> {
+) -> GeneratedService<'k> {
     use AnchorRelation::{NotOther, Same, Unmatched};
     use ServiceFeature::{Constraints, Reservations};
 
@@ -125,7 +125,7 @@ pub(super) fn roll<'k, T>(
         let quarters = [(0, absent), (2, 9), (1, 9), (3, 6), (4, 3), (8, 1)];
         dice.one_of(Reservations, &quarters)
     });
-    DrawnService {
+    GeneratedService {
         fixed: with_policies(placed(&mut dice, keys, replicas), &mut dice),
         anchor_slot,
         constraints,
@@ -189,7 +189,7 @@ fn with_policies(service: ServiceBuilder, dice: &mut FeatureDice<'_, '_>) -> Ser
     }
 }
 
-impl DrawnService<'_> {
+impl GeneratedService<'_> {
     /// Returns the service for these machines. Its anchor is an active node, if there is one.
     pub(super) fn fitted(&self, name: String, machines: &[Option<NodeSetup>]) -> ServiceBuilder {
         let mut service = ServiceBuilder {

@@ -98,14 +98,14 @@ struct Sequence {
 
 /// The first differing events of one task, node or other object: at most one from each run.
 #[derive(Debug)]
-struct Apart {
+struct ObjectDivergence {
     subject: EventSubject,
     facts: Both<Option<AlignedEvent>>,
 }
 
 /// The differences at the earliest moment that has any.
 #[derive(Debug, Default)]
-struct First(Vec<Apart>);
+struct FirstDivergences(Vec<ObjectDivergence>);
 
 /// Compares the events of two runs as they arrive.
 #[derive(Debug, Default)]
@@ -115,9 +115,9 @@ pub(super) struct Alignment {
     is_full: bool,
     seen: Both<Seen>,
     /// The earliest events that both runs have, but at different times.
-    shifted: First,
-    parted: First,
-    decided: First,
+    shifted: FirstDivergences,
+    parted: FirstDivergences,
+    decided: FirstDivergences,
 }
 
 /// The differences that were found.
@@ -179,7 +179,7 @@ impl Alignment {
             WhichRun::A => (fact, other),
             WhichRun::B => (other, fact),
         };
-        let apart = |subject| Apart {
+        let apart = |subject| ObjectDivergence {
             subject,
             facts: Both {
                 a: Some(a),
@@ -234,7 +234,7 @@ impl Alignment {
             };
             let is_done = matches!(subject, EventSubject::Done(..));
             let facts = Both { a, b };
-            let apart = Apart { subject, facts };
+            let apart = ObjectDivergence { subject, facts };
             if is_done {
                 done.push(apart);
             } else if is_decision {
@@ -246,7 +246,7 @@ impl Alignment {
         self.found(done)
     }
 
-    fn found(mut self, mut done: Vec<Apart>) -> FoundDifferences {
+    fn found(mut self, mut done: Vec<ObjectDivergence>) -> FoundDifferences {
         let placement = self.decided.placed();
         let first = self.parted.at().min(self.decided.at());
         // If the runs first differ in a placement, list it among the differing events as well as explaining it.
@@ -271,7 +271,7 @@ impl Alignment {
             of.b |= apart.facts.b.is_some();
             true
         });
-        done.order_by_key(Apart::at);
+        done.order_by_key(ObjectDivergence::at);
         // If both runs have a command or fault but at different times, its effects shift too, so report no shifted
         // events.
         let is_delayed = by_then.values().any(|of| of.a && of.b);
@@ -326,16 +326,16 @@ impl EventSubject {
     }
 }
 
-impl Apart {
+impl ObjectDivergence {
     fn at(&self) -> Option<u64> {
         let Both { a, b } = self.facts.as_ref().map(|fact| fact.as_ref().map(moment));
         a.into_iter().chain(b).min()
     }
 }
 
-impl First {
+impl FirstDivergences {
     /// Adds a difference, unless an earlier one is known. Later ones are dropped.
-    fn add(&mut self, apart: Apart) {
+    fn add(&mut self, apart: ObjectDivergence) {
         if self.0.is_empty() || apart.at() < self.at_any() {
             self.0 = vec![apart];
         } else if apart.at() == self.at_any() {
@@ -344,7 +344,7 @@ impl First {
     }
 
     fn at_any(&self) -> Option<u64> {
-        self.0.first().and_then(Apart::at)
+        self.0.first().and_then(ObjectDivergence::at)
     }
 
     /// Returns the time of the differences in milliseconds, or `u64::MAX` if there are none.
@@ -354,7 +354,7 @@ impl First {
 
     /// Returns the differences without the events that come after the earliest moment. Later elections and placements
     /// are kept, because they are the other run's result of the same decision.
-    fn at_once(self) -> Vec<Apart> {
+    fn at_once(self) -> Vec<ObjectDivergence> {
         let first = self.at_any();
         let mut aparts = self.0;
         for apart in &mut aparts {
@@ -373,7 +373,7 @@ impl First {
 
     /// Returns the first task that was placed differently. Later differences in placement may be mere consequences.
     fn placed(&self) -> Option<DivergedTask> {
-        let number = |apart: &&Apart| apart.facts.a.as_ref().map(|fact| fact.number);
+        let number = |apart: &&ObjectDivergence| apart.facts.a.as_ref().map(|fact| fact.number);
         let first = self.0.iter().min_by_key(number)?;
         let decision = |fact: &Option<AlignedEvent>| {
             let fact = fact.as_ref()?;
@@ -393,7 +393,7 @@ fn moment(fact: &AlignedEvent) -> u64 {
 }
 
 /// Converts differing events into timeline lines for each run, ordered by time.
-fn lines(mut aparts: Vec<Apart>) -> Parting {
+fn lines(mut aparts: Vec<ObjectDivergence>) -> Parting {
     aparts.order_by(|a, b| match (a.subject.task(), b.subject.task()) {
         (Some(a), Some(b)) => natural(a, b),
         _ => a.subject.cmp(&b.subject),

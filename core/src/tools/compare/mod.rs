@@ -179,7 +179,7 @@ impl<'s> Comparing<'s> {
         run.end = run.simulation.run_events(EVENTS_PER_TURN);
         for record in run.simulation.take_records() {
             run.watch.see(&record);
-            let pieces = run.timeline_builder.see_alone(&record);
+            let pieces = run.timeline_builder.add_unmerged(&record);
             self.alignment
                 .see(side, &run.scenario.mask.record(&record), pieces);
         }

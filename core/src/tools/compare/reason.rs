@@ -170,8 +170,8 @@ fn failure(why: &Explanation, name: &str) -> Option<Message> {
 /// Returns why the scheduler prefers `own` to `other`: fewer failures, fewer tasks, or a tie-break. Returns `None` if
 /// `other` has the better counts.
 fn better(own: &Ranked, other: &Ranked, tie: TieMessage) -> Option<Message> {
-    type Fewer = fn(u64, &str, u64) -> Message;
-    let compared: [(u32, u32, Fewer); 3] = [
+    type FewerTasksMessage = fn(u64, &str, u64) -> Message;
+    let compared: [(u32, u32, FewerTasksMessage); 3] = [
         (own.failures, other.failures, message::fewer_failures),
         (
             own.service_tasks,

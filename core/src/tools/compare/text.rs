@@ -39,7 +39,7 @@ pub fn render(comparison: &Comparison, names: Both<&str>) -> String {
         write_common(&mut text, comparison);
         return text;
     }
-    let has_parted = write_parting(&mut text, comparison);
+    let has_parted = write_divergence(&mut text, comparison);
     let parts = comparison.outcomes.differing_parts();
     let heading = match (parts.is_empty(), has_parted) {
         (true, _) => "No result differs.",
@@ -97,7 +97,7 @@ fn write_rest(text: &mut String, count: usize, told: usize) {
 }
 
 /// Writes where the two runs diverge. Returns false if they do not.
-fn write_parting(text: &mut String, comparison: &Comparison) -> bool {
+fn write_divergence(text: &mut String, comparison: &Comparison) -> bool {
     let Comparison {
         done,
         shifted,

@@ -7,7 +7,7 @@ use super::words::{plural, quotes, say, term, thing};
 use crate::base::collections::StableSort as _;
 use crate::base::ids::{NodeId, ServiceId};
 use crate::base::time::SimTime;
-use crate::run::scenario::{Scenario, ThingKind};
+use crate::run::scenario::{LessonObjectKind, Scenario};
 use crate::run::simulation::Simulation;
 use crate::state::context::{Context, RaftStep, RecordKind};
 use crate::state::engine::is_predefined_network;
@@ -41,7 +41,7 @@ struct TaskWave {
     nodes: Vec<String>,
 }
 
-struct Chronicle<'r> {
+struct EventSummaryWriter<'r> {
     context: &'r Context,
     language: &'r str,
     told: Vec<(SimTime, String)>,
@@ -60,7 +60,7 @@ pub(super) fn of(
     now: SimTime,
     language: &str,
 ) -> Vec<AccountEntry> {
-    let mut chronicle = Chronicle {
+    let mut chronicle = EventSummaryWriter {
         context: &run.swarm().kernel,
         language,
         told: Vec::new(),
@@ -90,11 +90,11 @@ pub(super) fn of(
         if let RecordKind::Change(Change::Task(Delta::Updated { old, new })) = &record.what {
             chronicle.note_task(record.at, old, new);
         } else if let Some(text) = chronicle.sentence(&record.what) {
-            chronicle.tell_waves();
+            chronicle.flush_task_changes();
             chronicle.told.push((record.at, text));
         }
     }
-    chronicle.tell_waves();
+    chronicle.flush_task_changes();
     let mut told = chronicle.told;
     told.dedup_by(|one, other| one.1 == other.1);
     if told.is_empty() {
@@ -139,7 +139,7 @@ pub(super) fn of(
     told.into_iter().map(entry).collect()
 }
 
-impl Chronicle<'_> {
+impl EventSummaryWriter<'_> {
     fn hostname(&self, node: NodeId) -> Option<&str> {
         let removed = || {
             self.removed_nodes
@@ -183,7 +183,7 @@ impl Chronicle<'_> {
 
     /// Writes the collected task changes as one sentence per service, because starts and stops alternate during an
     /// update or a restart loop.
-    fn tell_waves(&mut self) {
+    fn flush_task_changes(&mut self) {
         let (language, mut waves) = (self.language, std::mem::take(&mut self.waves));
         while let Some(&TaskWave { at, service, .. }) = waves.first() {
             let parts = waves
@@ -245,15 +245,17 @@ impl Chronicle<'_> {
                 Change::Service(Delta::Updated { old, new }) => self.of_service(old, new),
                 Change::Node(it) => self.of_node(it),
                 Change::Cluster(Delta::Updated { old, new }) => self.of_swarm(old, new),
-                Change::Service(it) => self.of_life(ThingKind::Service, it.object().name(), it),
+                Change::Service(it) => {
+                    self.of_life(LessonObjectKind::Service, it.object().name(), it)
+                }
                 Change::Network(it) if !is_predefined_network(it.object().name()) => {
-                    self.of_life(ThingKind::Network, it.object().name(), it)
+                    self.of_life(LessonObjectKind::Network, it.object().name(), it)
                 }
                 Change::Secret(it) => {
-                    self.of_life(ThingKind::Secret, &it.object().annotations.name, it)
+                    self.of_life(LessonObjectKind::Secret, &it.object().annotations.name, it)
                 }
                 Change::Config(it) => {
-                    self.of_life(ThingKind::Config, &it.object().annotations.name, it)
+                    self.of_life(LessonObjectKind::Config, &it.object().annotations.name, it)
                 }
                 _ => None,
             },
@@ -274,7 +276,7 @@ impl Chronicle<'_> {
         }
     }
 
-    fn of_life<T>(&self, kind: ThingKind, name: &str, delta: &Delta<T>) -> Option<String> {
+    fn of_life<T>(&self, kind: LessonObjectKind, name: &str, delta: &Delta<T>) -> Option<String> {
         let it = thing(kind, name, self.language);
         match delta {
             Delta::Created(_) => Some(say!(self.language, "The {it} is created.", "{it} 생성.")),
@@ -285,7 +287,7 @@ impl Chronicle<'_> {
 
     fn of_changes(
         &self,
-        kind: ThingKind,
+        kind: LessonObjectKind,
         name: &str,
         [old, new]: &[Properties; 2],
     ) -> Option<String> {
@@ -341,7 +343,7 @@ impl Chronicle<'_> {
         let specs = [old, new].map(|it| properties::of_service(self.context, &it.spec));
         update_event
             .into_iter()
-            .chain(self.of_changes(ThingKind::Service, name, &specs))
+            .chain(self.of_changes(LessonObjectKind::Service, name, &specs))
             .reduce(|one, other| format!("{one} {other}"))
     }
 
@@ -356,7 +358,7 @@ impl Chronicle<'_> {
                     "`{name}` 노드가 {role} 역할로 참여합니다."
                 ));
             }
-            Delta::Deleted(_) => return self.of_life(ThingKind::Node, name, delta),
+            Delta::Deleted(_) => return self.of_life(LessonObjectKind::Node, name, delta),
             Delta::Updated { old, .. } => old,
         };
         match [old, new].map(|it| it.status.state == NodeState::Down) {
@@ -371,7 +373,7 @@ impl Chronicle<'_> {
                 "`{name}` 노드가 다시 연결됩니다."
             )),
             _ => self.of_changes(
-                ThingKind::Node,
+                LessonObjectKind::Node,
                 name,
                 &[old, new].map(|it| properties::of_node(it)),
             ),
@@ -387,7 +389,7 @@ impl Chronicle<'_> {
             (true, false) => "manager",
             _ => {
                 return self.of_changes(
-                    ThingKind::Swarm,
+                    LessonObjectKind::Swarm,
                     "",
                     &[old, new].map(properties::of_swarm),
                 );

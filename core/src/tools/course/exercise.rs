@@ -1,7 +1,7 @@
 //! Starts a lesson and evaluates a learner's session in it.
 
-use super::inventory::{Breach, LessonInventory};
-use super::judge::{Judge, LearnerWork, Rules};
+use super::inventory::{ForbiddenChange, LessonInventory};
+use super::judge::{LearnerWork, LessonGrader, Rules};
 use super::{AccountEntry, Error, Goal, GoalState, account, type_lines};
 use crate::run::console::Console;
 use crate::run::scenario::{Action, Claim, FIRST_REVISION, Lesson, ParsedScenario, SharedScenario};
@@ -135,7 +135,7 @@ impl Exercise {
                 || is_late && !console.simulation().holds(&Claim::Quorum(true))
                 || self.scenario.is_closed()
                     && !is_planned
-                    && breaches.iter().any(Breach::is_destructive)
+                    && breaches.iter().any(ForbiddenChange::is_destructive)
         });
         if !is_harmed {
             return true;
@@ -157,8 +157,8 @@ impl Exercise {
             })
     }
 
-    pub(super) fn judge(&self, console: &Console) -> Judge<'_> {
+    pub(super) fn judge(&self, console: &Console) -> LessonGrader<'_> {
         let budget = console.simulation().budget().for_lesson();
-        Judge::new(self, Rules::Current, budget)
+        LessonGrader::new(self, Rules::Current, budget)
     }
 }

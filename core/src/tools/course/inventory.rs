@@ -5,7 +5,7 @@
 
 use super::properties::{self, Properties, PropertyChange, ROLLOUT, changes, fields};
 use super::words::{quotes, say, term, thing};
-use crate::run::scenario::{EXISTS, Freedom, Scenario, ThingKind};
+use crate::run::scenario::{AllowedChange, EXISTS, LessonObjectKind, Scenario};
 use crate::run::simulation::Simulation;
 use crate::shell::{WORKING_DIRECTORY, absolute, file_text};
 use crate::state::api::mountpoint;
@@ -29,11 +29,11 @@ const COPIED_LENGTH_MIN: usize = 5;
 
 /// The objects of a cluster at one moment, with their properties.
 #[derive(Clone, Debug, Default)]
-pub(super) struct LessonInventory(Vec<Thing>);
+pub(super) struct LessonInventory(Vec<InventoryObject>);
 
 #[derive(Clone, Debug)]
-struct Thing {
-    kind: ThingKind,
+struct InventoryObject {
+    kind: LessonObjectKind,
     name: String,
     /// Distinguishes a swarm or a volume from others of the same name. Empty for other kinds, so a service that is
     /// recreated with the same spec counts as unchanged.
@@ -41,7 +41,7 @@ struct Thing {
     properties: Properties,
 }
 
-impl Thing {
+impl InventoryObject {
     fn values(&self, property: &'static str) -> impl Iterator<Item = &str> {
         let own = self.properties.iter().filter(move |it| it.0 == property);
         own.flat_map(|it| &it.1).map(String::as_str)
@@ -50,14 +50,14 @@ impl Thing {
 
 /// A change that the lesson does not allow.
 #[derive(Clone, Debug)]
-pub(super) struct Breach {
-    kind: ThingKind,
+pub(super) struct ForbiddenChange {
+    kind: LessonObjectKind,
     name: String,
-    how: BreachKind,
+    how: ForbiddenChangeKind,
 }
 
 #[derive(Clone, Debug)]
-enum BreachKind {
+enum ForbiddenChangeKind {
     Gone,
     Added,
     Changed(PropertyChange),
@@ -74,7 +74,7 @@ impl LessonInventory {
         if !members.is_empty() && !context.raft.is_empty() {
             let cluster = store.cluster();
             inventory.add(
-                ThingKind::Swarm,
+                LessonObjectKind::Swarm,
                 "",
                 cluster.generation.to_string(),
                 properties::of_swarm(cluster),
@@ -83,11 +83,11 @@ impl LessonInventory {
         let mut add =
             |kind, name: &str, properties| inventory.add(kind, name, String::new(), properties);
         for (name, node) in members {
-            add(ThingKind::Node, name, properties::of_node(node));
+            add(LessonObjectKind::Node, name, properties::of_node(node));
         }
         for it in store.services() {
             add(
-                ThingKind::Service,
+                LessonObjectKind::Service,
                 it.name(),
                 properties::of_service(context, &it.spec),
             );
@@ -104,7 +104,7 @@ impl LessonInventory {
                 .keys()
                 .chain((host.network_mode == "host").then_some(&host.network_mode));
             add(
-                ThingKind::Container,
+                LessonObjectKind::Container,
                 &it.name,
                 vec![
                     ("image", vec![familiar(&it.task.spec.container.image)]),
@@ -114,22 +114,30 @@ impl LessonInventory {
         }
         for it in store.networks() {
             add(
-                ThingKind::Network,
+                LessonObjectKind::Network,
                 it.name(),
                 vec![("settings", fields(&it.spec))],
             );
         }
         let content = |data: &[u8]| vec![(CONTENT, vec![file_text(data)])];
         for it in store.secrets() {
-            add(ThingKind::Secret, &it.annotations.name, content(&it.data));
+            add(
+                LessonObjectKind::Secret,
+                &it.annotations.name,
+                content(&it.data),
+            );
         }
         for it in store.configs() {
-            add(ThingKind::Config, &it.annotations.name, content(&it.data));
+            add(
+                LessonObjectKind::Config,
+                &it.annotations.name,
+                content(&it.data),
+            );
         }
         let files = context.client.files_at(scenario.first_manager());
         for name in scenario.files.keys() {
             if let Some(text) = files.read(&absolute(WORKING_DIRECTORY, name)) {
-                add(ThingKind::File, name, content(text.as_bytes()));
+                add(LessonObjectKind::File, name, content(text.as_bytes()));
             }
         }
         inventory.add_volumes(context);
@@ -147,7 +155,7 @@ impl LessonInventory {
                     .collect::<Vec<_>>();
                 if !files.is_empty() {
                     self.add(
-                        ThingKind::Volume,
+                        LessonObjectKind::Volume,
                         name,
                         format!("{host} {}", volume.created_at),
                         vec![(CONTENT, files)],
@@ -157,8 +165,14 @@ impl LessonInventory {
         }
     }
 
-    fn add(&mut self, kind: ThingKind, name: &str, identity: String, properties: Properties) {
-        self.0.push(Thing {
+    fn add(
+        &mut self,
+        kind: LessonObjectKind,
+        name: &str,
+        identity: String,
+        properties: Properties,
+    ) {
+        self.0.push(InventoryObject {
             kind,
             name: name.to_owned(),
             identity,
@@ -166,7 +180,7 @@ impl LessonInventory {
         });
     }
 
-    fn find(&self, like: &Thing) -> Option<&Thing> {
+    fn find(&self, like: &InventoryObject) -> Option<&InventoryObject> {
         self.0
             .iter()
             .find(|it| (it.kind, &it.name, &it.identity) == (like.kind, &like.name, &like.identity))
@@ -176,7 +190,7 @@ impl LessonInventory {
         let found = self
             .0
             .iter()
-            .find(|it| it.kind == ThingKind::Service && it.name == name);
+            .find(|it| it.kind == LessonObjectKind::Service && it.name == name);
         found.map(|it| &it.properties)
     }
 
@@ -186,16 +200,16 @@ impl LessonInventory {
     }
 
     /// Returns the changes from this inventory to `later` that are neither harmless nor allowed by `free`.
-    pub(super) fn breaches(&self, later: &Self, free: &[Freedom]) -> Vec<Breach> {
-        let is_free = |of: &Thing, property: &str, value: &str| {
+    pub(super) fn breaches(&self, later: &Self, free: &[AllowedChange]) -> Vec<ForbiddenChange> {
+        let is_free = |of: &InventoryObject, property: &str, value: &str| {
             property == ROLLOUT
                 || free
                     .iter()
                     .any(|it| it.covers(of.kind, &of.name, property, value))
         };
         let mut all = Vec::new();
-        let mut add = |of: &Thing, how| {
-            all.push(Breach {
+        let mut add = |of: &InventoryObject, how| {
+            all.push(ForbiddenChange {
                 kind: of.kind,
                 name: of.name.clone(),
                 how,
@@ -206,8 +220,8 @@ impl LessonInventory {
             .iter()
             .filter(|it| later.find(it).is_none() && !is_free(it, EXISTS, ""))
         {
-            add(old, BreachKind::Gone);
-            if old.kind == ThingKind::Swarm {
+            add(old, ForbiddenChangeKind::Gone);
+            if old.kind == LessonObjectKind::Swarm {
                 // All other objects were lost with the swarm, so do not list them.
                 return all;
             }
@@ -230,7 +244,7 @@ impl LessonInventory {
                 }
                 None => {
                     if self.is_affected_by(new, later) {
-                        add(new, BreachKind::Added);
+                        add(new, ForbiddenChangeKind::Added);
                     }
                     continue;
                 }
@@ -246,7 +260,7 @@ impl LessonInventory {
                 }
                 let may_grow = matches!(property, "labels" | CONTENT);
                 if !change.lost.is_empty() || !change.gained.is_empty() && !may_grow {
-                    add(new, BreachKind::Changed(change));
+                    add(new, ForbiddenChangeKind::Changed(change));
                 }
             }
         }
@@ -255,7 +269,7 @@ impl LessonInventory {
 
     /// Returns whether a service's new environment variable is harmless. It must not configure the image or the loader,
     /// reuse the name of a variable, or copy a value that the lesson keeps elsewhere, such as a password.
-    fn is_harmless_variable(&self, service: &Thing, entry: &str) -> bool {
+    fn is_harmless_variable(&self, service: &InventoryObject, entry: &str) -> bool {
         let (name, value) = entry.split_once('=').unwrap_or((entry, ""));
         let family = name.split('_').next();
         let images = service.values("image").filter_map(WellKnownImage::of);
@@ -279,8 +293,8 @@ impl LessonInventory {
     }
 
     /// Returns whether a new object could interfere with the lesson's objects or replace one of them.
-    fn is_affected_by(&self, new: &Thing, later: &Self) -> bool {
-        new.kind == ThingKind::Node
+    fn is_affected_by(&self, new: &InventoryObject, later: &Self) -> bool {
+        new.kind == LessonObjectKind::Node
             || new
                 .properties
                 .iter()
@@ -289,7 +303,7 @@ impl LessonInventory {
                         values.iter().any(|it| WellKnownImage::of(it).is_none())
                             || self.0.iter().any(|it| {
                                 it.properties.contains(own)
-                                    && (new.kind == ThingKind::Container
+                                    && (new.kind == LessonObjectKind::Container
                                         || later.find(it).is_none())
                             })
                     }
@@ -298,40 +312,43 @@ impl LessonInventory {
     }
 }
 
-impl Breach {
+impl ForbiddenChange {
     /// Returns whether the swarm itself or a volume with data is gone. A learner cannot recreate either.
     pub(super) const fn is_destructive(&self) -> bool {
         matches!(
             (self.kind, &self.how),
-            (ThingKind::Swarm | ThingKind::Volume, BreachKind::Gone)
+            (
+                LessonObjectKind::Swarm | LessonObjectKind::Volume,
+                ForbiddenChangeKind::Gone
+            )
         )
     }
 
     pub(super) fn text(&self, language: &str) -> String {
         let it = thing(self.kind, &self.name, language);
         let change = match (&self.how, self.kind) {
-            (BreachKind::Gone, ThingKind::Swarm) => {
+            (ForbiddenChangeKind::Gone, LessonObjectKind::Swarm) => {
                 return say!(
                     language,
                     "The swarm that you began with is gone. A new one has none of its nodes, services or secrets.",
                     "처음의 스웜이 없어졌습니다. 새 스웜에는 원래의 노드, 서비스, 시크릿이 없습니다."
                 );
             }
-            (BreachKind::Gone, ThingKind::Node) => {
+            (ForbiddenChangeKind::Gone, LessonObjectKind::Node) => {
                 return say!(
                     language,
                     "The {it} is no longer in the swarm.",
                     "{it}가 스웜에서 빠졌습니다."
                 );
             }
-            (BreachKind::Gone, _) => {
+            (ForbiddenChangeKind::Gone, _) => {
                 return say!(
                     language,
                     "The {it} that you began with is gone.",
                     "처음에 있던 것이 없어졌습니다: {it}."
                 );
             }
-            (BreachKind::Added, ThingKind::Service) => {
+            (ForbiddenChangeKind::Added, LessonObjectKind::Service) => {
                 let name = &self.name;
                 return say!(
                     language,
@@ -339,14 +356,14 @@ impl Breach {
                     "{it}는 과제에서 요구하지 않았습니다. `docker service rm {name}` 명령으로 삭제할 수 있습니다."
                 );
             }
-            (BreachKind::Added, _) => {
+            (ForbiddenChangeKind::Added, _) => {
                 return say!(
                     language,
                     "The exercise does not ask for the {it}.",
                     "{it}는 과제에서 요구하지 않았습니다."
                 );
             }
-            (BreachKind::Changed(change), _) => change,
+            (ForbiddenChangeKind::Changed(change), _) => change,
         };
         let what = term(change.property, language);
         let [lost, gained] = [&change.lost, &change.gained].map(|it| quotes(it, language));

@@ -74,19 +74,19 @@ pub(super) fn is_of(lesson: &Scenario, step: &Step) -> bool {
 }
 
 /// One of the runs in which a learner's work has to reach the goals.
-struct Hearing {
+struct GradingRun {
     steps: Vec<Step>,
     /// How this run differs from the run that the learner has seen.
-    difference: Option<HearingDifference>,
+    difference: Option<GradingRunDifference>,
 }
 
-enum HearingDifference {
+enum GradingRunDifference {
     WithoutFault(&'static Verb),
     WithoutEarlyLines,
     Strikes(String),
 }
 
-impl HearingDifference {
+impl GradingRunDifference {
     /// Returns the sentence that introduces this run in the feedback on a missed goal.
     fn text(&self, language: &str) -> String {
         match self {
@@ -114,7 +114,7 @@ impl HearingDifference {
 type RunKey = (Vec<Step>, SimTime, u64, TieRule);
 
 /// Evaluates the work of learners in one lesson.
-pub(super) struct Judge<'e> {
+pub(super) struct LessonGrader<'e> {
     exercise: &'e Exercise,
     rules: Rules,
     budget: Budget,
@@ -123,7 +123,7 @@ pub(super) struct Judge<'e> {
     known: Vec<(RunKey, bool)>,
 }
 
-impl<'e> Judge<'e> {
+impl<'e> LessonGrader<'e> {
     pub(super) fn new(exercise: &'e Exercise, rules: Rules, budget: Budget) -> Self {
         Self {
             exercise,
@@ -135,20 +135,20 @@ impl<'e> Judge<'e> {
 
     /// Returns the state of each goal, or the reason why the work cannot run.
     pub(super) fn goals(&self, work: &LearnerWork, language: &str) -> Result<Vec<Goal>, String> {
-        self.goals_seeing(work, language, &mut |_| {})
+        self.goals_with_observer(work, language, &mut |_| {})
     }
 
     /// Like [`Self::goals`], and calls `see` with each finished run.
-    pub(super) fn goals_seeing(
+    pub(super) fn goals_with_observer(
         &self,
         work: &LearnerWork,
         language: &str,
         see: &mut dyn FnMut(&Simulation),
     ) -> Result<Vec<Goal>, String> {
         let mut goals: Vec<Goal> = Vec::new();
-        for hearing in self.hearings(work) {
-            for mut goal in self.hear(hearing.steps, work, language, see)? {
-                if let Some(difference) = &hearing.difference {
+        for grading_run in self.grading_runs(work) {
+            for mut goal in self.hear(grading_run.steps, work, language, see)? {
+                if let Some(difference) = &grading_run.difference {
                     for text in goal
                         .differences
                         .first_mut()
@@ -194,7 +194,7 @@ impl<'e> Judge<'e> {
         is_traced: bool,
     ) -> Result<PlayedLesson, String> {
         self.play(
-            self.hearings(work).swap_remove(0).steps,
+            self.grading_runs(work).swap_remove(0).steps,
             work,
             is_traced,
             &mut |_| {},
@@ -247,17 +247,20 @@ impl<'e> Judge<'e> {
     /// Returns whether every goal is reached. Reuses cached results, and stops at the first run that misses a goal.
     pub(super) fn is_solved(&mut self, work: &LearnerWork) -> bool {
         // Try the runs in reverse order. The first, which the learner has seen, is the least likely to be cached.
-        self.hearings(work).into_iter().rev().all(|hearing| {
-            let key = (hearing.steps, self.end(work), work.seed, work.ties);
-            if let Some((_, is_solved)) = self.known.iter().find(|(known, _)| *known == key) {
-                return *is_solved;
-            }
-            let goals = self.hear(key.0.clone(), work, "en", &mut |_| {});
-            let is_solved =
-                goals.is_ok_and(|it| it.iter().all(|it| it.state == GoalState::Reached));
-            self.known.push((key, is_solved));
-            is_solved
-        })
+        self.grading_runs(work)
+            .into_iter()
+            .rev()
+            .all(|grading_run| {
+                let key = (grading_run.steps, self.end(work), work.seed, work.ties);
+                if let Some((_, is_solved)) = self.known.iter().find(|(known, _)| *known == key) {
+                    return *is_solved;
+                }
+                let goals = self.hear(key.0.clone(), work, "en", &mut |_| {});
+                let is_solved =
+                    goals.is_ok_and(|it| it.iter().all(|it| it.state == GoalState::Reached));
+                self.known.push((key, is_solved));
+                is_solved
+            })
     }
 
     fn begins(&self) -> SimTime {
@@ -272,36 +275,36 @@ impl<'e> Judge<'e> {
     }
 
     /// The runs in which the goals have to be reached. The first is the one that the learner has seen.
-    fn hearings(&self, work: &LearnerWork) -> Vec<Hearing> {
+    fn grading_runs(&self, work: &LearnerWork) -> Vec<GradingRun> {
         let scenario = self.exercise.source();
         let teaching = &scenario.teaching;
         let begins = self.begins();
-        let hearing = |own: Vec<Step>, typed: &[Step], difference| {
+        let grading_run = |own: Vec<Step>, typed: &[Step], difference| {
             let mut steps = own;
             steps.extend_from_slice(typed);
             steps.order_by_key(|step| step.at);
-            Hearing { steps, difference }
+            GradingRun { steps, difference }
         };
         let mut counted = work.typed.clone();
         if self.rules == Rules::First {
             // Drop commands from before the start of the lesson, unless the seed was changed. In earlier releases, the
             // `seed` command restarted at 0s instead of at the start of the lesson.
             counted.retain(|step| step.at >= begins || work.seed != scenario.seed);
-            return vec![hearing(scenario.steps.clone(), &counted, None)];
+            return vec![grading_run(scenario.steps.clone(), &counted, None)];
         }
-        let mut hearings = vec![hearing(scenario.steps.clone(), &work.typed, None)];
+        let mut grading_runs = vec![grading_run(scenario.steps.clone(), &work.typed, None)];
         let mut difference = None;
         counted.retain(|step| {
             let why = match self.foreign_verb(&step.action) {
-                _ if step.at < begins => HearingDifference::WithoutEarlyLines,
-                Some(verb) => HearingDifference::WithoutFault(verb),
+                _ if step.at < begins => GradingRunDifference::WithoutEarlyLines,
+                Some(verb) => GradingRunDifference::WithoutFault(verb),
                 None => return true,
             };
             difference.get_or_insert(why);
             false
         });
         if difference.is_some() {
-            hearings.push(hearing(scenario.steps.clone(), &counted, difference));
+            grading_runs.push(grading_run(scenario.steps.clone(), &counted, difference));
         }
         if let Some(struck) = teaching.struck(&scenario.steps, begins) {
             for other in teaching.any_of.iter().filter(|it| *it != struck) {
@@ -309,11 +312,11 @@ impl<'e> Judge<'e> {
                 for step in own.iter_mut().filter(|step| step.at >= begins) {
                     step.action = step.action.with_node(struck, other);
                 }
-                let difference = HearingDifference::Strikes(other.clone());
-                hearings.push(hearing(own, &counted, Some(difference)));
+                let difference = GradingRunDifference::Strikes(other.clone());
+                grading_runs.push(grading_run(own, &counted, Some(difference)));
             }
         }
-        hearings
+        grading_runs
     }
 
     /// Returns the console command of a simulator-only action, such as a crash, that does not count in this lesson.

@@ -2,7 +2,7 @@
 //!
 //! The answers are generated from the lesson's cluster, task, solution and typical mistake.
 
-use super::judge::{Judge, LearnerWork};
+use super::judge::{LearnerWork, LessonGrader};
 use super::{Exercise, LessonReport, commands, spoilers};
 use crate::base::time::{SimTime, format_duration};
 use crate::run::console::Console;
@@ -11,14 +11,14 @@ use crate::state::engine::split_name;
 use crate::state::registry::familiar;
 
 /// Commands that change nothing.
-const LOOKING: [&str; 4] = ["docker service ls", "docker ps", "docker info", "status"];
+const READ_ONLY_COMMANDS: [&str; 4] = ["docker service ls", "docker ps", "docker info", "status"];
 /// The subcommands of `docker service` that wait for their change unless they are detached.
 const WAITING: [&str; 4] = ["create", "update", "scale", "rollback"];
 /// The maximum number of nodes or tasks for which each kind of failure is generated.
 const TARGET_COUNT_MAX: usize = 8;
 
 /// A generated answer to a lesson.
-struct MadeAnswer {
+struct GeneratedAnswer {
     kind: AnswerKind,
     lines: Vec<String>,
 }
@@ -29,10 +29,10 @@ pub(super) fn wrong_verdicts(
     exercise: &Exercise,
     lesson: &Lesson,
     start: &Console,
-    mut judge: Judge<'_>,
+    mut judge: LessonGrader<'_>,
 ) -> LessonReport {
     let mut wrong: Vec<(AnswerKind, String)> = Vec::new();
-    for MadeAnswer { kind, lines } in answers(exercise, lesson, start, &judge) {
+    for GeneratedAnswer { kind, lines } in answers(exercise, lesson, start, &judge) {
         let mut console = start.clone();
         for line in &lines {
             console.type_line(line);
@@ -76,12 +76,12 @@ fn answers(
     exercise: &Exercise,
     lesson: &Lesson,
     start: &Console,
-    judge: &Judge<'_>,
-) -> Vec<MadeAnswer> {
+    judge: &LessonGrader<'_>,
+) -> Vec<GeneratedAnswer> {
     let scenario = &exercise.scenario;
     let (solution, mistake) = (commands(&lesson.solution), commands(&lesson.wrong));
     let mut answers = Vec::new();
-    let mut add = |kind, lines: Vec<String>| answers.push(MadeAnswer { kind, lines });
+    let mut add = |kind, lines: Vec<String>| answers.push(GeneratedAnswer { kind, lines });
     let before_mistake = |first: &[String]| [first, &mistake].concat();
     let at = |word: &str, moment: SimTime| format!("{word} {}", format_duration(moment.0));
 
@@ -156,7 +156,7 @@ fn answers(
         add(AnswerKind::Detach, lines);
     }
     if !solution.is_empty() {
-        let looking = || LOOKING.map(str::to_owned);
+        let looking = || READ_ONLY_COMMANDS.map(str::to_owned);
         let lines = solution.iter().cloned();
         let lines = lines.flat_map(|line| looking().into_iter().chain([line]));
         add(AnswerKind::Looking, lines.chain(looking()).collect());
@@ -178,7 +178,7 @@ fn answers(
 
 /// Returns the console commands that inject a failure, each for up to `TARGET_COUNT_MAX` nodes or tasks. Leaves out the
 /// commands that one of the lesson's solutions uses.
-fn faults(start: &Console, judge: &Judge<'_>) -> Vec<String> {
+fn faults(start: &Console, judge: &LessonGrader<'_>) -> Vec<String> {
     let mut lines = Vec::new();
     for verb in Verb::ALL {
         let targets = match verb.operand {

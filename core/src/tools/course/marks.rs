@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use super::judge::{Judge, LearnerWork, Rules, is_of};
+use super::judge::{LearnerWork, LessonGrader, Rules, is_of};
 use super::{Exercise, Goal, GoalState};
 use crate::base::time::SimTime;
 use crate::docker::cli::Failure;
@@ -118,7 +118,7 @@ impl MarkedSession {
         let mut first = None;
         // Grading can take several runs. Look only at the first, which is the one that the learner has seen.
         let mut see = |run: &Simulation| _ = first.get_or_insert_with(|| not_simulated(run));
-        let marked = mark_seeing(name, session, lessons, language, budget, &mut see);
+        let marked = mark_with_observer(name, session, lessons, language, budget, &mut see);
         Self {
             not_simulated: first.unwrap_or_default(),
             ..marked
@@ -160,10 +160,10 @@ pub fn mark_by_revision(
     language: &str,
     budget: Budget,
 ) -> Mark {
-    mark_seeing(name, session, lessons, language, budget, &mut |_| {}).mark
+    mark_with_observer(name, session, lessons, language, budget, &mut |_| {}).mark
 }
 
-fn mark_seeing(
+fn mark_with_observer(
     name: &str,
     session: &str,
     lessons: &[Exercise],
@@ -196,18 +196,19 @@ fn mark_seeing(
     let now = session.scenario.until.unwrap_or_default();
     let work = LearnerWork::of(&session.scenario, &lesson.scenario, now);
     let is_line = |step: &&Step| matches!(step.action, Action::Run { .. });
-    let mark = match Judge::new(lesson, rules, budget).goals_seeing(&work, language, see) {
-        Ok(goals) => Mark {
-            name: name.to_owned(),
-            lesson: Some(super::title(&lesson.scenario, language)),
-            lines: work.typed.iter().filter(is_line).count(),
-            goals,
-            error: None,
-            id: lesson.id().map(str::to_owned),
-            revision: Some(lesson.revision()),
-        },
-        Err(mistakes) => Mark::unmarked(name, format!("cannot be played: {mistakes}")),
-    };
+    let mark =
+        match LessonGrader::new(lesson, rules, budget).goals_with_observer(&work, language, see) {
+            Ok(goals) => Mark {
+                name: name.to_owned(),
+                lesson: Some(super::title(&lesson.scenario, language)),
+                lines: work.typed.iter().filter(is_line).count(),
+                goals,
+                error: None,
+                id: lesson.id().map(str::to_owned),
+                revision: Some(lesson.revision()),
+            },
+            Err(mistakes) => Mark::unmarked(name, format!("cannot be played: {mistakes}")),
+        };
     let help = session.scenario.teaching.help;
     MarkedSession {
         hints_used: help.map(|it| it.hint_count),

@@ -1,6 +1,6 @@
 //! Tests a lesson itself: its solutions have to reach the goals, and wrong answers must not.
 
-use super::judge::{Judge, Rules};
+use super::judge::{LessonGrader, Rules};
 use super::{Error, Exercise, LessonVerdict, commands, law, type_lines};
 use crate::base::collections::StableSort as _;
 use crate::run::console::Console;
@@ -97,7 +97,7 @@ impl Exercise {
     ) -> Result<LessonReport, Error> {
         let (start, judge) = (
             self.begin(budget)?,
-            Judge::new(self, rules, budget.for_lesson()),
+            LessonGrader::new(self, rules, budget.for_lesson()),
         );
         let mut report = law::wrong_verdicts(self, self.lesson()?, &start, judge);
         if !start.simulation().is_up(start.machine()) {

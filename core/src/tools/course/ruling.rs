@@ -3,7 +3,7 @@
 //! A lesson with `closed: true` has an extra goal after its expectations: everything else must stay unchanged. A lesson
 //! with `stacks` has another: deploying the stack files alone must reach all goals.
 
-use super::inventory::{Breach, LessonInventory};
+use super::inventory::{ForbiddenChange, LessonInventory};
 use super::words::{moment, quotes, say, term};
 use super::{Goal, GoalState, GoalView, diagnosis, difference};
 use crate::base::time::SimTime;
@@ -74,7 +74,7 @@ fn further_goal(index: usize, title: String, why: String, mut differences: Vec<S
 }
 
 impl PlayedLesson {
-    pub(super) fn breaches(&self, lesson: &ParsedScenario) -> Vec<Breach> {
+    pub(super) fn breaches(&self, lesson: &ParsedScenario) -> Vec<ForbiddenChange> {
         self.before.breaches(&self.after, &lesson.teaching.free)
     }
 

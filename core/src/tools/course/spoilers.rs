@@ -3,7 +3,7 @@
 use super::properties::own_command;
 use crate::node::agent::{Listening, health_command};
 use crate::run::console::Console;
-use crate::run::scenario::{AnswerKind, EXISTS, ParsedScenario, ThingKind};
+use crate::run::scenario::{AnswerKind, EXISTS, LessonObjectKind, ParsedScenario};
 use crate::shell::quoted;
 use crate::state::context::Context;
 use crate::state::engine::split_name;
@@ -36,11 +36,11 @@ pub(super) fn of(lesson: &ParsedScenario, solved: &Console) -> Vec<(AnswerKind, 
         }
     }
     if let Some(worker) = nodes.iter().rfind(|it| it.role == NodeRole::Worker)
-        && is_fixed(lesson, ThingKind::Node, worker.hostname(), EXISTS)
+        && is_fixed(lesson, LessonObjectKind::Node, worker.hostname(), EXISTS)
     {
         let name = worker.hostname();
         add(AnswerKind::SideEffect, name, "docker swarm leave");
-        if is_fixed(lesson, ThingKind::Node, name, "availability")
+        if is_fixed(lesson, LessonObjectKind::Node, name, "availability")
             && worker.spec.availability == Availability::Active
         {
             add(
@@ -50,7 +50,7 @@ pub(super) fn of(lesson: &ParsedScenario, solved: &Console) -> Vec<(AnswerKind, 
             );
         }
     }
-    if is_fixed(lesson, ThingKind::Swarm, "", EXISTS) {
+    if is_fixed(lesson, LessonObjectKind::Swarm, "", EXISTS) {
         add(
             AnswerKind::NewSwarm,
             manager,
@@ -101,7 +101,8 @@ fn of_service(
         AnswerKind::UnknownImage,
         &format!("--image {}:lastest", split_name(&image).0),
     );
-    if is_fixed(lesson, ThingKind::Service, name, "command") || own_command(context, spec).is_some()
+    if is_fixed(lesson, LessonObjectKind::Service, name, "command")
+        || own_command(context, spec).is_some()
     {
         update(AnswerKind::OtherCommand, "--entrypoint sleep --args 1d");
     }
@@ -126,7 +127,7 @@ fn of_service(
         .first()
         .map(|it| ("secrets", "--secret-rm", &it.source));
     for (property, option, value) in mount.into_iter().chain(secret) {
-        if is_fixed(lesson, ThingKind::Service, name, property) {
+        if is_fixed(lesson, LessonObjectKind::Service, name, property) {
             update(
                 AnswerKind::SideEffect,
                 &format!("{option} {}", quoted(value)),
@@ -136,7 +137,7 @@ fn of_service(
     all
 }
 
-fn is_fixed(lesson: &ParsedScenario, kind: ThingKind, name: &str, property: &str) -> bool {
+fn is_fixed(lesson: &ParsedScenario, kind: LessonObjectKind, name: &str, property: &str) -> bool {
     let mut free = lesson.teaching.free.iter();
     !free.any(|it| it.covers(kind, name, property, ""))
 }

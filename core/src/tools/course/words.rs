@@ -2,7 +2,7 @@
 //! same sentences.
 
 use crate::base::time::{SECOND, SimTime};
-use crate::run::scenario::{Count, ThingKind};
+use crate::run::scenario::{Count, LessonObjectKind};
 
 /// A quoted value has at most this many characters.
 const QUOTE_LENGTH_MAX: usize = 160;
@@ -68,7 +68,7 @@ pub(super) fn term<'k>(key: &'k str, language: &str) -> &'k str {
 }
 
 /// Names an object without an article, as in ``service `web` ``.
-pub(super) fn thing(kind: ThingKind, name: &str, language: &str) -> String {
+pub(super) fn thing(kind: LessonObjectKind, name: &str, language: &str) -> String {
     let kind = term(kind.as_str(), language);
     if name.is_empty() {
         kind.to_owned()

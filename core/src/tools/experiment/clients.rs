@@ -11,13 +11,13 @@ use crate::state::message::listed;
 use crate::state::registry::image_of;
 use crate::swarm::{Entrance, Swarm};
 use crate::tools::batch::Invalid;
-use crate::tools::rehearse::{ClientHabit, complete_entrances, open_entrances};
+use crate::tools::rehearse::{ClientProfile, complete_entrances, open_entrances};
 
 /// The maximum number of times that a run is sampled to find when a published port or route starts to work.
-const LOOK_COUNT_MAX: u64 = 300;
+const POLL_COUNT_MAX: u64 = 300;
 /// The minimum and maximum time for which clients continue after the last step. Within this range, they stop when all
 /// variants are idle.
-const AFTERMATH_NS: [u64; 2] = [MINUTE, 5 * MINUTE];
+const RUN_EXTENSION_NS: [u64; 2] = [MINUTE, 5 * MINUTE];
 /// Once a published port or route has worked for this long, it gets its client, even if its service still lacks tasks.
 const DEPLOYMENT_MAX_NS: u64 = 30 * SECOND;
 /// The maximum duration of an added client. Clients that ran for days would exhaust the budget of the run.
@@ -31,7 +31,7 @@ pub(super) fn add(columns: &mut [ExperimentColumn], budget: Budget) -> Result<()
             .map(|it| start(it, budget).map_err(|why| it.invalid(why)));
         let starts: Vec<Simulation> = starts.collect::<Result<_, _>>()?;
         let ends = columns.iter().zip(&starts).map(|(column, start)| {
-            let [least, most] = AFTERMATH_NS.map(|it| column.scenario.last_step_at() + it);
+            let [least, most] = RUN_EXTENSION_NS.map(|it| column.scenario.last_step_at() + it);
             let mut run = start.fork();
             run.run_while(RunLimit::until(most), |it| !it.is_quiet());
             SimTime(
@@ -73,7 +73,7 @@ fn start(column: &ExperimentColumn, budget: Budget) -> Result<Simulation, Diagno
 /// requests.
 fn add_to(column: &mut ExperimentColumn, mut run: Simulation, until: SimTime) {
     let first = SimTime(until.0.saturating_sub(LASTING_MAX_NS));
-    let step_ns = (until.since(first) / LOOK_COUNT_MAX)
+    let step_ns = (until.since(first) / POLL_COUNT_MAX)
         .max(1)
         .next_multiple_of(SECOND);
     let (mut now, mut served, mut seen) = (first, FlatSet::new(), None);
@@ -101,7 +101,7 @@ fn add_to(column: &mut ExperimentColumn, mut run: Simulation, until: SimTime) {
                 column
                     .scenario
                     .traffic
-                    .push(ClientHabit::STRICT.client(&entrance, from, until));
+                    .push(ClientProfile::STRICT.client(&entrance, from, until));
                 column.added_clients.push(entrance.name);
             }
         }

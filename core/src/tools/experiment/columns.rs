@@ -153,7 +153,7 @@ impl ExperimentColumn {
         let saved = |scenario: &ParsedScenario| {
             scenario
                 .edited(|it| it.expectations.clear())
-                .shared_story()
+                .without_variants()
                 .to_yaml()
         };
         if !self.changes.is_empty()
@@ -295,7 +295,7 @@ pub(super) fn varied(
             .map_err(invalid)?;
         scenario.set_mask(mask.clone());
         if overruled.is_some() {
-            scenario = scenario.shared_story();
+            scenario = scenario.without_variants();
         }
         let own = of_file(&scenario.with_options(options)).map_err(invalid)?;
         for (index, mut column) in own.into_iter().enumerate() {

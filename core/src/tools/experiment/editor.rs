@@ -11,7 +11,7 @@ use crate::run::scenario::{Action, ParsedScenario, ScenarioEdit, ScenarioVariant
 use crate::run::simulation::Budget;
 
 /// A run with a fixed end goes on for this long after a new step.
-const AFTERMATH_NS: u64 = MINUTE;
+const RUN_EXTENSION_NS: u64 = MINUTE;
 
 /// An experiment as the playground shows it: its title, and its variants side by side.
 #[derive(Clone, Debug, Serialize)]
@@ -121,7 +121,7 @@ impl ExperimentEdit {
                 });
                 let mut variant = model.transpose()?.unwrap_or_default();
                 variant.expectations.clear();
-                hand_out_expectations(&mut scenario);
+                move_expectations_to_variants(&mut scenario);
                 let set: Vec<&str> = set.iter().map(String::as_str).collect();
                 scenario.add_variant(&name, &set, variant)?;
                 prolong(&mut scenario)?;
@@ -166,7 +166,7 @@ fn brief(errors: &Diagnostics) -> String {
 }
 
 /// Moves the shared expectations into the existing variants, so that they do not apply to a variant that is added next.
-pub(super) fn hand_out_expectations(scenario: &mut ParsedScenario) {
+pub(super) fn move_expectations_to_variants(scenario: &mut ParsedScenario) {
     let shared = std::mem::take(&mut scenario.expectations);
     for variant in &mut scenario.variants {
         variant.expectations.splice(..0, shared.iter().cloned());
@@ -176,7 +176,7 @@ pub(super) fn hand_out_expectations(scenario: &mut ParsedScenario) {
 /// Fixes the times of the variants' events that are relative to the last step or the last update, because new steps
 /// would move these events.
 fn pin(scenario: &mut ParsedScenario) -> Result<(), String> {
-    let story = scenario.shared_story();
+    let story = scenario.without_variants();
     for variant in &mut scenario.variants {
         let mut changed = story.clone();
         for edit in variant.edits.iter_mut().filter(|it| !it.needs_clients()) {
@@ -187,13 +187,13 @@ fn pin(scenario: &mut ParsedScenario) -> Result<(), String> {
     Ok(())
 }
 
-/// Extends a scenario with a fixed end to `AFTERMATH_NS` after its last step. A saved session ends when it was saved,
+/// Extends a scenario with a fixed end to `RUN_EXTENSION_NS` after its last step. A saved session ends when it was saved,
 /// which is before its last step has had its effect.
 fn prolong(scenario: &mut ParsedScenario) -> Result<(), String> {
     let all = columns::of_file(scenario).map_err(|it| brief(&it))?;
     let ends = all
         .iter()
-        .map(|it| it.scenario.last_step_at() + AFTERMATH_NS);
+        .map(|it| it.scenario.last_step_at() + RUN_EXTENSION_NS);
     if let Some(old) = scenario.until {
         let new = ends.fold(old, Ord::max);
         scenario.until = Some(new);

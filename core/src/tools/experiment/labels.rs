@@ -13,8 +13,10 @@ pub(super) fn of(columns: &[ExperimentColumn]) -> Vec<String> {
     let mut taken: FlatSet<String> = columns.iter().map(|it| it.name.clone()).collect();
     let mut letters = ('A'..='Z').chain('a'..='z').map(String::from);
     let labels = columns.iter().map(|column| {
-        let label =
-            command(column).map_or_else(|| column.name.clone(), |it| own_words(it, &commands));
+        let label = command(column).map_or_else(
+            || column.name.clone(),
+            |it| distinguishing_words(it, &commands),
+        );
         let fits = (2..=NAME_LENGTH_MAX).contains(&label.chars().count());
         if column.name.chars().count() <= NAME_LENGTH_MAX && label == column.name
             || fits && taken.insert(label.clone())
@@ -37,7 +39,7 @@ fn command(column: &ExperimentColumn) -> Option<&str> {
 
 /// Returns the words of `command` that some other one of `commands` lacks, or else its short form. The question of the
 /// experiment has all commands in full.
-fn own_words(command: &str, commands: &[&str]) -> String {
+fn distinguishing_words(command: &str, commands: &[&str]) -> String {
     let is_own = |word: &&str| {
         commands
             .iter()

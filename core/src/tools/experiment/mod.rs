@@ -199,7 +199,7 @@ impl Experiment {
             columns.find(|((it, _), label)| it.name == variant || *label == variant)?;
         let options = seed.map_or_else(
             || column.options(self.budget),
-            |seed| self.drawn_options(column, seed),
+            |seed| self.options_with_seed(column, seed),
         );
         let mut scenario = column.scenario.clone();
         if (seed.is_some() || column.is_trial)
@@ -217,7 +217,7 @@ impl Experiment {
         Some(scenario.with_options(&options).to_yaml())
     }
 
-    fn drawn_options(&self, column: &ExperimentColumn, seed: u64) -> RunOptions {
+    fn options_with_seed(&self, column: &ExperimentColumn, seed: u64) -> RunOptions {
         RunOptions {
             seed: Some(seed),
             tie_rule: (!column.scenario.fixes_ties).then(|| column.scenario.tie_rule_for_odds()),
@@ -252,7 +252,7 @@ impl Experiment {
         let (column, prepared) = &self.columns[index];
         let scenario = &column.scenario;
         let drawn = round.checked_sub(1).map(|offset| {
-            let options = self.drawn_options(column, scenario.seed.wrapping_add(offset as u64));
+            let options = self.options_with_seed(column, scenario.seed.wrapping_add(offset as u64));
             Outcome::with_simulation(scenario, prepared, &options)
                 .expect("it has started with another seed")
         });

@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use super::editor::hand_out_expectations;
+use super::editor::move_expectations_to_variants;
 use crate::run::scenario::{ParsedScenario, ScenarioEdit, ScenarioVariant};
 
 /// The change that adds one worker. Its number is how often a variant repeats it.
@@ -76,7 +76,7 @@ impl VariantNumber {
         let changed = number
             .ok_or("the variant sets no such number")?
             .variant_with(&scenario, value)?;
-        hand_out_expectations(&mut scenario);
+        move_expectations_to_variants(&mut scenario);
         scenario.variants[variant] = changed;
         Ok(scenario)
     }

@@ -23,7 +23,7 @@ const HEARTBEAT_PERIOD_NS: u64 = 5_000_000_000;
 const ADDRESS_POOL: &str = "10.0.0.0/8";
 
 /// The state of an import while it builds the scenario.
-struct Assembly<'r, 'a> {
+struct ImportBuilder<'r, 'a> {
     reader: &'r mut InspectReader<'a>,
     scenario: ParsedScenario,
     snapshot: ImportedState,
@@ -39,7 +39,7 @@ pub(super) fn assemble(
         let all = found.iter().filter(move |one| one.kind == kind);
         all.map(|one| &one.part)
     };
-    let mut whole = Assembly {
+    let mut whole = ImportBuilder {
         reader,
         scenario: ParsedScenario::default().edited(|it| {
             it.title = Some("An imported cluster".to_owned());
@@ -58,7 +58,7 @@ pub(super) fn assemble(
     whole.scenario.existing.secrets = whole.data(of(InspectedKind::Secret));
     let services = whole.read_services(of(InspectedKind::Service));
     whole.services(services, &tasks);
-    let Assembly {
+    let ImportBuilder {
         mut scenario,
         mut snapshot,
         ..
@@ -96,7 +96,7 @@ fn placed<T>(what: T) -> Located<T> {
     }
 }
 
-impl Assembly<'_, '_> {
+impl ImportBuilder<'_, '_> {
     fn nodes<'p>(&mut self, parts: impl Iterator<Item = &'p InputPart>) {
         let mut read: Vec<(&InputPart, Inspected, NodeSetup)> = Vec::new();
         for part in parts {
@@ -139,7 +139,7 @@ impl Assembly<'_, '_> {
             let more = ImportedNode {
                 id: node.id.clone(),
                 hostname: (setup.name != hostname).then_some(hostname),
-                state: node.state_if_away(),
+                state: node.state_if_not_ready(),
             };
             self.snapshot.nodes.insert(setup.name.clone(), more);
         }
@@ -302,7 +302,7 @@ impl Assembly<'_, '_> {
             task::mark_expired(&service, &mut own, now);
             service.past.failures = failure::find(&service, &own, now);
             tags.note(&service, &own);
-            plain.extend(task::sort_out(&mut service, own));
+            plain.extend(task::select_current_tasks(&mut service, own));
             if service.past != ImportedService::default() {
                 snapshot
                     .services

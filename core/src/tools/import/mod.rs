@@ -71,7 +71,7 @@ pub fn unnamed_networks(inputs: &[InspectOutput<'_>]) -> Vec<String> {
         .networks
         .iter()
         .filter(|it| it.what.ipam.config.is_empty());
-    let ids = strangers.filter_map(|it| it.what.name.strip_prefix(service::STRANGER));
+    let ids = strangers.filter_map(|it| it.what.name.strip_prefix(service::UNKNOWN_NETWORK_PREFIX));
     ids.map(str::to_owned).collect()
 }
 

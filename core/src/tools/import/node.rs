@@ -135,7 +135,7 @@ impl Inspected {
     }
 
     /// Returns `Down` or `Unknown` for a node that is not ready, unless it is the leader.
-    pub(super) fn state_if_away(&self) -> Option<NodeState> {
+    pub(super) fn state_if_not_ready(&self) -> Option<NodeState> {
         let state = match self.status.state {
             NodeState::Ready => None,
             NodeState::Unknown => Some(NodeState::Unknown),

@@ -21,7 +21,7 @@ pub(super) struct Ids {
 }
 
 /// The prefix of the generated name for a network of which only the ID is known.
-pub(super) const STRANGER: &str = "network-";
+pub(super) const UNKNOWN_NETWORK_PREFIX: &str = "network-";
 /// The default that `inspect` shows for services that set no grace period.
 const STOP_GRACE_PERIOD_NS: u64 = 10 * SECOND;
 
@@ -106,7 +106,7 @@ pub(super) fn read(
             );
             reader.leave_out(&spec_part, message);
             ids.networks
-                .insert(target.clone(), format!("{STRANGER}{target}"));
+                .insert(target.clone(), format!("{UNKNOWN_NETWORK_PREFIX}{target}"));
         }
     }
     let placements = spec.task_template.placement.iter();
@@ -247,7 +247,7 @@ impl ServiceRead {
     /// Sets `as_sent` if the task spec looks as its client sent it, without defaults from the engine. For a service of
     /// a stack, the empty parts must be the ones that `docker stack deploy` sends. Otherwise the input was edited, and
     /// `swarmlab plan` would wrongly predict that every task is replaced.
-    pub(super) fn trust_form(&mut self) {
+    pub(super) fn detect_spec_as_sent(&mut self) {
         let task = &self.spec.task_template;
         let container = &task.container_spec;
         self.past.as_sent = task.resources.is_some()
@@ -274,7 +274,7 @@ impl ServiceRead {
             .filter(|it| !is_filled(it));
         if let Some(task) = witness {
             self.spec.task_template = task.clone();
-            self.trust_form();
+            self.detect_spec_as_sent();
         }
         let dns = &mut self.spec.task_template.container_spec.dns_config;
         dns.take_if(|it| *it == Dns::default() && !self.past.as_sent);
@@ -304,14 +304,14 @@ impl ServiceRead {
                 .networks
                 .clone_from(&self.spec.task_template.networks);
         }
-        self.settle_unsure(&mut spec);
+        self.unset_uncertain_fields(&mut spec);
         let is_present = is_same(&spec.task_template, &self.spec.task_template);
         let is_unfinished = self.past.update.is_some_and(|it| {
             !matches!(it, UpdateState::Completed | UpdateState::RollbackCompleted)
         });
         let mut previous = self.previous.clone();
         if let Some(previous) = &mut previous {
-            self.settle_unsure(previous);
+            self.unset_uncertain_fields(previous);
         }
         let previous = previous.filter(|previous| {
             let awaits_ports = is_unfinished
@@ -327,7 +327,7 @@ impl ServiceRead {
     /// Adds the service's `PreviousSpec` to its earlier specs.
     pub(super) fn keep_previous(&mut self) {
         if let Some(mut previous) = self.previous.clone() {
-            self.settle_unsure(&mut previous);
+            self.unset_uncertain_fields(&mut previous);
             self.past.previous_spec = Some(self.index_of(previous));
         }
     }
@@ -339,7 +339,7 @@ impl ServiceRead {
             .task_template
     }
 
-    fn settle_unsure(&self, spec: &mut ServiceSpec) {
+    fn unset_uncertain_fields(&self, spec: &mut ServiceSpec) {
         for &field in &self.past.unsure {
             unset(field, spec);
         }

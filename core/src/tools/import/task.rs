@@ -166,7 +166,7 @@ pub(super) fn read(
     if shows_defaults {
         service.remove_defaults(texts.iter().rev().filter_map(|text| spec_of(text)));
     } else {
-        service.trust_form();
+        service.detect_spec_as_sent();
     }
     service.keep_previous();
     let mut tasks = Vec::new();
@@ -240,7 +240,10 @@ pub(super) fn mark_expired(service: &ServiceRead, tasks: &mut [TaskRead], now: W
 
 /// Returns the newest task of each slot that runs with the current spec, or has completed its part of a job. Moves all
 /// other tasks to `service.past`.
-pub(super) fn sort_out(service: &mut ServiceRead, tasks: Vec<TaskRead>) -> Vec<ExistingTask> {
+pub(super) fn select_current_tasks(
+    service: &mut ServiceRead,
+    tasks: Vec<TaskRead>,
+) -> Vec<ExistingTask> {
     let mode = service.spec.mode.to_model();
     let mut plain: FlatMap<(u64, Option<String>), ExistingTask> = FlatMap::new();
     for one in tasks.into_iter().rev() {

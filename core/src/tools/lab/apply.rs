@@ -11,7 +11,7 @@ use crate::run::simulation::{End, ExpectationOutcome, RunLimit, Simulation};
 use crate::tools::explore::operations::derive;
 use crate::tools::explore::operations::perform::perform;
 use crate::tools::explore::sequences::StoryStep;
-use crate::tools::rehearse::{PATIENCE_NS, Patience, SwarmOperator, live_nodes};
+use crate::tools::rehearse::{ConvergenceRule, PATIENCE_NS, SwarmOperator, live_nodes};
 
 impl SwarmOperator for Session {
     fn simulation(&self) -> &Simulation {
@@ -62,8 +62,8 @@ impl Session {
     /// Fails if an invariant is broken and no earlier call has reported that.
     pub fn check_invariants(&self) -> Result<(), Error> {
         let invariants = self.console.invariants();
-        if invariants.has_untold() {
-            return Err(self.violation(&invariants.tell(), &[]));
+        if invariants.has_unreported_violation() {
+            return Err(self.violation(&invariants.report_violations(), &[]));
         }
         Ok(())
     }
@@ -73,16 +73,17 @@ impl Session {
     /// faults.
     pub fn settle(&mut self) -> Result<(), Error> {
         if self.story.is_empty() {
-            return self.begin_story();
+            return self.begin_steps();
         }
-        Patience::among_restless(self.simulation()).settle(self, &|run| !run.has_lapse());
+        ConvergenceRule::for_busy_cluster(self.simulation())
+            .settle(self, &|run| !run.has_tolerated_violation());
         self.judge()
     }
 
     /// Performs a whole operation, after the scenario's own steps. A node that fails or reboots is down for a minute.
     /// If an invariant or an expectation is broken, the error lists the operations so far.
     pub fn apply(&mut self, operation: &Operation) -> Result<(), Error> {
-        self.begin_story()?;
+        self.begin_steps()?;
         derive::check(self.simulation().swarm(), self.script(), operation)
             .map_err(|why| Error::Unknown(format!("{operation}: {why}")))?;
         if operation.kind == OperationKind::Run {
@@ -91,7 +92,7 @@ impl Session {
         let failed_count = self.simulation().failed_lines().len();
         // Wait until the cluster is idle, unless a service is known to be in a restart loop. A cluster that is merely
         // busy may still be finishing an earlier command.
-        let patience = Patience::among_restless(self.simulation());
+        let patience = ConvergenceRule::for_busy_cluster(self.simulation());
         let live_count = live_nodes(self.simulation().swarm()).count();
         if !perform(self, operation, MINUTE, &patience) {
             self.cut_short.push(format!(
@@ -102,7 +103,7 @@ impl Session {
             // the other nodes have registered again.
             let are_back = |run: &Simulation| live_nodes(run.swarm()).count() >= live_count;
             if !are_back(self.simulation()) {
-                patience.settle(self, &|run| !run.has_lapse() && are_back(run));
+                patience.settle(self, &|run| !run.has_tolerated_violation() && are_back(run));
             }
         }
         self.story
@@ -120,7 +121,7 @@ impl Session {
         end.finish();
         let mut verdict =
             Outcome::of(&self.saved(), &end, End::Until, Vec::new(), Vec::new()).verdict;
-        verdict.fail(self.console.invariants().tell());
+        verdict.fail(self.console.invariants().report_violations());
         verdict.cut_short.extend_from_slice(&self.cut_short);
         verdict
     }
@@ -155,13 +156,13 @@ impl Session {
         }
     }
 
-    pub(super) fn begin_story(&mut self) -> Result<(), Error> {
+    pub(super) fn begin_steps(&mut self) -> Result<(), Error> {
         if self.story.is_empty() {
             self.finish_setup()?;
             // A property that is false now has not held just because its time limit has yet to run out.
             let limit = self.simulation().moment().time + PATIENCE_NS;
-            if self.simulation().has_lapse() {
-                self.wait(limit, &|run| !run.has_lapse());
+            if self.simulation().has_tolerated_violation() {
+                self.wait(limit, &|run| !run.has_tolerated_violation());
             }
             self.story
                 .push(StoryStep::of(self.simulation().swarm(), None));
@@ -189,7 +190,7 @@ impl Session {
         });
         let unknown = problems::of_containers(&end);
         let lines: Vec<String> = lines
-            .chain(self.console.invariants().tell())
+            .chain(self.console.invariants().report_violations())
             .chain(unknown.iter().map(Problem::to_string))
             .collect();
         if lines.is_empty() {

@@ -81,7 +81,7 @@ impl Lab {
     /// `seed` or `ties`.
     pub fn open_choices(&self) -> Result<Vec<OpenChoice>, Error> {
         let mut session = self.start()?;
-        if self.fixes_chance() {
+        if self.fixes_seed_or_ties() {
             return Ok(Vec::new());
         }
         session.finish_setup()?;
@@ -96,7 +96,7 @@ impl Lab {
     }
 
     /// Returns whether the lab sets `seed` or `ties`, so that strategies must not vary them.
-    pub(crate) fn fixes_chance(&self) -> bool {
+    pub(crate) fn fixes_seed_or_ties(&self) -> bool {
         self.sets_chance || self.scenario.as_ref().is_ok_and(has_seed_or_ties)
     }
 }
@@ -107,11 +107,16 @@ fn has_seed_or_ties(scenario: &ParsedScenario) -> bool {
 }
 
 /// If a scenario has one of these keys, even with its default value, property tests do not vary its ties and timing.
-pub(super) const CHANCE_KEYS: [&str; 2] = ["seed", "ties"];
+pub(super) const RANDOMNESS_KEYS: [&str; 2] = ["seed", "ties"];
 
-pub(super) fn names_chance_key(text: &str) -> bool {
-    let has_key = |it: YamlDocument<'_>| CHANCE_KEYS.iter().any(|key| it.root().get(key).is_some());
-    CHANCE_KEYS.iter().any(|key| text.contains(key)) && YamlDocument::parse(text).is_ok_and(has_key)
+pub(super) fn has_randomness_key(text: &str) -> bool {
+    let has_key = |it: YamlDocument<'_>| {
+        RANDOMNESS_KEYS
+            .iter()
+            .any(|key| it.root().get(key).is_some())
+    };
+    RANDOMNESS_KEYS.iter().any(|key| text.contains(key))
+        && YamlDocument::parse(text).is_ok_and(has_key)
 }
 
 fn open_in(store: &Store, scenario: &ParsedScenario) -> Vec<OpenChoice> {

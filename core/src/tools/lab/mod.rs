@@ -126,7 +126,7 @@ impl From<&str> for Source {
         let parsed = ParsedScenario::parse(text).map(|(scenario, _warnings)| scenario);
         Self {
             scenario: parsed.map_err(|it| Error::Scenario(it.render(text, "scenario", false))),
-            sets_chance: choices::names_chance_key(text),
+            sets_chance: choices::has_randomness_key(text),
         }
     }
 }
@@ -181,8 +181,8 @@ impl From<&BatchInput> for Source {
             scenario: scenario.map(|it| it.with_options(&options)),
             sets_chance: options.seed.is_some()
                 || options.ties.is_some()
-                || keys.any(|key| choices::CHANCE_KEYS.contains(&key))
-                || choices::names_chance_key(&input.text),
+                || keys.any(|key| choices::RANDOMNESS_KEYS.contains(&key))
+                || choices::has_randomness_key(&input.text),
         }
     }
 }

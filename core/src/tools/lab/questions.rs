@@ -60,7 +60,7 @@ impl Lab {
     /// Runs the scenario and then these operations. It fails at the first broken expectation.
     pub fn play(&self, operations: &[Operation]) -> Result<Session, Error> {
         let mut session = self.start()?;
-        session.begin_story()?;
+        session.begin_steps()?;
         if operations.is_empty() {
             // Validate the lab's list of operations. If one is invalid, a proptest strategy generates an empty
             // sequence, and the test would pass without this error.
@@ -80,7 +80,7 @@ impl Lab {
     /// Runs the variants of the scenario and compares them, as `swarmlab run` does.
     pub fn experiment(&self) -> Result<ExperimentResult, Error> {
         let mut scenario = self.scenario()?;
-        scenario.bring_to_variants(&|it| self.bring_files(it, &[]));
+        scenario.load_variant_files(&|it| self.bring_files(it, &[]));
         Ok(Experiment::of(&scenario, &self.budget.into())?.run())
     }
 

@@ -8,9 +8,9 @@ use crate::state::model::{PortProtocol, PublishMode, Service};
 use crate::swarm::Swarm;
 
 /// The maximum number of competing services that a counterexample shows.
-const RIVALS_SHOWN: usize = 3;
+const COMPETING_SERVICES_SHOWN: usize = 3;
 
-/// Returns up to `RIVALS_SHOWN` services that hold a host port or a resource which a service in `named` needs, on a
+/// Returns up to `COMPETING_SERVICES_SHOWN` services that hold a host port or a resource which a service in `named` needs, on a
 /// node that its constraints allow. The largest reservations come first.
 pub(super) fn of<'s>(swarm: &'s Swarm, named: &[&str]) -> Vec<&'s str> {
     let store = &swarm.kernel.store;
@@ -19,7 +19,8 @@ pub(super) fn of<'s>(swarm: &'s Swarm, named: &[&str]) -> Vec<&'s str> {
         let mut nodes = store
             .tasks_of_service(other.id)
             .filter_map(|it| store.node(it.node_id?));
-        need_the_same(own, other) && nodes.any(|it| node_meets(&constraints, it, &swarm.kernel.ids))
+        compete_for_resources(own, other)
+            && nodes.any(|it| node_meets(&constraints, it, &swarm.kernel.ids))
     };
     let (own, mut others): (Vec<_>, Vec<_>) =
         store.services().partition(|it| named.contains(&it.name()));
@@ -30,12 +31,12 @@ pub(super) fn of<'s>(swarm: &'s Swarm, named: &[&str]) -> Vec<&'s str> {
     });
     others
         .into_iter()
-        .take(RIVALS_SHOWN)
+        .take(COMPETING_SERVICES_SHOWN)
         .map(|it| it.name())
         .collect()
 }
 
-fn need_the_same(one: &Service, other: &Service) -> bool {
+fn compete_for_resources(one: &Service, other: &Service) -> bool {
     let [a, b] = [one, other].map(|it| &it.spec.task.resources.reservations);
     a.memory_bytes.min(b.memory_bytes) > 0
         || a.cpu_nano.min(b.cpu_nano) > 0

@@ -41,7 +41,7 @@ impl Lab {
             lines.extend(session.placement().iter().map(|it| format!("  {it}")));
             shown_count = steps.len();
         };
-        let begun = session.begin_story();
+        let begun = session.begin_steps();
         show(&session);
         begun?;
         for operation in operations {

@@ -19,7 +19,7 @@ use crate::state::request_stats::{Counts, Sums};
 use crate::state::store::Store;
 use crate::swarm::Entrance;
 use crate::tools::rehearse::possible_nodes;
-use crate::tools::rehearse::{ClientHabit, open_entrances};
+use crate::tools::rehearse::{ClientProfile, open_entrances};
 
 /// Clients send fewer requests if there would be more than about this many in all.
 const REQUEST_COUNT: u64 = 1_000_000;
@@ -141,7 +141,7 @@ impl MaintenanceClients {
     }
 
     /// Handles the start or stop of a task: adds `service` to `missed` if a client that depends on it is paused.
-    pub(super) fn see_change(&mut self, service: ServiceId) {
+    pub(super) fn observe_task_change(&mut self, service: ServiceId) {
         let misses = |(index, client): (usize, &MaintenanceClient)| {
             let needs = client.needs.as_ref();
             needs.is_some_and(|it| it.services.contains(&service))
@@ -234,7 +234,7 @@ fn for_entrances(
     let share = all.len().div_ceil(mesh_ports.len().max(1));
     let share = share.clamp(NODE_COUNT_MIN, most);
     let client = |entrance: &Entrance| {
-        let mut setup = ClientHabit::STRICT.client(entrance, from, until);
+        let mut setup = ClientProfile::STRICT.client(entrance, from, until);
         if !is_large {
             return MaintenanceClient::new(setup, None);
         }
@@ -278,7 +278,7 @@ fn limit_rate(clients: &mut [MaintenanceClient], store: &Store, turns: &[String]
     }
     let seconds = count.saturating_mul(turn_ns) / SECOND;
     let rate =
-        Rate((REQUEST_COUNT * 1_000 / seconds.max(1)).clamp(100, ClientHabit::STRICT.rate.0));
+        Rate((REQUEST_COUNT * 1_000 / seconds.max(1)).clamp(100, ClientProfile::STRICT.rate.0));
     for client in clients {
         client.setup.rate = rate;
     }

@@ -3,7 +3,7 @@
 
 use super::{Maintenance, NodeMaintenance};
 use crate::run::report::finding::{
-    FindingKind, FindingSeverity, RatedFinding, ServiceTrouble, SwarmFinding,
+    FindingKind, FindingSeverity, RatedFinding, ServiceProblem, SwarmFinding,
 };
 use crate::state::message::finding;
 
@@ -11,14 +11,14 @@ use crate::state::message::finding;
 /// reboots and requests. Also records refused commands and waits that timed out.
 pub(super) fn judge(
     maintenance: &mut Maintenance,
-    troubles: &[ServiceTrouble],
+    troubles: &[ServiceProblem],
     events: Vec<SwarmFinding>,
 ) {
     let mut found: Vec<RatedFinding> = Vec::new();
     for own in troubles.chunk_by(|a, b| a.service == b.service) {
         found.extend(own.iter().enumerate().map(|(index, it)| {
             let one = RatedFinding::from(it.finding());
-            let one = one.formerly("short", FindingSeverity::of_shortfall(it.running));
+            let one = one.with_former_rating("short", FindingSeverity::of_shortfall(it.running));
             if index == 0 { one.called("short") } else { one }
         }));
     }
@@ -80,9 +80,8 @@ fn of_event(maintenance: &Maintenance, mut event: SwarmFinding) -> Vec<RatedFind
     let down_ns = own.map(|it| it.down_ns).max();
     vec![
         match down_ns.filter(|_| event.kind == FindingKind::Outage) {
-            Some(down_ns) => {
-                RatedFinding::from(event).formerly("outage", FindingSeverity::of_outage(down_ns))
-            }
+            Some(down_ns) => RatedFinding::from(event)
+                .with_former_rating("outage", FindingSeverity::of_outage(down_ns)),
             None => event.into(),
         },
     ]

@@ -34,7 +34,7 @@ use crate::run::simulation::{RunOptions, Simulation};
 use crate::state::message::Message;
 use crate::state::model::{Availability, NodeRole};
 use crate::tools::plan::{Interruption, Shortfall, Unplaced};
-use crate::tools::rehearse::{self, Patience, SettledCluster, proxy_wait_ns};
+use crate::tools::rehearse::{self, ConvergenceRule, SettledCluster, proxy_wait_ns};
 use clients::MaintenanceClients;
 
 /// The version of the JSON format of [`Maintenance`].
@@ -213,8 +213,8 @@ pub struct Rehearsal {
     reboot_ns: u64,
     orders: Vec<(OrderBy, Vec<String>)>,
     /// The services that are in a restart loop or rerun periodically even before the maintenance.
-    restless: FlatSet<ServiceId>,
-    patience: Patience,
+    restarting_services: FlatSet<ServiceId>,
+    patience: ConvergenceRule,
     /// The expectations of the scenario, which the rehearsal does not evaluate.
     expectations: Vec<Expectation>,
     clients: MaintenanceClients,
@@ -244,8 +244,8 @@ impl Rehearsal {
         let times = (began_at, question.reboot_ns.saturating_add(MINUTE));
         let (mut clients, unasked) =
             MaintenanceClients::add_to(&mut scenario, &settled, times, turns);
-        let restless = rehearse::restless(&settled);
-        clients.always_watch(&restless);
+        let restarting_services = rehearse::restarting_services(&settled);
+        clients.always_watch(&restarting_services);
         let options = RunOptions {
             hand_over_records: true,
             ..options
@@ -262,9 +262,9 @@ impl Rehearsal {
             watch,
             reboot_ns: question.reboot_ns,
             orders,
-            restless,
+            restarting_services,
             clients,
-            patience: Patience::of(&settled),
+            patience: ConvergenceRule::of(&settled),
             expectations,
             unasked,
         })

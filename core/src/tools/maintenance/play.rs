@@ -11,7 +11,7 @@ use crate::base::ids::NodeId;
 use crate::base::time::SimTime;
 use crate::run::availability::running::AvailabilityWatch;
 use crate::run::availability::uptime::{self, ServiceUptime};
-use crate::run::report::finding::{ServiceTrouble, SwarmFinding, SwarmObserver};
+use crate::run::report::finding::{ServiceProblem, SwarmFinding, SwarmObserver};
 use crate::run::report::verdict::Verdict;
 use crate::run::scenario::Action;
 use crate::run::simulation::{RunLimit, Simulation};
@@ -20,7 +20,7 @@ use crate::state::message::Message;
 use crate::state::model::{Node, NodeRole, Task, TaskState};
 use crate::state::store::Change;
 use crate::tools::plan::{Interruption, Shortfall};
-use crate::tools::rehearse::{self, Majority, NodeTurn, Patience, SwarmOperator, Unplaced};
+use crate::tools::rehearse::{self, ConvergenceRule, Majority, NodeTurn, SwarmOperator, Unplaced};
 
 impl Rehearsal {
     /// Simulates the maintenance of `nodes`, in that order, on a copy of the cluster, and returns its effects.
@@ -40,16 +40,16 @@ impl Rehearsal {
         };
         let (counts, now) = (run.clients.counts(&run.simulation), run.now());
         let store = &self.simulation.swarm().kernel.store;
-        let restless: Vec<&str> = self
-            .restless
+        let restarting_services: Vec<&str> = self
+            .restarting_services
             .iter()
             .filter_map(|id| Some(store.service(*id)?.name()))
             .collect();
-        let (troubles, events) = self.observe(&run.simulation, &restless);
+        let (troubles, events) = self.observe(&run.simulation, &restarting_services);
         let mut verdict =
             Verdict::of_rehearsal(&self.simulation, &run.simulation, &self.expectations);
         verdict.cut_short.extend(self.unasked.iter().cloned());
-        verdict.cut_short.extend(restless.iter().map(|it| {
+        verdict.cut_short.extend(restarting_services.iter().map(|it| {
             format!("{it} was not checked, because its tasks keep restarting before the maintenance starts")
         }));
         let uptime = run.uptime(began_at);
@@ -71,25 +71,26 @@ impl Rehearsal {
         };
         maintenance
             .services
-            .retain(|it| !self.restless.contains(&it.id));
+            .retain(|it| !self.restarting_services.contains(&it.id));
         judge::judge(&mut maintenance, &troubles, events);
         maintenance
             .verdict
             .note_causes(run.simulation.swarm(), began_at, uptime);
-        maintenance.script = script::script(&maintenance, self.simulation.swarm(), &restless);
+        maintenance.script =
+            script::script(&maintenance, self.simulation.swarm(), &restarting_services);
         maintenance
     }
 
     /// Returns the problems that services have at the end of a maintenance and did not have before, and the new
-    /// findings during it. Leaves out the services in `restless`, whose tasks kept restarting before.
+    /// findings during it. Leaves out the services in `restarting_services`, whose tasks kept restarting before.
     fn observe(
         &self,
         end: &Simulation,
-        restless: &[&str],
-    ) -> (Vec<ServiceTrouble>, Vec<SwarmFinding>) {
+        restarting_services: &[&str],
+    ) -> (Vec<ServiceProblem>, Vec<SwarmFinding>) {
         let began_at = self.simulation.moment().time;
         let observer = |run| SwarmObserver::of(run).since(began_at).after_waiting(true);
-        let troubles = |run: &Simulation| -> Vec<ServiceTrouble> {
+        let troubles = |run: &Simulation| -> Vec<ServiceProblem> {
             let services = run.swarm().kernel.store.services();
             let observer = SwarmObserver::of(run).since(began_at).after_waiting(true);
             services.flat_map(|it| observer.troubles(it)).collect()
@@ -100,13 +101,14 @@ impl Rehearsal {
             observer(end).events(&troubles),
         );
         troubles.retain(|one| {
-            let is_known = |it: &ServiceTrouble| {
+            let is_known = |it: &ServiceProblem| {
                 (it.kind, &it.service) == (one.kind, &one.service) && it.running <= one.running
             };
-            !known.iter().any(is_known) && !restless.contains(&&*one.service)
+            !known.iter().any(is_known) && !restarting_services.contains(&&*one.service)
         });
         events.retain(|one| {
-            !ongoing.iter().any(|it| it.is_like(one)) && !restless.contains(&&*one.subject.name)
+            !ongoing.iter().any(|it| it.is_like(one))
+                && !restarting_services.contains(&&*one.subject.name)
         });
         (troubles, events)
     }
@@ -130,7 +132,7 @@ struct MaintenanceRun<'r> {
     /// Docker's count of running tasks since the maintenance began.
     running: AvailabilityWatch,
     reboot_ns: u64,
-    patience: &'r Patience,
+    patience: &'r ConvergenceRule,
     /// The tasks that waited for a node before the maintenance.
     waited_before: Vec<Unplaced>,
 }
@@ -211,7 +213,7 @@ impl MaintenanceRun<'_> {
     /// Returns the availability of the services since a moment, except for those that were already in a restart loop.
     fn uptime(&self, since: SimTime) -> Vec<ServiceUptime> {
         let mut services = uptime::since(self.simulation.swarm(), since);
-        services.retain(|it| !self.patience.is_restless(it.id));
+        services.retain(|it| !self.patience.is_restarting_service(it.id));
         services
     }
 
@@ -225,7 +227,7 @@ impl MaintenanceRun<'_> {
         let context = &self.simulation.swarm().kernel;
         let left = context.incidents.left_data(since).filter(|it| {
             let service = context.store.service_by_name(&it.service);
-            service.is_none_or(|it| !self.patience.is_restless(it.id))
+            service.is_none_or(|it| !self.patience.is_restarting_service(it.id))
         });
         left.map(LeftData::message).collect()
     }
@@ -235,14 +237,14 @@ impl MaintenanceRun<'_> {
         self.patience.settle(self, &|_| true)
     }
 
-    fn see_records(&mut self) {
+    fn observe_records(&mut self) {
         for record in self.simulation.take_records() {
             self.running.see(&record);
             if let RecordKind::Change(Change::Task(delta)) = &record.what
                 && let Some(service) = delta.object().service_id
                 && delta.before().is_some_and(is_running) != delta.present().is_some_and(is_running)
             {
-                self.clients.see_change(service);
+                self.clients.observe_task_change(service);
             }
         }
     }
@@ -255,7 +257,7 @@ impl SwarmOperator for MaintenanceRun<'_> {
 
     fn go_to(&mut self, at: SimTime) {
         self.simulation.run_until(at);
-        self.see_records();
+        self.observe_records();
     }
 
     fn act_at(&mut self, at: SimTime, action: Action) {
@@ -267,7 +269,7 @@ impl SwarmOperator for MaintenanceRun<'_> {
 
     fn wait(&mut self, limit: SimTime, is_done: &dyn Fn(&Simulation) -> bool) -> bool {
         let halt = (self.simulation).run_while(RunLimit::until(limit), |run| !is_done(run));
-        self.see_records();
+        self.observe_records();
         !halt.is_cut_short()
     }
 

@@ -27,8 +27,12 @@ const HEAD: &str = r#"#!/bin/sh
 const PROGRESS_VERSION: u32 = 2;
 const FUNCTIONS: &str = include_str!("script.sh");
 
-/// Returns the script for a maintenance that began in `swarm`. `restless` names the services in a restart loop.
-pub(super) fn script(maintenance: &Maintenance, swarm: &Swarm, restless: &[&str]) -> String {
+/// Returns the script for a maintenance that began in `swarm`. `restarting_services` names the services in a restart loop.
+pub(super) fn script(
+    maintenance: &Maintenance,
+    swarm: &Swarm,
+    restarting_services: &[&str],
+) -> String {
     let context = &swarm.kernel;
     let (store, rehearsed) = (&context.store, RehearsedState::of(context));
     let lines: Vec<String> = rehearsed.lines.iter().map(|it| quoted(it)).collect();
@@ -40,16 +44,16 @@ pub(super) fn script(maintenance: &Maintenance, swarm: &Swarm, restless: &[&str]
             .collect();
         quoted(&meant.join(" "))
     };
-    let watched = |how| names(&|it| Vigilance::of(swarm, it, restless) == how);
-    let unwatched = watched(Vigilance::Never);
-    let short = watched(Vigilance::Short);
+    let watched = |how| names(&|it| TaskWaitPolicy::of(swarm, it, restarting_services) == how);
+    let unwatched = watched(TaskWaitPolicy::Never);
+    let short = watched(TaskWaitPolicy::Short);
     let global = names(&|it| is_global(it) && ServiceStatus::of(swarm, it).running > 0);
     let movable = names(&|it| {
         matches!(it.spec.mode, ServiceMode::Replicated { .. })
             && it.spec.task.container.mounts.iter().any(is_local_volume)
             && possible_nodes(context, it).len() > 1
     });
-    let turns = turns(maintenance, swarm, restless);
+    let turns = turns(maintenance, swarm, restarting_services);
     let lines = lines.join(" \\\n    ");
     // The hash keeps the script from resuming the progress file of another rehearsal or another `PROGRESS_VERSION`.
     let hash = blake3::hash(format!("{PROGRESS_VERSION}{lines}{turns}").as_bytes()).to_hex();
@@ -66,7 +70,7 @@ pub(super) fn script(maintenance: &Maintenance, swarm: &Swarm, restless: &[&str]
 
 /// How many tasks of a service the script waits for.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Vigilance {
+enum TaskWaitPolicy {
     /// The script waits for no task, because the service's tasks come and go, or none ran in the rehearsal.
     Never,
     /// The script waits for one task, because the service was already under-replicated in the rehearsal.
@@ -74,10 +78,13 @@ enum Vigilance {
     Full,
 }
 
-impl Vigilance {
-    fn of(swarm: &Swarm, service: &Service, restless: &[&str]) -> Self {
+impl TaskWaitPolicy {
+    fn of(swarm: &Swarm, service: &Service, restarting_services: &[&str]) -> Self {
         let status = ServiceStatus::of(swarm, service);
-        if status.is_job || swarm.runs_now_and_then(service) || restless.contains(&service.name()) {
+        if status.is_job
+            || swarm.runs_now_and_then(service)
+            || restarting_services.contains(&service.name())
+        {
             Self::Never
         } else if status.running >= status.wanted {
             Self::Full
@@ -95,7 +102,7 @@ fn is_global(service: &Service) -> bool {
 
 /// Returns the script's `maintain` line for each node, which lists the services that lacked tasks during that node's
 /// simulated maintenance. Adds `unwatch` lines for services that do not recover.
-fn turns(maintenance: &Maintenance, swarm: &Swarm, restless: &[&str]) -> String {
+fn turns(maintenance: &Maintenance, swarm: &Swarm, restarting_services: &[&str]) -> String {
     let (context, store) = (&swarm.kernel, &swarm.kernel.store);
     let mut lines = String::new();
     let mut lost: Vec<&str> = maintenance
@@ -113,7 +120,7 @@ fn turns(maintenance: &Maintenance, swarm: &Swarm, restless: &[&str]) -> String 
             .filter(|it| {
                 waiting.contains(&it.name())
                     || is_global(it)
-                    || Vigilance::of(swarm, it, restless) == Vigilance::Short
+                    || TaskWaitPolicy::of(swarm, it, restarting_services) == TaskWaitPolicy::Short
             })
             .collect();
         // From this node on, stop waiting for services that do not recover. That includes global services that are down

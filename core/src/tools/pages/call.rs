@@ -28,7 +28,7 @@ pub(super) struct WrittenCall {
 }
 
 /// Returns the byte ranges of placeholders such as `<NODE>` or `<worker node>`.
-pub(super) fn angled(text: &str) -> Vec<Range<usize>> {
+pub(super) fn angle_placeholders(text: &str) -> Vec<Range<usize>> {
     let (mut found, mut opened, mut before) = (Vec::new(), None, ' ');
     for (at, letter) in text.char_indices() {
         match (letter, opened.take()) {
@@ -62,7 +62,7 @@ pub(super) fn bracketed(text: &str) -> impl Iterator<Item = Range<usize>> {
 /// Overwrites each byte of a placeholder with an underscore, so that a shell does not read `<NODE>` as redirections.
 pub(super) fn blanked(text: &str) -> String {
     let mut bytes = text.as_bytes().to_vec();
-    for range in angled(text).into_iter().chain(bracketed(text)) {
+    for range in angle_placeholders(text).into_iter().chain(bracketed(text)) {
         bytes[range].fill(b'_');
     }
     String::from_utf8_lossy(&bytes).into_owned()
@@ -225,7 +225,7 @@ impl WrittenCall {
     }
 
     /// Whether the command creates a swarm from nothing.
-    pub(super) fn founds(&self) -> bool {
+    pub(super) fn creates_swarm(&self) -> bool {
         self.is_swarm("init") && self.flag("force-new-cluster").is_none()
     }
 

@@ -185,7 +185,7 @@ impl<'c> ChoiceFinder<'c> {
 
     /// The values that a placeholder can mean. With `may_move`, a container can be on another machine, unless
     /// the placeholder names this one.
-    pub(super) fn sensible(
+    pub(super) fn candidate_values(
         &mut self,
         piece: &CommandPiece,
         machine: &str,
@@ -282,12 +282,12 @@ impl<'c> ChoiceFinder<'c> {
         choices: &mut Vec<PlaceholderChoice>,
     ) {
         use PlaceholderKind::{Manager, Node, Other, Worker};
-        let own = core_of(&piece.text);
+        let own = placeholder_stem(&piece.text);
         let same = earlier.iter().find(|(text, _)| **text == piece.text);
         let same = same.or_else(|| {
             earlier
                 .iter()
-                .find(|(text, _)| !own.is_empty() && core_of(text) == own)
+                .find(|(text, _)| !own.is_empty() && placeholder_stem(text) == own)
         });
         let is_taken = |value: &str| earlier.iter().any(|(_, it)| *it == value);
         if let Some((_, value)) = same {
@@ -432,7 +432,7 @@ fn names_machine(placeholder: &str, machine: &str) -> bool {
 }
 
 /// Returns what tells a placeholder from others. `<SERVICE-ID>` and `<your service name>` both give `service`.
-fn core_of(placeholder: &str) -> String {
+fn placeholder_stem(placeholder: &str) -> String {
     const FILLERS: [&str; 9] = [
         "id", "my", "name", "of", "or", "the", "your", "또는", "이름",
     ];
@@ -443,7 +443,7 @@ fn core_of(placeholder: &str) -> String {
 
 /// Returns whether two placeholders are meant to have different values, as `<node a>` and `<node b>` are.
 pub(super) fn are_distinct(first: &str, second: &str) -> bool {
-    let [first, second] = [first, second].map(core_of);
+    let [first, second] = [first, second].map(placeholder_stem);
     !first.contains(&second) && !second.contains(&first)
 }
 

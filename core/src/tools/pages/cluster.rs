@@ -25,7 +25,7 @@ pub(super) struct PageMachine {
 }
 
 /// Whether a name says that its machine is a manager.
-pub(super) fn sounds_like_manager(name: &str) -> bool {
+pub(super) fn is_manager_name(name: &str) -> bool {
     let name = name.to_lowercase();
     ["manager", "master", "leader", "mgr", "매니저", "마스터"]
         .iter()
@@ -73,10 +73,10 @@ fn read(blocks: &[DraftBlock], markdown: &str, reads_constraints: bool) -> Optio
     let first = commands
         .iter()
         .copied()
-        .find(|it| it.call.founds() || it.call.is_swarm("leave"));
+        .find(|it| it.call.creates_swarm() || it.call.is_swarm("leave"));
     // A page with `docker swarm init || true` allows for an existing swarm, so it does not have to start without one.
-    let founding =
-        first.filter(|it| it.call.founds() && !it.text.contains("||") && it.call.word(0) != "if");
+    let founding = first
+        .filter(|it| it.call.creates_swarm() && !it.text.contains("||") && it.call.word(0) != "if");
     let mut reader = ClusterReader {
         blocks,
         commands,
@@ -209,7 +209,7 @@ impl<'p> ClusterReader<'p> {
             for entry in block.working() {
                 let call = &entry.call;
                 let is_entering =
-                    call.is_swarm("join") || (call.founds() && self.machines.is_empty());
+                    call.is_swarm("join") || (call.creates_swarm() && self.machines.is_empty());
                 let is_node = is_entering || (!is_listed && !is_remote && !call.path.is_empty());
                 found.extend(
                     host(entry)
@@ -255,7 +255,7 @@ impl<'p> ClusterReader<'p> {
             }
         }
         for name in found {
-            self.add(&name, sounds_like_manager(&name));
+            self.add(&name, is_manager_name(&name));
         }
     }
 
@@ -273,7 +273,7 @@ impl<'p> ClusterReader<'p> {
             .or_else(|| managing.first().copied())
             .or_else(|| self.machines.iter().position(|it| it.is_manager))
             .or_else(|| {
-                let is_founding = |it: &&DraftBlock| it.working().any(|it| it.call.founds());
+                let is_founding = |it: &&DraftBlock| it.working().any(|it| it.call.creates_swarm());
                 names(&self.blocks.iter().find(is_founding)?.prose).find_map(|it| self.find(it))
             });
         let promoted = self.promoted();
@@ -341,7 +341,7 @@ impl<'p> ClusterReader<'p> {
                 .flag("advertise-addr")
                 .or_else(|| call.flag("listen-addr"));
             let advertised = advertised.and_then(|it| addresses(&it.text).next());
-            if call.founds() || call.is_swarm("join-token") {
+            if call.creates_swarm() || call.is_swarm("join-token") {
                 self.give(0, advertised.or_else(|| addresses(&entry.output).next()));
             } else if call.is_swarm("join") {
                 self.give(
@@ -369,7 +369,7 @@ impl<'p> ClusterReader<'p> {
         }
     }
 
-    fn give_next(&mut self, address: Ipv4Addr) {
+    fn assign_to_next_machine(&mut self, address: Ipv4Addr) {
         if let Some(index) = self.machines.iter().position(|it| it.address.is_none()) {
             self.give(index, Some(address));
         }
@@ -416,7 +416,7 @@ impl<'p> ClusterReader<'p> {
                 let text = entry.call.remote.as_ref().unwrap_or(&entry.text);
                 addresses(text)
                     .filter(|it| is_login || is_likely(it))
-                    .for_each(|it| self.give_next(it));
+                    .for_each(|it| self.assign_to_next_machine(it));
             }
         }
         let first = self.machines[0]
@@ -425,7 +425,7 @@ impl<'p> ClusterReader<'p> {
         let mut octets = first.map(|it| it.octets()).unwrap_or_default();
         for last in (octets[3]..255).chain(2..octets[3]) {
             octets[3] = last;
-            self.give_next(octets.into());
+            self.assign_to_next_machine(octets.into());
         }
     }
 

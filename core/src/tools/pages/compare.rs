@@ -114,7 +114,7 @@ fn answers(kind: OutputKind, call: &WrittenCall, page: &str, run: &str) -> Optio
         .iter()
         .any(|it| it.text.starts_with('>') || matches!(it.text.as_str(), "-o" | "-O" | "--output"));
     let may_be_empty = is_saved
-        || !kind.only_looks()
+        || !kind.is_read_only()
         || kind == OutputKind::Containers
         || (kind == OutputKind::Tasks && call.has_word("|"));
     let is_silent = run.trim().is_empty() && !may_be_empty;

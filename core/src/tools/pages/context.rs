@@ -5,7 +5,7 @@ use std::net::Ipv4Addr;
 use serde::{Deserialize, Serialize};
 
 use super::call::{WrittenCall, addresses, names};
-use super::cluster::{PageMachine, sounds_like_manager};
+use super::cluster::{PageMachine, is_manager_name};
 use super::draft::DraftBlock;
 use super::facts::OutputKind;
 use super::files::PrintedFiles;
@@ -275,7 +275,7 @@ impl<'p> ContextReader<'p> {
             self.printed
                 .learn(&entry.call, &entry.output, &|it| self.given.contains(it));
             self.tokens.extend(printed::tokens(entry));
-            if entry.call.founds() && !block.fails {
+            if entry.call.creates_swarm() && !block.fails {
                 let founder = marked.or(named).unwrap_or(0);
                 self.outside = (0..machines.len()).filter(|&it| it != founder).collect();
             }
@@ -493,7 +493,7 @@ impl<'p> ContextReader<'p> {
         let token = entry.call.flag("token").map_or(&entry.text, |it| &it.text);
         let role = entry.output.split_once("joined a swarm as a ");
         (role.map(|(_, role)| role.starts_with("manager")))
-            .or_else(|| sounds_like_manager(token).then_some(true))
+            .or_else(|| is_manager_name(token).then_some(true))
             .or_else(|| token.to_lowercase().contains("worker").then_some(false))
             .or_else(|| names(token).find_map(|it| self.tokens.get(it).copied()))
     }
@@ -505,7 +505,7 @@ impl<'p> ContextReader<'p> {
         let later = self
             .later
             .iter()
-            .take_while(|it| !it.call.is_swarm("leave") && !it.call.founds());
+            .take_while(|it| !it.call.is_swarm("leave") && !it.call.creates_swarm());
         let later: Vec<_> = later.filter(|it| it.call.is_swarm("join")).collect();
         let is_last = later
             .iter()

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use super::call::{WrittenCall, angled, bracketed, names};
+use super::call::{WrittenCall, angle_placeholders, bracketed, names};
 use super::cluster::PageMachine;
 use super::marks::BlockMarks;
 use super::transcript::{self, FenceKind, TranscriptEntry};
@@ -273,8 +273,9 @@ fn leave_out_syntax(block: &mut DraftBlock, next: Option<&DraftBlock>) -> Vec<Sh
     if block.marks.line.is_some() || block.marks.block.is_exact {
         return Vec::new();
     }
-    let is_template =
-        |it: &TranscriptEntry| !angled(&it.text).is_empty() || bracketed(&it.text).next().is_some();
+    let is_template = |it: &TranscriptEntry| {
+        !angle_placeholders(&it.text).is_empty() || bracketed(&it.text).next().is_some()
+    };
     let says = |prose: &str, entry: &TranscriptEntry, words: &[&str]| {
         let text = format!(
             "{} {}",
@@ -336,7 +337,7 @@ fn follow_logins(blocks: &mut [DraftBlock]) {
         .iter()
         .flat_map(DraftBlock::working)
         .filter_map(inner)
-        .any(|(_, text)| WrittenCall::of(&text).founds());
+        .any(|(_, text)| WrittenCall::of(&text).creates_swarm());
     let mut login = None;
     let inferred = blocks.iter_mut().filter(|it| !it.marks.block.is_exact);
     for entry in inferred.flat_map(|it| &mut it.entries) {
@@ -349,7 +350,7 @@ fn follow_logins(blocks: &mut [DraftBlock]) {
             entry.rewrite(text);
         } else if call.word(0) == "exit" || (call.has_word("ssh") && call.changes_machine()) {
             login.clone_from(&call.remote);
-        } else if call.founds() || call.is_swarm("join") {
+        } else if call.creates_swarm() || call.is_swarm("join") {
             entry.login = login.take().filter(|_| entry.host().is_none());
         }
     }

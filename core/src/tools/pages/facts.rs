@@ -89,8 +89,8 @@ impl OutputKind {
         printed::lines(output).any(|it| heading(it) == Some(self))
     }
 
-    /// Returns whether such a command only looks, so that its reader would repeat it until it shows the right thing.
-    pub(super) fn only_looks(self) -> bool {
+    /// Returns whether such a command is read-only, so that its reader would repeat it until it shows the right thing.
+    pub(super) fn is_read_only(self) -> bool {
         !matches!(self, Self::Deployment | Self::Progress)
     }
 }

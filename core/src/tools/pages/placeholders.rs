@@ -4,8 +4,8 @@ use std::ops::Range;
 
 use serde::{Deserialize, Serialize};
 
-use super::call::{WrittenWord, addresses, angled, bracketed};
-use super::cluster::{PageMachine, sounds_like_manager};
+use super::call::{WrittenWord, addresses, angle_placeholders, bracketed};
+use super::cluster::{PageMachine, is_manager_name};
 use super::printed::{self, PrintedObjects, TOKEN_PREFIX, is_id};
 use super::transcript::TranscriptEntry;
 use super::{COMMAND_COUNT_MAX, PlaceholderKind, places};
@@ -90,7 +90,7 @@ pub enum PlaceholderTarget {
     Leader,
 }
 
-type Meaning = (PlaceholderKind, Option<PlaceholderTarget>);
+type PlaceholderMeaning = (PlaceholderKind, Option<PlaceholderTarget>);
 
 /// Whether a word describes a value instead of being one: `MANAGER-IP`, `node_id`, `yourcontainerid`.
 pub(super) fn is_descriptive(word: &str) -> bool {
@@ -126,7 +126,7 @@ impl PlaceholderFinder<'_> {
     /// Splits the command at its placeholders. `of_line` has the texts to which the mark for its line gives a value.
     pub(super) fn pieces(&self, of_line: &MarkedTexts<'_>) -> Vec<CommandPiece> {
         let (text, call) = (&self.entry.text, &self.entry.call);
-        let mut written = angled(text);
+        let mut written = angle_placeholders(text);
         if !call.path.is_empty() && !self.is_exact {
             // Brackets in an `--env` or `--label` value or in a container's command, as in `-e LIST=[a]` or `echo {b}`,
             // are not placeholders.
@@ -147,7 +147,7 @@ impl PlaceholderFinder<'_> {
         }
         let is_content = self.content();
         written.retain(|it| !is_content[it.start]);
-        let mut found: Vec<(Range<usize>, Meaning)> = written
+        let mut found: Vec<(Range<usize>, PlaceholderMeaning)> = written
             .into_iter()
             .map(|it| (it.clone(), self.described(&it)))
             .collect();
@@ -224,7 +224,7 @@ impl PlaceholderFinder<'_> {
         value.range.contains(&at).then_some(name)
     }
 
-    fn token(&self) -> Meaning {
+    fn token(&self) -> PlaceholderMeaning {
         let role = if self.joins_as_manager {
             "manager"
         } else {
@@ -237,7 +237,7 @@ impl PlaceholderFinder<'_> {
     }
 
     /// The address of the machine that runs the command.
-    fn own_address(&self) -> Meaning {
+    fn own_address(&self) -> PlaceholderMeaning {
         let remote = self
             .entry
             .call
@@ -252,7 +252,7 @@ impl PlaceholderFinder<'_> {
     }
 
     /// What a placeholder means, by its place in the command and by its words.
-    fn described(&self, range: &Range<usize>) -> Meaning {
+    fn described(&self, range: &Range<usize>) -> PlaceholderMeaning {
         use PlaceholderKind as Kind;
         let (text, call) = (&self.entry.text, &self.entry.call);
         let (name, before) = (&text[range.clone()], &text[..range.start]);
@@ -319,7 +319,7 @@ impl PlaceholderFinder<'_> {
         }
         let target = match machine.first() {
             Some(&index) => Some(PlaceholderTarget::Named(self.machines[index].name.clone())),
-            None => (kind == Kind::Address && sounds_like_manager(name))
+            None => (kind == Kind::Address && is_manager_name(name))
                 .then_some(PlaceholderTarget::Leader),
         };
         (kind, target)
@@ -333,7 +333,7 @@ impl PlaceholderFinder<'_> {
 
     /// Finds a host to replace: the public address of a machine or, after `ssh`, another form of its name or a word
     /// such as `machinename`.
-    fn foreign_host(&self, word: &WrittenWord) -> Option<(Range<usize>, Meaning)> {
+    fn foreign_host(&self, word: &WrittenWord) -> Option<(Range<usize>, PlaceholderMeaning)> {
         let call = &self.entry.call;
         if call.remote.as_ref() == Some(&word.text)
             && is_descriptive(&word.text)
@@ -379,7 +379,11 @@ impl PlaceholderFinder<'_> {
         self.entry.call.word(0) == "docker" && variable(word).is_some()
     }
 
-    fn foreign_flag(&self, name: &str, value: &WrittenWord) -> Option<(Range<usize>, Meaning)> {
+    fn foreign_flag(
+        &self,
+        name: &str,
+        value: &WrittenWord,
+    ) -> Option<(Range<usize>, PlaceholderMeaning)> {
         let (word, range) = head(value);
         let is_universal = ["eth0", "lo", "localhost", "127.0.0.1", "0.0.0.0", "["].contains(&word);
         let meaning = match name {
@@ -410,7 +414,7 @@ impl PlaceholderFinder<'_> {
         &self,
         index: usize,
         operand: &WrittenWord,
-    ) -> Option<(Range<usize>, Meaning)> {
+    ) -> Option<(Range<usize>, PlaceholderMeaning)> {
         let (call, (word, range)) = (&self.entry.call, head(operand));
         let kind = PlaceholderKind::of_operands(call);
         let meaning = match call.path[..] {

@@ -19,7 +19,7 @@ use crate::shell::{COMMAND_BYTES_MAX, quoted};
 use crate::state::message::{Message, page};
 
 /// Gives a console the files that a line reads, or says why it cannot.
-pub(super) type BringFiles<'f> = &'f mut dyn FnMut(&mut Console, &str) -> Result<(), String>;
+pub(super) type LineFileLoader<'f> = &'f mut dyn FnMut(&mut Console, &str) -> Result<(), String>;
 
 /// What a run does about the steps that a page leaves out.
 #[derive(Clone, Copy)]
@@ -33,19 +33,23 @@ pub(super) enum RepairPolicy {
 impl MarkdownPage {
     /// Runs each block in `console`, which must be at the start of the page's scenario. `bring` is called before each
     /// command to provide its files. All blocks share the budget of the console.
-    pub fn play(&self, console: &mut Console, bring: BringFiles<'_>) -> Vec<BlockRun> {
+    pub fn play(&self, console: &mut Console, bring: LineFileLoader<'_>) -> Vec<BlockRun> {
         PagePlayer::new(console, bring, RepairPolicy::Offered).play(self)
     }
 
     /// Like [`Self::play`], but applies each [`PageRepair`], and uses the first value for each unfilled placeholder.
-    pub fn play_with_repairs(&self, console: &mut Console, bring: BringFiles<'_>) -> Vec<BlockRun> {
+    pub fn play_with_repairs(
+        &self,
+        console: &mut Console,
+        bring: LineFileLoader<'_>,
+    ) -> Vec<BlockRun> {
         PagePlayer::new(console, bring, RepairPolicy::Taken { joins_from: 0 }).play(self)
     }
 }
 
 pub(super) struct PagePlayer<'p> {
     console: &'p mut Console,
-    bring: BringFiles<'p>,
+    bring: LineFileLoader<'p>,
     policy: RepairPolicy,
     /// Counts all work for the page, including work outside of the simulation and work that `undo` reverts.
     meter: Meter,
@@ -71,7 +75,7 @@ pub(super) struct PagePlayer<'p> {
 impl<'p> PagePlayer<'p> {
     pub(super) fn new(
         console: &'p mut Console,
-        bring: BringFiles<'p>,
+        bring: LineFileLoader<'p>,
         policy: RepairPolicy,
     ) -> Self {
         Self {

@@ -123,7 +123,7 @@ impl PageRepair {
         let inside =
             machines.filter(|it| simulation.node_of(it).is_some() && simulation.has_engine(it));
         let mut lines: Vec<String> = inside.map(leaving).collect();
-        if call.founds() && simulation.node_of(machine).is_some() {
+        if call.creates_swarm() && simulation.node_of(machine).is_some() {
             repairs.push(Self::new(PageRepairKind::Dissolve, machine, lines));
         } else if call.needs_manager() && !has_manager {
             lines.push("docker swarm init".to_owned());

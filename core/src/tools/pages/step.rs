@@ -140,7 +140,7 @@ impl PageBlock {
             ["node", _] | ["swarm", "leave"] | [.., "exec" | "cp" | "rm"] => index > 0,
             _ => index > 0 && matches!(call.word(0), "curl" | "wget"),
         };
-        let looks = OutputKind::of(&call).is_some_and(OutputKind::only_looks);
+        let looks = OutputKind::of(&call).is_some_and(OutputKind::is_read_only);
         !self.fails
             && !self.is_exact
             && self.contexts.get(index).is_some_and(|it| {
@@ -330,7 +330,7 @@ impl PageStep {
         {
             return None;
         }
-        let mut choices = finder.sensible(piece, self.machine(), is_free);
+        let mut choices = finder.candidate_values(piece, self.machine(), is_free);
         if block.is_exact {
             (self.open, self.choices) = (Some(piece.clone()), choices);
             return None;

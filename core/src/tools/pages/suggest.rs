@@ -1,6 +1,6 @@
 //! Finds out which repairs a page needs, and at which block, by playing it again with some of them.
 
-use super::play::{BringFiles, PagePlayer, RepairPolicy};
+use super::play::{LineFileLoader, PagePlayer, RepairPolicy};
 use super::{BlockFailure, BlockRun, MarkdownPage, PageRepair, PageRepairKind};
 use crate::base::collections::{BTreeMap, BTreeSet};
 use crate::run::console::Console;
@@ -27,7 +27,12 @@ impl MarkdownPage {
     /// to cure a failure or a warning. `start` is the console as it was before that run.
     ///
     /// A join goes to the last block at which it still helps, and `needed_by` names the block that it cures.
-    pub fn suggest_repairs(&self, start: &Console, bring: BringFiles<'_>, runs: &mut [BlockRun]) {
+    pub fn suggest_repairs(
+        &self,
+        start: &Console,
+        bring: LineFileLoader<'_>,
+        runs: &mut [BlockRun],
+    ) {
         let is_wrong = |it: &BlockRun| it.failure.is_some() || !it.warnings.is_empty();
         let is_offered = runs
             .iter()

@@ -95,14 +95,14 @@ fn is_known(line: &str) -> bool {
 }
 
 /// Returns whether a character draws a frame or an arrow.
-fn is_stroke(letter: char) -> bool {
+fn is_drawing_character(letter: char) -> bool {
     matches!(letter, '←'..='⇿' | '─'..='◿')
 }
 
 /// Returns whether a line is a part of a drawing.
 fn is_drawn(line: &str) -> bool {
     let (line, unquoted) = (line.trim(), line.split(['#', '"', '\'']).next());
-    unquoted.is_some_and(|it| it.contains(is_stroke))
+    unquoted.is_some_and(|it| it.contains(is_drawing_character))
         || line.starts_with("+-")
         || line == "|"
         || is_framed(line)
@@ -171,7 +171,7 @@ fn is_typed(line: &str, before: Option<&TranscriptEntry>) -> bool {
 }
 
 /// Returns the command after a lone `#` or `>`. A line that begins with "docker" without a subcommand or flag is prose.
-fn after_sign(line: &str, sign: char) -> Option<&str> {
+fn command_after_prompt(line: &str, sign: char) -> Option<&str> {
     let rest = line.trim_start().strip_prefix(sign)?.trim_start();
     let is_prose =
         program(rest) == "docker" && WrittenCall::of(rest).path.is_empty() && !rest.contains(" -");
@@ -195,7 +195,9 @@ pub(super) fn is_behind(text: &str, sign: char) -> bool {
                 || first.contains('=') && shell::is_script(line))
     });
     !is_script
-        && lines.clone().any(|it| after_sign(it, sign).is_some())
+        && lines
+            .clone()
+            .any(|it| command_after_prompt(it, sign).is_some())
         && !lines
             .any(|it| prompt_length(it).is_some() || (!it.starts_with([' ', '\t']) && is_known(it)))
 }
@@ -293,7 +295,8 @@ pub(super) fn read_lines(text: &str, ranges: &[Range<usize>]) -> Vec<TranscriptE
         .chain([lines.len()]);
     let entries = ranges.iter().zip(ends).filter_map(|(range, end)| {
         let (first, rest) = lines.get(range.clone())?.split_first()?;
-        let signed = || after_sign(first, '#').or_else(|| after_sign(first, '>'));
+        let signed =
+            || command_after_prompt(first, '#').or_else(|| command_after_prompt(first, '>'));
         let length = prompt_length(first).or_else(|| Some(first.len() - signed()?.len()));
         let (prompt, start) = first.split_at(length.unwrap_or(0));
         let plain = |line: &&str| {
@@ -326,7 +329,7 @@ pub(super) fn read(text: &str, fence: FenceKind, has_root_prompts: bool) -> Bloc
     let text = normalized(text);
     let has_prose = || {
         text.lines()
-            .any(|it| !it.trim().is_empty() && after_sign(it, '#').is_none())
+            .any(|it| !it.trim().is_empty() && command_after_prompt(it, '#').is_none())
     };
     let is_root = is_behind(&text, '#')
         && (has_bare_lines(&text)
@@ -340,7 +343,7 @@ pub(super) fn read(text: &str, fence: FenceKind, has_root_prompts: bool) -> Bloc
     };
     let prompt = |line: &str| {
         let length = prompt_length(line).filter(|_| !is_framed(line));
-        length.or_else(|| Some(line.len() - after_sign(line, sign?)?.len()))
+        length.or_else(|| Some(line.len() - command_after_prompt(line, sign?)?.len()))
     };
     let mut transcript = BlockTranscript {
         has_drawing: fence != FenceKind::Exact && text.lines().any(is_drawn),
@@ -455,7 +458,7 @@ impl BlockTranscript {
                 if remark.contains(char::is_alphanumeric) && !remark.trim().contains("  ") {
                     comment.extend([remark, "\n"]);
                 }
-                if after_sign(line, '#').is_some_and(|it| program(it) == "docker") {
+                if command_after_prompt(line, '#').is_some_and(|it| program(it) == "docker") {
                     self.shown.push((ShownReason::Comment, line.to_owned()));
                 }
             } else if !line.is_empty() {

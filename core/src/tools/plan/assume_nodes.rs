@@ -15,7 +15,9 @@ use crate::swarm::local_data::has_local_data;
 /// A label that pins a service goes to one node. The values of any other label are assigned round-robin, workers first.
 pub fn assume_nodes(scenario: &mut Scenario, client: &HostShells, files: &[String]) -> Vec<String> {
     let specs = specs_of(client, "", files);
-    NodeWishes::of(&specs).grant(&mut scenario.nodes).assumed
+    RequiredNodeAttributes::of(&specs)
+        .assign_to(&mut scenario.nodes)
+        .assumed
 }
 
 /// Returns the specs of the services in stack files, leaving out those that cannot be converted.
@@ -32,7 +34,7 @@ pub(crate) fn specs_of(client: &HostShells, stack: &str, files: &[String]) -> Ve
 
 /// The node attribute that a constraint compares.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum NodeTrait {
+enum ConstraintAttribute {
     EngineLabel(String),
     Name,
     Label(String),
@@ -41,11 +43,11 @@ enum NodeTrait {
 }
 
 /// A node attribute with its value.
-type NodeMark = (NodeTrait, String);
+type AttributeWithValue = (ConstraintAttribute, String);
 /// The attributes assigned to a node so far. `None` means that the node must not get the attribute.
-type NodeMarks = FlatMap<NodeTrait, Option<String>>;
+type AssignedAttributes = FlatMap<ConstraintAttribute, Option<String>>;
 
-impl NodeTrait {
+impl ConstraintAttribute {
     fn of(key: &str) -> Option<Self> {
         Some(match key.to_ascii_lowercase().as_str() {
             "node.hostname" => Self::Name,
@@ -92,17 +94,17 @@ impl NodeTrait {
 
 /// What one service's placement constraints, replica count and volumes require of its nodes.
 #[derive(Debug, Default)]
-struct ServiceWish {
+struct ServiceNodeConstraints {
     role: Option<NodeRole>,
-    wanted: Vec<NodeMark>,
-    avoided: Vec<NodeMark>,
+    wanted: Vec<AttributeWithValue>,
+    avoided: Vec<AttributeWithValue>,
     is_single: bool,
     has_data: bool,
     /// Whether the service only works on a manager and names no role, so that its owner has labelled managers for it.
     selects_managers: bool,
 }
 
-impl ServiceWish {
+impl ServiceNodeConstraints {
     fn of(spec: &ServiceSpec) -> Self {
         let is_spread = spec.mode.is_of_nodes() || spec.task.placement.max_replicas > 0;
         let is_single = matches!(
@@ -140,19 +142,24 @@ impl ServiceWish {
                 &mut wish.avoided
             };
             marks.extend(
-                NodeTrait::of(it.key())
+                ConstraintAttribute::of(it.key())
                     .filter(|key| key.can_be(it.value()))
                     .map(|key| (key, it.value().to_owned())),
             );
         }
-        let is_label = |it: &NodeMark| !matches!(it.0, NodeTrait::Os | NodeTrait::Architecture);
+        let is_label = |it: &AttributeWithValue| {
+            !matches!(
+                it.0,
+                ConstraintAttribute::Os | ConstraintAttribute::Architecture
+            )
+        };
         if wish.role.is_none() && wish.wanted.iter().any(is_label) && needs_manager(&spec.task) {
             (wish.role, wish.selects_managers) = (Some(NodeRole::Manager), true);
         }
         wish
     }
 
-    fn fits(&self, role: NodeRole, marks: &NodeMarks) -> bool {
+    fn fits(&self, role: NodeRole, marks: &AssignedAttributes) -> bool {
         self.role.is_none_or(|it| it == role)
             && self
                 .wanted
@@ -162,40 +169,42 @@ impl ServiceWish {
     }
 }
 
-fn has(marks: &NodeMarks, (key, value): &NodeMark) -> bool {
+fn has(marks: &AssignedAttributes, (key, value): &AttributeWithValue) -> bool {
     marks.get(key).is_some_and(|it| it.as_ref() == Some(value))
 }
 
 /// The hostnames, labels and platforms that the constraints of all services require of the nodes.
-pub(crate) struct NodeWishes {
-    services: Vec<ServiceWish>,
+pub(crate) struct RequiredNodeAttributes {
+    services: Vec<ServiceNodeConstraints>,
     /// The attributes that pin a service, and that therefore go to a single node.
-    pins: FlatSet<NodeMark>,
+    pins: FlatSet<AttributeWithValue>,
     /// The values of the labels and platforms that pin no service. They are spread evenly over the nodes.
-    shared: FlatMap<NodeTrait, FlatSet<Option<String>>>,
+    shared: FlatMap<ConstraintAttribute, FlatSet<Option<String>>>,
 }
 
 /// The result of assigning hostnames, labels and platforms to nodes.
-pub(crate) struct GrantedWishes {
+pub(crate) struct AttributeAssignment {
     /// A description of each assigned attribute, such as `label disk=ssd`.
     pub(crate) assumed: Vec<String>,
     /// The nodes that a service is pinned to.
     pub(crate) pinned: FlatSet<String>,
 }
 
-impl NodeWishes {
+impl RequiredNodeAttributes {
     pub(crate) fn of(specs: &[ServiceSpec]) -> Self {
-        let mut services: Vec<ServiceWish> = specs.iter().map(ServiceWish::of).collect();
+        let mut services: Vec<ServiceNodeConstraints> =
+            specs.iter().map(ServiceNodeConstraints::of).collect();
         let (mut pins, mut shared) = (FlatSet::new(), FlatMap::<_, FlatSet<_>>::new());
-        let marks: FlatSet<&NodeMark> = services.iter().flat_map(|it| &it.wanted).collect();
+        let marks: FlatSet<&AttributeWithValue> =
+            services.iter().flat_map(|it| &it.wanted).collect();
         for mark in marks {
             let users = || services.iter().filter(|it| it.wanted.contains(mark));
             let is_pin = match mark.0 {
-                NodeTrait::Name => true,
-                NodeTrait::Os | NodeTrait::Architecture => false,
+                ConstraintAttribute::Name => true,
+                ConstraintAttribute::Os | ConstraintAttribute::Architecture => false,
                 // A label goes to a single node if one single-replica service requires it, or if a service with local
                 // data does and all others have data or one replica. Any other label names a group of nodes.
-                NodeTrait::Label(_) | NodeTrait::EngineLabel(_) => {
+                ConstraintAttribute::Label(_) | ConstraintAttribute::EngineLabel(_) => {
                     users().all(|it| it.is_single || it.has_data)
                         && (users().any(|it| it.has_data) || users().count() == 1)
                 }
@@ -230,23 +239,27 @@ impl NodeWishes {
     /// Returns the number of nodes needed for all required hostnames, and for all values of each label that pins a
     /// service.
     pub(crate) fn pinned_count(&self) -> usize {
-        let count = |mark: &NodeMark| self.pins.iter().filter(|it| it.0 == mark.0).count();
+        let count =
+            |mark: &AttributeWithValue| self.pins.iter().filter(|it| it.0 == mark.0).count();
         self.pins.iter().map(count).max().unwrap_or(0)
     }
 
     /// Assigns hostnames, labels and platforms to nodes. Each service first gets a node that meets its constraints, if
     /// one can. Then the labels and platforms that pin no service are spread over the nodes that still lack them.
-    pub(crate) fn grant(&self, nodes: &mut [NodeSetup]) -> GrantedWishes {
-        let mut all: Vec<(NodeMarks, &mut NodeSetup)> =
-            nodes.iter_mut().map(|it| (self.marks_of(it), it)).collect();
+    pub(crate) fn assign_to(&self, nodes: &mut [NodeSetup]) -> AttributeAssignment {
+        let mut all: Vec<(AssignedAttributes, &mut NodeSetup)> = nodes
+            .iter_mut()
+            .map(|it| (self.attributes_of(it), it))
+            .collect();
         all.order_by_key(|it| it.1.role == NodeRole::Manager);
-        let pin_count = |marks: &NodeMarks| self.pins.iter().filter(|it| has(marks, it)).count();
+        let pin_count =
+            |marks: &AssignedAttributes| self.pins.iter().filter(|it| has(marks, it)).count();
         for wish in self
             .services
             .iter()
             .filter(|it| !it.wanted.is_empty() || !it.avoided.is_empty())
         {
-            let lacks = |marks: &NodeMarks, is_pin: bool| {
+            let lacks = |marks: &AssignedAttributes, is_pin: bool| {
                 let meant = wish
                     .wanted
                     .iter()
@@ -254,7 +267,10 @@ impl NodeWishes {
                 meant.filter(|it| !has(marks, it)).count()
             };
             // Hostnames are unique, so use the node that already has the required one.
-            let mut names = wish.wanted.iter().filter(|it| it.0 == NodeTrait::Name);
+            let mut names = wish
+                .wanted
+                .iter()
+                .filter(|it| it.0 == ConstraintAttribute::Name);
             let given = names.rfind(|name| all.iter().any(|it| has(&it.0, name)));
             let fitting = all.iter_mut().filter(|(marks, node)| {
                 wish.fits(node.role, marks) && given.is_none_or(|it| has(marks, it))
@@ -271,7 +287,11 @@ impl NodeWishes {
             for (key, value) in &wish.wanted {
                 marks.entry(key.clone()).or_insert(Some(value.clone()));
             }
-            for (key, _) in wish.avoided.iter().filter(|it| it.0 != NodeTrait::Name) {
+            for (key, _) in wish
+                .avoided
+                .iter()
+                .filter(|it| it.0 != ConstraintAttribute::Name)
+            {
                 marks.entry(key.clone()).or_insert(None);
             }
         }
@@ -301,32 +321,35 @@ impl NodeWishes {
             }
             pinned.extend((pin_count(&marks) > 0).then(|| node.name.clone()));
         }
-        GrantedWishes {
+        AttributeAssignment {
             assumed: assumed.into_iter().map(|it| it.1).collect(),
             pinned,
         }
     }
 
     /// Whether a proxy that needs a manager selects its nodes by this label, without a constraint on their role.
-    fn is_for_managers(&self, key: &NodeTrait, value: Option<&String>) -> bool {
+    fn is_for_managers(&self, key: &ConstraintAttribute, value: Option<&String>) -> bool {
         let proxies = self.services.iter().filter(|it| it.selects_managers);
-        !matches!(key, NodeTrait::Os | NodeTrait::Architecture)
-            && proxies
-                .flat_map(|it| &it.wanted)
-                .any(|it| (&it.0, Some(&it.1)) == (key, value))
+        !matches!(
+            key,
+            ConstraintAttribute::Os | ConstraintAttribute::Architecture
+        ) && proxies
+            .flat_map(|it| &it.wanted)
+            .any(|it| (&it.0, Some(&it.1)) == (key, value))
     }
 
     /// Returns the attributes that a node keeps: its labels, and its hostname if a constraint requires it.
-    fn marks_of(&self, node: &NodeSetup) -> NodeMarks {
-        let name = Some((NodeTrait::Name, node.name.clone())).filter(|it| self.pins.contains(it));
+    fn attributes_of(&self, node: &NodeSetup) -> AssignedAttributes {
+        let name = Some((ConstraintAttribute::Name, node.name.clone()))
+            .filter(|it| self.pins.contains(it));
         let labels = node
             .labels
             .iter()
-            .map(|it| (NodeTrait::Label(it.0.clone()), it.1.clone()));
+            .map(|it| (ConstraintAttribute::Label(it.0.clone()), it.1.clone()));
         let of_engine = node
             .engine_labels
             .iter()
-            .map(|it| (NodeTrait::EngineLabel(it.0.clone()), it.1.clone()));
+            .map(|it| (ConstraintAttribute::EngineLabel(it.0.clone()), it.1.clone()));
         labels
             .chain(of_engine)
             .chain(name)

@@ -15,13 +15,13 @@ use crate::run::report::routes::RouteResult;
 use crate::state::model::TaskName;
 
 /// The maximum number of rows of the timeline.
-const EVENTS_TOLD: usize = 60;
+const EVENTS_SHOWN: usize = 60;
 /// The maximum number of fixes that the report suggests for a task that fits on no node.
-const REMEDIES_TOLD: usize = 3;
+const REMEDIES_SHOWN: usize = 3;
 /// The maximum number of names in a list.
-const NAMES_TOLD: usize = 6;
+const NAMES_SHOWN: usize = 6;
 /// The maximum number of changed or removed objects that the shortest report still lists one by one.
-const CHANGES_TOLD: usize = 3;
+const CHANGES_SHOWN: usize = 3;
 /// The width of [`render`].
 const WIDTH: usize = 100;
 
@@ -114,7 +114,7 @@ pub(crate) fn folded_parts(plan: &DeploymentPlan, is_tight: bool) -> Vec<Documen
             .iter()
             .filter(|it| it.action == action)
             .collect();
-        if action != ChangeKind::Create && (!is_tight || own.len() <= CHANGES_TOLD) {
+        if action != ChangeKind::Create && (!is_tight || own.len() <= CHANGES_SHOWN) {
             items.extend(own.into_iter().filter_map(change));
             continue;
         }
@@ -139,14 +139,14 @@ pub(crate) fn folded_parts(plan: &DeploymentPlan, is_tight: bool) -> Vec<Documen
     let warnings = plan
         .warnings
         .iter()
-        .take(if is_tight { 1 } else { NAMES_TOLD });
+        .take(if is_tight { 1 } else { NAMES_SHOWN });
     items.extend(warnings.map(|it| ListItem::new(format!("Docker warns: {it}"))));
     Vec::from_iter((!items.is_empty()).then_some(DocumentPart::List(items)))
 }
 
 /// A list of names. If there are many, the last ones are only counted.
 pub(super) fn listed(names: &[&str]) -> String {
-    let shown = names.len().min(NAMES_TOLD);
+    let shown = names.len().min(NAMES_SHOWN);
     match names.len() - shown {
         0 => names.join(", "),
         more => format!("{} and {more} more", names[..shown].join(", ")),
@@ -217,7 +217,7 @@ fn change(change: &ObjectChange) -> Option<ListItem> {
 fn timeline(plan: &DeploymentPlan) -> Table {
     let mut table = Table::new(&["#after", "event"]);
     let mut last = None;
-    for moment in plan.timeline.iter().take(EVENTS_TOLD) {
+    for moment in plan.timeline.iter().take(EVENTS_SHOWN) {
         let is_same = last.replace(moment.after_ns) == Some(moment.after_ns);
         for (index, line) in moment.text.lines().enumerate() {
             let at = if is_same || index > 0 {
@@ -228,8 +228,8 @@ fn timeline(plan: &DeploymentPlan) -> Table {
             table.row([at, line.to_owned()]);
         }
     }
-    if plan.timeline.len() > EVENTS_TOLD {
-        let more = plan.timeline.len() - EVENTS_TOLD;
+    if plan.timeline.len() > EVENTS_SHOWN {
+        let more = plan.timeline.len() - EVENTS_SHOWN;
         table.row([String::new(), format!("and {more} more events")]);
     }
     table
@@ -271,7 +271,7 @@ fn unplaced(plan: &DeploymentPlan) -> Vec<ListItem> {
             } => (Rating::Bad, " (as before)"),
             _ => (Rating::Bad, ""),
         };
-        let remedies = first.remedies.iter().take(REMEDIES_TOLD);
+        let remedies = first.remedies.iter().take(REMEDIES_SHOWN);
         ListItem::judged(
             verdict,
             format!("{}: {}{already}", listed(&names), first.why),

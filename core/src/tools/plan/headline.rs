@@ -8,7 +8,7 @@ use crate::run::report::finding::{FindingKind, OUTAGE_MIN_NS};
 use crate::state::model::TaskName;
 
 /// The maximum number of outages that are named with their length.
-const OUTAGES_TOLD: usize = 3;
+const OUTAGES_SHOWN: usize = 3;
 
 pub(super) fn rating(plan: &DeploymentPlan) -> Rating {
     if !plan.succeeds() {
@@ -167,7 +167,7 @@ fn troubles(plan: &DeploymentPlan) -> Vec<String> {
         .interruptions
         .iter()
         .filter(|it| it.down_ns >= OUTAGE_MIN_NS && recovers(plan, &it.service));
-    let longest = outages.by_ref().take(OUTAGES_TOLD);
+    let longest = outages.by_ref().take(OUTAGES_SHOWN);
     clauses.extend(longest.map(|it| {
         Some(format!(
             "{} is down for {}",
@@ -194,13 +194,13 @@ fn troubles(plan: &DeploymentPlan) -> Vec<String> {
     ]);
     clauses
         .into_iter()
-        .chain(other_troubles(plan))
+        .chain(other_problem_clauses(plan))
         .flatten()
         .collect()
 }
 
 /// Returns the headline clauses for late health checks, images that exit, shared data and temporarily failing requests.
-fn other_troubles(plan: &DeploymentPlan) -> Vec<Option<String>> {
+fn other_problem_clauses(plan: &DeploymentPlan) -> Vec<Option<String>> {
     let first = |kind| {
         let mut all = plan.verdict.findings.iter();
         all.find(|it| it.kind == kind).map(|it| it.text.clone())

@@ -4,7 +4,7 @@ use super::{ChangeKind, DeploymentPlan, PlanOptions, RiskKind};
 use crate::base::mask::ValueMask;
 use crate::docker::compose::{self, StackConfig};
 use crate::run::report::finding::{
-    FindingKind, FindingSeverity, RatedFinding, ServiceTrouble, SubjectKind, SwarmFinding,
+    FindingKind, FindingSeverity, RatedFinding, ServiceProblem, SubjectKind, SwarmFinding,
 };
 use crate::run::report::verdict::AssumptionKind;
 use crate::run::scenario::Scenario;
@@ -113,13 +113,13 @@ fn depends_on_client(old: &ServiceSpec, new: &ServiceSpec) -> bool {
 /// findings that the deployment has caused anywhere in the cluster.
 pub(super) fn judge(
     plan: &mut DeploymentPlan,
-    troubles: &[ServiceTrouble],
+    troubles: &[ServiceProblem],
     observed: Vec<SwarmFinding>,
     mask: &ValueMask,
 ) {
     let starting = troubles.iter().filter(|it| it.awaits_health);
     plan.starting = starting.map(|it| it.service.clone()).collect();
-    let mut findings = of_troubles(plan, troubles);
+    let mut findings = of_service_problems(plan, troubles);
     let observed = observed.into_iter().filter(|it| {
         let mut told = findings.iter();
         !told.any(|told| told.weakness() == (it.kind, &it.subject))
@@ -181,13 +181,13 @@ pub(super) fn add_spec_findings(
 
 /// Returns a finding for each problem that the stack's services still have after the deployment. These fail the plan,
 /// except for a pending task that may fit in the real cluster.
-fn of_troubles(plan: &DeploymentPlan, troubles: &[ServiceTrouble]) -> Vec<RatedFinding> {
+fn of_service_problems(plan: &DeploymentPlan, troubles: &[ServiceProblem]) -> Vec<RatedFinding> {
     let mut found = Vec::new();
     for own in troubles.chunk_by(|a, b| a.service == b.service) {
         let short = own.iter().filter(|it| !it.is_unplaced);
         found.extend(short.enumerate().map(|(index, it)| {
             let one = RatedFinding::from(it.finding()).failing(true);
-            let one = one.formerly("short", FindingSeverity::of_shortfall(it.running));
+            let one = one.with_former_rating("short", FindingSeverity::of_shortfall(it.running));
             if index == 0 { one.called("short") } else { one }
         }));
         let Some(task) = plan
@@ -198,7 +198,7 @@ fn of_troubles(plan: &DeploymentPlan, troubles: &[ServiceTrouble]) -> Vec<RatedF
             continue;
         };
         let is_cause =
-            |it: &&ServiceTrouble| it.kind.is_shortage() || it.kind == FindingKind::UpdateStuck;
+            |it: &&ServiceProblem| it.kind.is_shortage() || it.kind == FindingKind::UpdateStuck;
         let mut one = own.iter().find(is_cause).unwrap_or(&own[0]).finding();
         one.remedy = task.messages.first().cloned().or(one.remedy);
         let mut former = FindingSeverity::High;
@@ -206,7 +206,10 @@ fn of_troubles(plan: &DeploymentPlan, troubles: &[ServiceTrouble]) -> Vec<RatedF
             (former, one.severity) = (FindingSeverity::Medium, FindingSeverity::Medium);
         }
         let one = RatedFinding::from(one).called("unplaced");
-        found.push(one.formerly("unplaced", former).failing(!task.may_fit));
+        found.push(
+            one.with_former_rating("unplaced", former)
+                .failing(!task.may_fit),
+        );
     }
     found
 }
@@ -215,9 +218,8 @@ fn of_observed(plan: &DeploymentPlan, one: SwarmFinding) -> RatedFinding {
     let mut interruptions = plan.interruptions.iter();
     let own = interruptions.find(|it| it.service == one.subject.name && it.running == 0);
     match own.filter(|_| one.kind == FindingKind::Outage) {
-        Some(own) => {
-            RatedFinding::from(one).formerly("outage", FindingSeverity::of_outage(own.down_ns))
-        }
+        Some(own) => RatedFinding::from(one)
+            .with_former_rating("outage", FindingSeverity::of_outage(own.down_ns)),
         None => one.into(),
     }
 }
@@ -253,7 +255,7 @@ fn of_risks(plan: &DeploymentPlan) -> impl Iterator<Item = RatedFinding> {
         match risk.kind {
             RiskKind::OneNode => one
                 .called("one-node")
-                .formerly("one-node", FindingSeverity::Medium),
+                .with_former_rating("one-node", FindingSeverity::Medium),
             RiskKind::Quorum => one.with_id("quorum", name),
             _ => one.with_id(kind.as_str(), name),
         }

@@ -10,7 +10,7 @@ use crate::run::report::rooms::NodeCapacity;
 use crate::run::simulation::Simulation;
 use crate::state::model::{Availability, Node, NodeState, TaskState};
 use crate::state::store::Store;
-use crate::tools::rehearse::{Aftermath, lose, newly_unplaced};
+use crate::tools::rehearse::{NodeLossOutcome, lose, newly_unplaced};
 
 /// The maximum number of nodes whose loss is simulated. Each costs a copy of the cluster.
 const NODES_TRIED_MAX: usize = 200;
@@ -57,7 +57,7 @@ fn losses(simulation: &Simulation) -> (Vec<Loss>, Vec<String>) {
     let waiting_before = unplaced(simulation.swarm(), None);
     for node in nodes.into_iter().map(|node| node.hostname()) {
         match lose(simulation, &[node]) {
-            Aftermath::Replaced(fork) => {
+            NodeLossOutcome::Replaced(fork) => {
                 let (cpu_left_nano, memory_left_bytes) = left(&fork.swarm().kernel.store);
                 losses.push(Loss {
                     node: node.to_owned(),
@@ -66,8 +66,8 @@ fn losses(simulation: &Simulation) -> (Vec<Loss>, Vec<String>) {
                     unplaced: newly_unplaced(fork.swarm(), &waiting_before),
                 });
             }
-            Aftermath::NoQuorum(_) => {}
-            Aftermath::Unknown(why) => {
+            NodeLossOutcome::NoQuorum(_) => {}
+            NodeLossOutcome::Unknown(why) => {
                 unknown.push(format!("the loss of {node} could not be tested: {why}"));
             }
         }

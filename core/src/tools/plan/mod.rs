@@ -33,7 +33,7 @@ use serde::Serialize;
 
 pub use super::rehearse::{Risk, RiskKind, SettledCluster, Unplaced};
 pub use assume_nodes::assume_nodes;
-pub(crate) use assume_nodes::{NodeWishes, specs_of};
+pub(crate) use assume_nodes::{RequiredNodeAttributes, specs_of};
 pub use changes::{ChangeKind, Field, ObjectChange};
 pub(crate) use document::folded_parts;
 pub use document::{document, render};
@@ -53,7 +53,7 @@ use crate::base::time::MINUTE;
 use crate::docker::compose::{self, Purpose};
 use crate::run::availability::uptime::ServiceUptime;
 use crate::run::report::document::FileLocation;
-use crate::run::report::finding::ServiceTrouble;
+use crate::run::report::finding::ServiceProblem;
 use crate::run::report::routes::RouteResult;
 use crate::run::report::verdict::Verdict;
 use crate::run::scenario::Scenario;
@@ -272,7 +272,7 @@ impl Shortfall {
     }
 
     /// Converts a service's problem. Returns `None` for tasks without a node, which are reported as [`Unplaced`].
-    pub(crate) fn of(trouble: &ServiceTrouble) -> Option<Self> {
+    pub(crate) fn of(trouble: &ServiceProblem) -> Option<Self> {
         let text = |it: &Option<Message>| it.as_ref().map(ToString::to_string).unwrap_or_default();
         (!trouble.is_unplaced).then(|| Self {
             service: trouble.service.clone(),

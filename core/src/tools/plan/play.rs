@@ -13,7 +13,7 @@ use crate::base::time::{MINUTE, SimTime, format_duration};
 use crate::docker::compose::{self, Purpose, StackConfig};
 use crate::run::availability::uptime::{self, ServiceUptime};
 use crate::run::report::document::FileLocation;
-use crate::run::report::finding::{FindingKind, ServiceTrouble, SwarmFinding, SwarmObserver};
+use crate::run::report::finding::{FindingKind, ServiceProblem, SwarmFinding, SwarmObserver};
 use crate::run::report::timeline;
 use crate::run::report::verdict::Verdict;
 use crate::run::scenario::Scenario;
@@ -258,7 +258,7 @@ impl DeploymentRun {
     }
 
     /// Returns what is wrong with the services of a stack.
-    fn troubles(&self, stack: &str) -> Vec<ServiceTrouble> {
+    fn troubles(&self, stack: &str) -> Vec<ServiceProblem> {
         let observer = SwarmObserver::of(&self.fork)
             .since(self.begun_at)
             .after_waiting(true);
@@ -295,12 +295,12 @@ impl DeploymentRun {
         if !halt.is_cut_short() {
             return Some(now);
         }
-        let restless = rehearse::restless(before);
+        let restarting_services = rehearse::restarting_services(before);
         let is_ignored = |it: &Service| {
             if belongs(&it.spec.annotations.labels, stack) {
                 self.fork.swarm().runs_now_and_then(it)
             } else {
-                restless.contains(&it.id)
+                restarting_services.contains(&it.id)
             }
         };
         self.ignored = store

@@ -6,7 +6,7 @@ use crate::base::time::{MILLISECOND, SECOND, SimTime};
 use crate::run::scenario::{Action, ParsedScenario, Step, When};
 
 /// The folder into which the deployment's files are moved if any has the same name as a file of the cluster.
-const ASIDE: &str = "new/";
+const NAME_CONFLICT_FOLDER: &str = "new/";
 
 impl Deployment {
     /// Returns the cluster's scenario with this deployment as a further step, at the first whole second from
@@ -46,7 +46,7 @@ pub(crate) fn rehearsal_of(
     let is_taken =
         |name: &String| inside(name).is_some_and(|name| cluster.files.contains_key(&name));
     let folder = if cluster.files.keys().any(is_taken) {
-        ASIDE
+        NAME_CONFLICT_FOLDER
     } else {
         ""
     };

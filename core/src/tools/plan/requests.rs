@@ -15,7 +15,7 @@ use crate::state::model::{Service, TaskState, UpdateOrder};
 use crate::state::request_stats::Cause;
 use crate::state::store::Store;
 use crate::swarm::Entrance;
-use crate::tools::rehearse::{ClientHabit, proxy_wait_ns};
+use crate::tools::rehearse::{ClientProfile, proxy_wait_ns};
 
 /// How long gossip and the load balancer may take to catch up with a swarm that has settled.
 const CATCH_UP_NS: u64 = 3 * SECOND;
@@ -82,8 +82,8 @@ pub(super) fn send(
     let clients = entrances.iter().flat_map(|it| {
         let from = if worked(it) { begins_at } else { probes_at };
         [
-            ClientHabit::STRICT.client(it, from, ends_at),
-            ClientHabit::STRICT.client(it, probes_at, ends_at),
+            ClientProfile::STRICT.client(it, from, ends_at),
+            ClientProfile::STRICT.client(it, probes_at, ends_at),
         ]
     });
     let clients: Vec<_> = clients.collect();

@@ -108,7 +108,7 @@ impl StackReview<'_> {
         scenario: &ParsedScenario,
         options: &RunOptions,
     ) {
-        let mut deployed = self.at_rest(scenario);
+        let mut deployed = self.baseline_verdict(scenario);
         self.test(
             &mut deployed,
             scenario,
@@ -116,7 +116,7 @@ impl StackReview<'_> {
             &mut |change| {
                 let changed = self.changed(scenario, change)?;
                 let review = self.project.review(&changed, options).ok()?;
-                Some((review.at_rest(&changed), review.simulation))
+                Some((review.baseline_verdict(&changed), review.simulation))
             },
         );
         for (finding, review) in deployed
@@ -176,7 +176,7 @@ impl StackReview<'_> {
     /// Returns a line for each of the worst findings that the stacks have while nothing fails. Findings of low severity
     /// are left out, unless they are of a kind that every report mentions.
     pub fn warnings(&self, scenario: &ParsedScenario) -> Vec<String> {
-        self.at_rest(scenario)
+        self.baseline_verdict(scenario)
             .worst_findings()
             .into_iter()
             .filter(|it| it.severity > FindingSeverity::Low || it.kind.is_remark())
@@ -185,7 +185,7 @@ impl StackReview<'_> {
     }
 
     /// Returns the findings and assumptions for the deployed stacks while nothing fails.
-    fn at_rest(&self, scenario: &ParsedScenario) -> Verdict {
+    fn baseline_verdict(&self, scenario: &ParsedScenario) -> Verdict {
         let mut verdict = Verdict::empty();
         let found = SwarmObserver::of(&self.simulation)
             .after_waiting(true)
@@ -205,7 +205,7 @@ impl StackReview<'_> {
         ask: &mut dyn FnMut(&RemedyChange) -> Option<(Verdict, Simulation)>,
     ) -> Vec<(String, RemedyChange)> {
         let mut found = Vec::new();
-        for finding in verdict.curable() {
+        for finding in verdict.findings_to_remedy() {
             let cluster = TrialCluster {
                 input: self,
                 scenario,

@@ -15,7 +15,7 @@ use crate::state::model::{
     GenericResource, MountType, NodeRole, Plugin, PublishMode, Service, ServiceMode, ServiceSpec,
     SpecEdit,
 };
-use crate::tools::plan::{self, NodeWishes};
+use crate::tools::plan::{self, RequiredNodeAttributes};
 
 const MANAGER_COUNT: u32 = 3;
 const WORKER_COUNT_MAX: u64 = 100;
@@ -96,14 +96,15 @@ pub(super) fn cluster_for(
     specs: &[ServiceSpec],
     counts: Option<(u32, u32)>,
 ) -> Result<(ParsedScenario, Vec<String>), Diagnostics> {
-    let wishes = NodeWishes::of(specs);
-    let mut cluster = plain(counts.unwrap_or((MANAGER_COUNT, worker_count(specs, &wishes))))?;
+    let required_attributes = RequiredNodeAttributes::of(specs);
+    let mut cluster =
+        plain(counts.unwrap_or((MANAGER_COUNT, worker_count(specs, &required_attributes))))?;
     let mut assumed = if counts.is_none() {
-        equip(&mut cluster.nodes, specs)
+        provision_nodes(&mut cluster.nodes, specs)
     } else {
         Vec::new()
     };
-    assumed.extend(wishes.grant(&mut cluster.nodes).assumed);
+    assumed.extend(required_attributes.assign_to(&mut cluster.nodes).assumed);
     Ok((cluster, assumed))
 }
 
@@ -148,18 +149,18 @@ fn spread(spec: &ServiceSpec) -> (u64, u64) {
 
 /// Returns how many workers to generate, up to `WORKER_COUNT_MAX`. Each group of nodes with the same labels gets one
 /// more than any service needs, and pinned services may add further workers.
-fn worker_count(specs: &[ServiceSpec], wishes: &NodeWishes) -> u32 {
+fn worker_count(specs: &[ServiceSpec], required_attributes: &RequiredNodeAttributes) -> u32 {
     let needed = specs.iter().map(|it| spread(it).1).fold(1, u64::max);
     let grouped = needed
         .saturating_add(1)
-        .saturating_mul(wishes.group_count() as u64);
-    let count = grouped.saturating_add(wishes.pinned_count().saturating_sub(1) as u64);
+        .saturating_mul(required_attributes.group_count() as u64);
+    let count = grouped.saturating_add(required_attributes.pinned_count().saturating_sub(1) as u64);
     u32::try_from(count.min(WORKER_COUNT_MAX)).unwrap_or_default()
 }
 
 /// Gives each node the services' plugins and, up to a limit, room for all tasks plus one. Returns the names of the
 /// added plugins and generic resources.
-fn equip(nodes: &mut [NodeSetup], specs: &[ServiceSpec]) -> Vec<String> {
+fn provision_nodes(nodes: &mut [NodeSetup], specs: &[ServiceSpec]) -> Vec<String> {
     let total = |amount: &dyn Fn(&ServiceSpec) -> i64| {
         let all = specs
             .iter()

@@ -38,7 +38,7 @@ use crate::state::message::listed;
 use crate::tools::plan::{self, Deployment, PlanOptions, SettledCluster};
 
 /// The placeholder content of a secret or a config whose file is missing.
-const STAND_IN: &str = "stand-in-for-a-missing-file\n";
+const MISSING_FILE_PLACEHOLDER: &str = "stand-in-for-a-missing-file\n";
 
 /// Stacks with their files and the caller's variables. Add the files, call [`Self::read_further`], and then choose the
 /// cluster.
@@ -172,7 +172,7 @@ impl StackProject {
         self.set_elsewhere
             .extend(cluster.environment.keys().cloned());
         // Only secrets get placeholders. An empty env file would show as a change of the running services.
-        self.add_stand_ins(cluster, &[FileUse::Secret]);
+        self.add_placeholder_files(cluster, &[FileUse::Secret]);
         self.share_with(cluster);
         for stack in &mut self.stacks {
             stack.assumed = plan::assume_unread(cluster, &self.client, &stack.files);
@@ -182,15 +182,15 @@ impl StackProject {
     /// Like [`Self::place_on`], but for a cluster that the caller generates, as `size` does. Missing env files also get
     /// placeholders, and so do unset variables if that is allowed.
     pub fn place_on_new(&mut self, cluster: &mut ParsedScenario) {
-        self.add_stand_ins(cluster, &[FileUse::Secret, FileUse::Variables]);
+        self.add_placeholder_files(cluster, &[FileUse::Secret, FileUse::Variables]);
         if self.makes_up_variables {
-            self.make_up_variables();
+            self.generate_unset_variables();
         }
         self.share_with(cluster);
     }
 
     /// Creates placeholders for the missing files that have one of these uses.
-    fn add_stand_ins(&mut self, cluster: &ParsedScenario, uses: &[FileUse]) {
+    fn add_placeholder_files(&mut self, cluster: &ParsedScenario, uses: &[FileUse]) {
         for (path, usage) in std::mem::take(&mut self.missing)
             .into_iter()
             .filter(|it| uses.contains(&it.1))
@@ -204,7 +204,7 @@ impl StackProject {
             let text = if usage == FileUse::Variables {
                 ""
             } else {
-                STAND_IN
+                MISSING_FILE_PLACEHOLDER
             };
             self.give(&path, known.map_or(text, String::as_str).to_owned());
             self.stand_ins.push((path, usage));

@@ -222,7 +222,7 @@ impl CheckedInput {
                     untested: finding.untested_remedy().cloned(),
                     run: all.violated_by(finding).map(|requirement| FindingRun {
                         requirement,
-                        counterexample: all.reported_way(requirement),
+                        counterexample: all.reported_failure_set(requirement),
                     }),
                     fixed_files: fix
                         .and_then(|it| self.project.edited_files(&it.edits))
@@ -241,7 +241,7 @@ impl CheckedInput {
 fn with_failure(finding: &RatedFinding, all: &Findings) -> Option<RatedFinding> {
     let index = all.violated_by(finding)?;
     let broken = &all.promises[index];
-    let way = &broken.ways[all.reported_way(index)];
+    let way = &broken.ways[all.reported_failure_set(index)];
     let violated = message::finding::violated(broken.promise.title(), way.cost.message.clone());
     let failure = joined(
         way.mishaps.iter().map(Mishap::message),

@@ -38,7 +38,7 @@ impl StackProject {
         self.makes_up_variables = true;
     }
 
-    pub(super) fn make_up_variables(&mut self) {
+    pub(super) fn generate_unset_variables(&mut self) {
         for stack in self.stacks.clone() {
             let unset = compose::unset_variables(&self.client, &stack.files);
             if unset.is_empty() || self.refusal(&stack, &self.client).is_none() {

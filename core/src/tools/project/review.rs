@@ -250,7 +250,7 @@ impl<'p> StackReview<'p> {
                         .iter()
                         .any(|it| self.is_incomplete(it));
                 }
-                self.excuse(finding, service);
+                self.mark_if_intended(finding, service);
                 self.restore_relative_paths(finding, service);
             }
         }
@@ -320,7 +320,7 @@ impl<'p> StackReview<'p> {
     }
 
     /// Marks a finding as intended if the stack files ask for the behaviour, as with a one-off task.
-    fn excuse(&self, finding: &mut RatedFinding, service: &Service) {
+    fn mark_if_intended(&self, finding: &mut RatedFinding, service: &Service) {
         use FindingKind as Kind;
         let has_trouble = || {
             SwarmObserver::of(&self.simulation)

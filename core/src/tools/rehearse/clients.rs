@@ -7,13 +7,13 @@ use crate::swarm::{Entrance, ServiceStatus, Swarm};
 
 /// The request rate and the retries of a generated client.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct ClientHabit {
+pub(crate) struct ClientProfile {
     pub(crate) rate: Rate,
     /// How often a request is sent again, and how long each try may take. None leaves both at their defaults.
     retries: Option<(u32, Duration)>,
 }
 
-impl ClientHabit {
+impl ClientProfile {
     /// A client without retries. It suits planned changes, which should not lose any request.
     pub(crate) const STRICT: Self = Self {
         rate: Rate(10_000),

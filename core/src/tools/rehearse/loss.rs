@@ -2,7 +2,7 @@
 
 use crate::base::time::{HOUR, MINUTE, format_duration};
 use crate::run::scenario::Action;
-use crate::run::simulation::{Halt, RunLimit, Simulation};
+use crate::run::simulation::{HaltReason, RunLimit, Simulation};
 use crate::state::context::Context;
 use crate::state::model::{NodeRole, NodeState};
 
@@ -12,7 +12,7 @@ const NOTICE_NS: u64 = HOUR;
 const REPLACE_NS: u64 = 3 * MINUTE;
 
 /// The result of simulating the failure of some nodes.
-pub(crate) enum Aftermath {
+pub(crate) enum NodeLossOutcome {
     /// A fork in which the managers have replaced the lost tasks as far as they can.
     Replaced(Box<Simulation>),
     /// The managers have no quorum, so they replace nothing.
@@ -23,11 +23,11 @@ pub(crate) enum Aftermath {
 
 /// Cuts the power of the named nodes in a copy of the simulation, and waits for their tasks to be replaced. Simulates
 /// nothing if the managers would lose their quorum.
-pub(crate) fn lose(simulation: &Simulation, nodes: &[&str]) -> Aftermath {
+pub(crate) fn lose(simulation: &Simulation, nodes: &[&str]) -> NodeLossOutcome {
     let context = &simulation.swarm().kernel;
     let majority = Majority::without(context, nodes);
     if !majority.holds() {
-        return Aftermath::NoQuorum(majority);
+        return NodeLossOutcome::NoQuorum(majority);
     }
     let lost = context
         .store
@@ -46,17 +46,17 @@ pub(crate) fn lose(simulation: &Simulation, nodes: &[&str]) -> Aftermath {
             .filter_map(|&id| run.swarm().kernel.store.node(id));
         lost.any(|node| node.status.state != NodeState::Down)
     });
-    if halt != Halt::Condition && !fork.is_over_budget() {
+    if halt != HaltReason::Condition && !fork.is_over_budget() {
         let waited = format_duration(NOTICE_NS);
-        return Aftermath::Unknown(format!(
+        return NodeLossOutcome::Unknown(format!(
             "the managers do not notice the loss within {waited}"
         ));
     }
     let limit = RunLimit::until(fork.moment().time + REPLACE_NS);
     fork.run_while(limit, |run| !run.is_settled());
     match fork.over_budget() {
-        Some((_, why)) => Aftermath::Unknown(why),
-        None => Aftermath::Replaced(Box::new(fork)),
+        Some((_, why)) => NodeLossOutcome::Unknown(why),
+        None => NodeLossOutcome::Replaced(Box::new(fork)),
     }
 }
 

@@ -16,12 +16,12 @@ mod spec_risks;
 mod specs;
 mod unplaced;
 
-pub(crate) use clients::{ClientHabit, complete_entrances, open_entrances, proxy_wait_ns};
+pub(crate) use clients::{ClientProfile, complete_entrances, open_entrances, proxy_wait_ns};
 pub(crate) use domains::{
     FailureDomain, is_meant, is_zone_key, live_nodes, nodes_named, zone_keys,
 };
-pub(crate) use loss::{Aftermath, Majority, lose};
-pub(crate) use operator::{NodeTurn, PATIENCE_NS, Patience, SwarmOperator, next_second};
+pub(crate) use loss::{Majority, NodeLossOutcome, lose};
+pub(crate) use operator::{ConvergenceRule, NodeTurn, PATIENCE_NS, SwarmOperator, next_second};
 pub(crate) use purpose::{is_one_off, is_routed, is_stateful, may_be_one_off, may_run_twice};
 pub use risk::{Risk, RiskKind};
 pub(crate) use routes::{
@@ -45,7 +45,7 @@ use crate::state::model::{Labels, RestartCondition};
 use crate::swarm::{ServiceStatus, Swarm};
 
 /// Returns the services that are in a restart loop or rerun periodically, and so keep the cluster from becoming idle.
-pub(crate) fn restless(simulation: &Simulation) -> FlatSet<ServiceId> {
+pub(crate) fn restarting_services(simulation: &Simulation) -> FlatSet<ServiceId> {
     let swarm = simulation.swarm();
     let services = swarm.kernel.store.services().filter(|it| {
         let repeats = it.spec.task.restart.unwrap_or_default().condition == RestartCondition::Any;

@@ -56,37 +56,42 @@ pub(crate) fn next_second(simulation: &Simulation) -> SimTime {
 
 /// The rule by which an operator decides that a change has taken effect.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Patience {
+pub(crate) struct ConvergenceRule {
     /// The services to ignore because they keep restarting. `None` means waiting until the whole cluster is idle.
-    restless: Option<FlatSet<ServiceId>>,
+    restarting_services: Option<FlatSet<ServiceId>>,
 }
 
-impl Patience {
+impl ConvergenceRule {
     /// Returns the waiting rule for a cluster that has had time to settle. If it is still busy, it is assumed never to
     /// become idle.
     pub(crate) fn of(simulation: &Simulation) -> Self {
         Self {
-            restless: (!simulation.is_settled()).then(|| super::restless(simulation)),
+            restarting_services: (!simulation.is_settled())
+                .then(|| super::restarting_services(simulation)),
         }
     }
 
     /// Returns the rule for a cluster that may be busy temporarily. The operator waits until it is idle, unless a
     /// service is known to keep restarting.
-    pub(crate) fn among_restless(simulation: &Simulation) -> Self {
-        let restless = Self::of(simulation).restless.filter(|it| !it.is_empty());
-        Self { restless }
+    pub(crate) fn for_busy_cluster(simulation: &Simulation) -> Self {
+        let restarting_services = Self::of(simulation)
+            .restarting_services
+            .filter(|it| !it.is_empty());
+        Self {
+            restarting_services,
+        }
     }
 
-    /// Returns a rule that ignores the `restless` services, which keep restarting.
-    pub(crate) const fn despite(restless: FlatSet<ServiceId>) -> Self {
+    /// Returns a rule that ignores `restarting_services`.
+    pub(crate) const fn ignoring_services(restarting_services: FlatSet<ServiceId>) -> Self {
         Self {
-            restless: Some(restless),
+            restarting_services: Some(restarting_services),
         }
     }
 
     /// Returns whether a service is ignored because its tasks keep restarting.
-    pub(crate) fn is_restless(&self, service: ServiceId) -> bool {
-        (self.restless.as_ref()).is_some_and(|it| it.contains(&service))
+    pub(crate) fn is_restarting_service(&self, service: ServiceId) -> bool {
+        (self.restarting_services.as_ref()).is_some_and(|it| it.contains(&service))
     }
 
     /// Waits until the cluster has settled and `also` holds. Returns false if that takes longer than [`PATIENCE_NS`] or
@@ -98,7 +103,7 @@ impl Patience {
     ) -> bool {
         let now = |it: &dyn SwarmOperator| it.simulation().moment().time;
         let limit = now(operator) + PATIENCE_NS;
-        if self.restless.is_none() {
+        if self.restarting_services.is_none() {
             return operator.wait(limit, &|run| run.is_settled() && also(run));
         }
         while now(operator) < limit && !operator.simulation().is_over_budget() {
@@ -116,7 +121,7 @@ impl Patience {
 
     fn awaits_warm_up(&self, swarm: &Swarm) -> bool {
         let mut services = swarm.warming_tasks().filter_map(|it| it.service_id);
-        services.any(|it| !self.is_restless(it))
+        services.any(|it| !self.is_restarting_service(it))
     }
 
     /// Returns whether drained nodes run nothing and every task that has a node runs, ignoring services that keep
@@ -125,7 +130,9 @@ impl Patience {
         let store = &swarm.kernel.store;
         let drained = live_nodes(swarm).filter(|it| it.spec.availability == Availability::Drain);
         let mut left = drained.flat_map(|it| store.tasks_of_node(it.id));
-        let mut watched = store.services().filter(|it| !self.is_restless(it.id));
+        let mut watched = store
+            .services()
+            .filter(|it| !self.is_restarting_service(it.id));
         left.all(|it| it.status.state != TaskState::Running)
             && watched.all(|service| {
                 let tasks = store.tasks_of_service(service.id);

@@ -67,7 +67,7 @@ impl<'n> RemedyNeed<'n> {
     }
 
     /// Whether the finding is about local data that a task of the service can leave behind.
-    fn calls_for_pin(&self, service: &Service) -> bool {
+    fn needs_node_pin(&self, service: &Service) -> bool {
         use FindingKind as Kind;
         let must_stay =
             matches!(self.claim.map(Claim::strict), Some(Claim::Placement(it)) if it.stays);
@@ -84,7 +84,7 @@ impl TrialCluster<'_> {
     pub(super) fn candidates(&self, need: &RemedyNeed<'_>) -> Vec<RemedyChange> {
         use FindingKind as Kind;
         if let Some(client) = need.client {
-            return Vec::from_iter(self.careful_client(client));
+            return Vec::from_iter(self.resilient_client(client));
         }
         let (store, kind) = (&self.swarm().kernel.store, need.finding.kind);
         let managers: Vec<_> = store
@@ -136,7 +136,7 @@ impl TrialCluster<'_> {
         all
     }
 
-    fn careful_client(&self, name: &str) -> Option<RemedyChange> {
+    fn resilient_client(&self, name: &str) -> Option<RemedyChange> {
         let client = self.scenario.traffic.iter().find(|it| it.name == name)?;
         let has_choice =
             matches!(&client.target, TrafficTarget::Port { nodes, .. } if nodes.len() != 1);
@@ -201,7 +201,7 @@ impl TrialCluster<'_> {
             {
                 each([SpecEdit::Repair(old)])
             }
-            _ if need.calls_for_pin(service) => {
+            _ if need.needs_node_pin(service) => {
                 return Vec::from_iter(repairs::pin(service, [self.before, swarm]));
             }
             // Propose nothing for a minor overlap of old and new tasks. The spec asks for it, and `stop-first` would
@@ -225,7 +225,7 @@ impl TrialCluster<'_> {
                 each(repairs::health_check(swarm, service))
             }
             Kind::Outage | Kind::Requests | Kind::Expected | Kind::Short => {
-                self.against_outage(need, service, [stop_first, early_check])
+                self.outage_remedies(need, service, [stop_first, early_check])
             }
             Kind::SameNode => each(self.spreads(service)),
             Kind::UpdateGap | Kind::UpdateStopsAll => self.smooth_updates(service),
@@ -274,7 +274,7 @@ impl TrialCluster<'_> {
 
     /// Returns the changes that may keep a service available, depending on whether a failure or an update took its
     /// tasks down. `of_update` has further edits to try in case of an update.
-    fn against_outage(
+    fn outage_remedies(
         &self,
         need: &RemedyNeed<'_>,
         service: &Service,

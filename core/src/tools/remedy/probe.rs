@@ -7,7 +7,7 @@ use crate::run::scenario::Action;
 use crate::run::simulation::{RunLimit, Simulation};
 use crate::shell::quoted;
 use crate::state::model::{Task, TaskState};
-use crate::tools::rehearse::{NodeTurn, Patience, SwarmOperator};
+use crate::tools::rehearse::{ConvergenceRule, NodeTurn, SwarmOperator};
 
 /// At most this many nodes of a service are drained, one at a time.
 const DRAIN_COUNT_MAX: usize = 6;
@@ -38,13 +38,13 @@ impl ServiceProbe {
             )
         };
         let mut probe = Self {
-            ends: trouble_count(&updated) <= trouble_count(start)
+            ends: problem_count(&updated) <= problem_count(start)
                 && !of_update.iter().any(is_unfinished),
             waiting_count: 0,
             fewest_available: fewest_available(&updated, service, start.moment().time).unwrap_or(0),
             of_update,
         };
-        let (store, patience) = (&start.swarm().kernel.store, Patience::of(start));
+        let (store, patience) = (&start.swarm().kernel.store, ConvergenceRule::of(start));
         let used = store.nodes().filter(|node| {
             tasks_of(start, service).any(|it| it.is_wanted() && it.node_id == Some(node.id))
         });
@@ -64,7 +64,7 @@ impl ServiceProbe {
             );
             turn.restore(&mut copy, SimTime::ZERO);
             patience.settle(&mut copy, &|_| true);
-            probe.ends &= trouble_count(&copy.0) <= trouble_count(start);
+            probe.ends &= problem_count(&copy.0) <= problem_count(start);
         }
         probe
     }
@@ -76,13 +76,13 @@ pub(super) fn outages_of(start: &Simulation, command: String) -> Option<Vec<Swar
     let typed = after(start, command);
     let mut found = SwarmObserver::of(&typed).new_findings(start);
     found.retain(|it| it.kind == FindingKind::Outage);
-    (trouble_count(&typed) <= trouble_count(start)).then_some(found)
+    (problem_count(&typed) <= problem_count(start)).then_some(found)
 }
 
 fn after(start: &Simulation, command: String) -> Simulation {
     let mut copy = ProbeRun(start.fork());
     copy.type_at(SimTime::ZERO, command);
-    Patience::of(start).settle(&mut copy, &|_| true);
+    ConvergenceRule::of(start).settle(&mut copy, &|_| true);
     copy.0
 }
 
@@ -112,7 +112,7 @@ fn is_waiting(task: &Task) -> bool {
 }
 
 /// Returns the number of failed commands plus the number of tasks that wait for a node.
-fn trouble_count(run: &Simulation) -> usize {
+fn problem_count(run: &Simulation) -> usize {
     run.failed_lines().len()
         + run
             .swarm()

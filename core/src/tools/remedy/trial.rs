@@ -66,7 +66,7 @@ pub(crate) struct Trials {
 
 /// Repeats the user's command with a change. The callback must pass the changed, settled cluster to its second argument
 /// before it starts any long search.
-type AskAgain<'a> = &'a mut dyn FnMut(
+type RerunWithChange<'a> = &'a mut dyn FnMut(
     &RemedyChange,
     &mut dyn FnMut(&Simulation) -> Result<(), TrialFailure>,
 ) -> Result<Verdict, TrialFailure>;
@@ -89,7 +89,7 @@ impl TrialCluster<'_> {
 
     /// Tests the possible fixes for a finding in turn, up to the first that works. Returns that fix, if any, and the
     /// changes that were rejected or not tested to the end.
-    pub(crate) fn try_changes(&self, need: &RemedyNeed<'_>, ask: AskAgain<'_>) -> Trials {
+    pub(crate) fn try_changes(&self, need: &RemedyNeed<'_>, ask: RerunWithChange<'_>) -> Trials {
         let mut trials = Trials::default();
         for change in self.candidates(need) {
             let shown = change.masked(self.swarm());

@@ -5,7 +5,7 @@ use crate::run::scenario::{NodeSetup, ParsedScenario, default_address};
 use crate::run::simulation::RunOptions;
 use crate::shell::HostShells;
 use crate::state::model::{Labels, NodeRole, SpecEdit};
-use crate::tools::plan::{Deployment, NodeWishes, assume_external, specs_of};
+use crate::tools::plan::{Deployment, RequiredNodeAttributes, assume_external, specs_of};
 use crate::tools::remedy::RemedyChange;
 
 /// A cluster whose number of workers can change.
@@ -104,7 +104,7 @@ impl ResizableCluster {
     }
 
     /// The cluster with this many workers.
-    pub(super) fn with_workers(&self, count: usize, stacks: &[Deployment]) -> Grown {
+    pub(super) fn with_workers(&self, count: usize, stacks: &[Deployment]) -> ResizedCluster {
         let mut scenario = self.scenario.clone();
         let workers: Vec<NodeSetup> = self.workers().cloned().collect();
         scenario.nodes.retain(|node| node.role == NodeRole::Manager);
@@ -156,7 +156,7 @@ impl ResizableCluster {
             for spec in &mut specs {
                 SpecEdit::apply_all(&scenario.edits, spec);
             }
-            let granted = NodeWishes::of(&specs).grant(&mut scenario.nodes);
+            let granted = RequiredNodeAttributes::of(&specs).assign_to(&mut scenario.nodes);
             assumed.extend(granted.assumed);
             added.retain(|it| !granted.pinned.contains(it));
             if let Some(label) = &self.zone {
@@ -169,7 +169,7 @@ impl ResizableCluster {
         }
         let names: FlatSet<&String> = scenario.nodes.iter().map(|node| &node.name).collect();
         added.retain(|name| names.contains(name));
-        Grown {
+        ResizedCluster {
             scenario,
             assumed,
             added,
@@ -178,7 +178,7 @@ impl ResizableCluster {
 }
 
 /// A copy of the cluster that was resized to a given number of workers.
-pub(super) struct Grown {
+pub(super) struct ResizedCluster {
     pub(crate) scenario: ParsedScenario,
     /// The assumptions about the cluster, such as `label disk=ssd`.
     pub(super) assumed: Vec<String>,

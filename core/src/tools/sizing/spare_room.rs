@@ -48,7 +48,7 @@ impl<'s> SpareRoom<'s> {
                 let pipeline = Pipeline::new(task);
                 // Simulate the failure if a task's replacement may differ from it, or if it uses a cluster volume,
                 // which can become unavailable on all nodes at once.
-                if !is_replaced_by_its_like(service, task)
+                if !has_identical_replacement(service, task)
                     || pipeline.is_enabled(FilterKind::Volumes)
                 {
                     return None;
@@ -87,7 +87,7 @@ impl<'s> SpareRoom<'s> {
 }
 
 /// Returns whether the loss of a task leads to at most one new task, with the same spec and ports.
-fn is_replaced_by_its_like(service: &Service, task: &Task) -> bool {
+fn has_identical_replacement(service: &Service, task: &Task) -> bool {
     // During an update or a rollback, losing a task can replace others too, because the update may be waiting for it.
     let is_updating = service.update_status.as_ref().is_some_and(|status| {
         matches!(
@@ -111,7 +111,7 @@ mod tests {
     use super::*;
     use crate::run::scenario::ParsedScenario;
     use crate::run::simulation::RunOptions;
-    use crate::tools::rehearse::{self, Aftermath};
+    use crate::tools::rehearse::{self, NodeLossOutcome};
 
     const FLAGS: [&str; 12] = [
         "--reserve-memory 1GiB",
@@ -178,7 +178,7 @@ mod tests {
             .map(|node| node.id)
             .collect();
         let told = SpareRoom::of(simulation)?.at_risk(&ids)?;
-        let Aftermath::Replaced(fork) = rehearse::lose(simulation, lost) else {
+        let NodeLossOutcome::Replaced(fork) = rehearse::lose(simulation, lost) else {
             panic!("the loss of workers costs no quorum");
         };
         let before = rehearse::unplaced(simulation.swarm(), None);

@@ -1,6 +1,6 @@
 //! Tries a cluster of one size.
 
-use super::cluster::{Grown, ResizableCluster};
+use super::cluster::{ResizableCluster, ResizedCluster};
 use super::spare_room::SpareRoom;
 use super::{Error, Lose, Obstacle};
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
@@ -19,7 +19,7 @@ use crate::state::message::finding;
 use crate::state::model::{Node, NodeRole, NodeState, TaskName};
 use crate::tools::plan::{self, Deployment};
 use crate::tools::rehearse::{
-    self, Aftermath, FailureDomain, Majority, SettledCluster, Unplaced, without_reads,
+    self, FailureDomain, Majority, NodeLossOutcome, SettledCluster, Unplaced, without_reads,
 };
 use crate::tools::rehearse::{is_possible_for, possible_nodes};
 use std::sync::Arc;
@@ -157,9 +157,9 @@ impl<'t> SizeTrial<'t> {
         let nodes = group.nodes.iter().filter_map(|&id| store.node(id));
         let names: Vec<&str> = nodes.map(|node| node.hostname()).collect();
         match rehearse::lose(&self.simulation, &names) {
-            Aftermath::Replaced(fork) => Ok(Ok(fork)),
-            Aftermath::NoQuorum(majority) => Ok(Err(majority)),
-            Aftermath::Unknown(why) => Err(Error::CutShort {
+            NodeLossOutcome::Replaced(fork) => Ok(Ok(fork)),
+            NodeLossOutcome::NoQuorum(majority) => Ok(Err(majority)),
+            NodeLossOutcome::Unknown(why) => Err(Error::CutShort {
                 lost: group.name.clone(),
                 why,
             }),
@@ -220,7 +220,7 @@ impl<'t> SizeTrial<'t> {
                     found.push((
                         obstacle,
                         lost.with_id("loss", QUORUM)
-                            .formerly("loss", FindingSeverity::Medium),
+                            .with_former_rating("loss", FindingSeverity::Medium),
                     ));
                 }
             }
@@ -276,7 +276,10 @@ fn with_finding(simulation: &Simulation, obstacle: Obstacle) -> (Obstacle, Rated
     };
     let Some(lost) = &obstacle.lost else {
         let one = RatedFinding::from(one).called("unplaced").failing(true);
-        return (obstacle, one.formerly("unplaced", FindingSeverity::High));
+        return (
+            obstacle,
+            one.with_former_rating("unplaced", FindingSeverity::High),
+        );
     };
     one = match trouble.filter(|it| it.running == 0) {
         Some(_) => SwarmFinding {
@@ -287,7 +290,10 @@ fn with_finding(simulation: &Simulation, obstacle: Obstacle) -> (Obstacle, Rated
     };
     one.message = finding::while_away(one.message, lost);
     let one = RatedFinding::from(one).called("loss");
-    (obstacle, one.formerly("loss", FindingSeverity::Medium))
+    (
+        obstacle,
+        one.with_former_rating("loss", FindingSeverity::Medium),
+    )
 }
 
 /// Returns an obstacle for each service whose network has no free address. More workers do not help, because each takes
@@ -388,7 +394,7 @@ fn deployed(
     cluster: &ResizableCluster,
     workers: usize,
     stacks: &[Deployment],
-) -> Result<(Simulation, Grown), Error> {
+) -> Result<(Simulation, ResizedCluster), Error> {
     let grown = cluster.with_workers(workers, stacks);
     let mut scenario = without_reads(&grown.scenario);
     scenario.traffic.clear();

@@ -81,18 +81,18 @@ fn smaller_clusters((managers, workers): &ClusterDraw, fewest: usize) -> Vec<Clu
 
 /// A strategy that wraps `clusters`. In a third of the cases, it takes the fullest of several clusters that have room
 /// for the lab's tasks.
-pub(super) struct OftenFull<S, F> {
+pub(super) struct FullClusterBias<S, F> {
     pub(super) clusters: S,
     pub(super) lab_of: Arc<F>,
 }
 
-impl<S: fmt::Debug, F> fmt::Debug for OftenFull<S, F> {
+impl<S: fmt::Debug, F> fmt::Debug for FullClusterBias<S, F> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         self.clusters.fmt(f)
     }
 }
 
-impl<S, F> Strategy for OftenFull<S, F>
+impl<S, F> Strategy for FullClusterBias<S, F>
 where
     S: Strategy<Value = ClusterBuilder>,
     F: Fn(ClusterBuilder) -> Lab,

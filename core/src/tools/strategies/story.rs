@@ -10,7 +10,7 @@ use proptest::strategy::{NewTree, ValueTree};
 use proptest::test_runner::TestRunner;
 
 use super::chance;
-use super::machines::OftenFull;
+use super::machines::FullClusterBias;
 use super::shrink::{CandidateSource, CandidateTree, replaced, shorter};
 use crate::tools::lab::{Choice, ClusterBuilder, Error, Lab, OpenChoice, Operation, Session};
 
@@ -32,7 +32,7 @@ pub fn stories(
     most: usize,
 ) -> impl Strategy<Value = LabStory> {
     let lab_of = Arc::new(lab_of);
-    let clusters = OftenFull {
+    let clusters = FullClusterBias {
         clusters,
         lab_of: Arc::clone(&lab_of),
     };
@@ -120,7 +120,7 @@ impl LabStory {
     }
 
     /// Returns candidates for repeating this test case on another cluster.
-    fn retold_on(&self, stage: &Arc<StoryStage>) -> Vec<Self> {
+    fn candidates_on_cluster(&self, stage: &Arc<StoryStage>) -> Vec<Self> {
         let same = self.moved(stage, &|name| Some(name.to_owned()));
         let (old, new) = (&self.stage.machines, &stage.machines);
         let mut stories = Vec::new();
@@ -297,7 +297,7 @@ where
         }
         if has_moved {
             self.phase = ShrinkPhase::Cluster;
-            Some(best.retold_on(&(self.stage_of)(self.clusters.current())))
+            Some(best.candidates_on_cluster(&(self.stage_of)(self.clusters.current())))
         } else {
             self.phase = ShrinkPhase::Rest;
             Some(best.simpler())

@@ -110,8 +110,8 @@ impl<'f> GroupAnswer<'f> {
             .filter(|&it| harms_of(it).next().is_some())
             .collect();
 
-        let (mut statements, rare) = on_harms(&grid, run_count);
-        statements.extend(on_staying_up(&grid, run_count));
+        let (mut statements, rare) = harm_statements(&grid, run_count);
+        statements.extend(always_up_statement(&grid, run_count));
         let stated = statements.iter().flat_map(Statement::rows).collect();
         let mut length: usize = statements
             .iter()
@@ -247,7 +247,7 @@ fn on_unaffected(rows: &[RowFacts<'_>], groups: &VariantGroups) -> Option<Messag
 /// Returns the statements on the frequent harms, the worst first, and one on the worst rare harm.
 ///
 /// The harms that every run has are stated once, so that the runs can be counted by their worst other harm.
-fn on_harms<'f>(
+fn harm_statements<'f>(
     grid: &FactGrid<'f>,
     run_count: usize,
 ) -> (Vec<Statement<'f>>, Option<Statement<'f>>) {
@@ -270,7 +270,7 @@ fn on_harms<'f>(
         .into_iter()
         .partition(|it| is_frequent(it.runs.len(), run_count));
     groups.extend(frequent.into_iter().take(HARM_COUNT_MAX));
-    groups.order_by_key(|it| Reverse(it.facts[0].badness()));
+    groups.order_by_key(|it| Reverse(it.facts[0].severity_key()));
     let mut follows_other = false;
     let statements = groups.into_iter().map(|group| {
         let is_varying = group.runs.len() < run_count;
@@ -288,7 +288,7 @@ fn on_harms<'f>(
 }
 
 /// Returns the statement on the services that are up in every run, if there are any.
-fn on_staying_up<'f>(grid: &FactGrid<'f>, run_count: usize) -> Option<Statement<'f>> {
+fn always_up_statement<'f>(grid: &FactGrid<'f>, run_count: usize) -> Option<Statement<'f>> {
     let facts = |row: usize| grid[row].iter().flatten().copied();
     let outages = (0..grid.len()).filter(|&row| facts(row).any(|it| it.topic == FactTopic::Outage));
     let (up, down): (Vec<usize>, Vec<usize>) =

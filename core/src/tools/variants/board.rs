@@ -144,5 +144,5 @@ fn worst_of<'r>(result: &ExperimentResult, run: &'r VariantOutcome) -> Option<&'
     let facts = facts_of(result, run).map(|(_, it)| it);
     facts
         .filter(|it| it.harm.is_some())
-        .min_by_key(|it| Reverse(it.badness()))
+        .min_by_key(|it| Reverse(it.severity_key()))
 }

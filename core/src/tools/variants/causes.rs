@@ -37,13 +37,13 @@ pub(super) fn of(row: &OutcomeRow, variants: &[VariantRuns<'_>]) -> Option<Messa
     let has_bad_outcome = row
         .cells
         .iter()
-        .any(|it| it.frequent_bad().next().is_some());
+        .any(|it| it.frequent_bad_outcomes().next().is_some());
     let is_placement = row.topic == FactTopic::Nodes;
     let mut all: Vec<VariantCause<'_>> = Vec::new();
     for (cell, variant) in row.cells.iter().zip(variants) {
         let usual = (!has_bad_outcome && (row.gap == OutcomeGap::Clear || is_placement))
             .then(|| cell.usual());
-        for outcome in cell.frequent_bad().chain(usual) {
+        for outcome in cell.frequent_bad_outcomes().chain(usual) {
             let Some(cause) = &outcome.cause else {
                 continue;
             };

@@ -7,7 +7,7 @@ use serde::Serialize;
 use super::OutcomeFact;
 use super::facts::lasting;
 use super::sample::{
-    FactSample, MaybeFact, OutcomeGap, RunGroup, amount, are_of_a_kind, gap, is_bad,
+    FactSample, MaybeFact, OutcomeGap, RunGroup, amount, gap, is_bad, is_same_outcome_kind,
 };
 use crate::base::collections::FlatMap;
 use crate::base::units::Duration;
@@ -135,7 +135,7 @@ impl OutcomeCell {
     }
 
     /// Returns the bad outcomes that at least one in ten runs has.
-    pub(super) fn frequent_bad(&self) -> impl Iterator<Item = &CellOutcome> {
+    pub(super) fn frequent_bad_outcomes(&self) -> impl Iterator<Item = &CellOutcome> {
         let runs = self.run_count();
         self.outcomes
             .iter()
@@ -158,7 +158,7 @@ fn chance(sample: &FactSample<'_>, same_runs: usize) -> Option<Message> {
     if let Some(other) = sample
         .groups
         .iter()
-        .find(|it| !are_of_a_kind(it.fact(), own))
+        .find(|it| !is_same_outcome_kind(it.fact(), own))
     {
         return Some(message::often(same_runs as u64, runs, group_value(other)));
     }

@@ -122,7 +122,8 @@ impl VariantGroups {
         let mut all: Vec<FactGroup<'f>> = Vec::new();
         for row in candidates.into_iter().filter(|it| !stated.contains(it)) {
             let is_needed = self.deciding.contains(&row) || rows[row].row.gap < OutcomeGap::Clear;
-            let Some(group) = telling_outcome(row, [&own[row], &others[row]], is_needed) else {
+            let Some(group) = distinguishing_outcome(row, [&own[row], &others[row]], is_needed)
+            else {
                 continue;
             };
             let is_constant = |it: &FactGroup<'_>| {
@@ -178,7 +179,7 @@ fn lost_services<'r>(rows: &'r [RowFacts<'_>]) -> FlatSet<(FactTopic, &'r str)> 
 ///
 /// Unless the row `is_needed`, the outcome has to be bad, or else be that of nearly all `own` runs and of at most half
 /// of the `others`.
-fn telling_outcome<'f>(
+fn distinguishing_outcome<'f>(
     row: usize,
     [own, others]: [&[MaybeFact<'f>]; 2],
     is_needed: bool,
@@ -199,11 +200,11 @@ fn telling_outcome<'f>(
             Reverse((it.0.len() + own.len()) * others.len() - elsewhere * own.len())
         })
         .map(|(elsewhere, it)| (it, elsewhere))?;
-    let is_telling =
+    let is_distinguishing =
         !is_frequent(own.len() - group.0.len(), own.len()) && elsewhere * 2 <= others.len();
     group
         .fact()
-        .filter(|it| !is_repetition(it) && (is_needed || it.is_bad || is_telling))?;
+        .filter(|it| !is_repetition(it) && (is_needed || it.is_bad || is_distinguishing))?;
     group.0.order_by_key(|(run, _)| *run);
     Some(FactGroup {
         facts: group.facts().collect(),

@@ -4,7 +4,7 @@
 
 use super::facts::lasting;
 use super::placement::counted;
-use super::readings::{self, without_chance};
+use super::readings::{self, without_volatile_values};
 use super::{FactTopic, OutcomeFact};
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::base::time::SimTime;
@@ -246,7 +246,7 @@ fn listed_tasks(swarm: &Swarm, service: &Service) -> Message {
         };
         let (image, error) = (
             shown_image(swarm, &task.spec.container.image),
-            without_chance(&task.shown_error(&context.mask)),
+            without_volatile_values(&task.shown_error(&context.mask)),
         );
         let container = match (
             swarm.is_healthy(task),

@@ -102,7 +102,7 @@ pub enum FactTopic {
 
 impl FactTopic {
     /// Whether facts of this topic come from the state as Docker lists it.
-    pub(crate) fn is_of_state(self) -> bool {
+    pub(crate) fn is_from_listed_state(self) -> bool {
         self > Self::Leader
     }
 
@@ -198,7 +198,7 @@ impl OutcomeFact {
         }
     }
 
-    pub(super) fn harming(self, harm: Option<FactHarm>) -> Self {
+    pub(super) fn with_harm(self, harm: Option<FactHarm>) -> Self {
         Self { harm, ..self }
     }
 
@@ -312,7 +312,7 @@ impl<'r> FactSource<'r> {
             };
             fact = fact
                 .bad(value, lost.lasting_ns, None)
-                .harming(Some(FactHarm::of(lost)))
+                .with_harm(Some(FactHarm::of(lost)))
                 .because(lost.cause.clone());
         }
         self.facts.push(fact);
@@ -369,11 +369,11 @@ impl<'r> FactSource<'r> {
                     let chain = self.chains.longest(shown, &is_own);
                     fact.is_as_created = surprise.is_none() && chain.is_none();
                     fact.bad(message::refused(), 0, error)
-                        .harming(harm)
+                        .with_harm(harm)
                         .because(chain)
                 } else if waiting.contains(&line) {
                     fact.bad(message::hangs(), 0, Some(message::never_converges()))
-                        .harming(harm)
+                        .with_harm(harm)
                 } else {
                     fact
                 });
@@ -398,7 +398,7 @@ impl<'r> FactSource<'r> {
             let harm = all
                 .is_bad
                 .then_some(FactHarm::passing(FindingSeverity::Medium));
-            self.facts.push(all.harming(harm));
+            self.facts.push(all.with_harm(harm));
         }
         for client in clients {
             let (name, p99_ns) = (&client.client, client.latency.p99_ns);
@@ -441,7 +441,7 @@ impl<'r> FactSource<'r> {
                 ExpectationOutcome::Fails => {
                     // Rank it low, so that the answer first names what has made it fail.
                     fact.bad(message::fails(), 0, Some(one.judgement.observed.clone()))
-                        .harming(Some(FactHarm::passing(FindingSeverity::Low)))
+                        .with_harm(Some(FactHarm::passing(FindingSeverity::Low)))
                 }
                 ExpectationOutcome::Open => OutcomeFact {
                     value: compare::not_judged(),

@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 
 use serde::Serialize;
 
-use super::sample::{MaybeFact, are_of_a_kind};
+use super::sample::{MaybeFact, is_same_outcome_kind};
 use super::{FactTopic, OutcomeFact, sentence};
 use crate::base::collections::StableSort as _;
 use crate::run::report::finding::{FindingKind, FindingSeverity, RatedFinding};
@@ -78,7 +78,7 @@ impl FactGroup<'_> {
 
 impl OutcomeFact {
     /// Returns a key by which worse facts are greater. Of equally bad ones, that with the first topic wins.
-    pub(super) fn badness(&self) -> (Option<(FindingSeverity, bool)>, Reverse<FactTopic>) {
+    pub(super) fn severity_key(&self) -> (Option<(FindingSeverity, bool)>, Reverse<FactTopic>) {
         (
             self.harm.map(|it| (it.severity, it.is_lasting)),
             Reverse(self.topic),
@@ -88,7 +88,7 @@ impl OutcomeFact {
     /// Whether one sentence can state both facts, which may be about different services.
     pub(super) fn is_like(&self, other: &Self) -> bool {
         (self.topic, self.harm) == (other.topic, other.harm)
-            && (self.is_loop() || are_of_a_kind(Some(self), Some(other)))
+            && (self.is_loop() || is_same_outcome_kind(Some(self), Some(other)))
             && (self.topic.is_of_service() && self.topic != FactTopic::Failed
                 || (&self.subject, self.place) == (&other.subject, other.place))
     }
@@ -111,7 +111,10 @@ pub(super) fn by_worst<'f>(
         let harms = rows
             .iter()
             .filter_map(|&row| Some((row, harm_at(row, run)?)));
-        let Some((_, worst)) = harms.clone().min_by_key(|(_, it)| Reverse(it.badness())) else {
+        let Some((_, worst)) = harms
+            .clone()
+            .min_by_key(|(_, it)| Reverse(it.severity_key()))
+        else {
             continue;
         };
         let (rows, facts): (Vec<_>, Vec<_>) = harms.filter(|(_, it)| it.is_like(worst)).unzip();
@@ -126,7 +129,7 @@ pub(super) fn by_worst<'f>(
             }),
         }
     }
-    groups.order_by_key(|it| Reverse((it.facts[0].badness(), it.runs.len())));
+    groups.order_by_key(|it| Reverse((it.facts[0].severity_key(), it.runs.len())));
     groups
 }
 

@@ -171,7 +171,7 @@ impl VariantOutcome {
 
 fn worst(facts: &[OutcomeFact]) -> Option<&OutcomeFact> {
     let harms = facts.iter().filter(|it| it.harm.is_some());
-    harms.min_by_key(|it| Reverse(it.badness()))
+    harms.min_by_key(|it| Reverse(it.severity_key()))
 }
 
 /// The result of an experiment: the outcomes of its variants side by side.

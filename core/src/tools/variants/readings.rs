@@ -19,7 +19,11 @@ pub(super) fn facts(swarm: &Swarm) -> impl Iterator<Item = OutcomeFact> {
             return None;
         };
         let command = mask.text(command.trim());
-        let lines: Vec<String> = mask.text(output).lines().map(without_chance).collect();
+        let lines: Vec<String> = mask
+            .text(output)
+            .lines()
+            .map(without_volatile_values)
+            .collect();
         Some(OutcomeFact {
             place: step.at.0,
             amount: lines.len() as u64,
@@ -35,7 +39,7 @@ pub(super) fn facts(swarm: &Swarm) -> impl Iterator<Item = OutcomeFact> {
 }
 
 /// Returns a line of docker's with single spaces, without ages, and with `…` for each ID, time and overlay address.
-pub(super) fn without_chance(line: &str) -> String {
+pub(super) fn without_volatile_values(line: &str) -> String {
     const UNITS: [&str; 5] = ["second", "minute", "hour", "day", "week"];
     const AMOUNTS: [&str; 5] = ["about", "a", "an", "less", "than"];
     let is_id = |part: &str| {

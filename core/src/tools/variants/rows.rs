@@ -349,7 +349,7 @@ impl OutcomeRow {
                 self.gap >= OutcomeGap::Small
             }
             // Any other row that some variants lack only repeats that they lack the service, the step or a leader.
-            topic if topic.is_of_state() => {
+            topic if topic.is_from_listed_state() => {
                 self.gap >= OutcomeGap::Small
                     && !self.is_as_created
                     && self.cells.iter().all(|it| !it.usual().is_absent)
@@ -357,7 +357,7 @@ impl OutcomeRow {
             FactTopic::Fewest => self
                 .cells
                 .iter()
-                .flat_map(OutcomeCell::frequent_bad)
+                .flat_map(OutcomeCell::frequent_bad_outcomes)
                 .any(|it| it.most > 0),
             // Hide the row by zone if the service runs nowhere in some runs, and in at most one zone in the others. It
             // would add nothing to the row by node.

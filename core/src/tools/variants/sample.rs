@@ -71,7 +71,7 @@ impl<'f> RunGroup<'f> {
     fn spans(&self, fact: MaybeFact<'_>, margin: usize) -> bool {
         let [least, most] = [margin, self.0.len() - 1 - margin].map(|it| self.0[it].1);
         let has_value = |run: MaybeFact<'_>| run.map(|it| &it.value) == fact.map(|it| &it.value);
-        are_of_a_kind(least, fact)
+        is_same_outcome_kind(least, fact)
             && (has_value(least)
                 || has_value(most)
                 || (amount(least)..=amount(most)).contains(&amount(fact)))
@@ -91,7 +91,10 @@ impl<'f> FactSample<'f> {
             .copied()
             .chain(sampled.is_empty().then_some(own));
         for (index, fact) in runs.enumerate() {
-            match groups.iter_mut().find(|it| are_of_a_kind(it.fact(), fact)) {
+            match groups
+                .iter_mut()
+                .find(|it| is_same_outcome_kind(it.fact(), fact))
+            {
                 Some(group) => group.0.push((index, fact)),
                 None => groups.push(RunGroup(vec![(index, fact)])),
             }
@@ -117,7 +120,9 @@ impl<'f> FactSample<'f> {
     }
 
     pub(super) fn group_of(&self, fact: MaybeFact<'_>) -> Option<&RunGroup<'f>> {
-        self.groups.iter().find(|it| are_of_a_kind(it.fact(), fact))
+        self.groups
+            .iter()
+            .find(|it| is_same_outcome_kind(it.fact(), fact))
     }
 
     fn count(&self, is_meant: &dyn Fn(MaybeFact<'_>) -> bool) -> usize {
@@ -131,7 +136,7 @@ impl<'f> FactSample<'f> {
     /// Whether the runs that `is_meant` selects are significantly more frequent in one of the two samples. They are if
     /// only one sample has them, in enough or all of its runs, or if their shares differ by more than three standard
     /// errors.
-    fn has_other_odds(&self, other: &Self, is_meant: &dyn Fn(MaybeFact<'_>) -> bool) -> bool {
+    fn differs_in_frequency(&self, other: &Self, is_meant: &dyn Fn(MaybeFact<'_>) -> bool) -> bool {
         let [own, own_all, others, others_all] = [
             self.count(is_meant),
             self.run_count(),
@@ -158,16 +163,17 @@ impl<'f> FactSample<'f> {
         let usual = self.usual();
         let is_placed_elsewhere = usual.is_some_and(|usual| {
             usual.shape.is_some()
-                && self.has_other_odds(other, &|it| it.is_some_and(|it| it.value == usual.value))
+                && self
+                    .differs_in_frequency(other, &|it| it.is_some_and(|it| it.value == usual.value))
         });
         let Some(same) = other.group_of(usual) else {
             return OutcomeGap::Clear;
         };
         let is_more_often = |group: &RunGroup<'_>| {
-            self.has_other_odds(other, &|it| are_of_a_kind(it, group.fact()))
+            self.differs_in_frequency(other, &|it| is_same_outcome_kind(it, group.fact()))
         };
         if is_placed_elsewhere
-            || self.has_other_odds(other, &is_bad)
+            || self.differs_in_frequency(other, &is_bad)
             || self.groups.iter().take(3).any(is_more_often)
         {
             return OutcomeGap::Clear;
@@ -216,12 +222,16 @@ pub(super) fn greatest_gap(samples: &[FactSample<'_>]) -> OutcomeGap {
 /// clearly.
 pub(super) fn gap(a: MaybeFact<'_>, b: MaybeFact<'_>) -> OutcomeGap {
     let (least, most) = (amount(a).min(amount(b)), amount(a).max(amount(b)));
-    let is_of_state = a.is_some_and(|it| it.topic.is_of_state());
+    let is_from_listed_state = a.is_some_and(|it| it.topic.is_from_listed_state());
     let tolerance = (least / TOLERANCE_PART).clamp(
-        if is_of_state { 0 } else { TOLERANCE_MIN },
+        if is_from_listed_state {
+            0
+        } else {
+            TOLERANCE_MIN
+        },
         TOLERANCE_MAX_NS,
     );
-    if !are_of_a_kind(a, b) {
+    if !is_same_outcome_kind(a, b) {
         OutcomeGap::Clear
     } else if least == most || a.map(|it| &it.value) == b.map(|it| &it.value) {
         OutcomeGap::None
@@ -269,7 +279,7 @@ const fn counts_tasks(fact: &OutcomeFact) -> bool {
 /// Whether a fact is compared without any tolerance.
 fn is_exact(fact: &OutcomeFact) -> bool {
     counts_tasks(fact)
-        || fact.topic.is_of_state()
+        || fact.topic.is_from_listed_state()
             && fact.shape.is_none()
             && !matches!(
                 fact.topic,
@@ -278,7 +288,7 @@ fn is_exact(fact: &OutcomeFact) -> bool {
 }
 
 /// Whether two facts describe the same kind of outcome. Durations, request counts and node names may differ.
-pub(super) fn are_of_a_kind(a: MaybeFact<'_>, b: MaybeFact<'_>) -> bool {
+pub(super) fn is_same_outcome_kind(a: MaybeFact<'_>, b: MaybeFact<'_>) -> bool {
     match (a, b) {
         (Some(a), Some(b)) => {
             (a.is_bad, a.value.code(), &a.shape) == (b.is_bad, b.value.code(), &b.shape)

@@ -142,7 +142,7 @@ impl<'r> FactSource<'r> {
         };
         self.facts.push(OutcomeFact {
             obstacle: shortage.and_then(details::reason_of),
-            ..fact.harming(harm)
+            ..fact.with_harm(harm)
         });
         is_lost
     }
@@ -281,7 +281,7 @@ impl<'r> FactSource<'r> {
             let detail = details::of_finding(found);
             let mut fact = fact
                 .bad(value, 0, Some(detail.clone()))
-                .harming(Some(FactHarm::of(found)))
+                .with_harm(Some(FactHarm::of(found)))
                 .because(found.cause.clone());
             if found.kind == FindingKind::UpdateStuck
                 && fact.chain.as_ref().is_some_and(|it| it.blames_node)
@@ -344,11 +344,11 @@ impl<'r> FactSource<'r> {
                     },
                     DataFate::LeftBehind => fact
                         .bad(message::left_behind(), 0, found)
-                        .harming(harm)
+                        .with_harm(harm)
                         .because(chain),
                     DataFate::Destroyed => fact
                         .bad(message::lost(), 0, None)
-                        .harming(harm)
+                        .with_harm(harm)
                         .because(chain),
                 }),
         );
@@ -372,7 +372,7 @@ impl<'r> FactSource<'r> {
                         .of_copies(service)
                         .or_else(|| Some(it.message.clone())),
                 )
-                .harming(Some(FactHarm::of(it))),
+                .with_harm(Some(FactHarm::of(it))),
             );
         }
     }

@@ -22,7 +22,7 @@ use crate::base::ids::{ServiceId, TaskId};
 use crate::state::chance::{ChoiceSubject, race};
 use crate::state::context::Context;
 use crate::state::engine::bugs::EngineBug;
-use crate::state::facts::{HasFuture, StateFacts};
+use crate::state::facts::{HasStateFacts, StateFacts};
 use crate::state::model::{JobIteration, Service, ServiceMode, TaskState, Version};
 use crate::state::store::{Change, Delta, Stamp, WriteBatch};
 
@@ -182,8 +182,8 @@ fn raise_desired_state(batch: &mut WriteBatch<'_>, tasks: &[TaskId], desired: Ta
     }
 }
 
-impl HasFuture for JobsOrchestrator {
-    fn tell(&self, facts: &mut StateFacts<'_>) {
+impl HasStateFacts for JobsOrchestrator {
+    fn add_facts(&self, facts: &mut StateFacts<'_>) {
         let Self {
             restart,
             // It only saves work.
@@ -192,6 +192,6 @@ impl HasFuture for JobsOrchestrator {
         } = self;
         let has_jobs = facts.store.services().any(|it| it.spec.mode.is_job());
         facts.of_swarm("stale orchestrators", has_jobs.then_some(stale_count));
-        restart.tell(facts);
+        restart.add_facts(facts);
     }
 }

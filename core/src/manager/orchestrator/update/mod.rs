@@ -1,9 +1,9 @@
 //! Rolling updates: replace the tasks of a service slot by slot.
 //!
-//! Upstream: `manager/orchestrator/update/updater.go`. An [`UpdateSupervisor`] keeps at most one
-//! updater per service. [`updater`] runs one update, from its first slot to the end of its
-//! monitoring; [`worker`] updates one slot; [`status`] writes the update status of the service;
-//! [`order`] decides which slot comes first.
+//! Upstream: `manager/orchestrator/update/updater.go`. An `UpdateSupervisor` keeps at most one
+//! updater per service. `updater` runs one update, from its first slot to the end of its
+//! monitoring; `worker` updates one slot; `status` writes the update status of the service;
+//! `order` decides which slot comes first.
 //!
 //! Upstream an updater is a goroutine with one goroutine per worker. Here each is a state machine
 //! that is polled at the end of every transaction and after every timer. When a task ends, the
@@ -31,7 +31,7 @@ use crate::base::collections::{FlatMap, FlatSet};
 use crate::base::ids::{ServiceId, TaskId};
 use crate::base::kernel::EventQueue;
 use crate::state::context::{Context, Event};
-use crate::state::facts::{HasFuture, StateFacts};
+use crate::state::facts::{HasStateFacts, StateFacts};
 use crate::state::model::{Service, TaskState};
 use crate::state::store::{Change, Delta};
 
@@ -191,12 +191,12 @@ impl UpdateSupervisor {
     }
 }
 
-impl HasFuture for UpdateSupervisor {
-    fn tell(&self, facts: &mut StateFacts<'_>) {
+impl HasStateFacts for UpdateSupervisor {
+    fn add_facts(&self, facts: &mut StateFacts<'_>) {
         let Self { updaters, due } = self;
         facts.require(due.is_empty());
         for updater in updaters.values() {
-            updater.tell(facts);
+            updater.add_facts(facts);
         }
     }
 }

@@ -17,7 +17,7 @@ use crate::manager::orchestrator::restart::RestartSupervisor;
 use crate::manager::orchestrator::slot::Slot;
 use crate::state::chance::{ChoiceSubject, race};
 use crate::state::context::{Context, Event};
-use crate::state::facts::{HasFuture, StateFacts};
+use crate::state::facts::{HasStateFacts, StateFacts};
 use crate::state::model::{
     FailureAction, Service, Task, TaskState, UpdateConfig, UpdateOrder, UpdateState,
 };
@@ -532,8 +532,8 @@ impl Updater {
 }
 
 /// At rest, an update waits for tasks that find no node.
-impl HasFuture for Updater {
-    fn tell(&self, facts: &mut StateFacts<'_>) {
+impl HasStateFacts for Updater {
+    fn add_facts(&self, facts: &mut StateFacts<'_>) {
         let Self {
             service,
             dirty_count,

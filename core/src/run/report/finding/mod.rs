@@ -1,6 +1,6 @@
 //! Findings: what is wrong with a swarm, in the same terms for every command.
 //!
-//! [`FindingKind`] is the table of all that can be wrong. [`of`] returns the findings of any run, and uses `trouble`
+//! [`FindingKind`] is the table of all that can be wrong. [`of`] returns the findings of any run, and uses `service_problems`
 //! for the current state of each service. A [`RatedFinding`] is a finding in a verdict, with the ID that its command
 //! gives it.
 
@@ -9,8 +9,8 @@ pub mod causes;
 mod kind;
 mod observer;
 mod review;
+mod service_problems;
 mod severity;
-mod trouble;
 
 use std::fmt;
 use std::sync::Arc;
@@ -23,9 +23,9 @@ pub use kind::{FindingKind, SubjectKind};
 pub(crate) use observer::{SwarmObserver, outage_remedy, quorum_remedy, worst_first};
 pub use observer::{of, since};
 pub(crate) use review::FindingReview;
+pub(crate) use service_problems::ServiceProblem;
 pub use severity::FindingSeverity;
 pub(crate) use severity::OUTAGE_MIN_NS;
-pub(crate) use trouble::ServiceTrouble;
 
 use super::document::FileLocation;
 use crate::base::time::SimTime;
@@ -256,7 +256,7 @@ impl RatedFinding {
     }
 
     /// Records the word in the ID and the severity that this finding had in version 0.2.
-    pub(crate) fn formerly(self, word: &'static str, severity: FindingSeverity) -> Self {
+    pub(crate) fn with_former_rating(self, word: &'static str, severity: FindingSeverity) -> Self {
         let former = Some((word, severity));
         Self { former, ..self }
     }

@@ -1,6 +1,6 @@
 //! Derives the findings of a run from its state alone, without the trace. All commands share this observer.
 
-use super::{FindingKind, FindingSeverity, ServiceTrouble, SwarmFinding};
+use super::{FindingKind, FindingSeverity, ServiceProblem, SwarmFinding};
 use crate::base::collections::StableSort as _;
 use crate::base::ids::{NodeId, ServiceId};
 use crate::base::time::{SimTime, briefly};
@@ -58,9 +58,9 @@ impl<'s> SwarmObserver<'s> {
     pub(crate) fn findings(&self) -> Vec<SwarmFinding> {
         let swarm = self.simulation.swarm();
         let services = swarm.kernel.store.services();
-        let troubles: Vec<ServiceTrouble> = services.flat_map(|it| self.troubles(it)).collect();
+        let troubles: Vec<ServiceProblem> = services.flat_map(|it| self.troubles(it)).collect();
         let mut all = self.events(&troubles);
-        all.extend(troubles.iter().map(ServiceTrouble::finding));
+        all.extend(troubles.iter().map(ServiceProblem::finding));
         all.extend(swarm.kernel.raft.hosts().filter_map(|host| {
             swarm.kernel.raft.awaited_key(host)?;
             Some(SwarmFinding::locked(&hostname(swarm, host)))
@@ -90,7 +90,7 @@ impl<'s> SwarmObserver<'s> {
 
     /// Returns the findings in the history of the run: outages, quorum losses, duplicate tasks and data left behind.
     /// `troubles` are the current problems of the services.
-    pub(crate) fn events(&self, troubles: &[ServiceTrouble]) -> Vec<SwarmFinding> {
+    pub(crate) fn events(&self, troubles: &[ServiceProblem]) -> Vec<SwarmFinding> {
         let swarm = self.simulation.swarm();
         let periods = swarm.degraded_periods();
         let of_quorum = periods.of_quorum().iter();
@@ -130,7 +130,7 @@ impl<'s> SwarmObserver<'s> {
         &self,
         id: ServiceId,
         history: &ServiceHistory,
-        troubles: &[ServiceTrouble],
+        troubles: &[ServiceProblem],
     ) -> Vec<SwarmFinding> {
         let (swarm, name) = (self.simulation.swarm(), &*history.name);
         let service = swarm.kernel.store.service(id);

@@ -266,7 +266,7 @@ impl<'s> TimelineBuilder<'s> {
     }
 
     /// Adds the next record and returns its events without merging them with those of other records.
-    pub(crate) fn see_alone(&mut self, record: &Record) -> Vec<Piece> {
+    pub(crate) fn add_unmerged(&mut self, record: &Record) -> Vec<Piece> {
         self.names.see(record);
         self.add_record(record);
         let lines = self.lines.drain(..).map(Piece::Line);

@@ -153,7 +153,7 @@ impl Verdict {
                     document.verdict = document.verdict.max(Rating::Warning);
                 }
             }
-            _ if let Some(worst) = self.grave_finding(document.verdict) => {
+            _ if let Some(worst) = self.headline_finding(document.verdict) => {
                 if !document.headline.contains(&worst.text) {
                     document.headline = format!(
                         "{}. But {}.",
@@ -168,7 +168,7 @@ impl Verdict {
     }
 
     /// Returns a finding that is so serious that a headline with `rating` would be misleading without it.
-    fn grave_finding(&self, rating: Rating) -> Option<&RatedFinding> {
+    fn headline_finding(&self, rating: Rating) -> Option<&RatedFinding> {
         use FindingKind as Kind;
         self.ranked()
             .iter()
@@ -235,7 +235,7 @@ impl Verdict {
         items.extend(
             [true, false]
                 .into_iter()
-                .filter_map(|fails| self.single_points(fails)),
+                .filter_map(|fails| self.single_points_of_failure(fails)),
         );
         let stale = self.stale.iter().map(|id| {
             format!("The accepted entry {id} is stale. Remove it if its finding is fixed.")
@@ -265,7 +265,7 @@ impl Verdict {
 
     /// Returns one list item that sums up the single points of failure. `fails` selects either the services that fail
     /// the verdict or the services that only get a warning.
-    fn single_points(&self, fails: bool) -> Option<ListItem> {
+    fn single_points_of_failure(&self, fails: bool) -> Option<ListItem> {
         let obvious = || {
             self.findings
                 .iter()

@@ -110,7 +110,7 @@ impl Verdict {
     }
 
     /// Returns the findings for which remedies are tested: the worst ones, except those that are probably intended.
-    pub(crate) fn curable(&self) -> Vec<RatedFinding> {
+    pub(crate) fn findings_to_remedy(&self) -> Vec<RatedFinding> {
         self.worst_findings()
             .into_iter()
             .filter(|it| !it.is_intended())

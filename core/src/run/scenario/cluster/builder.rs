@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use super::{ClusterFile, NodeFile, check, lower};
+use super::{ClusterFile, NodeFile, check, from_file};
 use crate::base::diagnostic::{Diagnostics, Span};
 use crate::base::units::{Bytes, Cpus};
 use crate::run::scenario::ParsedScenario;
@@ -102,7 +102,7 @@ impl ClusterBuilder {
         };
         let mut diagnostics = Diagnostics::new();
         let mut checker = Checker::new(&mut diagnostics);
-        let (nodes, engine_versions) = lower(&file, None, &mut checker);
+        let (nodes, engine_versions) = from_file(&file, None, &mut checker);
         check(&nodes, Span::default(), &mut checker);
         if diagnostics.has_errors() {
             return Err(diagnostics);

@@ -1,7 +1,7 @@
 //! The cluster section: expands its short forms into machines.
 
 mod builder;
-mod raise;
+mod to_file;
 
 use std::fmt;
 use std::net::{IpAddr, Ipv4Addr};
@@ -21,7 +21,7 @@ use crate::state::chance::JoinOrder;
 use crate::state::model::{Availability, GenericResource, Labels, NodeRole, Platform, Plugin};
 
 pub use builder::{ClusterBuilder, NodeBuilder, node};
-pub(super) use raise::raise;
+pub(super) use to_file::to_file;
 
 /// The machines, and the settings and initial objects of the swarm.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -221,7 +221,7 @@ const CPU_NANO_DEFAULT: i64 = 4_000_000_000;
 const MEMORY_BYTES_DEFAULT: u64 = 8 << 30;
 
 /// Creates the machines of a cluster, and the versions of their engines by name.
-pub(super) fn lower(
+pub(super) fn from_file(
     file: &ClusterFile,
     tree: Option<NodeRef<'_>>,
     checker: &mut Checker<'_>,
@@ -253,7 +253,7 @@ pub(super) fn lower(
     }
     builder.add_all(&file.nodes, tree.and_then(|tree| tree.get("nodes")), None);
     let mut nodes = builder.nodes;
-    hand_out_addresses(&mut nodes, builder.checker);
+    assign_addresses(&mut nodes, builder.checker);
     (nodes, builder.engine_versions)
 }
 
@@ -460,7 +460,7 @@ pub(crate) fn default_address(index: usize) -> String {
     Ipv4Addr::from(base + host / 254 * 256 + host % 254 + 1).to_string()
 }
 
-fn hand_out_addresses(nodes: &mut [NodeSetup], checker: &mut Checker<'_>) {
+fn assign_addresses(nodes: &mut [NodeSetup], checker: &mut Checker<'_>) {
     let mut taken: BTreeSet<String> = BTreeSet::new();
     for node in nodes.iter().filter(|node| !node.address.is_empty()) {
         if !taken.insert(node.address.clone()) {

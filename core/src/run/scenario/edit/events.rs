@@ -12,7 +12,7 @@ const PAUSE_NS: u64 = 10 * SECOND;
 /// `@update` is so long after its command: the first task is being replaced, however quick the image is.
 const INTO_UPDATE_NS: u64 = SECOND;
 /// An event near the end prolongs the run and its clients, so that they see a loss noticed and repaired.
-const AFTERMATH_NS: u64 = MINUTE;
+const RUN_EXTENSION_NS: u64 = MINUTE;
 /// A reboot without an end takes this long.
 const REBOOT_NS: u64 = MINUTE;
 
@@ -176,12 +176,14 @@ impl ParsedScenario {
     }
 
     pub(crate) fn add_command(&mut self, at: SimTime, on: Option<&str>, line: String) {
-        let on = on.unwrap_or_else(|| self.spared_manager(at)).to_owned();
+        let on = on
+            .unwrap_or_else(|| self.first_unaffected_manager(at))
+            .to_owned();
         self.add_event(at, Action::Run { on, line });
     }
 
     /// Where an operator would type at a moment: at the first manager that no fault has struck.
-    fn spared_manager(&self, at: SimTime) -> &str {
+    fn first_unaffected_manager(&self, at: SimTime) -> &str {
         let earlier = self.steps.iter().take_while(|it| it.at <= at);
         let struck: Vec<String> = earlier.flat_map(|it| it.action.operands()).collect();
         if struck.iter().any(|it| it == LEADER) && self.machine(LEADER).is_err() {
@@ -204,7 +206,7 @@ impl ParsedScenario {
         let last_at = self.last_step_at();
         let prolonged = |end: SimTime| {
             if (last_at..at + PAUSE_NS).contains(&end) {
-                at + AFTERMATH_NS
+                at + RUN_EXTENSION_NS
             } else {
                 end
             }

@@ -15,7 +15,7 @@ use std::fmt;
 
 pub(crate) use machines::{is_zone_name, twin};
 
-pub(super) use service::{lower_overrides, raise_overrides};
+pub(super) use service::{overrides_from_file, overrides_to_file};
 
 use self::service::ServiceEdit;
 use super::{Action, Setting, Verb};

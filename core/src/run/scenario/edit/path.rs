@@ -8,7 +8,7 @@ use crate::run::scenario::{ParsedScenario, ScenarioText, Setting};
 impl ParsedScenario {
     /// Changes the saved form of the scenario, so that the path means the same after the playground has saved the file.
     pub(super) fn set_path(&mut self, setting: &Setting) -> Result<(), EditError> {
-        let mut saved = serde_yaml::to_value(self.shared_story()).unwrap_or_default();
+        let mut saved = serde_yaml::to_value(self.without_variants()).unwrap_or_default();
         let name = node_path(&mut saved, &setting.name).unwrap_or_else(|| setting.name.clone());
         let text = serde_yaml::to_string(&saved).unwrap_or_default();
         let settings = [Setting {

@@ -143,7 +143,7 @@ fn unknown(key: &str) -> EditError {
     EditError::new(format!("there is no setting of a service `{key}`"), help)
 }
 
-pub(in crate::run::scenario) fn lower_overrides(
+pub(in crate::run::scenario) fn overrides_from_file(
     texts: &[String],
     tree: NodeRef<'_>,
     diagnostics: &mut Diagnostics,
@@ -164,7 +164,7 @@ pub(in crate::run::scenario) fn lower_overrides(
     all
 }
 
-pub(in crate::run::scenario) fn raise_overrides(all: &ServiceOverrides) -> Vec<String> {
+pub(in crate::run::scenario) fn overrides_to_file(all: &ServiceOverrides) -> Vec<String> {
     let delay = (all.start_delay_ns > 0)
         .then(|| format!("{SLOW_IMAGE}={}", format_duration(all.start_delay_ns)));
     all.specs

@@ -17,7 +17,7 @@ use crate::base::yaml::ScalarPlace;
 use crate::state::message::{CommandLine, Message, expect};
 use crate::state::model::{Availability, NodeState, TaskState, UpdateState};
 
-pub(super) use file::{ExpectFile, lower, lower_one, raise};
+pub(super) use file::{ExpectFile, entry_from_file, from_file, to_file};
 pub(crate) use load::{NodeLimits, Percent, ReservedShares};
 pub(crate) use placement::TaskTotals;
 pub use placement::{PlacementClaim, TolerantClaim};

@@ -34,7 +34,7 @@ pub(super) fn look(stage: &Stage, claim: &Claim) -> (bool, Message) {
     (report.holds, report.into_message())
 }
 
-fn look_at_totals<'t, I: Iterator<Item = &'t Arc<Task>>>(
+fn evaluate_totals<'t, I: Iterator<Item = &'t Arc<Task>>>(
     stage: &Stage,
     tasks: impl Fn() -> I,
     wanted: &TaskTotals,
@@ -46,7 +46,7 @@ fn look_at_totals<'t, I: Iterator<Item = &'t Arc<Task>>>(
         count(&|task| task.status.state == TaskState::Running)
     });
     if let Some(serving) = wanted.serving {
-        look_at_serving(stage, tasks(), serving, report);
+        evaluate_serving(stage, tasks(), serving, report);
     }
     report.count("desired", wanted.desired, || count(&is_desired));
     report.count("pending", wanted.pending, || {
@@ -54,7 +54,7 @@ fn look_at_totals<'t, I: Iterator<Item = &'t Arc<Task>>>(
     });
 }
 
-fn look_at_serving<'t>(
+fn evaluate_serving<'t>(
     stage: &Stage,
     tasks: impl Iterator<Item = &'t Arc<Task>>,
     wanted: Count,
@@ -88,9 +88,9 @@ fn compare(stage: &Stage, claim: &Claim, report: &mut ClaimReport) {
                 let tasks = store.tasks_of_service(service.id);
                 tasks.filter(|task| node.is_none_or(|name| is_on(store, task, name)))
             };
-            look_at_totals(stage, tasks, &claim.totals(), report);
+            evaluate_totals(stage, tasks, &claim.totals(), report);
             if claim.has_properties() {
-                look_at_properties(store, service, claim, report);
+                evaluate_properties(store, service, claim, report);
             }
         }
         Claim::Tolerant(it) => compare(stage, &it.claim, report),
@@ -101,8 +101,8 @@ fn compare(stage: &Stage, claim: &Claim, report: &mut ClaimReport) {
             let has = !swarm.kernel.raft.is_empty() && swarm.has_leader();
             report.value(has == *wanted, || Claim::Quorum(has).message());
         }
-        Claim::Node(claim) => look_at_node(store, claim, report),
-        Claim::Page(claim) => look_at_page(stage, claim, report),
+        Claim::Node(claim) => evaluate_node(store, claim, report),
+        Claim::Page(claim) => evaluate_page(stage, claim, report),
         Claim::Task(claim) => {
             let Some(task) = newest_task(store, &claim.task) else {
                 return report.missing(|| message::no_task(&claim.task));
@@ -150,11 +150,11 @@ fn compare(stage: &Stage, claim: &Claim, report: &mut ClaimReport) {
                 report.text("exit code", seen == code, &seen.to_string());
             }
         }
-        Claim::Traffic(claim) => look_at_traffic(swarm, claim, report),
+        Claim::Traffic(claim) => evaluate_traffic(swarm, claim, report),
     }
 }
 
-fn look_at_properties(
+fn evaluate_properties(
     store: &Store,
     service: &Service,
     claim: &ServiceClaim,
@@ -214,7 +214,7 @@ fn look_at_properties(
     }
 }
 
-fn look_at_node(store: &Store, claim: &NodeClaim, report: &mut ClaimReport) {
+fn evaluate_node(store: &Store, claim: &NodeClaim, report: &mut ClaimReport) {
     // A machine that left and rejoined has several nodes; the newest one counts.
     let found = store.nodes().rfind(|node| node.hostname() == claim.node);
     if let Some(roles) = &claim.role {
@@ -236,7 +236,7 @@ fn look_at_node(store: &Store, claim: &NodeClaim, report: &mut ClaimReport) {
     report.word("availability", claim.availability, &node.spec.availability);
 }
 
-fn look_at_page(stage: &Stage, claim: &PageClaim, report: &mut ClaimReport) {
+fn evaluate_page(stage: &Stage, claim: &PageClaim, report: &mut ClaimReport) {
     let host = claim.address.split('/').next().unwrap_or_default();
     let address = match host.parse::<u32>() {
         Ok(_) => format!("127.0.0.1:{}", claim.address),
@@ -259,7 +259,7 @@ fn look_at_page(stage: &Stage, claim: &PageClaim, report: &mut ClaimReport) {
     );
 }
 
-fn look_at_traffic(swarm: &Swarm, claim: &TrafficClaim, report: &mut ClaimReport) {
+fn evaluate_traffic(swarm: &Swarm, claim: &TrafficClaim, report: &mut ClaimReport) {
     // All but the counts take long to add up.
     let sums = if claim.node.is_none() && claim.percentiles().into_iter().all(|it| it.2.is_none()) {
         let own = swarm.traffic.counts().find(|it| it.0.name == claim.client);

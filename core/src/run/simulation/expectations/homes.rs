@@ -8,7 +8,7 @@ use crate::base::collections::{FlatMap, StableSort as _};
 use crate::base::ids::ServiceId;
 use crate::run::scenario::{Claim, PlacementClaim, Scenario, SelectorIndex, node_label};
 use crate::state::context::ChangedObjects;
-use crate::state::facts::{HasFuture, StateFacts};
+use crate::state::facts::{HasStateFacts, StateFacts};
 use crate::state::model::{SlotKey, Task, TaskState};
 use crate::swarm::Swarm;
 
@@ -16,7 +16,7 @@ type ServiceSlot = (ServiceId, SlotKey);
 
 /// A claim that has `stays`, with the first place of each slot that it selects, such as `w1` or `zone=a`.
 #[derive(Clone, Debug)]
-struct ClaimHomes {
+struct ClaimInitialPlacement {
     claim: Arc<PlacementClaim>,
     services: Arc<SelectorIndex>,
     places: FlatMap<ServiceSlot, Arc<str>>,
@@ -24,15 +24,15 @@ struct ClaimHomes {
 
 /// The first places for each claim of a scenario that has `stays`.
 #[derive(Clone, Debug)]
-pub(in crate::run::simulation) struct SlotHomes(Vec<ClaimHomes>);
+pub(in crate::run::simulation) struct InitialPlacements(Vec<ClaimInitialPlacement>);
 
-impl SlotHomes {
+impl InitialPlacements {
     pub(in crate::run::simulation) fn new(scenario: &Scenario, swarm: &Swarm) -> Self {
         let claims = scenario
             .expectations
             .iter()
             .filter_map(|it| match it.claim.strict() {
-                Claim::Placement(claim) if claim.stays => Some(ClaimHomes {
+                Claim::Placement(claim) if claim.stays => Some(ClaimInitialPlacement {
                     claim: Arc::new(claim.clone()),
                     services: Arc::new(SelectorIndex::new(claim.service_terms())),
                     places: FlatMap::new(),
@@ -96,7 +96,7 @@ impl SlotHomes {
     }
 }
 
-impl ClaimHomes {
+impl ClaimInitialPlacement {
     /// Adds a slot that has begun to run, or forgets one that scaling down has removed. Returns whether it did either.
     fn note(&mut self, swarm: &Swarm, key @ (service, slot): ServiceSlot) -> bool {
         let store = &swarm.kernel.store;
@@ -133,8 +133,8 @@ fn running_place(swarm: &Swarm, claim: &PlacementClaim, task: &Task) -> Option<S
     })
 }
 
-impl HasFuture for SlotHomes {
-    fn tell(&self, facts: &mut StateFacts<'_>) {
+impl HasStateFacts for InitialPlacements {
+    fn add_facts(&self, facts: &mut StateFacts<'_>) {
         let Self(claims) = self;
         for (index, homes) in claims.iter().enumerate() {
             for (&(service, slot), place) in &homes.places {

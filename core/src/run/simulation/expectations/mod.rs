@@ -17,7 +17,7 @@ use serde::{Deserialize, Serialize};
 use claims::look;
 pub(super) use claims::{holds, newest_task};
 use follower::PlacementFollower;
-pub(super) use homes::SlotHomes;
+pub(super) use homes::InitialPlacements;
 pub(super) use serving::ServingRule;
 
 use super::stage::Stage;
@@ -145,7 +145,7 @@ impl WatchedExpectations {
     }
 
     /// Finds the services that have changed in any way. The others need no evaluation, whatever has happened.
-    fn resolve_doubt(&mut self, store: &Store) {
+    fn find_changed_services(&mut self, store: &Store) {
         self.touched.extend(std::mem::take(&mut self.suspects));
         if self.compared.replace(store.version()) == Some(store.version()) {
             return;
@@ -168,7 +168,7 @@ impl WatchedExpectations {
             self.open_all();
         }
         if std::mem::take(&mut self.is_in_doubt) {
-            self.resolve_doubt(&swarm.kernel.store);
+            self.find_changed_services(&swarm.kernel.store);
         }
         for service in self.touched.drain(..) {
             self.suspects.remove(&service);
@@ -303,7 +303,7 @@ impl Expectations {
     }
 
     /// Takes the `always` and `eventually` expectations that changes since the last call concern.
-    pub(super) fn take_concerned(stage: &mut Stage) -> Vec<usize> {
+    pub(super) fn take_invalidated(stage: &mut Stage) -> Vec<usize> {
         if stage.expectations.list.is_empty() {
             return Vec::new();
         }
@@ -321,7 +321,7 @@ impl Expectations {
         own.watched.take_open(swarm)
     }
 
-    /// Evaluates the expectations from [`Self::take_concerned`].
+    /// Evaluates the expectations from [`Self::take_invalidated`].
     pub(super) fn watch(&mut self, stage: &mut Stage, concerned: &[usize]) {
         let now = stage.swarm.kernel.now;
         let expectations = Arc::clone(&self.list);
@@ -400,7 +400,7 @@ impl Expectations {
     pub(super) fn withdraw(&mut self, claim: &Claim) {
         for index in 0..self.list.len() {
             if self.list[index].claim == *claim {
-                self.end_lapse(index);
+                self.end_tolerated_violation(index);
                 self.failing.remove(&index);
                 self.judgements[index].outcome = ExpectationOutcome::Holds;
             }
@@ -408,7 +408,7 @@ impl Expectations {
     }
 
     /// Notes the nodes that an event may have given power, or taken it from.
-    pub(super) fn doubt_power_after(&mut self, event: &Event) {
+    pub(super) fn note_power_changes(&mut self, event: &Event) {
         match *event {
             Event::NodeBooted { node } => self.follower.note_booted(node),
             Event::ScenarioStep { .. } => self.follower.doubts_power = true,
@@ -460,7 +460,7 @@ impl Expectations {
     }
 
     /// Whether a claim is false now, and may still recover in time.
-    pub(super) fn has_lapse(&self) -> bool {
+    pub(super) fn has_tolerated_violation(&self) -> bool {
         !self.lapses.is_empty()
     }
 
@@ -488,7 +488,7 @@ impl Expectations {
         }
         if holds {
             let deadline = self
-                .end_lapse(index)
+                .end_tolerated_violation(index)
                 .and_then(|it| self.deadline(index, it));
             if deadline.is_some_and(|it| it <= now + REPORT_BATCH_INTERVAL_NS) {
                 self.doubts.insert((index, ToleranceDoubt::Margin));
@@ -508,7 +508,7 @@ impl Expectations {
     }
 
     /// Forgets that a claim is false, and returns since when it was.
-    fn end_lapse(&mut self, index: usize) -> Option<SimTime> {
+    fn end_tolerated_violation(&mut self, index: usize) -> Option<SimTime> {
         let (since, _) = self.lapses.remove(&index)?;
         let due = (self.deadline(index, since)?, index);
         if let Some(place) = self.due.iter().position(|it| *it == due) {
@@ -536,7 +536,7 @@ impl Expectations {
             (false, why)
         } else if !is_told && holds(stage, claim) {
             // A search settles hundreds of these in each run, and reads none of their values.
-            self.end_lapse(index);
+            self.end_tolerated_violation(index);
             let judgement = &mut self.judgements[index];
             (judgement.outcome, judgement.at) = (ExpectationOutcome::Holds, Some(now));
             return stage.swarm.kernel.trace.count_unrecorded();
@@ -544,9 +544,9 @@ impl Expectations {
             look(stage, claim)
         };
         // A tolerance that outlasts the period must not hide a misspelt selector.
-        let is_void = !holds && placement::is_void(stage, claim);
-        let holds = self.tolerate(index, now, holds, stage) && !is_void;
-        let since = self.end_lapse(index).unwrap_or(now);
+        let has_unmatched_selector = !holds && placement::has_unmatched_selector(stage, claim);
+        let holds = self.tolerate(index, now, holds, stage) && !has_unmatched_selector;
+        let since = self.end_tolerated_violation(index).unwrap_or(now);
         let outcome = if holds {
             ExpectationOutcome::Holds
         } else {

@@ -14,7 +14,7 @@ use crate::state::message::{Message, expect as message};
 const WAITING_SHOWN: usize = 4;
 
 /// Whether a claim has a selector, and a part of it matches nothing.
-pub(super) fn is_void(stage: &Stage, claim: &Claim) -> bool {
+pub(super) fn has_unmatched_selector(stage: &Stage, claim: &Claim) -> bool {
     let Claim::Placement(claim) = claim.strict() else {
         return false;
     };

@@ -126,10 +126,10 @@ impl PlacementTally {
             claim,
         };
         for service in tally.claim.selected_services(store) {
-            tally.see_service(store, service.id);
+            tally.observe_service(store, service.id);
         }
         for node in store.nodes() {
-            tally.see_node(stage, node.id);
+            tally.observe_node(stage, node.id);
         }
         let tasks: Vec<TaskId> = if tally.claim.each_node.is_some() {
             store.tasks().map(|it| it.id).collect()
@@ -139,7 +139,7 @@ impl PlacementTally {
             tasks.map(|it| it.id).collect()
         };
         for task in tasks {
-            tally.see_task(stage, task);
+            tally.observe_task(stage, task);
         }
         tally
     }
@@ -150,7 +150,7 @@ impl PlacementTally {
         let (mut has_new_constraints, mut recounted) = (false, Vec::new());
         for &service in &changed.services {
             let was_selected = self.services.contains(service);
-            has_new_constraints |= self.see_service(store, service);
+            has_new_constraints |= self.observe_service(store, service);
             recounted.extend((was_selected != self.services.contains(service)).then_some(service));
         }
         let before = std::mem::replace(&mut self.others, other_services(store, &self.claim));
@@ -159,11 +159,11 @@ impl PlacementTally {
         }
         let all = has_new_constraints.then(|| store.nodes().map(|it| it.id));
         for node in (changed.nodes.iter().copied()).chain(all.into_iter().flatten()) {
-            self.see_node(stage, node);
+            self.observe_node(stage, node);
         }
         let more = recounted.iter().flat_map(|&it| store.tasks_of_service(it));
         for task in changed.tasks.iter().copied().chain(more.map(|it| it.id)) {
-            self.see_task(stage, task);
+            self.observe_task(stage, task);
         }
     }
 
@@ -191,7 +191,7 @@ impl PlacementTally {
     }
 
     /// Notes whether a service is selected. Returns whether other nodes may be eligible now.
-    fn see_service(&mut self, store: &Store, id: ServiceId) -> bool {
+    fn observe_service(&mut self, store: &Store, id: ServiceId) -> bool {
         let service = store.service(id);
         let terms = service.map(|it| self.services.index.terms_of_service(it));
         self.services.set(id, terms.unwrap_or_default());
@@ -218,7 +218,7 @@ impl PlacementTally {
         has_changed
     }
 
-    fn see_node(&mut self, stage: &Stage, id: NodeId) {
+    fn observe_node(&mut self, stage: &Stage, id: NodeId) {
         let (swarm, store) = (&stage.swarm, &stage.swarm.kernel.store);
         let node = store.node(id);
         let terms = node.map(|it| self.selected_nodes.index.terms_of_node(it));
@@ -246,7 +246,7 @@ impl PlacementTally {
         self.group_indexes.get(name).copied()
     }
 
-    fn see_task(&mut self, stage: &Stage, id: TaskId) {
+    fn observe_task(&mut self, stage: &Stage, id: TaskId) {
         let task = stage.swarm.kernel.store.task(id);
         let new = (task.map(|it| self.share_of(stage, it))).filter(|it| !it.is_empty());
         let old = match new {

@@ -25,31 +25,31 @@ const OBJECTS_PER_STEP: u64 = 64;
 /// A request is as much work as this many bytes of text.
 const REQUEST_BYTES: u64 = 2;
 
-/// What has been paid for so far.
+/// How much of the budget has been used so far.
 #[derive(Clone, Debug, Default)]
-pub(in crate::run::simulation) struct Account {
+pub(in crate::run::simulation) struct BudgetUsage {
     clients: Arc<[ClientSetup]>,
     /// Whether the history keeps all records.
     keeps_records: bool,
     record_count: u64,
     record_bytes: u64,
     requests_until: SimTime,
-    asked: AskedWork,
+    asked: QueryWork,
     /// When the budget was exceeded.
     stopped_at: Option<SimTime>,
 }
 
 /// The work of commands that have run on copies of the stage, in bytes. Expectations only borrow the stage.
 #[derive(Debug, Default)]
-struct AskedWork(AtomicU64);
+struct QueryWork(AtomicU64);
 
-impl Clone for AskedWork {
+impl Clone for QueryWork {
     fn clone(&self) -> Self {
         Self::default()
     }
 }
 
-impl Account {
+impl BudgetUsage {
     pub(in crate::run::simulation) fn new(clients: &[ClientSetup], keeps_records: bool) -> Self {
         Self {
             clients: clients.into(),
@@ -103,8 +103,8 @@ impl Stage {
         context.meter.spend(expense);
     }
 
-    /// Pays at the end of an event or an input, and records it if the budget has run out.
-    pub(super) fn close_account(&mut self) {
+    /// Charges the budget at the end of an event or an input, and records it if the budget has run out.
+    pub(super) fn charge_event(&mut self) {
         self.pay(1);
         if self.account.stopped_at.is_none()
             && let Some((now, message)) = self.excess()
@@ -114,8 +114,8 @@ impl Stage {
         }
     }
 
-    /// Pays for a docker command or a request before it runs. The error is why it cannot.
-    pub(super) fn pay_for_call(&mut self, call: &ParsedCall) -> Result<(), &'static str> {
+    /// Charges the budget for a docker command or a request before it runs. The error is why it cannot.
+    pub(super) fn charge_call(&mut self, call: &ParsedCall) -> Result<(), &'static str> {
         let (weight, context) = (self.swarm.weight(), &mut self.swarm.kernel);
         let mut expense = Expense::steps(CALL_STEPS + weight / OBJECTS_PER_STEP);
         let mut words: Vec<&str> = match call {
@@ -179,7 +179,7 @@ impl Stage {
     }
 
     /// Notes what a command has used on a copy of this stage.
-    pub(in crate::run::simulation) fn note_asked(&self, copy: &Self) {
+    pub(in crate::run::simulation) fn note_query_work(&self, copy: &Self) {
         let work_bytes = copy
             .swarm
             .kernel
@@ -191,10 +191,10 @@ impl Stage {
             .fetch_add(work_bytes, Ordering::Relaxed);
     }
 
-    /// Lets the stage pay for the commands that some function asks of it.
-    pub(super) fn paying_for_asked(&mut self, ask: impl FnOnce(&mut Self)) {
+    /// Charges the budget for the commands that `ask` runs on copies of the stage.
+    pub(super) fn charge_queries(&mut self, ask: impl FnOnce(&mut Self)) {
         // Others may have asked in between, in any order.
-        self.account.asked = AskedWork::default();
+        self.account.asked = QueryWork::default();
         ask(self);
         let work_bytes = *self.account.asked.0.get_mut();
         self.swarm.kernel.meter.spend(Expense::work(work_bytes));

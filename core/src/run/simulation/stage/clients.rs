@@ -17,7 +17,7 @@ impl Stage {
         self.swarm.kernel.hosts.current = self.machines.description(machine).into();
         let node = self.machines.node(machine).unwrap_or(NO_NODE);
         match call {
-            ClientCall::Fetch { port, path } => self.carry_on(
+            ClientCall::Fetch { port, path } => self.continue_command(
                 process,
                 node,
                 &text,

@@ -13,7 +13,7 @@ use crate::swarm::cause_log::{CauseEntry, ContainerSetback, NodeSetback};
 
 impl Stage {
     /// Executes a step of the scenario.
-    pub(super) fn carry_out(&mut self, StagedStep { step, line, .. }: &StagedStep) {
+    pub(super) fn execute_step(&mut self, StagedStep { step, line, .. }: &StagedStep) {
         match (&step.action, line) {
             (action, _) if self.names_leader(action) => match self.with_leader(action) {
                 Some(action) => self.act(&action),
@@ -26,7 +26,7 @@ impl Stage {
 
     /// Executes the action of a step.
     pub(super) fn act(&mut self, action: &Action) {
-        self.work_for_fault();
+        self.attribute_to_fault();
         match action {
             Action::Run { on, line } => self.type_line(on, &line.as_str().into()),
             Action::Crash { node } => self.crash(node),
@@ -48,7 +48,7 @@ impl Stage {
             Action::Push { image } => self.push(image),
             Action::BlockData { nodes } => self.block_data(nodes),
             Action::BlockGossip { nodes } => self.block_gossip(nodes),
-            Action::Unhealthy { task } => self.sicken(task),
+            Action::Unhealthy { task } => self.make_unhealthy(task),
             Action::Calls { service, upstreams } => {
                 self.swarm.proxies.declare(service, upstreams);
                 let names: Vec<&str> = upstreams.iter().map(String::as_str).collect();
@@ -311,12 +311,12 @@ impl Stage {
         self.note_fault(fault::gossip_blocked(&names.join(", ")));
     }
 
-    fn sicken(&mut self, name: &str) {
+    fn make_unhealthy(&mut self, name: &str) {
         let found = self.running_task(name);
-        let sicken = |&(node, task): &_| {
-            (self.swarm).with_agent(node, |context, agent| agent.sicken(context, task))
+        let make_unhealthy = |&(node, task): &_| {
+            (self.swarm).with_agent(node, |context, agent| agent.make_unhealthy(context, task))
         };
-        if let Some((_, task)) = found.filter(sicken) {
+        if let Some((_, task)) = found.filter(make_unhealthy) {
             self.swarm.note_struck(task, ContainerSetback::FailsChecks);
             self.note_fault(fault::check_fails(name));
         } else {
@@ -353,7 +353,7 @@ impl Stage {
         self.note_loss(fault::disk_lost(name), Some(node));
         self.lose_lines(node);
         self.swarm.wipe(node);
-        self.give_up_place(machine);
+        self.remove_from_swarm(machine);
     }
 
     fn heal(&mut self) {

@@ -24,7 +24,7 @@ pub(super) struct LateFiles {
 impl LateFiles {
     /// Takes the files that the shell has looked for, each with its directory. `is_complete` if it has come to a
     /// call or a pause.
-    pub(super) fn see_step(
+    pub(super) fn observe_step(
         &mut self,
         sought: Vec<(Arc<str>, String)>,
         files: &Files,
@@ -36,7 +36,7 @@ impl LateFiles {
             if files.read(&path).is_none() && !files.is_directory(&path) {
                 let is_late =
                     self.step_count >= DryRun::STEPS_MAX || self.file_count > SOUGHT_FILES_MAX;
-                self.see_missing(name, is_late);
+                self.observe_missing_file(name, is_late);
             }
         }
         if is_complete {
@@ -45,13 +45,13 @@ impl LateFiles {
     }
 
     /// Takes the files that the last call has missed.
-    pub(super) fn see_call(&mut self, missing: &[String]) {
+    pub(super) fn observe_call(&mut self, missing: &[String]) {
         for name in missing {
-            self.see_missing(name.clone(), self.step_count > DryRun::STEPS_MAX);
+            self.observe_missing_file(name.clone(), self.step_count > DryRun::STEPS_MAX);
         }
     }
 
-    fn see_missing(&mut self, name: String, is_late: bool) {
+    fn observe_missing_file(&mut self, name: String, is_late: bool) {
         if self.late.is_some() || self.known.contains(&name) {
             return;
         }

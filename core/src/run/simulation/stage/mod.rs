@@ -4,7 +4,6 @@ mod account;
 mod clients;
 mod engines;
 mod faults;
-mod future;
 mod handlers;
 mod late_files;
 mod leader;
@@ -12,13 +11,14 @@ mod origins;
 mod pending_lines;
 mod planes;
 mod scripts;
+mod state_facts;
 mod swarm_directory;
 mod terminals;
 
 use std::sync::Arc;
 
 use super::Input;
-use super::expectations::{Expectations, Judgement, ServingRule, SlotHomes};
+use super::expectations::{Expectations, InitialPlacements, Judgement, ServingRule};
 use super::lines::Lines;
 use super::machines::{Machine, Machines};
 use super::prepared::StagedStep;
@@ -39,7 +39,7 @@ use crate::state::context::{Event, Record, RecordKind};
 use crate::state::message::Message;
 use crate::state::model::{TaskName, TaskState, Version};
 use crate::swarm::Swarm;
-pub(super) use account::Account;
+pub(super) use account::BudgetUsage;
 use pending_lines::PendingLine;
 pub use scripts::ContainerShell;
 use scripts::RunningScript;
@@ -103,9 +103,9 @@ pub struct Stage {
     step: Option<usize>,
     /// The machine that the last fault for `leader` has struck.
     struck_leader: Option<Machine>,
-    pub(super) account: Account,
+    pub(super) account: BudgetUsage,
     pub(super) serving_rule: ServingRule,
-    pub(super) homes: SlotHomes,
+    pub(super) homes: InitialPlacements,
 }
 
 impl Stage {
@@ -125,7 +125,7 @@ impl Stage {
         let room = swarm.kernel.queue.leave_room(LATER_STEP_COUNT);
         swarm.traffic = Traffic::new(&scenario.traffic, swarm.kernel.settings.seed);
         Self {
-            homes: SlotHomes::new(scenario, &swarm),
+            homes: InitialPlacements::new(scenario, &swarm),
             swarm,
             steps,
             later_steps: Vec::new(),
@@ -148,7 +148,7 @@ impl Stage {
             process_count: 0,
             lines: Lines::default(),
             step: None,
-            account: Account::default(),
+            account: BudgetUsage::default(),
             serving_rule: ServingRule::of(scenario),
         }
     }
@@ -250,12 +250,12 @@ impl Stage {
     /// Runs a method of the expectations, which needs access to the whole stage.
     fn judge(&mut self, judge: impl FnOnce(&mut Expectations, &mut Self)) {
         let mut expectations = std::mem::take(&mut self.expectations);
-        self.paying_for_asked(|stage| judge(&mut expectations, stage));
+        self.charge_queries(|stage| judge(&mut expectations, stage));
         self.expectations = expectations;
     }
 
     fn watch_expectations(&mut self) {
-        let concerned = Expectations::take_concerned(self);
+        let concerned = Expectations::take_invalidated(self);
         if !concerned.is_empty() {
             self.judge(|expectations, stage| expectations.watch(stage, &concerned));
         }
@@ -350,9 +350,9 @@ impl Stage {
 
     /// Executes a docker command or API request on a machine.
     fn call(&mut self, process: u32, machine: Machine, line: &Arc<str>, call: &ParsedCall) {
-        self.work_for(process);
+        self.attribute_to_command(process);
         self.enter_at(machine);
-        if let Err(why) = self.pay_for_call(call) {
+        if let Err(why) = self.charge_call(call) {
             return self.end(process, &CommandOutput::not_simulated(why));
         }
         // The machine may have left or rejoined since the command started.
@@ -368,7 +368,7 @@ impl Stage {
             }
             _ => {
                 let typed = self.run_at(machine, call);
-                self.carry_on(process, node.unwrap_or(NO_NODE), line, typed);
+                self.continue_command(process, node.unwrap_or(NO_NODE), line, typed);
             }
         }
     }
@@ -379,7 +379,7 @@ impl Stage {
             Execution::Answered(answer, printed) => {
                 // curl exits with 0 on HTTP 501, so the step would pass although its request is not simulated.
                 if printed.failure == Failure::NotSimulated && self.lines.is_step(process) {
-                    self.lines.note_flaw(process, printed.clone());
+                    self.lines.note_program_failure(process, printed.clone());
                 }
                 let printed = self
                     .finish_curl(process, Some(&answer.response))
@@ -407,7 +407,7 @@ impl Stage {
     }
 
     /// Continues a command after its program has started: ends it or lets it wait.
-    fn carry_on(&mut self, process: u32, node: NodeId, line: &Arc<str>, typed: Launch) {
+    fn continue_command(&mut self, process: u32, node: NodeId, line: &Arc<str>, typed: Launch) {
         let now = self.swarm.kernel.now;
         self.swarm.settle();
         let (printed, waits, ending) = match typed {
@@ -452,7 +452,7 @@ impl Stage {
             ending,
         };
         let ends_at = terminal.ending.as_ref().map(|ending| ending.at);
-        terminal.look_again(&mut self.swarm.kernel, process, ends_at, false);
+        terminal.reschedule_poll(&mut self.swarm.kernel, process, ends_at, false);
         self.terminals.insert(process, terminal);
         if ends_at.is_none() {
             self.poll(process);
@@ -464,8 +464,8 @@ impl Stage {
     }
 
     /// Re-evaluates expectations that an event can affect without writing to the store.
-    fn look_again_after(&mut self, event: &Event) {
-        self.expectations.doubt_power_after(event);
+    fn invalidate_expectations_after(&mut self, event: &Event) {
+        self.expectations.note_power_changes(event);
         let store = &self.swarm.kernel.store;
         let services = match *event {
             Event::AgentStep { task, .. } => {
@@ -525,17 +525,17 @@ impl Stage {
             self.swarm.traffic.note_change();
             self.swarm.kernel.container_news.has_network_changed |=
                 !matches!(event, Event::ContainerStep | Event::PollProcess { .. });
-            self.look_again_after(&event);
+            self.invalidate_expectations_after(&event);
         }
         match event {
             Event::ScenarioStep { index } => {
                 let (steps, index) = (Arc::clone(&self.steps), index as usize);
                 if let Some(step) = steps.get(index) {
                     self.step = Some(index);
-                    self.carry_out(step);
+                    self.execute_step(step);
                     self.step = None;
                 } else if let Some(step) = self.later_steps.get(index - steps.len()).cloned() {
-                    self.carry_out(&step);
+                    self.execute_step(&step);
                 }
             }
             Event::PollProcess { process } => {
@@ -630,7 +630,7 @@ impl World for Stage {
             None => !self.is_over_budget() && self.process_next(),
         };
         if has_stepped {
-            self.close_account();
+            self.charge_event();
         }
         has_stepped
     }
@@ -680,7 +680,7 @@ impl World for Stage {
                 self.judge(Expectations::finish);
             }
         }
-        self.close_account();
+        self.charge_event();
     }
 
     fn take_records(&mut self) -> Vec<Record> {

@@ -6,12 +6,12 @@ use crate::swarm::cause_log::{CauseEntry, StepOrigin};
 
 impl Stage {
     /// Attributes the changes that follow to a running command, which may have been typed long ago.
-    pub(super) fn work_for(&mut self, process: u32) {
+    pub(super) fn attribute_to_command(&mut self, process: u32) {
         self.swarm.causes.step = self.lines.origin(process).map(|(step, _)| step);
     }
 
     /// Attributes the changes that follow to the fault that is being injected.
-    pub(super) fn work_for_fault(&mut self) {
+    pub(super) fn attribute_to_fault(&mut self) {
         let staged = self.step.and_then(|index| self.steps.get(index));
         self.swarm.causes.step = Some(StepOrigin {
             at: self.swarm.kernel.now,

@@ -26,7 +26,7 @@ use crate::state::raft::{MemberId, ProcessState, Role};
 /// The engine's timeout for a call to the managers.
 const CALL_TIMEOUT_NS: u64 = 20 * SECOND;
 /// How often a manager checks for a leader.
-const LOOK_NS: u64 = SECOND;
+const LEADER_POLL_NS: u64 = SECOND;
 
 /// The engine's error while the control socket of its manager is closed.
 const STOPPING: &str = "connection error: desc = \"transport: Error while dialing: dial unix \
@@ -105,7 +105,7 @@ impl Stage {
         let is_up = self.swarm.is_up(node)
             && self.swarm.takes_lines(node)
             && !self.waits_for_lock(node, &call);
-        let is_near = || self.ways_ns(&pending) == [0; 2];
+        let is_near = || self.leader_latencies_ns(&pending) == [0; 2];
         (is_up && is_near() && self.route(&pending, true) == Route::Run).then_some(node)
     }
 
@@ -126,7 +126,7 @@ impl Stage {
         }
         pending.sent_to = self.swarm.kernel.raft.leader_known_at(node);
         let route = self.route(&pending, true);
-        let way_ns = self.ways_ns(&pending)[0];
+        let way_ns = self.leader_latencies_ns(&pending)[0];
         if way_ns > 0 && matches!(route, Route::Run | Route::Stuck(_)) {
             pending.arrives_at = Some(started_at + way_ns);
             self.look_at(process, started_at + way_ns);
@@ -171,7 +171,7 @@ impl Stage {
     }
 
     /// The extra latency of a call to the leader and of its answer.
-    fn ways_ns(&self, pending: &PendingLine) -> [u64; 2] {
+    fn leader_latencies_ns(&self, pending: &PendingLine) -> [u64; 2] {
         let context = &self.swarm.kernel;
         let leader = self.swarm.acting().and_then(|id| context.raft.seat_of(id));
         let Some(leader) = leader.map(|seat| seat.host) else {
@@ -272,19 +272,19 @@ impl Stage {
 
     /// Runs a call at the leader. On a slow link the answer arrives later.
     fn run_held(&mut self, process: u32, pending: &PendingLine) {
-        self.work_for(process);
+        self.attribute_to_command(process);
         if self.is_about_machines(pending.node, &pending.call)
             && let Some(machine) = self.machines.of_node(pending.node)
         {
             let typed = self.run_at(machine, &pending.call);
-            return self.carry_on(process, pending.node, &pending.line, typed);
+            return self.continue_command(process, pending.node, &pending.line, typed);
         }
         self.swarm.kernel.discards_output = self.swarm.kernel.trace.is_off()
             && self.shows_output(process)
             && !self.lines.is_asked(process);
         let execution = pending.call.run(&mut self.swarm, pending.node);
         self.swarm.kernel.discards_output = false;
-        let way_ns = self.ways_ns(pending)[1];
+        let way_ns = self.leader_latencies_ns(pending)[1];
         let typed = match execution {
             Execution::Ended(_) | Execution::Answered(..) if way_ns > 0 => {
                 Launch::EndsLater(DeferredResult {
@@ -295,7 +295,7 @@ impl Stage {
             }
             execution => Launch::Runs(execution),
         };
-        self.carry_on(process, pending.node, &pending.line, typed);
+        self.continue_command(process, pending.node, &pending.line, typed);
     }
 
     /// Checks all commands that wait for a manager.
@@ -314,7 +314,7 @@ impl Stage {
                 self.lost_lines.remove(&process);
                 self.run_held(process, &pending);
             } else if let Some((node, line)) = self.lost_lines.remove(&process) {
-                self.work_for(process);
+                self.attribute_to_command(process);
                 line.run(&mut self.swarm, node);
                 self.swarm.settle();
             }
@@ -368,8 +368,8 @@ impl Stage {
             return;
         }
         let elapsed_ns = now.since(pending.started_at);
-        if !has_arrived && !elapsed_ns.is_multiple_of(LOOK_NS) {
-            let at = pending.started_at + elapsed_ns.div_ceil(LOOK_NS) * LOOK_NS;
+        if !has_arrived && !elapsed_ns.is_multiple_of(LEADER_POLL_NS) {
+            let at = pending.started_at + elapsed_ns.div_ceil(LEADER_POLL_NS) * LEADER_POLL_NS;
             if pending.looks_at != Some(at) {
                 if let Some(pending) = self.pending_lines.get_mut(&process) {
                     pending.looks_at = Some(at);
@@ -429,7 +429,7 @@ impl Stage {
             self.pending_lines.remove(&process);
             self.terminals.remove(&process);
             self.note_refusal(process, Some(node), false);
-            self.break_off(process);
+            self.abort_script(process);
         }
     }
 }

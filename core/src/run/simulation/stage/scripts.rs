@@ -175,7 +175,7 @@ impl Stage {
     }
 
     /// Ends a script because its machine is gone.
-    pub(super) fn break_off(&mut self, process: u32) {
+    pub(super) fn abort_script(&mut self, process: u32) {
         self.scripts.remove(&process);
         self.exit(
             process,
@@ -211,7 +211,7 @@ impl Stage {
     /// Runs a script until it has to wait or ends.
     fn go_on(&mut self, process: u32) {
         while let Some((step, container)) = self.advance_shell(process) {
-            self.work_for(process);
+            self.attribute_to_command(process);
             let now = self.swarm.kernel.now;
             match step {
                 Ok(ProcessStep::Ended) => self.shell_ends(process),
@@ -265,7 +265,7 @@ impl Stage {
             }
             let step = shell.advance(&mut files, context.now.0, &mut context.meter);
             line.late_files
-                .see_step(shell.take_sought(), &files, step.is_ok());
+                .observe_step(shell.take_sought(), &files, step.is_ok());
             if !files.is_same(context.client.files()) {
                 context.edit_count += 1;
                 context.client.set_files(files);
@@ -276,10 +276,10 @@ impl Stage {
         if let Some(flaw) = step
             .as_ref()
             .err()
-            .and_then(|it| flaw_of(it, shell, container.is_some()))
+            .and_then(|it| program_failure_of(it, shell, container.is_some()))
         {
             self.lines
-                .note_flaw(process, flaw.with_exit_code(shell.shell().status));
+                .note_program_failure(process, flaw.with_exit_code(shell.shell().status));
         }
         if shell.is_mistaken() && step.is_ok() {
             line.printed.failure = Failure::Mistake;
@@ -314,7 +314,7 @@ impl Stage {
             if outcome.failure == Failure::Mistake {
                 let hostname = &self.machines.setup(line.machine).name;
                 let missing = call.missing_files(&self.swarm.kernel.client, hostname);
-                line.late_files.see_call(&missing);
+                line.late_files.observe_call(&missing);
                 line.missing_files.extend(missing);
             }
             // `|| true` covers for the state of the cluster, but not for a command that is wrong anywhere.
@@ -322,7 +322,7 @@ impl Stage {
                 outcome.failure == Failure::NotSimulated || matches!(call, ParsedCall::Refused(_));
             let is_error = matches!(call, ParsedCall::Docker(..)) && !outcome.error.is_empty();
             if is_invalid || is_error && !line.shells.last()?.process.handles_failure() {
-                self.lines.note_flaw(process, outcome.clone());
+                self.lines.note_program_failure(process, outcome.clone());
             }
         }
         // The failure reason of the last program becomes that of the whole command.
@@ -429,12 +429,12 @@ impl Stage {
                 if let Some(ContainerSite { id, node }) = container =>
             {
                 let execution = daemon::ask_network(&mut self.swarm, node, Some(id), &program);
-                self.carry_on(process, node, &text, Launch::Runs(execution));
+                self.continue_command(process, node, &text, Launch::Runs(execution));
             }
             call @ ParsedCall::Program(_) => {
                 let node = self.machines.node(machine).unwrap_or(NO_NODE);
                 let typed = self.run_at(machine, &call);
-                self.carry_on(process, node, &text, typed);
+                self.continue_command(process, node, &text, typed);
             }
             call @ ParsedCall::Refused(_) => self.call(process, machine, &text, &call),
             call => match engine {
@@ -576,7 +576,7 @@ impl Stage {
         let text = Arc::clone(&line.text);
         let node = self.machines.node(line.machine).unwrap_or(NO_NODE);
         let execution = Execution::Waits(CommandOutput::default(), vec![wait]);
-        self.carry_on(process, node, &text, Launch::Runs(execution));
+        self.continue_command(process, node, &text, Launch::Runs(execution));
     }
 
     fn print(&mut self, process: u32, is_error: bool, text: &str) {
@@ -608,7 +608,11 @@ impl Stage {
 }
 
 /// The failure that a snag is, whatever the exit code of the script becomes.
-fn flaw_of(snag: &Snag, shell: &Process, is_in_container: bool) -> Option<CommandOutput> {
+fn program_failure_of(
+    snag: &Snag,
+    shell: &Process,
+    is_in_container: bool,
+) -> Option<CommandOutput> {
     let text = match snag {
         Snag::Unsupported(why) => return Some(CommandOutput::not_simulated(why)),
         Snag::Limit(why) => return Some(CommandOutput::not_simulated(why)),

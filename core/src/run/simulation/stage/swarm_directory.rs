@@ -201,7 +201,7 @@ impl Stage {
         );
         if let Some(node) = before.filter(|_| before != after) {
             self.swarm.leave(node);
-            self.give_up_place(machine);
+            self.remove_from_swarm(machine);
         }
         if is_wiped {
             self.swarm.kernel.images.wipe(&name);

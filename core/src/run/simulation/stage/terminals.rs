@@ -104,7 +104,7 @@ impl Terminal {
     }
 
     /// Replaces the time of the next check.
-    pub(in crate::run::simulation) fn look_again(
+    pub(in crate::run::simulation) fn reschedule_poll(
         &mut self,
         context: &mut Context,
         process: u32,
@@ -139,7 +139,7 @@ impl Stage {
     }
 
     /// Ends a command whose result was already known.
-    fn end_as_known(&mut self, process: u32, ending: DeferredResult) {
+    fn end_with_deferred_result(&mut self, process: u32, ending: DeferredResult) {
         self.terminals.remove(&process);
         let refusal = ending.then.and_then(|then| self.end_join(then));
         let outcome = self.outcome_of(process, refusal.unwrap_or(ending.execution));
@@ -148,7 +148,7 @@ impl Stage {
 
     /// Lets a waiting program check its condition.
     pub(super) fn poll(&mut self, process: u32) {
-        self.work_for(process);
+        self.attribute_to_command(process);
         let is_seen = self.shows_output(process);
         let Some(terminal) = self.terminals.get_mut(&process) else {
             return;
@@ -156,7 +156,7 @@ impl Stage {
         if let Some(ending) = terminal.ending.clone() {
             // An earlier call of the same command may have left its timeout in the queue.
             if ending.at <= self.swarm.kernel.now {
-                self.end_as_known(process, ending);
+                self.end_with_deferred_result(process, ending);
             }
             return;
         }
@@ -182,9 +182,9 @@ impl Stage {
             match step {
                 WaitStep::Again(at) => {
                     let at = at.map(|at| next_poll(terminal.started_at, at));
-                    return terminal.look_again(context, process, at, false);
+                    return terminal.reschedule_poll(context, process, at, false);
                 }
-                WaitStep::At(at) => return terminal.look_again(context, process, at, false),
+                WaitStep::At(at) => return terminal.reschedule_poll(context, process, at, false),
                 WaitStep::Answered(outcome) => {
                     if let Some(page) = wait
                         .take_page()
@@ -195,7 +195,7 @@ impl Stage {
                     terminal.printed.append(&outcome);
                 }
                 WaitStep::Background(at) => {
-                    terminal.look_again(context, process, at, true);
+                    terminal.reschedule_poll(context, process, at, true);
                     // Followed output is recorded as it arrives.
                     let text = terminal.printed.stdout.get(terminal.told_bytes..);
                     if let Some(text) = text.filter(|text| is_seen && !text.is_empty()) {
@@ -224,7 +224,7 @@ impl Stage {
             terminal.waits.pop_front();
         }
         if let Some(mut terminal) = self.terminals.remove(&process) {
-            terminal.look_again(&mut self.swarm.kernel, process, None, false);
+            terminal.reschedule_poll(&mut self.swarm.kernel, process, None, false);
             terminal.printed.stdout.drain(..terminal.told_bytes);
             self.end(process, &terminal.printed);
         }
@@ -282,7 +282,7 @@ impl Stage {
         let mut terminal = self.terminals.remove(&process)?;
         match terminal.ending.take().and_then(|ending| ending.then) {
             Some(end) => drop(self.unattended.insert(process, end)),
-            None => terminal.look_again(&mut self.swarm.kernel, process, None, false),
+            None => terminal.reschedule_poll(&mut self.swarm.kernel, process, None, false),
         }
         Some(terminal)
     }
@@ -302,7 +302,7 @@ impl Stage {
             let now = self.swarm.kernel.now;
             for (&process, terminal) in &mut self.terminals {
                 if terminal.waits.front().is_some_and(Wait::watches_containers) {
-                    terminal.look_again(&mut self.swarm.kernel, process, Some(now), false);
+                    terminal.reschedule_poll(&mut self.swarm.kernel, process, Some(now), false);
                 }
             }
         }
@@ -343,7 +343,7 @@ impl Stage {
             let context = &mut self.swarm.kernel;
             let at = next_poll(terminal.started_at, context.now + 1);
             if terminal.alarm.is_none_or(|(alarm_at, _)| at < alarm_at) {
-                terminal.look_again(context, process, Some(at), false);
+                terminal.reschedule_poll(context, process, Some(at), false);
             }
         }
     }

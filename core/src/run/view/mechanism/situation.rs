@@ -33,8 +33,8 @@ pub(super) fn sentences(swarm: &Swarm) -> Vec<Message> {
     let services = store.services().filter(|it| !it.spec.mode.is_job());
     let mut all: Vec<_> = services.map(|it| NarratedCounts::of(swarm, it)).collect();
     let count = all.len();
-    all.retain(|it| count == 1 || it.is_lacking() || it.dead > 0);
-    all.order_by_key(|it| (!it.is_lacking(), it.running > 0));
+    all.retain(|it| count == 1 || it.is_under_replicated() || it.dead > 0);
+    all.order_by_key(|it| (!it.is_under_replicated(), it.running > 0));
     match (count, all.len()) {
         (0, _) if swarm.kernel.raft.is_empty() => Vec::new(),
         (0, _) => vec![message::no_service(store.nodes().count() as u64)],
@@ -43,7 +43,7 @@ pub(super) fn sentences(swarm: &Swarm) -> Vec<Message> {
             let more = all
                 .iter()
                 .skip(SERVICE_COUNT_MAX)
-                .filter(|it| it.is_lacking())
+                .filter(|it| it.is_under_replicated())
                 .count();
             let named = all
                 .iter()
@@ -89,7 +89,7 @@ impl<'s> NarratedCounts<'s> {
         counts
     }
 
-    const fn is_lacking(&self) -> bool {
+    const fn is_under_replicated(&self) -> bool {
         self.running < self.wanted
     }
 

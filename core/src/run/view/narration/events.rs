@@ -6,7 +6,7 @@ use crate::base::collections::{BTreeSet, CollectTree as _, StableSort as _};
 use crate::base::ids::{NodeId, TaskId};
 use crate::base::time::SimTime;
 use crate::run::cause::command_name::within_sentence;
-use crate::run::cause::past::{SwarmPast, TaskPast};
+use crate::run::cause::index::{SwarmCauseIndex, TaskLifecycle};
 use crate::run::cause::triggers::{Trigger, TriggerKind};
 use crate::run::cause::{CauseChain, EffectKind};
 use crate::state::context::{Record, RecordKind};
@@ -88,7 +88,7 @@ impl<'s> NarratedEvent<'s> {
 
 /// Returns the events in order of time.
 pub(super) fn list<'s>(
-    past: &SwarmPast<'s>,
+    past: &SwarmCauseIndex<'s>,
     records: &[Record],
     chains: &[CauseChain],
     campaigns: &[PastCampaign<'s>],
@@ -170,7 +170,7 @@ fn event_of_record<'s>(record: &Record) -> Option<NarratedEvent<'s>> {
     }
 }
 
-impl<'s> SwarmPast<'s> {
+impl<'s> SwarmCauseIndex<'s> {
     /// Returns the event to narrate for a cause log entry about a node, a service or the managers, if there is one.
     fn event_of_entry(&self, at: SimTime, entry: &'s CauseEntry) -> Option<NarratedEvent<'s>> {
         use NarratedKind as Kind;
@@ -280,7 +280,7 @@ impl<'s> SwarmPast<'s> {
         }
     }
 
-    fn add_events_of_slot(&self, tasks: &[TaskPast<'s>], events: &mut Vec<NarratedEvent<'s>>) {
+    fn add_events_of_slot(&self, tasks: &[TaskLifecycle<'s>], events: &mut Vec<NarratedEvent<'s>>) {
         let mut round_count = 0;
         for (index, life) in tasks.iter().enumerate() {
             // A job that runs again replaces no task.
@@ -288,7 +288,7 @@ impl<'s> SwarmPast<'s> {
                 .last()
                 .filter(|it| it.task.job_iteration == life.task.job_iteration)
                 .filter(|it| !matches!(it.unwanted(), Some((_, ShutdownReason::ScaledDown))));
-            let mut causes = old.map_or_else(Vec::new, |it| self.why_given_up(it));
+            let mut causes = old.map_or_else(Vec::new, |it| self.why_terminated(it));
             let is_retry = old.is_some_and(|it| it.task.spec_version == life.task.spec_version)
                 && causes.iter().any(Trigger::is_failure);
             if old.is_some_and(|it| it.task.spec != life.task.spec) {
@@ -327,7 +327,7 @@ impl<'s> SwarmPast<'s> {
 
 /// Returns how to narrate a task's event, or `None` for an intermediate step such as the pull of its image.
 fn kind_of<'s>(
-    life: &TaskPast<'s>,
+    life: &TaskLifecycle<'s>,
     at: SimTime,
     event: &'s TaskEvent,
     is_replacement: bool,
@@ -348,7 +348,7 @@ fn kind_of<'s>(
         TaskEvent::Struck(kind, _) => Kind::Trigger(TriggerKind::Container(*kind)),
         TaskEvent::Unwanted(ShutdownReason::NodeDown) => Kind::GivenUp,
         TaskEvent::Unwanted(_) => Kind::ToldToStop,
-        TaskEvent::Ended(TaskState::Failed, _) if life.given_up_at()? < at => Kind::ReportedLate,
+        TaskEvent::Ended(TaskState::Failed, _) if life.terminated_at()? < at => Kind::ReportedLate,
         TaskEvent::Ended(TaskState::Failed | TaskState::Rejected, error) => {
             Kind::Trigger(TriggerKind::Failed(error.as_str()))
         }

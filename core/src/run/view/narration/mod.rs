@@ -15,7 +15,7 @@ pub use elections::VoteTally;
 pub use wires::{WireMessage, WireMessageKind};
 
 use crate::base::time::{MILLISECOND, SECOND, SimTime};
-use crate::run::cause::past::SwarmPast;
+use crate::run::cause::index::SwarmCauseIndex;
 use crate::run::cause::triggers::TriggerKind;
 use crate::run::report::finding::causes;
 use crate::run::simulation::Simulation;
@@ -110,7 +110,7 @@ pub fn narration(simulation: &Simulation) -> Narration {
 
 fn narrate(simulation: &Simulation, is_meant: fn(NarratedKind<'_>) -> bool) -> Narration {
     let (swarm, records) = (simulation.swarm(), simulation.records());
-    let mut past = SwarmPast::of(swarm);
+    let mut past = SwarmCauseIndex::of(swarm);
     // Add the names of jobs, which `past` lacks because it names only services that can have an outage. A job's name is
     // in the store, or in the trace if the job was removed.
     let recorded = records.iter().filter_map(|it| match &it.what {

@@ -6,7 +6,7 @@ use super::{NarratorStop, StopScene, VoteTally, scene_of};
 use crate::base::collections::{BTreeSet, FlatSet, StableSort as _};
 use crate::base::ids::NodeId;
 use crate::docker::cli::print::natural;
-use crate::run::cause::past::SwarmPast;
+use crate::run::cause::index::SwarmCauseIndex;
 use crate::run::cause::triggers::{TriggerKind, merged};
 use crate::run::cause::{CauseChain, EffectKind, reason, rounded};
 use crate::state::message::{CommandLine, Message, NAME_COUNT_MAX, cause, narration as message};
@@ -21,7 +21,7 @@ const ERROR_WORD_COUNT_MAX: usize = 5;
 
 /// The parts of a run that the sentences refer to.
 pub(super) struct StopWriter<'w, 's> {
-    pub(super) past: &'w SwarmPast<'s>,
+    pub(super) past: &'w SwarmCauseIndex<'s>,
     pub(super) chains: &'w [CauseChain],
     pub(super) campaigns: &'w [PastCampaign<'s>],
 }

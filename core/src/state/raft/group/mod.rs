@@ -6,9 +6,9 @@
 
 mod connections;
 mod forced;
-mod future;
 mod locks;
 mod refresh;
+mod state_facts;
 
 use super::log::{Entry, Log, Payload};
 use super::member::{Member, Role};

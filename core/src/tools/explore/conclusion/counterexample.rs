@@ -364,13 +364,13 @@ impl fmt::Display for Counterexample {
 impl RunRecipe {
     /// Turns a scenario that has the steps of this recipe into the file of a counterexample. `causes` names those steps,
     /// and `broken` says in words what `expectation` judges.
-    pub(crate) fn keep_in(
+    pub(crate) fn write_counterexample_into(
         &self,
         scenario: &mut ParsedScenario,
         causes: &[String],
         (expectation, broken): (Option<Expectation>, &dyn fmt::Display),
     ) {
-        self.fix_draws(scenario);
+        self.apply_choices_to(scenario);
         scenario.title = (!causes.is_empty()).then(|| causes.join(", "));
         scenario.description = Some(format!("What this breaks: {broken}"));
         scenario.expectations = Vec::from_iter(expectation);

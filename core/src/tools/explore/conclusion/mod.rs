@@ -302,7 +302,7 @@ impl SearchReport for Findings {
         all.filter_map(|(index, it)| {
             Some((
                 it.promise.to_string(),
-                self.kept(index, self.reported_way(index))?,
+                self.kept(index, self.reported_failure_set(index))?,
             ))
         })
         .collect()

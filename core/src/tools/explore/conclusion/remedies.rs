@@ -30,7 +30,7 @@ pub(crate) trait RemedySearch: Sync {
     fn broken(&self) -> Vec<(usize, &MonitoredRequirement)>;
 
     /// Whether the requirement with this index breaks in every run, without any failure or operation.
-    fn always_breaks(&self, index: usize) -> bool;
+    fn is_always_violated(&self, index: usize) -> bool;
 
     /// Adds to `need` what has led to its finding, and returns a scenario that repeats that. `index` is that of the
     /// finding's requirement, and `settled` is the cluster after the scenario's steps.
@@ -83,7 +83,12 @@ pub(crate) fn try_remedies(
     let verdict = search.verdict();
     let mut wanted: Vec<(RatedFinding, &dyn RemedyInput)> = Vec::new();
     if let Some(ReviewedInput(input)) = request.input() {
-        wanted.extend(verdict.curable().into_iter().map(|it| (it, input)));
+        wanted.extend(
+            verdict
+                .findings_to_remedy()
+                .into_iter()
+                .map(|it| (it, input)),
+        );
     }
     if request.extent().has_details || request.input().is_none() {
         let spent = verdict.certainty.map_or(0, |it| it.runs + it.random_runs);
@@ -118,7 +123,9 @@ pub(crate) fn try_changes<'n>(
     let (finding, broken) = (need.finding, search.reported_as(need.finding));
     let (index, monitored) = broken.unzip();
     // An expectation that always fails is a mistake in the scenario, which `swarmlab run` explains.
-    if finding.kind == FindingKind::Expected && index.is_some_and(|it| search.always_breaks(it)) {
+    if finding.kind == FindingKind::Expected
+        && index.is_some_and(|it| search.is_always_violated(it))
+    {
         return None;
     }
     let (scenario, budget) = search.subject()?;

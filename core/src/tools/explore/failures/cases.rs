@@ -10,7 +10,7 @@ use crate::tools::batch::from_line;
 use crate::tools::explore::requirements::baseline;
 use crate::tools::explore::requirements::fault::{Case, Mishap, Target, TimedFault};
 use crate::tools::explore::requirements::unrelated::Unrelated;
-use crate::tools::explore::scheduler::draws::scattered;
+use crate::tools::explore::scheduler::draws::permuted_index;
 use crate::tools::explore::scheduler::random::pick;
 use crate::tools::rehearse::{FailureDomain, without_reads};
 
@@ -56,7 +56,7 @@ impl CaseList {
 
 /// Returns all single faults in order of time. Skips a fault if the scenario runs a command on its node before the
 /// repair. Also returns the moments with skipped faults, and a note for the report that names their nodes and zones.
-pub(crate) fn singles(
+pub(crate) fn single_faults(
     scenario: &Scenario,
     run: &baseline::BaselineRun,
     search: &Search,
@@ -130,34 +130,35 @@ pub(crate) fn singles(
 }
 
 /// Estimates how many cases [`cases`] returns, and how many single-fault cases it has to list to choose them.
-pub(crate) fn counts(singles: &[TimedFault], search: &Search) -> (u64, u64) {
+pub(crate) fn counts(single_faults: &[TimedFault], search: &Search) -> (u64, u64) {
     let most = search.run_count_max as u64;
     let seeds = search.seed_count.max(1).min(most);
     if search.fault_count_max == 0 || seeds == most {
         return (seeds, 0);
     }
-    let mut each = 1 + singles.len() as u64;
+    let mut each = 1 + single_faults.len() as u64;
     if search.fault_count_max > 1 {
-        let last_at = singles.last().map(|it| it.at_ns);
-        let last = singles.iter().filter(|it| Some(it.at_ns) == last_at);
+        let last_at = single_faults.last().map(|it| it.at_ns);
+        let last = single_faults.iter().filter(|it| Some(it.at_ns) == last_at);
         each = each.saturating_add((last.count() as u64).saturating_pow(2));
     }
-    for (index, first) in singles.iter().enumerate() {
-        let overlapping = singles[index + 1..].partition_point(|it| it.at_ns <= first.until_ns);
+    for (index, first) in single_faults.iter().enumerate() {
+        let overlapping =
+            single_faults[index + 1..].partition_point(|it| it.at_ns <= first.until_ns);
         let mut ways = 1_u64;
         for others in 1..search.fault_count_max.min(overlapping + 1) {
             ways = ways.saturating_mul((overlapping + 1 - others) as u64) / others as u64;
             each = each.saturating_add(ways);
         }
     }
-    let alone = seeds.saturating_mul(singles.len() as u64);
+    let alone = seeds.saturating_mul(single_faults.len() as u64);
     (seeds.saturating_mul(each).min(most), alone)
 }
 
 /// Lists the runs of a check whose seeds decide ties and timing: first no fault, then every single fault with every seed, then random
 /// combinations. If the single faults exceed the run limit, they are sampled and there are no combinations.
 pub(crate) fn cases(
-    singles: &[TimedFault],
+    single_faults: &[TimedFault],
     seeds: &[u64],
     search: &Search,
     list: CaseList,
@@ -170,14 +171,14 @@ pub(crate) fn cases(
     if search.fault_count_max == 0 || left == 0 {
         return cases;
     }
-    let alone = singles
+    let alone = single_faults
         .iter()
         .flat_map(|fault| seeds.iter().map(move |&seed| (seed, fault)));
     let mut alone: Vec<(u64, &TimedFault)> = alone.collect();
     let is_sampled = alone.len() > left;
     if is_sampled {
         lots.shuffle(&mut alone);
-        alone = different_first(alone);
+        alone = order_by_diversity(alone);
         alone.order_by_key(|it| unrelated.has_failure(&it.1.mishap));
         alone.truncate(left);
     }
@@ -194,11 +195,11 @@ pub(crate) fn cases(
     cases.extend(match list {
         _ if search.fault_count_max == 1 => Vec::new(),
         CaseList::Current => {
-            let mut several = combinations(singles, seeds, search.fault_count_max, left);
+            let mut several = combinations(single_faults, seeds, search.fault_count_max, left);
             several.order_by(Case::report_order);
             several
         }
-        _ => stored_combinations(singles, seeds, search, (list, left), &mut lots),
+        _ => stored_combinations(single_faults, seeds, search, (list, left), &mut lots),
     });
     cases
 }
@@ -206,7 +207,7 @@ pub(crate) fn cases(
 /// Returns up to `most` cases with several faults. Each number of faults at once and pairs in a row take turns, so that a
 /// longer list contains a shorter one.
 pub(crate) fn combinations(
-    singles: &[TimedFault],
+    single_faults: &[TimedFault],
     seeds: &[u64],
     fault_count_max: usize,
     most: usize,
@@ -214,20 +215,21 @@ pub(crate) fn combinations(
     if fault_count_max < 2 {
         return Vec::new();
     }
-    let (by_subject, last) = (&by_subject(singles), latest(singles));
+    let (by_subject, last) = (&by_subject(single_faults), latest(single_faults));
     let lots = |count: usize| Stream::new(seeds[0], &format!("{count} faults"));
     let pair_count = pair_count(last, seeds);
     let offset = lots(1).below(pair_count);
-    let pairs = (0..pair_count).map(|it| in_a_row(last, seeds, scattered(pair_count, offset, it)));
+    let pairs = (0..pair_count)
+        .map(|it| consecutive_fault_case(last, seeds, permuted_index(pair_count, offset, it)));
     let mut sources: Vec<Box<dyn Iterator<Item = Case>>> = Vec::new();
     for count in 2..=fault_count_max.min(by_subject.len()) {
         let (mut lots, mut known) = (lots(count), BTreeSet::new());
         let next = move || {
             let miss_count =
-                MISS_COUNT_MAX.min((known.len() + singles.len()) * MISS_COUNT_PER_CASE);
+                MISS_COUNT_MAX.min((known.len() + single_faults.len()) * MISS_COUNT_PER_CASE);
             (0..miss_count).find_map(|_| {
                 let seed = seeds[pick(&mut lots, seeds.len())];
-                let faults = together(singles, by_subject, count, &mut lots)?;
+                let faults = together(single_faults, by_subject, count, &mut lots)?;
                 Some(Case { seed, faults }).filter(|it| known.insert(it.clone()))
             })
         };
@@ -244,13 +246,13 @@ pub(crate) fn combinations(
 
 /// Returns the up to `most` cases with several faults that an earlier version has listed.
 fn stored_combinations(
-    singles: &[TimedFault],
+    single_faults: &[TimedFault],
     seeds: &[u64],
     search: &Search,
     (list, most): (CaseList, usize),
     lots: &mut Stream,
 ) -> Vec<Case> {
-    let (by_subject, last) = (by_subject(singles), latest(singles));
+    let (by_subject, last) = (by_subject(single_faults), latest(single_faults));
     // Pick distinct pairs in a row at random, with Floyd's algorithm.
     let (pair_count, mut numbers) = (pair_count(last, seeds), BTreeSet::new());
     let wanted = if list == CaseList::FirstVersion {
@@ -265,7 +267,7 @@ fn stored_combinations(
     }
     let mut cases: Vec<Case> = numbers
         .into_iter()
-        .map(|it| in_a_row(last, seeds, it))
+        .map(|it| consecutive_fault_case(last, seeds, it))
         .collect();
     for count in 2..=search.fault_count_max {
         let left = (most - cases.len()) / (search.fault_count_max + 1 - count);
@@ -277,7 +279,7 @@ fn stored_combinations(
                 break;
             }
             let seed = seeds[pick(lots, seeds.len())];
-            let faults = together(singles, &by_subject, count, lots);
+            let faults = together(single_faults, &by_subject, count, lots);
             let is_new = faults.is_some_and(|faults| known.insert(Case { seed, faults }));
             miss_count = if is_new { 0 } else { miss_count + 1 };
         }
@@ -286,22 +288,22 @@ fn stored_combinations(
     cases
 }
 
-/// Maps each target to the indexes of its faults in `singles`.
-fn by_subject(singles: &[TimedFault]) -> FlatMap<&str, Vec<usize>> {
+/// Maps each target to the indexes of its faults in `single_faults`.
+fn by_subject(single_faults: &[TimedFault]) -> FlatMap<&str, Vec<usize>> {
     let mut all: FlatMap<&str, Vec<usize>> = FlatMap::new();
-    for (index, fault) in singles.iter().enumerate() {
+    for (index, fault) in single_faults.iter().enumerate() {
         all.entry(&fault.mishap.subject).or_default().push(index);
     }
     all
 }
 
 /// Returns the faults of the latest moment.
-fn latest(singles: &[TimedFault]) -> &[TimedFault] {
-    let last_at = singles.last().map(|it| it.at_ns);
-    &singles[singles.partition_point(|it| Some(it.at_ns) < last_at)..]
+fn latest(single_faults: &[TimedFault]) -> &[TimedFault] {
+    let last_at = single_faults.last().map(|it| it.at_ns);
+    &single_faults[single_faults.partition_point(|it| Some(it.at_ns) < last_at)..]
 }
 
-/// Returns the number of cases that [`in_a_row`] has.
+/// Returns the number of cases that [`consecutive_fault_case`] has.
 fn pair_count(last: &[TimedFault], seeds: &[u64]) -> u64 {
     (last.len() as u64)
         .saturating_pow(2)
@@ -310,7 +312,7 @@ fn pair_count(last: &[TimedFault], seeds: &[u64]) -> u64 {
 
 /// Returns the case with this number among those with two of the faults in `last`, the second after the repair of the
 /// first.
-fn in_a_row(last: &[TimedFault], seeds: &[u64], mut number: u64) -> Case {
+fn consecutive_fault_case(last: &[TimedFault], seeds: &[u64], mut number: u64) -> Case {
     let mut digit = |base: usize| {
         let digit = number % base as u64;
         number /= base as u64;
@@ -335,7 +337,7 @@ fn in_a_row(last: &[TimedFault], seeds: &[u64], mut number: u64) -> Case {
 
 /// Orders pairs of a seed and a fault so that each kind and target comes once before any comes again. Within each
 /// round, zone failures come first, because they are few and matter most.
-fn different_first(cases: Vec<(u64, &TimedFault)>) -> Vec<(u64, &TimedFault)> {
+fn order_by_diversity(cases: Vec<(u64, &TimedFault)>) -> Vec<(u64, &TimedFault)> {
     let mut counts: FlatMap<&Mishap, usize> = FlatMap::new();
     let mut rounds = Vec::new();
     for (seed, fault) in cases {
@@ -351,14 +353,14 @@ fn different_first(cases: Vec<(u64, &TimedFault)>) -> Vec<(u64, &TimedFault)> {
 /// Picks `count` random faults that overlap in time and have different targets. None if too few overlap with the first
 /// pick.
 fn together(
-    singles: &[TimedFault],
+    single_faults: &[TimedFault],
     by_subject: &FlatMap<&str, Vec<usize>>,
     count: usize,
     lots: &mut Stream,
 ) -> Option<Vec<TimedFault>> {
-    let first = singles.get(pick(lots, singles.len()))?;
-    let start = singles.partition_point(|other| other.at_ns < first.at_ns);
-    let overlapping = start..singles.partition_point(|other| other.at_ns <= first.until_ns);
+    let first = single_faults.get(pick(lots, single_faults.len()))?;
+    let start = single_faults.partition_point(|other| other.at_ns < first.at_ns);
+    let overlapping = start..single_faults.partition_point(|other| other.at_ns <= first.until_ns);
     let mut faults = vec![first.clone()];
     let mut excluded: Vec<usize> = Vec::new();
     for _ in 1..count {
@@ -369,7 +371,7 @@ fn together(
         for &skipped in &excluded {
             index += usize::from(skipped <= index);
         }
-        faults.push(singles[..overlapping.end].get(index)?.clone());
+        faults.push(single_faults[..overlapping.end].get(index)?.clone());
     }
     faults.order();
     Some(faults)

@@ -6,7 +6,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::cases::{CaseList, cases, counts, singles};
+use super::cases::{CaseList, cases, counts, single_faults};
 use super::client_groups::ClientGroups;
 use super::lanes::CaseLanes;
 use super::player::CheckPlayer;
@@ -29,7 +29,7 @@ use crate::tools::explore::requirements::requirement::{
 use crate::tools::explore::requirements::restart_loops::RestartLoops;
 use crate::tools::explore::requirements::unrelated::Unrelated;
 use crate::tools::explore::requirements::{as_written, rating};
-use crate::tools::explore::requirements::{likeness, slow_nodes};
+use crate::tools::explore::requirements::{slow_nodes, symmetry};
 use crate::tools::explore::scheduler::{draws, listing};
 
 /// The faults to try, and the limits of the search.
@@ -250,8 +250,8 @@ impl Check {
         let mut problems = problems(&run, search.only_expected);
         scenario.expectations = expectations(&requirements);
         let seed = options.seed.unwrap_or(scenario.seed);
-        let (singles, spared_moments, spared) = singles(&scenario, &run, search, list);
-        let (run_count, listed_count) = counts(&singles, search);
+        let (single_faults, spared_moments, spared) = single_faults(&scenario, &run, search, list);
+        let (run_count, listed_count) = counts(&single_faults, search);
         let run_count = run_count.saturating_add(random_run_count.unwrap_or(0) as u64);
         listing::admit(run_count, listed_count, options.budget)?;
         let mut baseline_verdict = run.outcome.verdict.without_failures();
@@ -261,12 +261,12 @@ impl Check {
         as_written::judge(written, options, &mut problems, &mut baseline_verdict)?;
         baseline_verdict.note_engine_bugs(written);
         let seed_count = usize::try_from(search.seed_count.max(1)).unwrap_or(usize::MAX);
-        let single_count = singles.len().saturating_mul(seed_count);
+        let single_count = single_faults.len().saturating_mul(seed_count);
         let seeds = (0..seed_count.min(search.run_count_max))
             .map(|number| seed.wrapping_add(number as u64));
         let seeds: Vec<u64> = seeds.collect();
-        let explores =
-            list == CaseList::Current && likeness::explores(written, options, search.seed_count);
+        let enumerates_choices = list == CaseList::Current
+            && symmetry::enumerates_choices(written, options, search.seed_count);
         let given = written.with_options(options);
         let options = match search.seed_count {
             0 | 1 => options.clone(),
@@ -292,7 +292,7 @@ impl Check {
             repeat_count: draws::repeat_count(&run.ended),
             moments: run.moments.iter().map(|it| it.at).collect(),
             dropped_moments: run.dropped_moments,
-            fault_moments: moments_of(&singles),
+            fault_moments: moments_of(&single_faults),
             spared_moments,
             has_faults: search.fault_count_max > 0,
             scenario,
@@ -306,11 +306,15 @@ impl Check {
             restart_loops: run.restart_loops,
             baseline_findings: (!search.only_expected).then_some(run.findings),
         };
-        if explores {
-            let singles = if check.has_faults { &singles[..] } else { &[] };
-            check.schedule(singles, random_run_count);
+        if enumerates_choices {
+            let single_faults = if check.has_faults {
+                &single_faults[..]
+            } else {
+                &[]
+            };
+            check.schedule(single_faults, random_run_count);
         } else {
-            check.cases = cases(&singles, &seeds, search, list, &check.unrelated);
+            check.cases = cases(&single_faults, &seeds, search, list, &check.unrelated);
         }
         Ok(check)
     }
@@ -519,7 +523,7 @@ impl Check {
         let mut run = fork();
         let resting = self.clients.rest(&mut run, case);
         let mut end = self.finish(&mut run, case);
-        if resting.have_missed(&run) {
+        if resting.has_missed_change(&run) {
             run = fork();
             end = self.finish(&mut run, case);
         }

@@ -29,7 +29,7 @@ struct ClientGroup {
 
 /// The services of the stopped clients, each with a stamp that reveals later changes to its tasks.
 #[derive(Debug, Default)]
-pub(crate) struct RestingClients(Vec<(ServiceId, Stamp)>);
+pub(crate) struct StoppedClients(Vec<(ServiceId, Stamp)>);
 
 impl ClientGroups {
     /// Adds the client with this index, and merges the groups that share a service or a port with it. `swarm` must be
@@ -61,9 +61,9 @@ impl ClientGroups {
     }
 
     /// Stops the clients that the failures of a case do not affect. `run` must be just before the first failure.
-    pub(crate) fn rest(&self, run: &mut Simulation, case: &Case) -> RestingClients {
+    pub(crate) fn rest(&self, run: &mut Simulation, case: &Case) -> StoppedClients {
         if self.0.is_empty() || case.faults.is_empty() || !run.is_settled() {
-            return RestingClients::default();
+            return StoppedClients::default();
         }
         let store = &run.swarm().kernel.store;
         let (mut clients, mut stamps) = (FlatSet::new(), Vec::new());
@@ -77,7 +77,7 @@ impl ClientGroups {
             .iter()
             .any(|it| it.mishap.kind.target() != Target::Task);
         let Some(touched) = touched else {
-            return RestingClients::default();
+            return StoppedClients::default();
         };
         for group in self.0.iter().filter(|it| !(it.uses_mesh && is_of_nodes)) {
             let ids = group
@@ -93,14 +93,14 @@ impl ClientGroups {
             }
         }
         run.stop_clients(&clients);
-        RestingClients(stamps)
+        StoppedClients(stamps)
     }
 }
 
-impl RestingClients {
+impl StoppedClients {
     /// Whether a service that the stopped clients call has changed after all, for example through its health check. The
     /// run then has to be repeated with all clients.
-    pub(crate) fn have_missed(&self, run: &Simulation) -> bool {
+    pub(crate) fn has_missed_change(&self, run: &Simulation) -> bool {
         let store = &run.swarm().kernel.store;
         self.0
             .iter()
@@ -176,7 +176,7 @@ steps:
             let resting = check.clients.rest(&mut run, case);
             check.finish(&mut run, case);
             rested += usize::from(!resting.0.is_empty());
-            missed += usize::from(resting.have_missed(&run));
+            missed += usize::from(resting.has_missed_change(&run));
         }
         assert!(missed > 0 && rested > missed, "{rested} and {missed}");
     }

@@ -16,11 +16,11 @@ use crate::run::scenario::{
 use crate::run::simulation::{RunOptions, Simulation};
 use crate::tools::explore::requirements::restart_loops::RestartLoops;
 use crate::tools::rehearse::{
-    ClientHabit, complete_entrances, dead_route_findings, open_entrances, proxy_wait_ns,
+    ClientProfile, complete_entrances, dead_route_findings, open_entrances, proxy_wait_ns,
 };
 
 /// The maximum number of polls to find out when a published port or route starts to work.
-const LOOK_COUNT_MAX: u64 = 1_000;
+const POLL_COUNT_MAX: u64 = 1_000;
 /// The maximum number of clients that version 0.2 generated.
 const CLIENT_COUNT_EARLIER: usize = 64;
 
@@ -81,7 +81,7 @@ pub(crate) fn add(
             .lasting_ns
             .saturating_add(2 * MINUTE)
             .saturating_mul(rounds);
-    let step_ns = (last.0 / LOOK_COUNT_MAX).max(1).next_multiple_of(SECOND);
+    let step_ns = (last.0 / POLL_COUNT_MAX).max(1).next_multiple_of(SECOND);
     // Wait until the proxies have discovered their routes, which show the services behind them.
     let mut at_rest = ended;
     at_rest.run_until(last.max(at_rest.moment().time));
@@ -96,7 +96,7 @@ pub(crate) fn add(
                 groups.add(scenario.traffic.len(), entrance, at_rest.swarm());
                 scenario
                     .traffic
-                    .push(ClientHabit::PATIENT.client(entrance, now + SECOND, until));
+                    .push(ClientProfile::PATIENT.client(entrance, now + SECOND, until));
             }
             !works
         });

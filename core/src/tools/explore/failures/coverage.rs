@@ -7,8 +7,8 @@ use crate::run::report::verdict::Certainty;
 use crate::run::scenario::Claim;
 use crate::run::simulation::ToleranceDoubt;
 use crate::tools::explore::requirements::coverage::{CoverageGap, SearchEvidence};
-use crate::tools::explore::requirements::likeness;
 use crate::tools::explore::requirements::moments::seconds_before;
+use crate::tools::explore::requirements::symmetry;
 
 /// Counts the runs of finished cases, and notes whether any case was only sampled.
 #[derive(Clone, Copy, Debug, Default)]
@@ -42,7 +42,7 @@ impl Check {
     pub(crate) fn lacks_choices(&self) -> bool {
         !self.has_all_failures()
             || !self.dropped_moments.is_empty()
-            || likeness::has_unlisted_chance(&self.scenario)
+            || symmetry::has_unenumerable_randomness(&self.scenario)
     }
 
     /// Whether a failure between the chosen moments could break some requirement.
@@ -52,15 +52,15 @@ impl Check {
 
     /// Whether the check has every failure at the chosen moments.
     fn has_all_failures(&self) -> bool {
-        let singles = self.cases.iter().filter(|it| it.faults.len() == 1).count();
+        let single_faults = self.cases.iter().filter(|it| it.faults.len() == 1).count();
         self.search.fault_count_max == 0
-            || self.search.fault_count_max == 1 && singles == self.single_count
+            || self.search.fault_count_max == 1 && single_faults == self.single_count
     }
 
     /// Whether the check has every failure at the chosen moments, and every initial state.
     fn has_all_cases(&self) -> bool {
         let states = self.draws.as_ref().map(|it| &it.states);
-        states.is_some_and(|it| it.is_closed() && it.may_be_whole()) && self.has_all_failures()
+        states.is_some_and(|it| it.is_closed() && it.may_be_exhaustive()) && self.has_all_failures()
     }
 
     /// Returns how many runs the results rest on, and whether the directed ones have tried every choice or a sample.
@@ -126,7 +126,7 @@ impl Check {
         let is_whole = self.has_all_cases()
             && !monitored
                 .claim()
-                .is_some_and(likeness::sees_unlisted_chance)
+                .is_some_and(symmetry::depends_on_unenumerable_randomness)
             && draws.clone().all(|it| it.is_some_and(|it| it.is_whole));
         let has = |doubt| {
             draws

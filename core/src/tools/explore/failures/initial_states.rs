@@ -6,16 +6,16 @@ use std::sync::Arc;
 use super::check::Check;
 use crate::base::collections::{BTreeSet, FlatSet};
 use crate::run::simulation::Simulation;
-use crate::state::chance::{DrawScript, Explorer, Likeness, Tape};
+use crate::state::chance::{DrawScript, Explorer, Symmetry, Tape};
 use crate::tools::explore::requirements::fault::Case;
-use crate::tools::explore::requirements::likeness;
+use crate::tools::explore::requirements::symmetry;
 use crate::tools::explore::scheduler::draws::DrawQueue;
 use crate::tools::explore::scheduler::rounds::LaneNeed;
 
 /// The initial states that are known so far, and the draws of the set-up that look for more.
 #[derive(Clone, Debug)]
 pub(crate) struct InitialStates {
-    pub(crate) likeness: Arc<Likeness>,
+    pub(crate) symmetry: Arc<Symmetry>,
     pub(crate) list: Vec<InitialState>,
     /// For each state, the number of draws before the one that found it. A case takes it after as many of its own.
     pub(crate) due_counts: Arc<[usize]>,
@@ -34,7 +34,7 @@ pub(crate) struct InitialState {
 
 impl InitialStates {
     pub(crate) fn new(check: &Check) -> Self {
-        let mut likeness = likeness::of(
+        let mut symmetry = symmetry::of(
             &check.scenario,
             FlatSet::new(),
             check.lasting_ns,
@@ -43,14 +43,14 @@ impl InitialStates {
         if check.search.fault_count_max > 1 {
             // Make every node distinct. Combinations of faults are sampled by node name, so no node can stand for
             // another.
-            let own = Arc::make_mut(&mut likeness);
+            let own = Arc::make_mut(&mut symmetry);
             own.kinds
                 .values_mut()
                 .zip(0..)
                 .for_each(|(kind, index)| *kind = index);
         }
         Self {
-            likeness,
+            symmetry,
             list: Vec::new(),
             due_counts: Arc::default(),
             queue: DrawQueue::new(check.given.seed, "worlds"),
@@ -64,14 +64,14 @@ impl InitialStates {
         let baseline = Case::without_faults(check.given.seed);
         let (mut due_counts, mut count) = (self.due_counts.to_vec(), self.queue.count());
         self.queue.each(count_max, &mut |_, tape| {
-            let explorer = explorer(&self.likeness, check, tape);
+            let explorer = explorer(&self.symmetry, check, tape);
             let mut run = check.start_baseline(baseline.seed, Some(explorer), |_, _| {});
             check.finish(&mut run, &baseline);
             let tape = std::mem::take(&mut run.explorer()?.tape);
             if self.seen.insert(tape.effect()) {
                 self.list.push(InitialState {
                     script: tape.script(),
-                    excused: check.excused(&run),
+                    excused: check.exempt_requirements(&run),
                 });
                 due_counts.push(count);
             }
@@ -88,14 +88,14 @@ impl InitialStates {
     }
 
     /// Whether the list has every possible state or may yet get them, and none is excused from a requirement.
-    pub(crate) fn may_be_whole(&self) -> bool {
+    pub(crate) fn may_be_exhaustive(&self) -> bool {
         (!self.is_closed() || self.queue.is_whole())
             && self.list.iter().all(|it| it.excused.is_empty())
     }
 }
 
-pub(crate) fn explorer(likeness: &Arc<Likeness>, check: &Check, tape: Tape) -> Explorer {
-    let mut explorer = Explorer::new(Arc::clone(likeness), tape);
+pub(crate) fn explorer(symmetry: &Arc<Symmetry>, check: &Check, tape: Tape) -> Explorer {
+    let mut explorer = Explorer::new(Arc::clone(symmetry), tape);
     explorer.awaits_fault = check.search.fault_count_max > 0 && check.single_count > 0;
     explorer
 }
@@ -103,9 +103,9 @@ pub(crate) fn explorer(likeness: &Arc<Likeness>, check: &Check, tape: Tape) -> E
 impl Check {
     /// Returns the indexes of the requirements to ignore in the runs that begin like `ended`, a run without faults. Their
     /// limits come from the first such run, and this one misses them only because its ties or timing differ.
-    pub(crate) fn excused(&self, ended: &Simulation) -> Vec<usize> {
+    pub(crate) fn exempt_requirements(&self, ended: &Simulation) -> Vec<usize> {
         let all = self.requirements.iter().enumerate();
-        let excused = all.filter(|(index, it)| it.is_of_other_draw(*index, ended));
+        let excused = all.filter(|(index, it)| it.is_baseline_variation(*index, ended));
         excused.map(|it| it.0).collect()
     }
 

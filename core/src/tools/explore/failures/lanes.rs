@@ -79,14 +79,14 @@ impl CaseLanes {
 
 impl Check {
     /// Returns the cases in the order of their first draws, as far as `--runs` can reach.
-    fn ranked(&self, singles: &[TimedFault]) -> Vec<(Case, Lane)> {
+    fn ranked(&self, single_faults: &[TimedFault]) -> Vec<(Case, Lane)> {
         let (seed, search) = (self.given.seed, &self.search);
         let kind_rank = |kind: Kind| match kind.target() {
             Target::Zone => 0,
             _ if kind == Kind::Power => RANK_STEP,
             _ => 2 * RANK_STEP,
         };
-        let mut all: Vec<&TimedFault> = singles.iter().collect();
+        let mut all: Vec<&TimedFault> = single_faults.iter().collect();
         Stream::new(seed, "explore").shuffle(&mut all);
         all.order_by_key(|it| match kind_rank(it.mishap.kind) {
             rank if rank <= RANK_STEP => (rank, Some(it.at_ns) != self.idle_at()),
@@ -108,7 +108,7 @@ impl Check {
             (Case { seed, faults }, Lane::new(1, rank, round, false))
         }));
         let several = combinations(
-            singles,
+            single_faults,
             &[seed],
             search.fault_count_max,
             search.run_count_max,
@@ -125,9 +125,9 @@ impl Check {
     }
 
     /// Begins to share the runs among the cases. [`Self::turns`] then has what must be played before they are listed.
-    pub(crate) fn schedule(&mut self, singles: &[TimedFault], random_count: Option<usize>) {
-        let random = RandomCases::new(self, singles, random_count);
-        let (cases, lanes): (Vec<Case>, Vec<Lane>) = self.ranked(singles).into_iter().unzip();
+    pub(crate) fn schedule(&mut self, single_faults: &[TimedFault], random_count: Option<usize>) {
+        let random = RandomCases::new(self, single_faults, random_count);
+        let (cases, lanes): (Vec<Case>, Vec<Lane>) = self.ranked(single_faults).into_iter().unzip();
         let count_max = self.search.run_count_max.max(1) - random.budget.reserved_count;
         let budget = DrawBudget {
             count_max,
@@ -155,7 +155,7 @@ impl Check {
         let (scheduler, states) = (&mut draws.scheduler, &mut draws.states);
         let mut source = CaseSource { lanes, is_sample };
         loop {
-            source.is_sample |= !states.may_be_whole();
+            source.is_sample |= !states.may_be_exhaustive();
             scheduler.advance(&mut source);
             // A check goes on only with the cases that it has listed, so that a caller's numbers stay valid.
             if let Some(count_max) = draws.finish_count
@@ -240,7 +240,7 @@ impl Check {
 
     /// Begins the same check on a scenario that has a fix. A fix can multiply the choices, as more managers do. So if the
     /// user has set no limit, the new check may only take twice the runs of this one to try them all.
-    pub(crate) fn begin_again(&self, scenario: &ParsedScenario) -> Result<Self, Diagnostics> {
+    pub(crate) fn begin_with_fix(&self, scenario: &ParsedScenario) -> Result<Self, Diagnostics> {
         let (options, draws) = (self.options.budget.into(), self.draws.as_ref());
         let asked = draws.and_then(|it| it.random.budget.asked);
         let mut check = Self::begin(scenario, &options, &self.search, CaseList::Current, asked)?;

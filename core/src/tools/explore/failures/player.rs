@@ -208,12 +208,12 @@ impl Check {
         let explorer = match (&recipe.draw, &self.draws) {
             (RecipeDraw::Directed(scripts), Some(draws)) => {
                 let tape = Tape::new(scripts[0].clone(), None);
-                Some(explorer(&draws.states.likeness, self, tape))
+                Some(explorer(&draws.states.symmetry, self, tape))
             }
             _ => None,
         };
         self.start_baseline(recipe.seed, explorer, |scenario, options| {
-            recipe.fix_draws(scenario);
+            recipe.apply_choices_to(scenario);
             (options.untraced, options.notes_choices) = (!is_traced, notes_choices);
         })
     }
@@ -244,7 +244,7 @@ impl CheckPlayer {
     pub fn observe(&mut self, check: &Check, case: &Case) -> CaseResult {
         let count = check.draw_count(case);
         let mut progress = self.directed(check, case, count);
-        self.each_random(check, case, &mut |it| progress.tally.add(check, it));
+        self.for_each_random_run(check, case, &mut |it| progress.tally.add(check, it));
         let mut result = progress.into_result(check);
         for without in (0..case.faults.len()).filter(|_| case.faults.len() > 1) {
             if result.broken.is_empty() {
@@ -276,14 +276,14 @@ impl CheckPlayer {
         let known = check.draws.as_ref().and_then(|it| it.progress(case));
         let mut progress = known.map_or_else(|| CaseProgress::new(case), Clone::clone);
         let CaseProgress { queue, tally } = &mut progress;
-        self.each_directed(check, case, (queue, count), &mut |it| tally.add(check, it));
+        self.for_each_directed_run(check, case, (queue, count), &mut |it| tally.add(check, it));
         progress
     }
 
     /// Plays the directed and then the random runs of a case, until `see` returns false.
-    pub(crate) fn each_run(&mut self, check: &Check, case: &Case, see: RunVisitor<'_>) {
+    pub(crate) fn for_each_run(&mut self, check: &Check, case: &Case, see: RunVisitor<'_>) {
         let (mut queue, mut goes_on) = (CaseProgress::new(case).queue, true);
-        self.each_directed(
+        self.for_each_directed_run(
             check,
             case,
             (&mut queue, check.draw_count(case)),
@@ -293,11 +293,11 @@ impl CheckPlayer {
             },
         );
         if goes_on {
-            self.each_random(check, case, see);
+            self.for_each_random_run(check, case, see);
         }
     }
 
-    fn each_directed(
+    fn for_each_directed_run(
         &mut self,
         check: &Check,
         case: &Case,
@@ -340,7 +340,7 @@ impl CheckPlayer {
         });
     }
 
-    fn each_random(&mut self, check: &Check, owner: &Case, see: RunVisitor<'_>) {
+    fn for_each_random_run(&mut self, check: &Check, owner: &Case, see: RunVisitor<'_>) {
         let Some(random) = check.draws.as_ref().map(|it| &it.random) else {
             return;
         };
@@ -368,7 +368,7 @@ impl CheckPlayer {
             }
             let mut ended = point.run.fork();
             check.finish(&mut ended, &Case::without_faults(case.seed));
-            check.excused(&ended)
+            check.exempt_requirements(&ended)
         });
         let (run, end) = check.finish_fork(case, &|| {
             let mut run = point.run.fork();

@@ -21,14 +21,14 @@ pub(crate) struct RandomCases {
 }
 
 impl RandomCases {
-    pub(crate) fn new(check: &Check, singles: &[TimedFault], asked: Option<usize>) -> Self {
+    pub(crate) fn new(check: &Check, single_faults: &[TimedFault], asked: Option<usize>) -> Self {
         let applying_counts = check.moments.iter().map(|&at| {
             let applying = check.requirements.iter().filter(|it| it.applies_at(at));
             (at, applying.count())
         });
         let applying_counts: FlatMap<SimTime, usize> = applying_counts.collect();
         let mut moments = FlatMap::<&Mishap, Vec<SimTime>>::new();
-        for fault in singles {
+        for fault in single_faults {
             moments.entry(&fault.mishap).or_default().push(fault.at_ns);
         }
         let failures = moments.into_iter().map(|(failure, mut moments)| {
@@ -60,9 +60,9 @@ impl RandomCases {
     /// Shares the random runs among the failures of `cases`, which must be in order of time. The directed runs have left
     /// `left_count` runs.
     pub(crate) fn share(&mut self, cases: &[Case], left_count: usize) {
-        let singles = cases.iter().filter(|it| it.faults.len() <= 1);
+        let single_faults = cases.iter().filter(|it| it.faults.len() <= 1);
         let mut owners = FlatMap::new();
-        for case in singles {
+        for case in single_faults {
             owners.insert(case.faults.first().map(|it| &it.mishap), case);
         }
         // By default, a failure without a case loses its share, so that listing it takes no runs from the others.

@@ -4,8 +4,8 @@ use super::check::{Check, violations};
 use super::player::CheckPlayer;
 use crate::state::chance::{Choice, Tape};
 use crate::tools::explore::requirements::fault::Case;
-use crate::tools::explore::requirements::likeness::counterpart;
 use crate::tools::explore::requirements::requirement::{Cost, Requirement};
+use crate::tools::explore::requirements::symmetry::counterpart;
 use crate::tools::explore::scheduler::draws::choices_of;
 use crate::tools::explore::scheduler::recipe::{
     DrawVisitor, RecipeDraw, RecipeRunner, Repetition, RunRecipe,
@@ -33,9 +33,13 @@ impl<'c> CaseRunner<'c> {
     }
 
     /// Returns the recipe of the first run of a case that violates a requirement.
-    pub(crate) fn first_breaking(&mut self, case: &Case, requirement: usize) -> Option<RunRecipe> {
+    pub(crate) fn first_violating_run(
+        &mut self,
+        case: &Case,
+        requirement: usize,
+    ) -> Option<RunRecipe> {
         let (check, least, mut found) = (self.check, self.least, None);
-        self.player.each_run(check, case, &mut |played| {
+        self.player.for_each_run(check, case, &mut |played| {
             let is_shown = shows(check, &played.violations(check), requirement, least);
             found = is_shown.then(|| played.recipe(check));
             !is_shown
@@ -72,7 +76,7 @@ impl RecipeRunner for CaseRunner<'_> {
     fn each_draw(&mut self, number: usize, see: DrawVisitor<'_>) {
         let check = self.check;
         self.player
-            .each_run(check, &check.cases[number], &mut |played| {
+            .for_each_run(check, &check.cases[number], &mut |played| {
                 let recipe = played.recipe(check);
                 see(&played.run, played.findings(check), recipe)
             });
@@ -118,7 +122,7 @@ impl RecipeRunner for CaseRunner<'_> {
             let model = self.player.before(check, (start, recipe.seed), at).fork();
             let own = self.player.before(check, (RecipeDraw::Random, seed), at);
             for subject in case.faults.iter_mut().map(|it| &mut it.mishap.subject) {
-                *subject = counterpart(&draws.states.likeness, subject, model.swarm(), own.swarm());
+                *subject = counterpart(&draws.states.symmetry, subject, model.swarm(), own.swarm());
             }
         }
         let mut shown = Repetition::default();

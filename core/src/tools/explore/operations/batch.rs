@@ -133,7 +133,7 @@ impl SequenceBatch {
     /// and only the scenario's expectations count.
     pub fn is_decided(&self, results: &[SequenceResult]) -> bool {
         results.last().is_some_and(|it| !it.broken.is_empty())
-            && self.space.deciding_count(results.iter()).is_some()
+            && self.space.early_stop_count(results.iter()).is_some()
     }
 
     /// The number of operations in the longest sequences that are listed.
@@ -154,7 +154,7 @@ impl SequenceBatch {
     pub fn outlook(&self) -> String {
         let search = &self.space.search;
         let sequences = sequence_count(&self.space.operations, search.depth);
-        let what = match &self.space.likeness {
+        let what = match &self.space.symmetry {
             None => "with the ties and the timing that the seed gives",
             Some(_) => "with as many placements and timings as --runs allows",
         };

@@ -16,12 +16,12 @@ use crate::tools::explore::scheduler::rounds::FINISH_FACTOR;
 
 /// How well a service is running after one run of the set-up. Greater is better.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-struct StartShare {
+struct InitialStateScore {
     serving: u64,
     is_placed: bool,
 }
 
-impl StartShare {
+impl InitialStateScore {
     fn of(swarm: &Swarm, service: &Service) -> Self {
         let tasks = || {
             swarm
@@ -44,7 +44,7 @@ impl SearchSpace {
         let services = swarm.kernel.store.services();
         let short: Vec<_> = services
             .filter(|it| !it.spec.mode.is_job())
-            .map(|it| (it, StartShare::of(swarm, it)))
+            .map(|it| (it, InitialStateScore::of(swarm, it)))
             .filter(|(it, own)| own.serving < ServiceStatus::of(swarm, it).wanted)
             .collect();
         // If the cluster has not settled, its task counts keep changing and cannot be compared.
@@ -53,11 +53,11 @@ impl SearchSpace {
         }
         let (seed, mut best) = (self.scenario.seed, FlatMap::new());
         let mut play = |_, tape| {
-            let mut branch = self.start_drawn(seed, tape, false);
+            let mut branch = self.start_with_choices(seed, tape, false);
             let drawn = branch.run.swarm();
             for (index, (service, own)) in short.iter().enumerate().filter(|_| branch.has_settled) {
                 let same = drawn.kernel.store.service_by_name(service.name());
-                let share = same.map(|it| StartShare::of(drawn, it));
+                let share = same.map(|it| InitialStateScore::of(drawn, it));
                 if let Some(share) =
                     share.filter(|it| it.serving > 0 && it > best.get(&index).unwrap_or(own))
                 {
@@ -81,7 +81,7 @@ impl SearchSpace {
         }
     }
 
-    fn require(&mut self, service: &Service, share: StartShare) {
+    fn require(&mut self, service: &Service, share: InitialStateScore) {
         let count = Count::Between {
             at_least: Some(share.serving),
             at_most: None,

@@ -170,7 +170,7 @@ impl BusyBranch<'_> {
                 let space = self.space;
                 has_settled &= space
                     .patience
-                    .settle(self, &|run| !run.has_lapse() && are_back(run));
+                    .settle(self, &|run| !run.has_tolerated_violation() && are_back(run));
                 continue;
             }
             self.struck.clear();

@@ -24,7 +24,7 @@ pub(crate) fn operations_with(
     scenario: &ParsedScenario,
     has_lasting: bool,
 ) -> Result<Vec<Operation>, Diagnostics> {
-    let joins = outsiders(swarm, scenario).map(Operation::join);
+    let joins = unjoined_machines(swarm, scenario).map(Operation::join);
     let joins: Vec<Operation> = joins.filter(|it| scenario.operations.allows(it)).collect();
     let mut all = on_nodes(swarm, scenario);
     for join in &joins {
@@ -129,7 +129,7 @@ pub(crate) fn check(
         ),
         OperationKind::Join => (
             "machine outside of the swarm (`joined: false`)",
-            outsiders(swarm, scenario).collect(),
+            unjoined_machines(swarm, scenario).collect(),
         ),
     };
     match known[..] {
@@ -149,7 +149,10 @@ pub(crate) fn replicas(service: &Service) -> Option<u64> {
     }
 }
 
-fn outsiders<'s>(swarm: &'s Swarm, scenario: &'s Scenario) -> impl Iterator<Item = &'s str> {
+fn unjoined_machines<'s>(
+    swarm: &'s Swarm,
+    scenario: &'s Scenario,
+) -> impl Iterator<Item = &'s str> {
     let names = scenario
         .nodes
         .iter()

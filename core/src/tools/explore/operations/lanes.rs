@@ -39,7 +39,7 @@ impl SearchSpace {
 impl TreeLanes<'_> {
     /// Returns the length of the sequences that break every requirement, once the search may stop for that. With failures
     /// it goes on for a few rounds, because its very first counterexample often has a more exotic operation than is needed.
-    fn deciding_length(&self, round: u32) -> Option<usize> {
+    fn early_stop_length(&self, round: u32) -> Option<usize> {
         let is_hasty = self.space.search.fault_count_max > 0 && round < 3 * RANK_STEP;
         let length = self.tree.breaking_length(self.space);
         length.filter(|&it| self.space.ends_early() && (it == 0 || !is_hasty))
@@ -91,26 +91,26 @@ impl LaneSource for TreeLanes<'_> {
     }
 
     fn outlook(&self, round: u32) -> LaneOutlook {
-        let (tree, deciding_length) = (&self.tree, self.deciding_length(round));
+        let (tree, early_stop_length) = (&self.tree, self.early_stop_length(round));
         // Once every requirement is broken, longer sequences add nothing. Shorter ones may still give a shorter
         // counterexample.
         let longest = tree
             .breaking_length(self.space)
             .unwrap_or(self.space.search.depth);
-        let level_count = deciding_length.unwrap_or(longest + 1);
+        let level_count = early_stop_length.unwrap_or(longest + 1);
         let waiting = tree.waiting[..level_count].iter().flatten();
         let waiting = waiting.map(|&it| &tree.states[it]);
         let needed = waiting.clone().filter(|it| it.is_first || !it.is_repeat);
         LaneOutlook {
             level_count,
-            is_decided: deciding_length.is_some(),
+            is_decided: early_stop_length.is_some(),
             is_covered: !waiting.clone().any(|it| it.is_first),
-            is_sample: tree.is_sample || !self.space.has_draws(),
+            is_sample: tree.is_sample || !self.space.has_several_outcomes(),
             waiting_count: needed.map(|it| it.distinct_operations().count()).sum(),
         }
     }
 
     fn needs_draws(&self, lane: usize) -> bool {
-        self.space.has_draws() && self.tree.is_needed(&self.tree.runs[lane])
+        self.space.has_several_outcomes() && self.tree.is_needed(&self.tree.runs[lane])
     }
 }

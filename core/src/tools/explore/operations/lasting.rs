@@ -138,11 +138,11 @@ impl SearchSpace {
         for operation in lasting() {
             let mut numbers = FlatSet::new();
             for start in &starts {
-                let [intended, failed] = self.try_lasting(start, operation, &claims);
+                let [intended, failed] = self.try_permanent_operation(start, operation, &claims);
                 // A lack of room is a real hazard, but not for a claim that would be false with enough room too.
                 if !failed.is_subset(&intended) {
-                    let roomy = roomy.get_or_init(|| self.start_with_room());
-                    let [anyway, _] = self.try_lasting(roomy, operation, &claims);
+                    let roomy = roomy.get_or_init(|| self.start_on_large_nodes());
+                    let [anyway, _] = self.try_permanent_operation(roomy, operation, &claims);
                     numbers.extend(failed.intersection(&anyway).copied());
                 }
                 numbers.extend(intended);
@@ -171,7 +171,7 @@ impl SearchSpace {
     /// Returns the cluster after the set-up. If a machine can join first, also returns it after that, since a task may
     /// only then have another place to go.
     fn trial_starts(&self) -> Vec<SequenceBranch> {
-        let start = self.start_drawn(self.scenario.seed, Tape::default(), false);
+        let start = self.start_with_choices(self.scenario.seed, Tape::default(), false);
         let join = (self.operations.iter())
             .find(|it| it.kind == OperationKind::Join && self.search.depth > 1);
         let joined = join.map(|join| {
@@ -184,7 +184,7 @@ impl SearchSpace {
 
     /// Returns the positions of the claims that hold before an operation and not after it: first for the draws in which
     /// every service gets its tasks, then for the others.
-    fn try_lasting(
+    fn try_permanent_operation(
         &self,
         start: &SequenceBranch,
         operation: &Operation,
@@ -227,7 +227,7 @@ impl SearchSpace {
     }
 
     /// Returns the `grow` or `drain` operation of a sequence, which has at most one.
-    pub(crate) fn lasting_operation(&self, path: &[usize]) -> Option<&Operation> {
+    pub(crate) fn permanent_operation(&self, path: &[usize]) -> Option<&Operation> {
         path.iter()
             .map(|&it| &self.operations[it])
             .find(|it| it.is_lasting())
@@ -235,12 +235,12 @@ impl SearchSpace {
 
     /// Returns the requirement with its number of tasks adjusted for a `grow` or `drain` in the branch, or without its
     /// expectation if that operation supersedes it.
-    pub(crate) fn as_asked<'j>(
+    pub(crate) fn adjusted_requirement<'j>(
         &self,
         monitored: &'j MonitoredRequirement,
         branch: &SequenceBranch,
     ) -> Cow<'j, MonitoredRequirement> {
-        let lasting = self.lasting_operation(&branch.done);
+        let lasting = self.permanent_operation(&branch.done);
         if matches!(monitored.requirement, Requirement::Expected { .. })
             && (monitored.claim()).is_some_and(|it| self.superseded_by(lasting).contains(it))
         {

@@ -8,14 +8,14 @@ use crate::run::simulation::Simulation;
 use crate::shell::quoted;
 use crate::state::model::NodeState;
 use crate::swarm::Swarm;
-use crate::tools::rehearse::{NodeTurn, Patience, SwarmOperator, nodes_named};
+use crate::tools::rehearse::{ConvergenceRule, NodeTurn, SwarmOperator, nodes_named};
 
 /// Does an operation and waits for its end. Returns false if the cluster has not settled, or a node has not come back.
 pub(crate) fn perform(
     operator: &mut dyn SwarmOperator,
     operation: &Operation,
     lasting_ns: u64,
-    patience: &Patience,
+    patience: &ConvergenceRule,
 ) -> bool {
     let swarm = operator.simulation().swarm();
     let (subject, name) = (operation.subject.clone(), quoted(&operation.subject));
@@ -64,8 +64,9 @@ pub(crate) fn perform(
     }
     let are_back = |run: &Simulation| lost.iter().all(|&node| is_back(run.swarm(), node));
     // Check the nodes again after waiting, because with autolock a restarted manager stays locked.
-    patience.settle(operator, &|run| !run.has_lapse() && are_back(run))
-        && has_settled
+    patience.settle(operator, &|run| {
+        !run.has_tolerated_violation() && are_back(run)
+    }) && has_settled
         && are_back(operator.simulation())
 }
 

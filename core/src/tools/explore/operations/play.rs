@@ -17,7 +17,7 @@ use crate::tools::explore::scheduler::recipe::{RecipeDraw, RunRecipe};
 use crate::tools::explore::scheduler::rounds::LaneNeed;
 
 /// The index of an operation, or `None` for the set-up, with the decisions that were made during it.
-pub(crate) type SequenceMove = (Option<usize>, DrawScript);
+pub(crate) type OperationChoices = (Option<usize>, DrawScript);
 
 /// What a sequence of operations has led to.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -115,7 +115,7 @@ impl LevelRun {
 #[derive(Clone, Debug, Default)]
 pub struct SequencePlayer {
     seed: u64,
-    branches: Vec<(SequenceMove, SequenceBranch)>,
+    branches: Vec<(OperationChoices, SequenceBranch)>,
     /// The cluster after the set-up of the last random run, with its seed.
     random_start: Option<(u64, SequenceBranch)>,
 }
@@ -146,7 +146,7 @@ impl SequencePlayer {
         &mut self,
         space: &SearchSpace,
         seed: u64,
-        path: &[SequenceMove],
+        path: &[OperationChoices],
     ) -> Option<&SequenceBranch> {
         let known = self.branches.iter().zip(path);
         let common = known
@@ -183,7 +183,7 @@ impl SearchSpace {
                 branch.begin(tape);
                 branch
             }
-            None => self.start_drawn(seed, tape, false),
+            None => self.start_with_choices(seed, tape, false),
         };
         self.advance(&mut branch, operation, FaultSource::Tape { has_marks });
         branch
@@ -191,7 +191,7 @@ impl SearchSpace {
 
     /// Returns the cluster after the set-up of a recipe that is not directed.
     pub(crate) fn start_of(&self, recipe: &RunRecipe, notes_choices: bool) -> SequenceBranch {
-        self.start_edited(recipe.seed, notes_choices, |it| recipe.fix_draws(it))
+        self.start_edited(recipe.seed, notes_choices, |it| recipe.apply_choices_to(it))
     }
 
     /// Does the operations of a recipe to a cluster, and lets its failures strike.

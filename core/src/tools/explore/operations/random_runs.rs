@@ -22,7 +22,7 @@ enum RandomSubject<'s> {
 }
 
 /// Whether a failure can meet an operation. An outage cannot take the power from a node that has lost it.
-fn can_meet(operation: &Operation, failure: &Mishap) -> bool {
+fn can_coincide(operation: &Operation, failure: &Mishap) -> bool {
     let subjects = [&operation.subject, &failure.subject];
     operation.kind != OperationKind::Outage
         || subjects[0] != subjects[1] && !subjects.iter().any(|it| it.contains('='))
@@ -31,7 +31,7 @@ fn can_meet(operation: &Operation, failure: &Mishap) -> bool {
 impl SearchSpace {
     /// Returns the subjects of the random runs. There are none if the user has fixed the draws.
     fn random_subjects(&self) -> Vec<(RandomSubject<'_>, SubjectTier)> {
-        if self.likeness.is_none() {
+        if self.symmetry.is_none() {
             return Vec::new();
         }
         let tier = |is_unrelated, tier| {
@@ -103,7 +103,7 @@ impl SearchSpace {
         while operations.len() < length {
             let possible = (0..self.operations.len()).filter(|&it| {
                 self.may_follow(&operations, it)
-                    && failure.is_none_or(|failure| can_meet(&self.operations[it], failure))
+                    && failure.is_none_or(|failure| can_coincide(&self.operations[it], failure))
             });
             let (unrelated, related): (Vec<usize>, Vec<usize>) =
                 possible.partition(|&it| self.unrelated.has_operation(&self.operations[it]));

@@ -7,7 +7,7 @@ use super::tree::TreeRun;
 use crate::base::collections::FlatMap;
 use crate::base::rng::Stream;
 use crate::state::chance::{Choice, DrawScript, Tape};
-use crate::tools::explore::requirements::likeness::counterpart;
+use crate::tools::explore::requirements::symmetry::counterpart;
 use crate::tools::explore::scheduler::draws::choices_of;
 use crate::tools::explore::scheduler::recipe::{
     DrawVisitor, RecipeDraw, RecipeKey, RecipeRunner, Repetition, RunRecipe,
@@ -83,7 +83,7 @@ impl<'s> SequenceRunner<'s> {
         } else {
             FaultSource::Replayed(&recipe.faults)
         };
-        let mut all = vec![self.space.start_drawn(recipe.seed, tape(0), true)];
+        let mut all = vec![self.space.start_with_choices(recipe.seed, tape(0), true)];
         for (step, operation) in recipe.steps().enumerate() {
             let mut branch = all[step].clone();
             if step > 0 {
@@ -103,7 +103,7 @@ impl RecipeRunner for SequenceRunner<'_> {
 
     fn repeat_count(&self) -> usize {
         self.space
-            .likeness
+            .symmetry
             .as_ref()
             .map_or(0, |_| self.space.repeat_count)
     }
@@ -141,7 +141,7 @@ impl RecipeRunner for SequenceRunner<'_> {
 
     fn repeat(&mut self, recipe: &RunRecipe, seed: u64, observes: bool) -> Repetition {
         let (space, key) = (self.space, recipe.key());
-        let Some(likeness) = &space.likeness else {
+        let Some(symmetry) = &space.symmetry else {
             return Repetition::default();
         };
         let model = self.model.take().filter(|it| it.0 == key);
@@ -154,7 +154,7 @@ impl RecipeRunner for SequenceRunner<'_> {
         let mut faults = recipe.faults.clone();
         for (step, (mut operation, model)) in recipe.steps().zip(&model.1).enumerate() {
             let own =
-                |name: &str| counterpart(likeness, name, model.run.swarm(), branch.run.swarm());
+                |name: &str| counterpart(symmetry, name, model.run.swarm(), branch.run.swarm());
             if let Some(original) = operation
                 .map(|it| &space.operations[it])
                 .filter(|it| it.is_on_nodes())

@@ -14,7 +14,7 @@ use crate::run::report::problems::{self, Problem};
 use crate::run::report::verdict::{AssumptionKind, Verdict};
 use crate::run::scenario::{Claim, Count, Operation, OperationKind, ParsedScenario, When, twin};
 use crate::run::simulation::{ExpectationOutcome, Prepared, RunLimit, RunOptions, Simulation};
-use crate::state::chance::{Explorer, Likeness, Tape};
+use crate::state::chance::{Explorer, Symmetry, Tape};
 use crate::state::context::Ties;
 use crate::state::model::Availability;
 use crate::tools::explore::requirements::baseline::{self, BaselineRun};
@@ -24,10 +24,10 @@ use crate::tools::explore::requirements::requirement::{
     MonitoredRequirement, Requirement, expectations, requirements, updates_finish,
 };
 use crate::tools::explore::requirements::unrelated::Unrelated;
-use crate::tools::explore::requirements::{as_written, likeness, rating, slow_nodes};
+use crate::tools::explore::requirements::{as_written, rating, slow_nodes, symmetry};
 use crate::tools::explore::scheduler::{draws, listing};
 use crate::tools::rehearse::{
-    FailureDomain, PATIENCE_NS, Patience, dead_route_findings, is_zone_key, open_entrances,
+    ConvergenceRule, FailureDomain, PATIENCE_NS, dead_route_findings, is_zone_key, open_entrances,
     without_reads,
 };
 
@@ -42,7 +42,7 @@ const FIRST_PROBES_AT: SimTime = SimTime::from_secs(2);
 const NUMBERED_REPLICA_COUNT: u64 = 4;
 
 /// Nodes that are so many times as large have room for the tasks of any other.
-const ROOMY_FACTOR: i64 = 1024;
+const LARGE_NODE_FACTOR: i64 = 1024;
 
 #[derive(Clone, Debug)]
 pub(crate) struct SearchSpace {
@@ -54,7 +54,7 @@ pub(crate) struct SearchSpace {
     /// The scenario as it was given, with its options.
     pub(crate) given: ParsedScenario,
     /// The interchangeable nodes and slots. None if the seeds decide ties and timing.
-    pub(crate) likeness: Option<Arc<Likeness>>,
+    pub(crate) symmetry: Option<Arc<Symmetry>>,
     /// The scenario that is simulated. It has the requirements as its expectations, and no fixed end.
     played: ParsedScenario,
     prepared: Arc<Prepared>,
@@ -86,7 +86,7 @@ pub(crate) struct SearchSpace {
     pub(crate) baseline_findings: Option<Vec<SwarmFinding>>,
     /// The expectations that fail the scenario as it is written.
     pub(crate) unmet: Vec<RatedFinding>,
-    pub(crate) patience: Patience,
+    pub(crate) patience: ConvergenceRule,
 }
 
 impl SearchSpace {
@@ -98,7 +98,7 @@ impl SearchSpace {
         let seed_count = search.seed_count.min(search.run_count_max as u64);
         let count = seed_count.saturating_add(search.random_run_count.unwrap_or(0) as u64);
         listing::admit(count, count, search.budget)?;
-        let explores = likeness::explores(scenario, options, search.seed_count);
+        let enumerates_choices = symmetry::enumerates_choices(scenario, options, search.seed_count);
         let as_given = scenario.with_options(options);
         let mut scenario = without_reads(&as_given);
         if search.seed_count > 1 {
@@ -138,7 +138,7 @@ impl SearchSpace {
         let spare = add_spare(&mut scenario);
         let mut space = Self {
             given: as_given,
-            likeness: None,
+            symmetry: None,
             played: ParsedScenario::default(),
             prepared: Arc::new(Prepared::new(&scenario)),
             repeat_count: draws::REPEAT_COUNT,
@@ -162,12 +162,12 @@ impl SearchSpace {
             baseline_verdict,
             baseline_findings: (!search.only_expected).then_some(run.findings),
             unmet: problems.iter().filter_map(Problem::unmet).collect(),
-            patience: Patience::default(),
+            patience: ConvergenceRule::default(),
         };
         space.set_expectations();
         let start = space.start(space.scenario.seed);
         if !start.has_settled {
-            space.patience = Patience::of(&start.run);
+            space.patience = ConvergenceRule::of(&start.run);
         }
         space.set_aside_untested(all, &written, &start);
         space.set_expectations();
@@ -177,7 +177,7 @@ impl SearchSpace {
             (space.scenario).edited(|it| it.expectations.clone_from(&space.given.expectations));
         space.operations = derive::operations_with(start.run.swarm(), &own, true)?;
         space.try_commands(&start);
-        space.look_at(&start, explores);
+        space.look_at(&start, enumerates_choices);
         space.require_updates(&start);
         space.find_superseded();
         space.note_assumptions(&start, has_clients);
@@ -272,7 +272,7 @@ impl SearchSpace {
     }
 
     /// Derives from the initial cluster its size, its zones, its interchangeable nodes and any stricter requirements.
-    fn look_at(&mut self, start: &SequenceBranch, explores: bool) {
+    fn look_at(&mut self, start: &SequenceBranch, enumerates_choices: bool) {
         let swarm = start.run.swarm();
         self.repeat_count = draws::repeat_count(&start.run);
         let zones = FailureDomain::of(swarm).into_iter();
@@ -305,15 +305,15 @@ impl SearchSpace {
         if self.search.only_expected {
             self.unrelated = Unrelated::of(swarm, &self.requirements);
         }
-        self.likeness = explores.then(|| {
-            likeness::of(
+        self.symmetry = enumerates_choices.then(|| {
+            symmetry::of(
                 &self.played,
                 scaled,
                 self.search.lasting_ns,
                 &self.unrelated,
             )
         });
-        if explores && !self.search.only_expected {
+        if enumerates_choices && !self.search.only_expected {
             self.require_best_start(start);
             self.set_expectations();
         }
@@ -322,11 +322,11 @@ impl SearchSpace {
     /// Whether the other sequences of the same length are skipped once every requirement is broken. They are not if they
     /// can have further findings, or if each operation has only one outcome.
     pub(crate) const fn ends_early(&self) -> bool {
-        self.search.only_expected && self.has_draws()
+        self.search.only_expected && self.has_several_outcomes()
     }
 
     /// Returns after how many results every requirement is broken, if the search [ends there](Self::ends_early).
-    pub(crate) fn deciding_count<'r>(
+    pub(crate) fn early_stop_count<'r>(
         &self,
         results: impl Iterator<Item = &'r SequenceResult>,
     ) -> Option<usize> {
@@ -341,8 +341,8 @@ impl SearchSpace {
     }
 
     /// Whether an operation can have several outcomes, because the search varies ties and timing or injects failures.
-    pub(crate) const fn has_draws(&self) -> bool {
-        self.likeness.is_some() || self.search.fault_count_max > 0
+    pub(crate) const fn has_several_outcomes(&self) -> bool {
+        self.symmetry.is_some() || self.search.fault_count_max > 0
     }
 
     /// Runs each `run` operation once, and adds its errors, races and assumptions to the verdict. A failing command
@@ -377,8 +377,13 @@ impl SearchSpace {
 
     /// Like [`Self::start`], but the [`Tape`] decides ties and timing. With `notes_choices`, they are recorded for a
     /// counterexample.
-    pub(crate) fn start_drawn(&self, seed: u64, tape: Tape, notes_choices: bool) -> SequenceBranch {
-        let Some(likeness) = &self.likeness else {
+    pub(crate) fn start_with_choices(
+        &self,
+        seed: u64,
+        tape: Tape,
+        notes_choices: bool,
+    ) -> SequenceBranch {
+        let Some(symmetry) = &self.symmetry else {
             let mut branch = self.start(seed);
             branch.begin(tape);
             return branch;
@@ -390,7 +395,7 @@ impl SearchSpace {
         self.start_as(
             &self.played,
             &options,
-            Some(Explorer::new(Arc::clone(likeness), tape)),
+            Some(Explorer::new(Arc::clone(symmetry), tape)),
         )
     }
 
@@ -409,11 +414,11 @@ impl SearchSpace {
     }
 
     /// Like [`Self::start`], but on nodes so large that every task has room.
-    pub(crate) fn start_with_room(&self) -> SequenceBranch {
+    pub(crate) fn start_on_large_nodes(&self) -> SequenceBranch {
         let mut roomy = self.clone();
         for node in &mut roomy.played.nodes {
-            node.cpu_nano = node.cpu_nano.saturating_mul(ROOMY_FACTOR);
-            node.memory_bytes = node.memory_bytes.saturating_mul(ROOMY_FACTOR);
+            node.cpu_nano = node.cpu_nano.saturating_mul(LARGE_NODE_FACTOR);
+            node.memory_bytes = node.memory_bytes.saturating_mul(LARGE_NODE_FACTOR);
         }
         roomy.prepared = Arc::new(Prepared::new(&roomy.played));
         roomy.start(self.scenario.seed)
@@ -438,14 +443,14 @@ impl SearchSpace {
         let mut branch = SequenceBranch::new(run.expect("the scenario has been played"));
         branch.run.run_until(self.begins_at);
         let limit = RunLimit::until(self.begins_at + PATIENCE_NS);
-        let halt = branch
-            .run
-            .run_while(limit, |run| !run.is_settled() || run.has_lapse());
+        let halt = branch.run.run_while(limit, |run| {
+            !run.is_settled() || run.has_tolerated_violation()
+        });
         branch.has_settled = !halt.is_cut_short();
-        if self.likeness.is_some() {
+        if self.symmetry.is_some() {
             let all = self.requirements.iter().enumerate();
             branch.excused = all
-                .filter(|(index, it)| it.is_of_other_draw(*index, &branch.run))
+                .filter(|(index, it)| it.is_baseline_variation(*index, &branch.run))
                 .map(|it| it.0)
                 .collect();
         }
@@ -460,7 +465,7 @@ impl SearchSpace {
             .iter()
             .enumerate()
             .filter(|(index, monitored)| {
-                match &self.as_asked(monitored, branch).expectation {
+                match &self.adjusted_requirement(monitored, branch).expectation {
                     // A run that was stopped at its budget has shown nothing, so it counts as breaking every
                     // requirement.
                     _ if run.is_over_budget() => true,
@@ -503,7 +508,7 @@ impl SearchSpace {
     /// Whether an operation can follow a sequence.
     pub(crate) fn may_follow(&self, path: &[usize], operation: usize) -> bool {
         if self.operations[operation].is_lasting() {
-            return self.lasting_operation(path).is_none();
+            return self.permanent_operation(path).is_none();
         }
         let done = path.iter().map(|&it| &self.operations[it]);
         let first_join = self

@@ -7,7 +7,7 @@ use crate::manager::orchestrator::dirty::is_task_dirty;
 use crate::node::agent::script_of;
 use crate::run::scenario::{Claim, OperationKind};
 use crate::state::engine::Image;
-use crate::state::facts::{HasFuture as _, StateDigest, StateFacts};
+use crate::state::facts::{HasStateFacts as _, StateDigest, StateFacts};
 use crate::state::model::{Service, SlotKey, TaskState};
 use crate::state::registry::{familiar, image_of};
 use crate::swarm::Swarm;
@@ -24,7 +24,7 @@ impl SearchSpace {
 
     /// Whether the requirements look only at nodes and tasks, and not at the output of commands or at requests, which
     /// can depend on anything.
-    pub(crate) fn sees_only_tasks(&self) -> bool {
+    pub(crate) fn depends_only_on_nodes_and_tasks(&self) -> bool {
         !self
             .claims()
             .any(|it| matches!(it, Claim::Output(_) | Claim::Page(_) | Claim::Traffic(_)))
@@ -34,11 +34,11 @@ impl SearchSpace {
     /// cluster is busy or reads files, or a requirement looks at requests or output.
     pub(crate) fn digest(&self, branch: &SequenceBranch) -> Option<StateDigest> {
         let (swarm, context) = (branch.run.swarm(), &branch.run.swarm().kernel);
-        if !self.sees_only_tasks() || !branch.run.is_settled() {
+        if !self.depends_only_on_nodes_and_tasks() || !branch.run.is_settled() {
             return None;
         }
-        let mut facts = StateFacts::new(&context.store, context.now, self.likeness.is_none());
-        branch.run.tell(&mut facts);
+        let mut facts = StateFacts::new(&context.store, context.now, self.symmetry.is_none());
+        branch.run.add_facts(&mut facts);
         // The effect of a user's command is unknown, so equal states need the same operations up to the last command.
         let is_command = |&it: &usize| self.operations[it].kind == OperationKind::Run;
         let opaque = branch
@@ -55,7 +55,7 @@ impl SearchSpace {
             .iter()
             .filter(|&&it| self.operations[it].kind == OperationKind::Join);
         joins.for_each(|it| facts.of_swarm("joined", it));
-        if let Some(lasting) = self.lasting_operation(&branch.done) {
+        if let Some(lasting) = self.permanent_operation(&branch.done) {
             // Leave the name of a drained node out of the hash, so that equal nodes stay interchangeable. The node's
             // own state shows the drain.
             facts.of_swarm(
@@ -70,7 +70,7 @@ impl SearchSpace {
         }
         for node in context.store.nodes() {
             let kind = self
-                .likeness
+                .symmetry
                 .as_ref()
                 .and_then(|it| it.kinds.get(node.hostname()));
             facts.of_node(node.id, "kind", kind.ok_or(node.id));
@@ -80,13 +80,13 @@ impl SearchSpace {
                 .chance
                 .explored_by()
                 .is_none_or(|it| it.is_numbered(service.name()));
-            self.tell_service(swarm, service, is_numbered, &mut facts);
+            self.add_service_facts(swarm, service, is_numbered, &mut facts);
         }
         facts.finish()
     }
 
     /// Adds the facts about a service that only matter because of this search's operations and requirements.
-    fn tell_service(
+    fn add_service_facts(
         &self,
         swarm: &Swarm,
         service: &Service,
@@ -119,7 +119,7 @@ impl SearchSpace {
             facts.of_swarm("previous spec", (service.id, differs));
         }
         // Hash which nodes have the image, because a pull takes time and can change the order of later events.
-        let is_slow = |it: &Image| it.size.is_some() || self.likeness.is_none();
+        let is_slow = |it: &Image| it.size.is_some() || self.symmetry.is_none();
         if image_of(&context.settings, spec).is_some_and(is_slow) {
             let name = familiar(&spec.container.image);
             for node in context.store.nodes() {

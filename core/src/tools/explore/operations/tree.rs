@@ -10,12 +10,12 @@ use std::sync::Arc;
 use serde::Serialize;
 
 use super::derive::sequence_count;
-use super::play::{LevelRun, RunEnd, RunProgress, SequenceMove, SequenceResult};
+use super::play::{LevelRun, OperationChoices, RunEnd, RunProgress, SequenceResult};
 use super::space::SearchSpace;
 use crate::base::collections::{BTreeMap, FlatMap, StableSort as _};
 use crate::base::rng::Stream;
 use crate::state::chance::DrawScript;
-use crate::tools::explore::requirements::likeness::has_unlisted_chance;
+use crate::tools::explore::requirements::symmetry::has_unenumerable_randomness;
 use crate::tools::explore::scheduler::recipe::RunRecipe;
 
 /// The runs of a search.
@@ -49,7 +49,7 @@ pub(crate) struct SequenceTree {
 pub(crate) struct TreeRun {
     pub(crate) seed: u64,
     /// The set-up and the operations that lead to the state from which this run starts. Its length is the level.
-    pub(crate) path: Arc<[SequenceMove]>,
+    pub(crate) path: Arc<[OperationChoices]>,
     /// The index of the operation, or `None` for the set-up.
     pub(crate) operation: Option<usize>,
     /// The index of the state from which the run starts, or `None` for the set-up.
@@ -160,7 +160,7 @@ impl SequenceTree {
             results: Vec::new(),
             depth: 0,
             is_interrupted: false,
-            is_sample: space.may_start_better || has_unlisted_chance(&space.scenario),
+            is_sample: space.may_start_better || has_unenumerable_randomness(&space.scenario),
             states: Vec::new(),
             waiting: vec![Vec::new(); search.depth + 1],
             admitted_counts: vec![[0; 2]; search.depth + 1],
@@ -254,7 +254,7 @@ impl SequenceTree {
     pub(crate) fn expand(&mut self, space: &SearchSpace, index: usize) -> Range<usize> {
         let (before, state) = (self.runs.len(), &mut self.states[index]);
         let from = &self.runs[state.run];
-        let path: Arc<[SequenceMove]> = from
+        let path: Arc<[OperationChoices]> = from
             .path
             .iter()
             .cloned()

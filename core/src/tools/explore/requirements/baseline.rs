@@ -21,7 +21,7 @@ use crate::swarm::local_data::has_local_volume;
 use crate::tools::rehearse::{FailureDomain, PATIENCE_NS, unfinished_jobs};
 
 /// How long after the last change the swarm counts as settled.
-const REST_NS: u64 = 10 * SECOND;
+const SETTLED_AFTER_NS: u64 = 10 * SECOND;
 
 /// A moment at which a failure is injected.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -114,7 +114,11 @@ impl BaselineRun {
             .max()
             .filter(|_| restart_loops.is_none());
         let warm_at = just_after(warm_at.copied().unwrap_or_default());
-        changes.extend(changes.last().map(|&last| (last + REST_NS).max(warm_at)));
+        changes.extend(
+            changes
+                .last()
+                .map(|&last| (last + SETTLED_AFTER_NS).max(warm_at)),
+        );
         if limits.is_current && scenario.steps.iter().all(|it| it.at > SimTime::ZERO) {
             changes.retain(|&at| at > SimTime::ZERO);
         }

@@ -53,7 +53,7 @@ impl SearchEvidence {
 
 /// Gives a verdict the certainty of its least certain unbroken requirement, and notes what the search has left
 /// out. If no requirement holds, `of_runs` is used unchanged.
-pub(crate) fn certify<'r>(
+pub(crate) fn assign_certainty<'r>(
     verdict: &mut Verdict,
     mut of_runs: Certainty,
     all: impl Iterator<Item = (&'r Requirement, &'r SearchEvidence)>,

@@ -1,17 +1,17 @@
 //! What has to hold, and what both searches learn from the run without failures.
 //!
 //! `baseline` plays that run. It gives the built-in `requirement`s, and the `moments` at which a `fault` is worth trying.
-//! `likeness` finds the nodes that can stand for each other, and `unrelated` those that concern no requirement. `rating`
+//! `symmetry` finds the nodes that can stand for each other, and `unrelated` those that concern no requirement. `rating`
 //! turns what the runs have shown into findings, and `coverage` says what the directed runs have left out.
 
 pub(crate) mod as_written;
 pub(crate) mod baseline;
 pub(crate) mod coverage;
 pub(crate) mod fault;
-pub(crate) mod likeness;
 pub(crate) mod moments;
 pub(crate) mod rating;
 pub(crate) mod requirement;
 pub(crate) mod restart_loops;
 pub(crate) mod slow_nodes;
+pub(crate) mod symmetry;
 pub(crate) mod unrelated;

@@ -56,7 +56,8 @@ pub(crate) fn rated(
             0 => RatedFinding::from(it).of_requirement(word),
             _ => it.into(),
         });
-        own.map(|it| it.formerly(word, former)).collect::<Vec<_>>()
+        own.map(|it| it.with_former_rating(word, former))
+            .collect::<Vec<_>>()
     };
     let mut found: Vec<RatedFinding> = Vec::new();
     for (monitored, cost) in violated {
@@ -72,7 +73,7 @@ pub(crate) fn rated(
             _ => ("short", one.severity),
         };
         let one = RatedFinding::from(one.clone()).called(word);
-        found.push(one.formerly(word, former).failing(true));
+        found.push(one.with_former_rating(word, former).failing(true));
     }
     for one in all {
         let is_reported = |it: &RatedFinding| {

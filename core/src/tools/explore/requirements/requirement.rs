@@ -129,7 +129,7 @@ pub(crate) fn requirements(
         implied.retain(|one| {
             !run.restart_loops
                 .as_ref()
-                .is_some_and(|it| it.is_accident(one))
+                .is_some_and(|it| it.is_met_by_coincidence(one))
         });
         let mut prolonged = scenario.clone();
         prolonged.until = scenario.until.max(longest);
@@ -406,7 +406,7 @@ impl MonitoredRequirement {
     /// Whether a run without failures violates this requirement only because its ties or timing differ from the first
     /// run, which set the limits. In that run a service started a little sooner, or fewer requests failed. `number` is
     /// the index of the expectation.
-    pub(crate) fn is_of_other_draw(&self, number: usize, run: &Simulation) -> bool {
+    pub(crate) fn is_baseline_variation(&self, number: usize, run: &Simulation) -> bool {
         let judgement = || &run.judgements()[number];
         match (&self.requirement, self.claim()) {
             (Requirement::Served { service }, _) => {

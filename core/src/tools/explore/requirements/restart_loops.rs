@@ -8,7 +8,7 @@ use crate::run::report::finding::SwarmFinding;
 use crate::run::scenario::Scenario;
 use crate::run::simulation::{End, Simulation};
 use crate::state::message::listed;
-use crate::tools::rehearse::{PATIENCE_NS, Patience, restless};
+use crate::tools::rehearse::{ConvergenceRule, PATIENCE_NS, restarting_services};
 
 /// The interval at which a run is polled to see whether it can end.
 const POLL_NS: u64 = 10 * SECOND;
@@ -26,7 +26,7 @@ impl RestartLoops {
     /// Finds the restart loops of a run. None if the run ended by itself, or kept going for another reason.
     pub(crate) fn of(scenario: &Scenario, ended: &Simulation, end: End) -> Option<Self> {
         let ids = (end == End::Overtime)
-            .then(|| restless(ended))
+            .then(|| restarting_services(ended))
             .filter(|it| !it.is_empty())?;
         let store = &ended.swarm().kernel.store;
         let others = store
@@ -55,7 +55,7 @@ impl RestartLoops {
 
     /// Whether a built-in requirement of a restarting service held only because of where its restart loop happened to
     /// be when the run without failures was cut off.
-    pub(crate) fn is_accident(&self, monitored: &MonitoredRequirement) -> bool {
+    pub(crate) fn is_met_by_coincidence(&self, monitored: &MonitoredRequirement) -> bool {
         match &monitored.requirement {
             Requirement::Recovers { service } => self.services.contains(service),
             Requirement::Served { service } | Requirement::Alone { service } => {
@@ -82,7 +82,8 @@ impl RestartLoops {
                 .services
                 .iter()
                 .filter_map(|it| Some(store.service_by_name(it)?.id));
-            if !run.is_over_budget() && Patience::despite(ids.collect()).has_its_tasks(run.swarm())
+            if !run.is_over_budget()
+                && ConvergenceRule::ignoring_services(ids.collect()).has_its_tasks(run.swarm())
             {
                 run.finish();
                 return End::Overtime;

@@ -170,7 +170,7 @@ impl DrawQueue {
             if fork.tried_count == fork.other_count {
                 continue;
             }
-            let other = scattered(
+            let other = permuted_index(
                 fork.other_count.into(),
                 fork.offset.into(),
                 fork.tried_count.into(),
@@ -231,7 +231,7 @@ fn lot_step(other_count: u32) -> u64 {
 
 /// Returns number `index` of a sequence that begins at `offset` and has each number below `count` once. Numbers that
 /// follow each other are far apart, so that any beginning of the sequence is an even sample.
-pub(crate) fn scattered(count: u64, offset: u64, index: u64) -> u64 {
+pub(crate) fn permuted_index(count: u64, offset: u64, index: u64) -> u64 {
     let is_coprime = |&stride: &u64| {
         let (mut a, mut b) = (count, stride);
         while b > 0 {
@@ -338,7 +338,7 @@ mod tests {
     #[test]
     fn scattered_numbers_are_all_different() {
         for count in 1..200 {
-            let all = (0..count).map(|index| scattered(count, count / 3, index));
+            let all = (0..count).map(|index| permuted_index(count, count / 3, index));
             assert!(all.collect::<FlatSet<_>>().into_iter().eq(0..count));
         }
     }

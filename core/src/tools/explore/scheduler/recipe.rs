@@ -121,7 +121,7 @@ impl RunRecipe {
     }
 
     /// Gives a scenario the seed, the ties and the timings of the recipe.
-    pub(crate) fn fix_draws(&self, scenario: &mut ParsedScenario) {
+    pub(crate) fn apply_choices_to(&self, scenario: &mut ParsedScenario) {
         let own = scenario.choices.entries().iter();
         scenario.choices = own.chain(&self.choices).cloned().collect();
         scenario.seed = self.seed;

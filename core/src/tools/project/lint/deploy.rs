@@ -76,7 +76,7 @@ impl LoneStack {
         let mut unread = compose::file_uses(&project.client, &stack.files);
         unread.retain(|path, _| !named.contains_key(path));
         project.missing = unread.into_iter().collect();
-        project.add_stand_ins(&ParsedScenario::default(), &FILE_USES);
+        project.add_placeholder_files(&ParsedScenario::default(), &FILE_USES);
         Self {
             project,
             variables,
@@ -101,8 +101,11 @@ impl LoneStack {
         })
     }
 
-    /// Returns the unset variables whose made-up word or path is in a text.
-    pub(super) fn made_up_in<'s>(&'s self, text: &'s str) -> impl Iterator<Item = &'s String> {
+    /// Returns the unset variables whose placeholder word or path is in a text.
+    pub(super) fn placeholder_variables_in<'s>(
+        &'s self,
+        text: &'s str,
+    ) -> impl Iterator<Item = &'s String> {
         let used = self
             .placeholders
             .iter()
@@ -153,7 +156,10 @@ impl LoneStack {
             .iter()
             .filter(|it| it.line == number && !it.is_refused)
             .flat_map(StackText::unset);
-        let unset: FlatSet<String> = blamed.chain(self.made_up_in(&text)).cloned().collect();
+        let unset: FlatSet<String> = blamed
+            .chain(self.placeholder_variables_in(&text))
+            .cloned()
+            .collect();
         let unset: Vec<String> = unset.into_iter().collect();
         let (kind, message) = match &unset[..] {
             [] if line.failure != Some(Failure::NotSimulated) => {
@@ -193,7 +199,7 @@ impl LoneStack {
                 let path = absolute(directory(&files[0]), &text.expanded);
                 if text.path.first().is_some_and(|it| it == "configs")
                     && missing().any(|it| it.0 == path)
-                    && self.made_up_in(&path).next().is_none()
+                    && self.placeholder_variables_in(&path).next().is_none()
                 {
                     let error = format!(
                         "open {}: no such file or directory",

@@ -4,7 +4,7 @@
 //! drain. Fixes of different services are tried together, and only apart if that fails.
 
 use super::deploy::DeployedStack;
-use super::neighbours::Neighbourhood;
+use super::neighbours::CrossStackContext;
 use super::{FixedFile, LintOptions, Weakness, weakness};
 use crate::base::collections::{FlatMap, FlatSet};
 use crate::docker::compose;
@@ -101,7 +101,7 @@ pub(super) fn test_selected(
 }
 
 fn mistakes(stack: &DeployedStack) -> Vec<RatedFinding> {
-    let mut found = stack.findings(&mut Verdict::empty(), Neighbourhood::default());
+    let mut found = stack.findings(&mut Verdict::empty(), CrossStackContext::default());
     found.retain(|it| it.fails);
     found
 }

@@ -90,7 +90,7 @@ impl StackProject {
         test_fixes: FixTest<'_>,
     ) -> Result<LintReport, String> {
         cluster_for(&[], options.nodes).map_err(|it| format!("--nodes: {it}"))?;
-        self.add_stand_ins(&ParsedScenario::default(), &deploy::FILE_USES);
+        self.add_placeholder_files(&ParsedScenario::default(), &deploy::FILE_USES);
         self.skip_files_for_compose();
         self.stacks.order_by(|a, b| a.files.cmp(&b.files));
         let (mut stacks, mut placeholder_count) = (Vec::new(), 0);

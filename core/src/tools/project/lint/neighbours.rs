@@ -14,7 +14,7 @@ use crate::tools::rehearse::is_routed;
 
 /// What the other stacks add to the findings of one.
 #[derive(Default)]
-pub(super) struct Neighbourhood {
+pub(super) struct CrossStackContext {
     pub(super) conflicts: Vec<RatedFinding>,
     /// The routes of the stack beside the other stacks, or `None` if the stack is only judged alone.
     pub(super) routes: Option<StackRoutes>,
@@ -54,8 +54,11 @@ fn services(stack: &DeployedStack) -> impl Iterator<Item = &Service> {
 }
 
 /// Returns the neighbourhood of each stack.
-pub(super) fn of(stacks: &[DeployedStack], options: &LintOptions) -> Vec<Neighbourhood> {
-    let mut all: Vec<Neighbourhood> = stacks.iter().map(|_| Neighbourhood::default()).collect();
+pub(super) fn of(stacks: &[DeployedStack], options: &LintOptions) -> Vec<CrossStackContext> {
+    let mut all: Vec<CrossStackContext> = stacks
+        .iter()
+        .map(|_| CrossStackContext::default())
+        .collect();
     let (mut owners, mut pairs) = (FlatMap::new(), FlatSet::new());
     for (index, stack) in stacks.iter().enumerate() {
         for (service, name) in services(stack).flat_map(|it| {
@@ -64,7 +67,7 @@ pub(super) fn of(stacks: &[DeployedStack], options: &LintOptions) -> Vec<Neighbo
                 .map(move |name| (it.name(), name))
         }) {
             // Each stack may get another value for a variable.
-            if matches!(&name, ExclusiveName::Router(it) if stack.lone.made_up_in(it).next().is_some())
+            if matches!(&name, ExclusiveName::Router(it) if stack.lone.placeholder_variables_in(it).next().is_some())
             {
                 continue;
             }

@@ -2,13 +2,13 @@
 
 use super::deploy::{DeployedStack, LintSwarm, LoneStack};
 use super::ignores;
-use super::neighbours::Neighbourhood;
+use super::neighbours::CrossStackContext;
 use crate::base::collections::FlatSet;
 use crate::docker::compose::StackText;
 use crate::node::proxy::needs_manager;
 use crate::run::report::document::FileLocation;
 use crate::run::report::finding::{
-    FindingKind, FindingSubject, RatedFinding, ServiceTrouble, SubjectKind, SwarmFinding,
+    FindingKind, FindingSubject, RatedFinding, ServiceProblem, SubjectKind, SwarmFinding,
     SwarmObserver,
 };
 use crate::run::report::verdict::{AssumptionKind, Verdict};
@@ -17,7 +17,7 @@ use crate::state::context::GapKind;
 use crate::state::message::{Argument, Message, finding as message, risk};
 use crate::state::model::{Service, TaskState};
 use crate::swarm::Swarm;
-use crate::tools::project::{STAND_IN, StackReview};
+use crate::tools::project::{MISSING_FILE_PLACEHOLDER, StackReview};
 use crate::tools::rehearse::{
     Risk, RiskKind, UnservedRoute, dead_routes, is_database, is_self_contained, may_be_one_off,
     may_lack_manager, replicas, running_traefiks,
@@ -106,11 +106,12 @@ pub(super) struct StackRoutes {
 impl StackRoutes {
     pub(super) fn add(&mut self, route: &UnservedRoute<'_>, swarm: &Swarm, stack: &LoneStack) {
         // That Traefik lacks an entry point with a made-up name says nothing about the files.
-        if route
-            .why
-            .as_ref()
-            .is_some_and(|it| stack.made_up_in(&it.to_string()).next().is_some())
-        {
+        if route.why.as_ref().is_some_and(|it| {
+            stack
+                .placeholder_variables_in(&it.to_string())
+                .next()
+                .is_some()
+        }) {
             return;
         }
         match route.finding(swarm) {
@@ -133,7 +134,7 @@ impl DeployedStack {
     pub(super) fn findings(
         &self,
         verdict: &mut Verdict,
-        neighbourhood: Neighbourhood,
+        neighbourhood: CrossStackContext,
     ) -> Vec<RatedFinding> {
         let deployed = match &self.swarm {
             Ok(deployed) => deployed,
@@ -255,7 +256,7 @@ impl StackRating<'_> {
     }
 
     /// Returns the finding about missing tasks without what only holds in this run: its advice, and its number of nodes.
-    fn shortage(&self, trouble: &ServiceTrouble, service: &Service) -> SwarmFinding {
+    fn shortage(&self, trouble: &ServiceProblem, service: &Service) -> SwarmFinding {
         let mut finding = SwarmFinding {
             remedy: None,
             ..trouble.finding()
@@ -276,7 +277,7 @@ impl StackRating<'_> {
     }
 
     /// Whether the tasks that a service lacks here would be missing in a real swarm too, against the owner's wish.
-    fn is_real(&self, trouble: &ServiceTrouble, service: &Service) -> bool {
+    fn is_real(&self, trouble: &ServiceProblem, service: &Service) -> bool {
         let context = &self.swarm().kernel;
         let mut gaps = context.gaps.iter().filter(|it| it.0 != GapKind::Route);
         let has_failed = context
@@ -287,7 +288,7 @@ impl StackRating<'_> {
         let has_unknown_config = (service.spec.task.container.runtime.configs.iter()).any(|own| {
             context.store.configs().any(|it| {
                 it.annotations.name == own.source
-                    && [&b""[..], STAND_IN.as_bytes()].contains(&&*it.data)
+                    && [&b""[..], MISSING_FILE_PLACEHOLDER.as_bytes()].contains(&&*it.data)
             })
         });
         match trouble.kind {
@@ -400,7 +401,13 @@ impl StackRating<'_> {
                         .is_some_and(|it| it.split('/').any(|it| SCRATCH_FOLDERS.contains(&it)))
             }
             FindingKind::HostData => text_argument(&finding.message, "path").is_some_and(|path| {
-                seems_shared(&path) || self.stack.lone.made_up_in(&path).next().is_some()
+                seems_shared(&path)
+                    || self
+                        .stack
+                        .lone
+                        .placeholder_variables_in(&path)
+                        .next()
+                        .is_some()
             }),
             _ => false,
         }

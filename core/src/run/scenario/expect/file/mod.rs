@@ -20,7 +20,7 @@ use crate::run::scenario::lesson::{ENGLISH, Translated};
 use crate::run::scenario::predicate::{Count, Reserved, Roles, TextMatch};
 use crate::state::model::{Availability, NodeState, TaskState, UpdateState};
 
-pub(in crate::run::scenario) use write::raise;
+pub(in crate::run::scenario) use write::to_file;
 
 /// A time, a subject (`service`, `node`, `task`, `traffic`, `page`, `output_of` or `quorum`) and what should
 /// be true about it.
@@ -196,7 +196,7 @@ pub(in crate::run::scenario) struct ExpectFile {
 }
 
 /// Converts expectations, in file order.
-pub(in crate::run::scenario) fn lower(
+pub(in crate::run::scenario) fn from_file(
     files: &[ExpectFile],
     tree: Option<NodeRef<'_>>,
     names: &DefinedNames,
@@ -205,19 +205,19 @@ pub(in crate::run::scenario) fn lower(
     let trees = tree.into_iter().flat_map(NodeRef::elements);
     let pairs = files.iter().zip(trees);
     pairs
-        .filter_map(|(file, tree)| lower_one(file, Some(tree), names, checker))
+        .filter_map(|(file, tree)| entry_from_file(file, Some(tree), names, checker))
         .collect()
 }
 
 /// Converts an expectation. `None` if it has errors.
-pub(in crate::run::scenario) fn lower_one(
+pub(in crate::run::scenario) fn entry_from_file(
     file: &ExpectFile,
     tree: Option<NodeRef<'_>>,
     names: &DefinedNames,
     checker: &mut Checker<'_>,
 ) -> Option<Expectation> {
     let tree = tree?;
-    let mut reading = Reading {
+    let mut reading = ExpectationReader {
         file,
         tree,
         names,
@@ -252,7 +252,7 @@ pub(in crate::run::scenario) fn lower_one(
 }
 
 /// The state while one expectation is converted.
-struct Reading<'a, 'd> {
+struct ExpectationReader<'a, 'd> {
     file: &'a ExpectFile,
     tree: NodeRef<'a>,
     names: &'a DefinedNames,
@@ -309,7 +309,7 @@ const PREDICATES: [(&str, &[&str]); 36] = [
     ("p99", &["traffic"]),
 ];
 
-impl Reading<'_, '_> {
+impl ExpectationReader<'_, '_> {
     fn when(&mut self) -> Option<When> {
         let file = self.file;
         let given = [
@@ -437,7 +437,7 @@ impl Reading<'_, '_> {
             let (Some(count), Some(tree)) = (count, self.tree.get(key)) else {
                 continue;
             };
-            if count.is_void() {
+            if count.is_unsatisfiable() {
                 let message = "`at_least` is greater than `at_most`";
                 self.checker.error(Code::EmptyRange, tree.span(), message);
             } else if count.is_open() && !tree.has_dropped_entries() {

@@ -1,6 +1,6 @@
 //! Reads the claims that have a selector or a key of placement.
 
-use super::{PREDICATES, Reading};
+use super::{ExpectationReader, PREDICATES};
 use crate::base::diagnostic::Code;
 use crate::base::yaml::NodeRef;
 use crate::run::scenario::expect::placement::PER_NODE;
@@ -19,7 +19,7 @@ const GROUPING_KEYS: [&str; 6] = [
     "stays",
 ];
 
-impl Reading<'_, '_> {
+impl ExpectationReader<'_, '_> {
     fn has(&self, key: &str) -> bool {
         self.tree.get(key).is_some_and(|it| !it.is_null())
     }

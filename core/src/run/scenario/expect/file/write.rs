@@ -8,7 +8,7 @@ use crate::run::scenario::{
 };
 
 /// Converts an expectation back to its file form, without defaults.
-pub(in crate::run::scenario) fn raise(
+pub(in crate::run::scenario) fn to_file(
     expectation: &Expectation,
     first_manager: &str,
 ) -> ExpectFile {

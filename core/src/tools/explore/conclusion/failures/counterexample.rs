@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 
 use super::findings::Findings;
-use super::odds::WayIndex;
+use super::odds::FailureSetIndex;
 use crate::run::report::finding::RatedFinding;
 use crate::run::scenario::ParsedScenario;
 use crate::state::message::finding::violated;
@@ -23,15 +23,18 @@ const OTHER_FAILURE_COUNT: usize = 2;
 impl Findings {
     /// Returns the worst run of a set of failures, with only the failures, ties and timing that `swarmlab run` needs to
     /// show the violation.
-    fn recipe(&self, (requirement, way): WayIndex) -> Option<RunRecipe> {
-        let (origin, check) = (self.way_origins.get(&(requirement, way))?, &self.check);
+    fn recipe(&self, (requirement, way): FailureSetIndex) -> Option<RunRecipe> {
+        let (origin, check) = (
+            self.failure_set_origins.get(&(requirement, way))?,
+            &self.check,
+        );
         let way = &self.promises[requirement].ways[way];
         let mut runner = CaseRunner::new(check, CheckPlayer::default(), Some(&way.cost));
         let own = RunRecipe::of_case(&way.worst, RecipeDraw::Own);
         let recipe = match origin.start.draw {
             RecipeDraw::Directed(_) if runner.breaks(&own, requirement) => own,
             RecipeDraw::Directed(_) => {
-                (runner.first_breaking(&check.cases[origin.case], requirement)).unwrap_or(own)
+                (runner.first_violating_run(&check.cases[origin.case], requirement)).unwrap_or(own)
             }
             RecipeDraw::Own | RecipeDraw::Random => origin.start.clone(),
         };
@@ -44,7 +47,7 @@ impl Findings {
         let failures: Vec<String> = case.faults.iter().map(|it| it.mishap.to_string()).collect();
         let mut scenario = self.check.scenario(&case);
         let (expectation, title) = (monitored.expectation.clone(), monitored.requirement.title());
-        recipe.keep_in(&mut scenario, &failures, (expectation, &title));
+        recipe.write_counterexample_into(&mut scenario, &failures, (expectation, &title));
         scenario
     }
 
@@ -70,7 +73,7 @@ impl Findings {
     }
 
     /// Returns a scenario that repeats the run in which a finding was seen, whether or not it breaks a requirement.
-    pub(crate) fn kept_origin(&self, finding: &RatedFinding) -> Option<ParsedScenario> {
+    pub(crate) fn scenario_reproducing(&self, finding: &RatedFinding) -> Option<ParsedScenario> {
         let mut origins = self.origins.iter();
         let origin = origins.find(|it| it.reported.message == finding.message)?;
         let mut runner = CaseRunner::new(&self.check, CheckPlayer::default(), None);
@@ -80,7 +83,7 @@ impl Findings {
             recipe.choices = runner.choices(&recipe);
         }
         let mut scenario = self.check.scenario(&recipe.case());
-        recipe.fix_draws(&mut scenario);
+        recipe.apply_choices_to(&mut scenario);
         Some(scenario)
     }
 
@@ -92,12 +95,12 @@ impl Findings {
 
     /// Returns the index of the set of failures that the requirement's finding describes. If the finding
     /// describes no run, as for an expectation, picks the likeliest among the sets with the fewest failures.
-    pub(crate) fn reported_way(&self, requirement: usize) -> usize {
+    pub(crate) fn reported_failure_set(&self, requirement: usize) -> usize {
         let finding = &self.promises[requirement];
         let origin = self.origins.iter().find(|it| it.explains(&finding.promise));
         let described = origin.and_then(|it| {
             (0..finding.ways.len())
-                .find(|&way| self.way_origins[&(requirement, way)].case == it.run)
+                .find(|&way| self.failure_set_origins[&(requirement, way)].case == it.run)
         });
         let rank = |&way: &usize| {
             let (index, mishaps) = ((requirement, way), &finding.ways[way].mishaps);
@@ -106,7 +109,7 @@ impl Findings {
                 mishaps.len(),
                 // Rank a zone failure after a node failure, because it takes down several nodes.
                 mishaps.iter().any(|it| it.kind.target() == Target::Zone),
-                self.way_origins[&index].is_unsure,
+                self.failure_set_origins[&index].is_unsure,
                 Reverse(broken_count),
             )
         };
@@ -125,7 +128,7 @@ impl Findings {
     /// name their failure and its causes.
     pub(crate) fn note_counterexamples(&mut self) {
         for index in self.leading_requirements() {
-            let (finding, way) = (&self.promises[index], self.reported_way(index));
+            let (finding, way) = (&self.promises[index], self.reported_failure_set(index));
             if !matches!(finding.promise, Requirement::Expected { .. }) {
                 continue;
             }

@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use super::causes::{EffectGroup, FailingPart, FaultEffect, groups};
 use super::findings::Findings;
-use super::odds::WayIndex;
+use super::odds::FailureSetIndex;
 use crate::base::collections::{FlatMap, FlatSet};
 use crate::base::time::{briefly, format_duration};
 use crate::run::report::certainty::grouped;
@@ -135,7 +135,7 @@ fn take_rare(
 }
 
 /// Returns the effects that a document of this [`Extent`] may list by name. The document only counts the other effects.
-pub(crate) fn named_effects(findings: &Findings, extent: Extent) -> FlatSet<WayIndex> {
+pub(crate) fn named_effects(findings: &Findings, extent: Extent) -> FlatSet<FailureSetIndex> {
     let (mut groups, mut named) = (groups(findings), FlatSet::new());
     groups.truncate(if extent.has_details {
         extent.failure_count_max

@@ -7,7 +7,7 @@ use std::fmt;
 use serde::Serialize;
 
 use super::document::document;
-use super::odds::{WayIndex, WayOdds, WayOrigin};
+use super::odds::{FailureSetIndex, FailureSetOrigin, WayOdds};
 use super::remedy::CheckRemedy;
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::base::units::Duration;
@@ -72,7 +72,7 @@ pub struct Findings {
     #[serde(skip)]
     pub(crate) origins: Vec<FindingOrigin>,
     #[serde(skip)]
-    pub(crate) way_origins: FlatMap<WayIndex, WayOrigin>,
+    pub(crate) failure_set_origins: FlatMap<FailureSetIndex, FailureSetOrigin>,
 }
 
 /// A requirement and the faults that violate it.
@@ -181,14 +181,14 @@ fn runs_by_fault_count(check: &Check) -> Vec<usize> {
 fn by_requirement(
     check: &Check,
     verdicts: &[CaseResult],
-) -> (Vec<Finding>, FlatMap<WayIndex, WayOrigin>) {
-    let mut broken: Vec<FlatMap<Vec<&Mishap>, Broken>> = Vec::new();
+) -> (Vec<Finding>, FlatMap<FailureSetIndex, FailureSetOrigin>) {
+    let mut broken: Vec<FlatMap<Vec<&Mishap>, ViolationTally>> = Vec::new();
     broken.resize_with(check.requirements.len(), FlatMap::new);
     for (number, (case, verdict)) in check.cases.iter().zip(verdicts).enumerate() {
         for (requirement, cost) in &verdict.broken {
             let ways = broken[*requirement].entry(failures(case));
             let rarity = CaseRarity::of(check, case, verdict, &|it| it == *requirement);
-            let way = ways.or_insert_with(|| Broken {
+            let way = ways.or_insert_with(|| ViolationTally {
                 count: 0,
                 cost: cost.clone(),
                 worst: number,
@@ -213,7 +213,7 @@ fn by_requirement(
             .into_iter()
             .enumerate()
             .map(|(number, (failures, way))| {
-                let origin = WayOrigin::of(check, way.worst, &verdicts[way.worst], index);
+                let origin = FailureSetOrigin::of(check, way.worst, &verdicts[way.worst], index);
                 let cases = tried.get(&failures).into_iter().flatten();
                 let way = Way {
                     broken: way.count,
@@ -311,7 +311,7 @@ impl Findings {
             .iter()
             .flat_map(|it| &it.draws)
             .any(|it| it.has_bystander);
-        let (requirements, way_origins) = by_requirement(&check, verdicts);
+        let (requirements, failure_set_origins) = by_requirement(&check, verdicts);
         let mut verdict = check.baseline_verdict.clone();
         let violated =
             check
@@ -376,14 +376,14 @@ impl Findings {
                 _ => SearchEvidence::Broken,
             });
         let evidence: Vec<SearchEvidence> = evidence.collect();
-        coverage::certify(
+        coverage::assign_certainty(
             &mut verdict,
             certainty,
             requirements.iter().map(|it| &it.promise).zip(&evidence),
         );
         Self {
             certainties: evidence.iter().map(SearchEvidence::certainty).collect(),
-            way_origins,
+            failure_set_origins,
             odds: Vec::new(),
             remedies: Vec::new(),
             verdict,
@@ -479,7 +479,7 @@ impl Findings {
 }
 
 /// How often some failures violated a requirement, and the index of the worst case.
-struct Broken {
+struct ViolationTally {
     count: usize,
     cost: Cost,
     worst: usize,

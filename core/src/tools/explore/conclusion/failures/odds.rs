@@ -17,7 +17,7 @@ use crate::tools::explore::requirements::requirement::Requirement;
 use crate::tools::explore::scheduler::recipe::RunRecipe;
 
 /// An index into [`Findings::promises`], and an index into the `ways` of that requirement.
-pub(crate) type WayIndex = (usize, usize);
+pub(crate) type FailureSetIndex = (usize, usize);
 
 /// How often some faults violate a requirement.
 #[derive(Clone, Debug, Serialize)]
@@ -35,7 +35,7 @@ pub struct WayOdds {
 
 /// Where the worst run of a set of failures comes from.
 #[derive(Clone, Debug)]
-pub(crate) struct WayOrigin {
+pub(crate) struct FailureSetOrigin {
     /// The index of the case.
     pub(crate) case: usize,
     /// The seed, the failures and the set-up of the run. For a random run, that is its whole recipe.
@@ -46,7 +46,7 @@ pub(crate) struct WayOrigin {
     pub(crate) is_unsure: bool,
 }
 
-impl WayOrigin {
+impl FailureSetOrigin {
     pub(crate) fn of(check: &Check, case: usize, result: &CaseResult, requirement: usize) -> Self {
         let (owner, mut draw) = (&check.cases[case], CaseDraw::Directed(0));
         let (mut worst, mut is_by_chance, mut is_untried) = (owner.clone(), false, false);
@@ -95,13 +95,13 @@ impl Findings {
 
     /// Returns the worst violation of each requirement for each of the `count` most harmful failing nodes, zones or
     /// processes.
-    fn effects(&self, count: usize) -> Vec<WayIndex> {
+    fn effects(&self, count: usize) -> Vec<FailureSetIndex> {
         let worst = groups(self).into_iter().take(count);
         worst.flat_map(|it| it.effects).map(|it| it.worst).collect()
     }
 
     /// Returns how often random runs had a violation. None if that was not measured, or if all of them had it.
-    pub(crate) fn odds_of(&self, way: WayIndex) -> Option<Odds> {
+    pub(crate) fn odds_of(&self, way: FailureSetIndex) -> Option<Odds> {
         let own = self.odds.iter().find(|it| (it.promise, it.way) == way);
         own.map(|it| it.odds)
     }
@@ -111,8 +111,8 @@ impl Findings {
     fn rare_odds(
         &self,
         requirement: usize,
-        effects: &[WayIndex],
-        open: &[WayIndex],
+        effects: &[FailureSetIndex],
+        open: &[FailureSetIndex],
     ) -> Option<Vec<Odds>> {
         let own = effects
             .iter()
@@ -131,10 +131,10 @@ impl Findings {
             self.effects(usize::MAX),
             self.effects(Extent::SHORT.failure_count_max),
         );
-        open.retain(|it| self.way_origins[it].is_unsure);
+        open.retain(|it| self.failure_set_origins[it].is_unsure);
         let starts: FlatSet<_> = open
             .iter()
-            .map(|it| self.way_origins[it].start.key())
+            .map(|it| self.failure_set_origins[it].start.key())
             .collect();
         // All measured runs share half of `--runs`, in round numbers.
         let (most, allowed) = (self.check.repeat_count, self.check.search.run_count_max);
@@ -155,7 +155,7 @@ impl Findings {
                 wanted.extend(open.iter().copied().filter(|it| it.0 == index).take(count));
             }
             let shown = open.extract_if(.., |it| extent == Extent::FULL || wanted.contains(it));
-            let mut shown: Vec<WayIndex> = shown.collect();
+            let mut shown: Vec<FailureSetIndex> = shown.collect();
             if shown.is_empty() {
                 return;
             }
@@ -163,7 +163,7 @@ impl Findings {
             shown.order_by_key(|it| self.promises[it.0].ways[it.1].worst.first_at());
             let mut runner = CaseRunner::new(&self.check, CheckPlayer::default(), None);
             for (promise, way) in shown {
-                let Some(origin) = self.way_origins.get_mut(&(promise, way)) else {
+                let Some(origin) = self.failure_set_origins.get_mut(&(promise, way)) else {
                     continue;
                 };
                 let question = (&origin.start, promise);

@@ -190,7 +190,7 @@ impl RemedySearch for Findings {
             .collect()
     }
 
-    fn always_breaks(&self, index: usize) -> bool {
+    fn is_always_violated(&self, index: usize) -> bool {
         self.promises[index].ways[0].mishaps.is_empty() && self.odds_of((index, 0)).is_none()
     }
 
@@ -204,12 +204,12 @@ impl RemedySearch for Findings {
         need.has_update |=
             need.finding.cause.is_none() && services.any(|it| it.update_status.is_some());
         let Some(index) = index else {
-            return self.kept_origin(need.finding);
+            return self.scenario_reproducing(need.finding);
         };
         let failures = self.promises[index].ways.iter().flat_map(|it| &it.mishaps);
         need.lost = failures.map(|it| it.subject.as_str()).collect();
         need.has_failure |= !need.lost.is_empty();
-        self.kept(index, self.reported_way(index))
+        self.kept(index, self.reported_failure_set(index))
     }
 
     fn search_again(
@@ -218,7 +218,7 @@ impl RemedySearch for Findings {
         requirement: Option<&Requirement>,
         go_on: GoOn<'_>,
     ) -> Result<(Verdict, Option<Coverage>), TrialFailure> {
-        let check = (self.check.begin_again(scenario)).or(Err(TrialFailure::Rejected))?;
+        let check = (self.check.begin_with_fix(scenario)).or(Err(TrialFailure::Rejected))?;
         let index = (check.requirements.iter()).position(|it| Some(&it.requirement) == requirement);
         let batch = CaseBatch::of(BatchIds::default(), ValueMask::default(), check);
         let findings = play_trial(batch, index, go_on, |_, _| TrialFailure::Rejected)?;

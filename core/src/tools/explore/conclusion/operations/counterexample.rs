@@ -14,7 +14,7 @@ use crate::tools::explore::scheduler::recipe::RunRecipe;
 use crate::tools::rehearse::{PATIENCE_NS, next_second};
 
 /// Returns the expectation with which `swarmlab run` judges a requirement after some operations.
-fn kept_expectation(
+fn counterexample_expectation(
     monitored: &MonitoredRequirement,
     operations: &[&Operation],
 ) -> Option<Expectation> {
@@ -66,7 +66,7 @@ impl SearchSpace {
         let path = &recipe.operations;
         let operations: Vec<&Operation> = path.iter().map(|&it| &self.operations[it]).collect();
         let branch = &branches[path.len()];
-        let monitored = &*self.as_asked(&self.requirements[requirement], branch);
+        let monitored = &*self.adjusted_requirement(&self.requirements[requirement], branch);
         let firsts = branches
             .iter()
             .filter_map(|it| branch.steps.get(it.steps.len()));
@@ -109,8 +109,8 @@ impl SearchSpace {
                 it.message().masked(&self.scenario.mask).to_string()
             });
         let mut scenario = self.scenario.edited(|it| it.until = Some(until));
-        let expectation = kept_expectation(monitored, &operations);
-        recipe.keep_in(&mut scenario, &title, (expectation, &broken));
+        let expectation = counterexample_expectation(monitored, &operations);
+        recipe.write_counterexample_into(&mut scenario, &title, (expectation, &broken));
         let is_refused = |at| branch.run.failed_lines().iter().any(|it| it.at_ns == at);
         scenario.steps.extend(branch.steps.iter().map(|step| Step {
             fails: is_refused(step.at),

@@ -174,7 +174,7 @@ impl SequenceBatch {
         } else {
             results
         };
-        let count = self.space.deciding_count(results.iter());
+        let count = self.space.early_stop_count(results.iter());
         &results[..count.map_or(results.len(), |it| it.max(self.tree.results.len()))]
     }
 
@@ -247,11 +247,11 @@ impl SequenceBatch {
     }
 
     /// Sets the certainty of each requirement, and the overall certainty of the verdict.
-    fn certify(&self, findings: &mut SequenceFindings, results: &[SequenceResult]) {
+    fn assign_certainty(&self, findings: &mut SequenceFindings, results: &[SequenceResult]) {
         let (coverage, seeds) = (
             findings.coverage,
             self.space
-                .likeness
+                .symmetry
                 .is_none()
                 .then_some(findings.seeds.len()),
         );
@@ -276,7 +276,7 @@ impl SequenceBatch {
             all.push(evidence);
         }
         let requirements = findings.requirements.iter().map(|it| &it.requirement);
-        coverage::certify(
+        coverage::assign_certainty(
             &mut findings.verdict,
             Certainty::new(is_whole, [coverage.runs, random_count], seeds),
             requirements.zip(&all),
@@ -290,7 +290,7 @@ impl SequenceBatch {
         extent: Extent,
     ) -> SequenceFindings {
         let (space, tree, results) = (&self.space, &self.tree, self.counted(results));
-        let deciding_count = space.deciding_count(results.iter());
+        let early_stop_count = space.early_stop_count(results.iter());
         let (coverage, origins) = (tree.coverage(space, results), self.worst_findings(results));
         let mut finder = CounterexampleFinder::new(self.runner(results));
         let mut requirements = Vec::new();
@@ -344,13 +344,13 @@ impl SequenceBatch {
             seeds: tree.starts().map(|run| run.seed).collect(),
             coverage,
             is_interrupted: tree.is_interrupted
-                || deciding_count.is_none() && results.len() < tree.runs.len(),
+                || early_stop_count.is_none() && results.len() < tree.runs.len(),
             requirements,
             verdict: space.baseline_verdict.clone(),
             origins,
         };
         self.judge(&mut findings, results);
-        self.certify(&mut findings, results);
+        self.assign_certainty(&mut findings, results);
         if results.iter().any(|it| it.has_bystander) {
             findings
                 .verdict

@@ -30,15 +30,15 @@ impl<'s> CounterexampleFinder<'s> {
         runs: &[&TreeRun],
         requirement: usize,
     ) -> Counterexample {
-        let recipe = self.first_breaking(runs[0], requirement);
+        let recipe = self.first_violating_run(runs[0], requirement);
         let first = self.reduced(recipe, requirement);
         let Some(odds) = first.odds.filter(|it| 2 * it.broken < it.runs) else {
             return first;
         };
         // Each alternative gets a part of the usual repetitions, so that all together cost as much as one counterexample.
-        let run_count = odds.runs.div_ceil(self.rival_count());
+        let run_count = odds.runs.div_ceil(self.alternative_count());
         let (mut best, mut best_count) = (None, odds.broken * run_count / odds.runs);
-        for recipe in self.rivals(runs, &first, requirement) {
+        for recipe in self.alternatives(runs, &first, requirement) {
             let recipe = recipe.written(&mut self.runner, requirement);
             let odds = self.odds(&recipe, requirement, run_count);
             let count = odds.map_or(run_count, |it| it.broken);
@@ -60,14 +60,14 @@ impl<'s> CounterexampleFinder<'s> {
         let space = self.runner.space;
         space.outline(&match space.search.fault_count_max {
             0 => plain(run),
-            _ => self.first_breaking(run, requirement),
+            _ => self.first_violating_run(run, requirement),
         })
     }
 
     /// Returns the recipe of the first draw of `run` that breaks the requirement.
-    fn first_breaking(&mut self, run: &TreeRun, requirement: usize) -> RunRecipe {
+    fn first_violating_run(&mut self, run: &TreeRun, requirement: usize) -> RunRecipe {
         let (space, mut recipe) = (self.runner.space, plain(run));
-        if space.has_draws() {
+        if space.has_several_outcomes() {
             space.each_draw(&mut self.runner.player, (run, &mut None), &mut |branch| {
                 recipe = run.recipe(branch);
                 !space.broken(branch).contains(&requirement)
@@ -76,19 +76,19 @@ impl<'s> CounterexampleFinder<'s> {
         recipe
     }
 
-    fn rival_count(&self) -> usize {
+    fn alternative_count(&self) -> usize {
         self.runner.repeat_count().isqrt().max(1)
     }
 
     /// Returns alternatives to the `known` counterexample. Each breaks the requirement with other operations or kinds
     /// of failures, and is no longer than `known`.
-    fn rivals(
+    fn alternatives(
         &mut self,
         runs: &[&TreeRun],
         known: &Counterexample,
         requirement: usize,
     ) -> Vec<RunRecipe> {
-        let (space, count_max) = (self.runner.space, self.rival_count());
+        let (space, count_max) = (self.runner.space, self.alternative_count());
         let failures = known.steps.iter().flat_map(|it| &it.faults);
         let failures: Vec<_> = failures.map(|it| it.mishap.kind).collect();
         let mut seen = FlatSet::from_iter([(runs[0].operations(), failures.clone())]);

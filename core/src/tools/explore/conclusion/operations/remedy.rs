@@ -198,7 +198,7 @@ impl RemedySearch for SearchedSequences<'_> {
             .collect()
     }
 
-    fn always_breaks(&self, index: usize) -> bool {
+    fn is_always_violated(&self, index: usize) -> bool {
         self.counterexample(index).is_some_and(|it| {
             it.steps.len() == 1 && it.steps[0].faults.is_empty() && it.odds.is_none()
         })

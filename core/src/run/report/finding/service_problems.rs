@@ -14,7 +14,7 @@ use crate::swarm::{Quorum, ServiceStatus, Swarm};
 
 /// One thing that is wrong with a service.
 #[derive(Clone, Debug)]
-pub(crate) struct ServiceTrouble {
+pub(crate) struct ServiceProblem {
     pub(crate) kind: FindingKind,
     pub(crate) service: String,
     /// The number of tasks that run or have completed, not counting those in a restart loop.
@@ -28,7 +28,7 @@ pub(crate) struct ServiceTrouble {
     pub(crate) awaits_health: bool,
 }
 
-impl ServiceTrouble {
+impl ServiceProblem {
     /// Describes a trouble by the reasons in `first`, followed by those of the stalls whose kinds are in `causes`. The
     /// caller fills in the numbers of tasks.
     fn of_stalls(
@@ -75,18 +75,22 @@ impl ServiceTrouble {
 impl SwarmObserver<'_> {
     /// Returns what is wrong with a service: missing tasks, a failed or stuck update, and, if no tasks are missing,
     /// surprising Swarm behaviour such as counting the tasks of a lost node.
-    pub(crate) fn troubles(&self, service: &Service) -> Vec<ServiceTrouble> {
+    pub(crate) fn troubles(&self, service: &Service) -> Vec<ServiceProblem> {
         let swarm = self.simulation.swarm();
         if is_untouched(swarm, service)
             && !swarm.kernel.incidents.has_rollback(service.id, self.since)
         {
-            debug_assert!(self.find_troubles(service).is_empty(), "{}", service.name());
+            debug_assert!(
+                self.find_service_problems(service).is_empty(),
+                "{}",
+                service.name()
+            );
             return Vec::new();
         }
-        self.find_troubles(service)
+        self.find_service_problems(service)
     }
 
-    fn find_troubles(&self, service: &Service) -> Vec<ServiceTrouble> {
+    fn find_service_problems(&self, service: &Service) -> Vec<ServiceProblem> {
         let swarm = self.simulation.swarm();
         if swarm.runs_now_and_then(service) {
             return Vec::new();
@@ -95,10 +99,10 @@ impl SwarmObserver<'_> {
         let stalls = stalls::of_service(swarm, service);
         let loops = problems::loops_of(self.simulation, service);
         let has = |kind| stalls.iter().any(|it| it.kind == kind);
-        let trouble = |kind, causes: &[StallKind], first: Vec<Message>| ServiceTrouble {
+        let trouble = |kind, causes: &[StallKind], first: Vec<Message>| ServiceProblem {
             running: status.started(),
             wanted: status.wanted,
-            ..ServiceTrouble::of_stalls(kind, service, &stalls, causes, first)
+            ..ServiceProblem::of_stalls(kind, service, &stalls, causes, first)
         };
         let error = || self.last_error(service).into_iter();
         let mut found = Vec::new();
@@ -138,12 +142,12 @@ impl SwarmObserver<'_> {
                 one.why = Some(finding::awaits_health(Duration(wait_ns)));
                 (one.remedy, one.awaits_health) = (Some(finding::add_start_period()), true);
             }
-            found.push(ServiceTrouble { is_unplaced, ..one });
+            found.push(ServiceProblem { is_unplaced, ..one });
         }
 
         found.extend(
-            self.update_trouble(service, &stalls)
-                .map(|it| ServiceTrouble {
+            self.update_problem(service, &stalls)
+                .map(|it| ServiceProblem {
                     running: status.started(),
                     wanted: status.wanted,
                     ..it
@@ -159,7 +163,7 @@ impl SwarmObserver<'_> {
 
     /// Returns the failed update of a service whose tasks run only now and then. [`Self::troubles`] reports nothing about
     /// such a service, but the command that deploys it fails.
-    pub(crate) fn failed_one_off_update(&self, service: &Service) -> Option<ServiceTrouble> {
+    pub(crate) fn failed_one_off_update(&self, service: &Service) -> Option<ServiceProblem> {
         use UpdateState::{Completed, Updating};
         let swarm = self.simulation.swarm();
         let state = service.update_status.as_ref()?.state;
@@ -168,20 +172,20 @@ impl SwarmObserver<'_> {
         }
         // Its tasks are meant to end, so none is missing.
         let wanted = ServiceStatus::of(swarm, service).wanted;
-        Some(ServiceTrouble {
+        Some(ServiceProblem {
             running: wanted,
             wanted,
             remedy: Some(message::ignore_early_end()),
-            ..self.update_trouble(service, &stalls::of_service(swarm, service))?
+            ..self.update_problem(service, &stalls::of_service(swarm, service))?
         })
     }
 
     /// Returns the update of a service that is stuck, paused or rolled back, without the numbers of tasks.
-    fn update_trouble(&self, service: &Service, stalls: &[Stall]) -> Option<ServiceTrouble> {
+    fn update_problem(&self, service: &Service, stalls: &[Stall]) -> Option<ServiceProblem> {
         let swarm = self.simulation.swarm();
         let has = |kind| stalls.iter().any(|it| it.kind == kind);
         let trouble = |kind, causes: &[StallKind], first| {
-            ServiceTrouble::of_stalls(kind, service, stalls, causes, first)
+            ServiceProblem::of_stalls(kind, service, stalls, causes, first)
         };
         let error = || self.last_error(service).into_iter();
         let state = service.update_status.as_ref().map(|it| it.state);
@@ -198,7 +202,7 @@ impl SwarmObserver<'_> {
             let reasons = error().chain([message::deployment_rolled_back()]);
             let list = CommandLine::with("docker service ps --no-trunc", service.name());
             let remedy = stalls::possible_remedy(swarm, message::see_failed_tasks(list));
-            Some(ServiceTrouble {
+            Some(ServiceProblem {
                 remedy: Some(remedy),
                 ..trouble(FindingKind::RolledBack, &[], reasons.collect())
             })

@@ -1,10 +1,10 @@
 //! What the future of a stage at rest depends on.
 
 use super::Stage;
-use crate::state::facts::{HasFuture, StateFacts};
+use crate::state::facts::{HasStateFacts, StateFacts};
 
-impl HasFuture for Stage {
-    fn tell(&self, facts: &mut StateFacts<'_>) {
+impl HasStateFacts for Stage {
+    fn add_facts(&self, facts: &mut StateFacts<'_>) {
         let Self {
             swarm,
             expectations,
@@ -38,10 +38,10 @@ impl HasFuture for Stage {
             // It never changes.
             serving_rule: _,
         } = self;
-        facts.require(!expectations.has_lapse() && scripts.is_empty());
+        facts.require(!expectations.has_tolerated_violation() && scripts.is_empty());
         facts.require(pending_lines.is_empty() && lost_lines.is_empty());
         facts.require(abandoned.is_empty() && unattended.is_empty());
-        homes.tell(facts);
-        swarm.tell(facts);
+        homes.add_facts(facts);
+        swarm.add_facts(facts);
     }
 }

@@ -1,5 +1,5 @@
 //! Finds the nodes and task slots that are interchangeable in a scenario, so that a search only has to try one of them.
-//! The result is a [`Likeness`].
+//! The result is a [`Symmetry`].
 //!
 //! When in doubt, nodes count as different: a name that occurs anywhere sets a node apart, and so does a command that
 //! may compute a name.
@@ -13,7 +13,7 @@ use crate::docker::cli::Invocation;
 use crate::run::scenario::{Action, Claim, NodeSetup, ParsedScenario, PlacementClaim};
 use crate::run::simulation::RunOptions;
 use crate::shell::{Call, Line, UNKNOWN};
-use crate::state::chance::Likeness;
+use crate::state::chance::Symmetry;
 use crate::state::context::Ties;
 use crate::state::facts::{digest, digest_all};
 use crate::state::model::{Availability, Node, NodeRole};
@@ -21,27 +21,31 @@ use crate::swarm::Swarm;
 use crate::tools::rehearse::live_nodes;
 
 /// Whether the search enumerates ties and timings. Otherwise its seeds decide them.
-pub(crate) fn explores(scenario: &ParsedScenario, options: &RunOptions, seed_count: u64) -> bool {
+pub(crate) fn enumerates_choices(
+    scenario: &ParsedScenario,
+    options: &RunOptions,
+    seed_count: u64,
+) -> bool {
     let is_fixed = scenario.fixes_ties || scenario.ties == Ties::Seeded || options.ties.is_some();
     !is_fixed && seed_count <= 1
 }
 
 /// Whether an expectation depends on randomness that a search cannot enumerate: when requests are sent, and how fast
 /// gossip spreads.
-pub(crate) fn has_unlisted_chance(scenario: &ParsedScenario) -> bool {
+pub(crate) fn has_unenumerable_randomness(scenario: &ParsedScenario) -> bool {
     scenario
         .expectations
         .iter()
-        .any(|it| sees_unlisted_chance(&it.claim))
+        .any(|it| depends_on_unenumerable_randomness(&it.claim))
 }
 
 /// Whether an expectation's [`Claim`] depends on the timing of requests or gossip, which a search cannot enumerate.
-pub(crate) fn sees_unlisted_chance(claim: &Claim) -> bool {
+pub(crate) fn depends_on_unenumerable_randomness(claim: &Claim) -> bool {
     matches!(claim.strict(), Claim::Traffic(_) | Claim::Page(_))
 }
 
 /// What the commands of a scenario can tell apart.
-struct CommandReach {
+struct CommandReferences {
     /// The commands as they are written, and their words as the shell expands them.
     texts: Vec<String>,
     /// Whether a word or an input is only known in a run, so that it may name any node.
@@ -50,7 +54,7 @@ struct CommandReach {
     may_scale: bool,
 }
 
-impl CommandReach {
+impl CommandReferences {
     fn of(scenario: &ParsedScenario) -> Self {
         let lines = scenario.steps.iter().filter_map(|it| match &it.action {
             Action::Run { line, .. } => Some(line.as_str()),
@@ -113,8 +117,11 @@ pub(crate) fn of(
     scaled: FlatSet<String>,
     lasting_ns: u64,
     unrelated: &Unrelated,
-) -> Arc<Likeness> {
-    let (commands, files) = (CommandReach::of(scenario), interpolated_files(scenario));
+) -> Arc<Symmetry> {
+    let (commands, files) = (
+        CommandReferences::of(scenario),
+        interpolated_files(scenario),
+    );
     let mut sees_all = commands.is_open
         || (files.iter().flat_map(|it| it.lines()))
             .any(|it| it.contains("node.hostname") && it.contains('$'))
@@ -184,7 +191,7 @@ pub(crate) fn of(
     let managers: Vec<(&NodeSetup, usize)> = managers.map(|(it, kind)| (it, kind.1)).collect();
     // Skip the first manager: it is the leader and receives the commands, so it differs anyway.
     let followers = managers.get(1..).unwrap_or_default();
-    Arc::new(Likeness {
+    Arc::new(Symmetry {
         managers_differ: !followers.is_empty()
             && managers
                 .iter()
@@ -239,7 +246,7 @@ fn kinds(scenario: &ParsedScenario, is_named: &dyn Fn(&NodeSetup) -> bool) -> Ve
 
 /// Maps the node `name` in `from` to an equivalent node in `to` that runs tasks of the same services. The two runs may
 /// have placed these tasks differently. Returns `name` if there is no such node.
-pub(crate) fn counterpart(likeness: &Likeness, name: &str, from: &Swarm, to: &Swarm) -> String {
+pub(crate) fn counterpart(symmetry: &Symmetry, name: &str, from: &Swarm, to: &Swarm) -> String {
     let part = |swarm: &Swarm, node: &Node| {
         let tasks = swarm
             .kernel
@@ -247,7 +254,7 @@ pub(crate) fn counterpart(likeness: &Likeness, name: &str, from: &Swarm, to: &Sw
             .tasks_of_node(node.id)
             .filter(|it| it.is_wanted());
         let kind = (
-            likeness.kinds.get(node.hostname()),
+            symmetry.kinds.get(node.hostname()),
             &node.spec.annotations.labels,
             node.role as u8,
         );

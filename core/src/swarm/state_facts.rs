@@ -3,7 +3,7 @@
 use super::{Leader, Swarm};
 use crate::base::collections::FlatSet;
 use crate::base::ids::NodeId;
-use crate::state::facts::{HasFuture, StateFacts};
+use crate::state::facts::{HasStateFacts, StateFacts};
 use crate::state::model::TaskState;
 use crate::state::raft::ProcessState;
 
@@ -46,17 +46,17 @@ impl Swarm {
         if let Some(explorer) = self.kernel.chance.explorer() {
             explorer
                 .pace
-                .set_lost(lost, self.kernel.now, explorer.likeness.lasting_ns);
+                .set_lost(lost, self.kernel.now, explorer.symmetry.lasting_ns);
             explorer.pace.starting = self.kernel.absences.starting(self.kernel.now).collect();
             explorer.pace.has_waiting_task = has_waiting_task;
             explorer.pace.counts_replacements =
-                has_restart_limit || explorer.likeness.has_time_limit;
+                has_restart_limit || explorer.symmetry.has_time_limit;
         }
     }
 }
 
-impl HasFuture for Swarm {
-    fn tell(&self, facts: &mut StateFacts<'_>) {
+impl HasStateFacts for Swarm {
+    fn add_facts(&self, facts: &mut StateFacts<'_>) {
         let Self {
             kernel,
             leader,
@@ -109,14 +109,14 @@ impl HasFuture for Swarm {
                 (&container.host, container.container.runs_at(kernel.now)),
             );
         }
-        kernel.tell(facts);
-        leader.tell(facts);
-        sessions.tell(&kernel.raft, facts);
+        kernel.add_facts(facts);
+        leader.add_facts(facts);
+        sessions.add_facts(&kernel.raft, facts);
     }
 }
 
-impl HasFuture for Leader {
-    fn tell(&self, facts: &mut StateFacts<'_>) {
+impl HasStateFacts for Leader {
+    fn add_facts(&self, facts: &mut StateFacts<'_>) {
         let Self {
             // It does not matter which addresses tasks have. One that has none is not pending yet.
             allocator: _,
@@ -131,9 +131,9 @@ impl HasFuture for Leader {
             // At rest it is not busy, and the store has its volumes.
             volumes: _,
         } = self;
-        scheduler.tell(facts);
-        replicated.tell(facts);
-        jobs.tell(facts);
-        global.tell(facts);
+        scheduler.add_facts(facts);
+        replicated.add_facts(facts);
+        jobs.add_facts(facts);
+        global.add_facts(facts);
     }
 }

@@ -56,7 +56,7 @@ impl SetbackPeriod<'_> {
 }
 
 #[derive(Default)]
-pub(crate) struct NodePast<'s> {
+pub(crate) struct NodeCauseIndex<'s> {
     pub(crate) setbacks: Vec<SetbackPeriod<'s>>,
     /// When the managers marked the node as down (true) or as ready (false).
     marks: Vec<(SimTime, bool)>,
@@ -79,7 +79,7 @@ pub(crate) struct LeaderGap<'s> {
     pub(crate) quorum_losses: Vec<(SimTime, &'s [NodeId])>,
 }
 
-pub(crate) struct TaskPast<'s> {
+pub(crate) struct TaskLifecycle<'s> {
     /// The task as it was created.
     pub(crate) task: &'s Task,
     pub(crate) created_at: SimTime,
@@ -87,7 +87,7 @@ pub(crate) struct TaskPast<'s> {
     pub(crate) events: Vec<(SimTime, &'s TaskEvent)>,
 }
 
-impl<'s> TaskPast<'s> {
+impl<'s> TaskLifecycle<'s> {
     /// Returns the time of the first event for which `pick` returns a value, and that value.
     pub(crate) fn find<T>(
         &self,
@@ -139,7 +139,7 @@ impl<'s> TaskPast<'s> {
     }
 
     /// Returns when the managers first saw the task end or decided to shut it down.
-    pub(crate) fn given_up_at(&self) -> Option<SimTime> {
+    pub(crate) fn terminated_at(&self) -> Option<SimTime> {
         self.time_of(|it| matches!(it, TaskEvent::Unwanted(_) | TaskEvent::Ended(..)))
     }
 
@@ -181,22 +181,22 @@ impl<'s> TaskPast<'s> {
 }
 
 #[derive(Default)]
-pub(crate) struct ServicePast<'s> {
+pub(crate) struct ServiceCauseIndex<'s> {
     pub(crate) specs: Vec<PastSpecChange<'s>>,
     /// The tasks of each slot, oldest first.
-    pub(crate) slots: BTreeMap<SlotKey, Vec<TaskPast<'s>>>,
+    pub(crate) slots: BTreeMap<SlotKey, Vec<TaskLifecycle<'s>>>,
 }
 
 /// The cause log of a swarm, indexed by node and by service.
-pub(crate) struct SwarmPast<'s> {
+pub(crate) struct SwarmCauseIndex<'s> {
     pub(crate) swarm: &'s Swarm,
-    pub(crate) nodes: FlatMap<NodeId, NodePast<'s>>,
-    pub(crate) services: FlatMap<ServiceId, ServicePast<'s>>,
+    pub(crate) nodes: FlatMap<NodeId, NodeCauseIndex<'s>>,
+    pub(crate) services: FlatMap<ServiceId, ServiceCauseIndex<'s>>,
     pub(crate) leader_gaps: Vec<LeaderGap<'s>>,
     pub(crate) names: FlatMap<ServiceId, std::sync::Arc<str>>,
 }
 
-impl<'s> SwarmPast<'s> {
+impl<'s> SwarmCauseIndex<'s> {
     pub(crate) fn of(swarm: &'s Swarm) -> Self {
         let mut past = Self {
             swarm,
@@ -210,13 +210,13 @@ impl<'s> SwarmPast<'s> {
                 .map(|(id, it)| (id, it.name.clone()))
                 .collect(),
         };
-        let (mut tasks, mut leader) = (FlatMap::<TaskId, TaskPast<'s>>::new(), None);
+        let (mut tasks, mut leader) = (FlatMap::<TaskId, TaskLifecycle<'s>>::new(), None);
         for &(at, ref entry) in swarm.causes.entries() {
             match *entry {
                 CauseEntry::TaskCreated(ref task) => {
                     tasks.insert(
                         task.id,
-                        TaskPast {
+                        TaskLifecycle {
                             task,
                             created_at: at,
                             node: task.node_id,
@@ -322,7 +322,10 @@ impl<'s> SwarmPast<'s> {
     }
 
     /// Returns the tasks that have run in each slot of a service, and of earlier services with its name.
-    pub(crate) fn runs_by_slot(&self, service: ServiceId) -> FlatMap<SlotKey, Vec<&TaskPast<'s>>> {
+    pub(crate) fn runs_by_slot(
+        &self,
+        service: ServiceId,
+    ) -> FlatMap<SlotKey, Vec<&TaskLifecycle<'s>>> {
         let (name, mut slots) = (
             self.service_name(Some(service)),
             FlatMap::<_, Vec<_>>::new(),
@@ -384,7 +387,7 @@ impl<'s> SwarmPast<'s> {
     }
 
     /// Returns `web.1`, or `web.worker1` for a global service, even if the service or the node was removed.
-    pub(crate) fn task_name(&self, life: &TaskPast<'_>) -> String {
+    pub(crate) fn task_name(&self, life: &TaskLifecycle<'_>) -> String {
         let service = self.service_name(life.task.service_id);
         match life.task.slot_key() {
             SlotKey::Slot(slot) => format!("{service}.{slot}"),
@@ -393,7 +396,7 @@ impl<'s> SwarmPast<'s> {
     }
 }
 
-impl NodePast<'_> {
+impl NodeCauseIndex<'_> {
     fn repair(&mut self, at: SimTime, is_ended: &dyn Fn(&SetbackPeriod<'_>) -> bool) {
         for setback in self.setbacks.iter_mut().filter(|it| is_ended(it)) {
             setback.time.end = setback.time.end.min(at);

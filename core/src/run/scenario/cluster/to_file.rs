@@ -10,7 +10,7 @@ use crate::run::scenario::NodeSetup;
 use crate::state::model::{Availability, GenericResource, NodeRole};
 
 /// Converts machines to the cluster section.
-pub(in crate::run::scenario) fn raise(
+pub(in crate::run::scenario) fn to_file(
     nodes: &[NodeSetup],
     engine_versions: &BTreeMap<String, String>,
     task_history_limit: Option<i64>,
@@ -23,7 +23,7 @@ pub(in crate::run::scenario) fn raise(
     let mut is_plain = true;
     let mut roles = Vec::new();
     for (index, node) in nodes.iter().enumerate() {
-        let one = raise_node(node, index, engine_versions.get(&node.name));
+        let one = node_to_file(node, index, engine_versions.get(&node.name));
         let stem = node.name.trim_end_matches(|c: char| c.is_ascii_digit());
         let counter = counters.entry(stem.to_owned()).or_default();
         let continues = !stem.is_empty() && node.name == format!("{stem}{}", *counter + 1);
@@ -99,7 +99,7 @@ fn name_single_nodes(nodes: &mut [NodeFile]) {
     }
 }
 
-fn raise_node(node: &NodeSetup, index: usize, engine_version: Option<&String>) -> NodeFile {
+fn node_to_file(node: &NodeSetup, index: usize, engine_version: Option<&String>) -> NodeFile {
     let mut generic: BTreeMap<String, GenericFile> = BTreeMap::new();
     for resource in &node.generic {
         match resource {

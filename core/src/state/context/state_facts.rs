@@ -2,11 +2,11 @@
 
 use super::{Context, Streams};
 use crate::state::engine::Behaviour;
-use crate::state::facts::{HasFuture, StateFacts};
+use crate::state::facts::{HasStateFacts, StateFacts};
 use crate::state::model::{Node, NodeSpec, Service, ServiceMode, Task, TaskState};
 
-impl HasFuture for Context {
-    fn tell(&self, facts: &mut StateFacts<'_>) {
+impl HasStateFacts for Context {
+    fn add_facts(&self, facts: &mut StateFacts<'_>) {
         let Self {
             // Times are told as ages.
             now: _,
@@ -75,7 +75,7 @@ impl HasFuture for Context {
             }
         }
         for node in store.nodes() {
-            node.tell(facts);
+            node.add_facts(facts);
             facts.of_node(node.id, "expired", expired.contains_key(&node.id));
             let own = volumes.get(node.hostname()).into_iter().flatten();
             // Each task gets a new anonymous volume, which nothing uses again.
@@ -83,23 +83,23 @@ impl HasFuture for Context {
                 facts.of_node(node.id, "volume", name);
             }
         }
-        store.services().for_each(|it| it.tell(facts));
+        store.services().for_each(|it| it.add_facts(facts));
         let tasks = store
             .tasks()
             .filter(|it| it.status.state <= TaskState::Running || it.is_wanted());
         for (age, task) in tasks.enumerate() {
-            task.tell(facts);
+            task.add_facts(facts);
             if facts.is_one_draw {
                 facts.of_task(task, "age", age);
             }
         }
-        chance.tell(facts);
-        raft.tell(facts);
+        chance.add_facts(facts);
+        raft.add_facts(facts);
     }
 }
 
-impl HasFuture for Node {
-    fn tell(&self, facts: &mut StateFacts<'_>) {
+impl HasStateFacts for Node {
+    fn add_facts(&self, facts: &mut StateFacts<'_>) {
         let Self {
             id,
             spec:
@@ -130,8 +130,8 @@ impl HasFuture for Node {
     }
 }
 
-impl HasFuture for Service {
-    fn tell(&self, facts: &mut StateFacts<'_>) {
+impl HasStateFacts for Service {
+    fn add_facts(&self, facts: &mut StateFacts<'_>) {
         let Self {
             id,
             // Operations change only the number of replicas for good.
@@ -163,8 +163,8 @@ impl HasFuture for Service {
     }
 }
 
-impl HasFuture for Task {
-    fn tell(&self, facts: &mut StateFacts<'_>) {
+impl HasStateFacts for Task {
+    fn add_facts(&self, facts: &mut StateFacts<'_>) {
         let Self {
             // `of_task` takes these.
             service_id,

@@ -1,10 +1,10 @@
 //! What the future of a Raft group at rest depends on.
 
 use super::{Group, ProcessState, Seat};
-use crate::state::facts::{HasFuture, StateFacts};
+use crate::state::facts::{HasStateFacts, StateFacts};
 
-impl HasFuture for Group {
-    fn tell(&self, facts: &mut StateFacts<'_>) {
+impl HasStateFacts for Group {
+    fn add_facts(&self, facts: &mut StateFacts<'_>) {
         let Self {
             seats,
             broken,
