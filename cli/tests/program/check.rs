@@ -155,6 +155,32 @@ expect: [{always: {from: 1m}, service: web, serving: {at_least: 1}}]
 }
 
 #[test]
+fn a_sample_keeps_to_the_default_limit_with_its_random_runs() {
+    let too_large = "\
+cluster: {managers: 3, workers: 12}
+steps: [{run: docker service create -d --name web --replicas 7 nginx}]
+expect: [{always: {from: 1m}, service: web, serving: {at_least: 1}}]
+";
+    let all_broken = include_str!("../../../core/tests/data/detection/zone-uses-up-restarts.yaml");
+    for (scenario, expected_code) in [(too_large, 0), (all_broken, 1)] {
+        let line = [
+            "check",
+            "--only-expected",
+            "--no-remedies",
+            "--format=json",
+            "-",
+        ];
+        let (stdout, _, code) = run(&line, scenario);
+        let findings: serde_json::Value = serde_json::from_str(&stdout).expect("JSON");
+        let certainty = &findings["verdict"]["certainty"];
+        let [directed, random] =
+            ["runs", "random_runs"].map(|it| certainty[it].as_u64().expect("a count"));
+        assert!(random > 0 && directed + random <= 1000, "{certainty}");
+        assert_eq!(code, Some(expected_code));
+    }
+}
+
+#[test]
 fn random_runs_come_on_top_and_are_the_same_in_shards() {
     let scenario = include_str!("../../../core/tests/data/detection/cold-node-is-back-first.yaml");
     let project = super::projects::Project::of(&[("c.yaml", scenario)]);

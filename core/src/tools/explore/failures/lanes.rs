@@ -154,6 +154,10 @@ impl Check {
         };
         let (scheduler, states) = (&mut draws.scheduler, &mut draws.states);
         let mut source = CaseSource { lanes, is_sample };
+        let is_broken = |index| {
+            let mut played = draws.lanes.iter().filter_map(|it| it.1.as_ref());
+            played.any(|it| it.breaks(index))
+        };
         loop {
             source.is_sample |= !states.may_be_exhaustive();
             scheduler.advance(&mut source);
@@ -163,6 +167,8 @@ impl Check {
                 && !self.has_untried_moments()
                 && scheduler.turns().is_none()
                 && (0..draws.lanes.len()).all(|it| scheduler.granted_count(it) > 0)
+                // Further runs could not change the verdict on any requirement.
+                && !(0..self.requirements.len()).all(is_broken)
             {
                 scheduler.extend(count_max, &mut source);
             }
