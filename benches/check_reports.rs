@@ -12,8 +12,8 @@ pub(crate) const AS_CHECK: &str = "--as-check";
 
 /// The name of each row, the groups of its imported cluster, and its options.
 pub(crate) const ALL: &[(&str, usize, &str)] = &[
-    ("check report: 15 nodes", 1, "--runs 200"),
-    ("check report: 123 nodes", 10, "--runs 200"),
+    ("check report: 15 nodes", 1, ""),
+    ("check report: 123 nodes", 10, ""),
     ("check report: depth 2, 15 nodes", 1, "--depth 2"),
     ("check report: depth 1, 123 nodes", 10, "--depth 1"),
 ];

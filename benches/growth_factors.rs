@@ -3,7 +3,7 @@
 //! For each kind of input, ten runs of a small scenario alternate with one run of ten times its size, and
 //! the median ratio of their CPU times is printed. Both take about as long, so other load affects them
 //! alike. A ratio well above 10 indicates superlinear code.
-//! The rows of `check` compare one run of a search instead, which should cost only what it changes.
+//! The rows of `check` compare the whole command with its runs alone instead.
 //! Names after `--` select kinds; `--write` prints the larger scenarios instead, for a profiler.
 
 mod check_reports;
@@ -16,12 +16,8 @@ use std::time::Duration;
 use cpu_time::ThreadTime;
 // This also links the allocator of the program.
 use swarmlab_benches::imported_cluster;
-use swarmlab_core::explore::batch::{Batch as _, BatchInput};
-use swarmlab_core::explore::check::{Check, CheckPlayer, Search};
-use swarmlab_core::explore::sequences::{SequenceBatch, SequencePlayer, SequenceSearch};
 use swarmlab_core::maintenance::{MaintenanceOptions, Order, Rehearsal};
 use swarmlab_core::plan::{Deployment, PlanOptions, SettledCluster};
-use swarmlab_core::report::outcome::Outcome;
 use swarmlab_core::scenario::ParsedScenario;
 use swarmlab_core::simulation::{Options, RunOptions, Simulation};
 use swarmlab_core::sizing::{self, Lose, ResizableCluster};
@@ -30,9 +26,6 @@ use swarmlab_core::sizing::{self, Lose, ResizableCluster};
 const FACTOR: u32 = 10;
 /// How many ratios are measured.
 const PAIR_COUNT: usize = 11;
-
-/// How many runs of a search are timed together.
-const SAMPLE_COUNT: usize = 40;
 
 /// A kind of input.
 struct Kind {
@@ -280,82 +273,6 @@ const QUESTIONS: &[(Kind, Work)] = &[
     ),
 ];
 
-/// Times something once.
-type Timing = Box<dyn FnMut() -> Duration>;
-
-/// Two things whose times are compared, on [`imported_cluster`] with one and with ten groups.
-struct Comparison {
-    name: &'static str,
-    prepare: fn() -> [Timing; 2],
-}
-
-const COMPARISONS: &[Comparison] = &[
-    Comparison {
-        name: "check: an operation, 15 and 123 nodes",
-        prepare: || [1, 10].map(|groups| operation(&imported_cluster(groups))),
-    },
-    Comparison {
-        name: "check: a whole run and a failure, 123 nodes",
-        prepare: || [whole_run, failure].map(|prepare| prepare(&imported_cluster(10))),
-    },
-];
-
-/// The mean time of a draw, in runs that are spread evenly over `0..count`. `play` returns the number of its draws.
-fn time_sample(count: usize, play: impl FnMut(usize) -> usize) -> Duration {
-    let start = ThreadTime::now();
-    let numbers = (0..SAMPLE_COUNT).map(|it| (2 * it + 1) * count / (2 * SAMPLE_COUNT));
-    let draw_count: usize = numbers.map(play).sum();
-    start.elapsed() / u32::try_from(draw_count).expect("a small number")
-}
-
-/// One operation of `check --depth 1`, with its findings.
-fn operation(text: &str) -> Timing {
-    let (scenario, _) = ParsedScenario::parse(text).expect("a scenario");
-    let (input, search) = (BatchInput::default(), SequenceSearch::new(1));
-    let batch = SequenceBatch::prepare(&input, &scenario, &search, "", &|_, _| true)
-        .expect("a valid scenario");
-    let mut player = SequencePlayer::default();
-    Box::new(move || {
-        time_sample(batch.run_count(), |number| {
-            let result = batch.play(&mut player, number, None).expect("a run");
-            assert!(!result.is_refused && !result.is_cut_short);
-            result.draws
-        })
-    })
-}
-
-/// One run of `check`, with its findings.
-fn failure(text: &str) -> Timing {
-    let (scenario, _) = ParsedScenario::parse(text).expect("a scenario");
-    let check = Check::prepare(&scenario, &RunOptions::default(), &Search::default())
-        .expect("a valid scenario");
-    let order = check.play_order();
-    Box::new(move || {
-        // The run without failures starts once for all cases, not for each sample.
-        let (mut player, mut broken_count) = (CheckPlayer::default(), 0);
-        player.observe(&check, &check.cases()[order[0]]);
-        let time = time_sample(order.len(), |place| {
-            let case = &check.cases()[order[place]];
-            let result = player.observe(&check, case);
-            broken_count += result.broken.len();
-            result.draws.map_or(1, |it| it.count)
-        });
-        assert!(broken_count > 0, "a service with one task has an outage");
-        time
-    })
-}
-
-/// A run from the text of the file to its outcome, as in `swarmlab run`, without printing it.
-fn whole_run(text: &str) -> Timing {
-    let text = text.to_owned();
-    Box::new(move || {
-        let start = ThreadTime::now();
-        let (scenario, _) = ParsedScenario::parse(&text).expect("a scenario");
-        Outcome::of_run(&scenario, &RunOptions::default()).expect("a valid scenario");
-        start.elapsed()
-    })
-}
-
 /// Three nodes, and a stack file with one service that publishes a range of ports.
 fn port_range(count: usize, steps: &str) -> String {
     let range = format!("10000-{}", 9_999 + count);
@@ -547,18 +464,10 @@ fn main() {
         let (factor, [first, second]) = median(|| [plan, lint].map(|it| it.time(it.size)));
         println!("{:44}{first:>10}{second:>12}{factor:>9.2}", plan.name);
     }
-    for &(name, groups, options) in check_reports::ALL
-        .iter()
-        .filter(|it| !writes && is_chosen(it.0))
-    {
-        println!("{name:34}{}", check_reports::measure(groups, options));
-    }
-    for Comparison { name, prepare } in COMPARISONS.iter().filter(|it| is_chosen(it.name)) {
+    for &(name, groups, options) in check_reports::ALL.iter().filter(|it| is_chosen(it.0)) {
         if writes {
-            return println!("{}", imported_cluster(10));
+            return println!("{}", imported_cluster(groups));
         }
-        let [mut first, mut second] = prepare();
-        let (factor, [first, second]) = median(|| [first(), second()]);
-        println!("{name:44}{first:>10}{second:>12}{factor:>9.2}");
+        println!("{name:34}{}", check_reports::measure(groups, options));
     }
 }
