@@ -89,7 +89,7 @@ pub(crate) struct Run {
     /// Rerun with other service settings and show how many requests would fail
     #[arg(long)]
     pub(crate) what_if: bool,
-    /// Also show this state at the end of the run
+    /// Also show this detail of the run
     #[arg(long, value_enum, value_name = "WHAT")]
     pub(crate) show: Vec<Show>,
     /// Draw the cluster at a moment as an SVG file
@@ -116,7 +116,7 @@ fn picture(text: &str) -> Result<Picture, String> {
     }
 }
 
-/// What can be shown of a run at its end.
+/// A detail of a run that is shown on request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(crate) enum Show {
     /// Raft state of each manager: role, term, log, vote, reachable peers.

@@ -1,6 +1,6 @@
 //! Logs the events of each task and each election, and each change to a node, service or container with its step.
 //!
-//! `report::cause` builds chains of causes from this log. A run without a trace keeps none, so the runs of a search pay
+//! `run::cause` builds chains of causes from this log. A run without a trace keeps none, so the runs of a search pay
 //! nothing for it.
 
 use std::sync::Arc;

@@ -12,7 +12,7 @@
 //! `planes` holds the control
 //! planes of further swarms, of which one is entered at a time, and `split` moves nodes between the halves
 //! of a split swarm. `availability` says whether a task can answer, and `availability_history` how many could.
-//! `degraded_periods` notes a lost `quorum` and duplicate tasks, `cause_log` what has set each change off, and `future`
+//! `degraded_periods` notes a lost `quorum` and duplicate tasks, `cause_log` what has set each change off, and `state_facts`
 //! tells a search what the state is.
 //!
 //! May use: `base`, `shell`, `state`, `manager`, `node`.

@@ -16,8 +16,9 @@ use swarmlab_core::simulation::{RunOptions, Simulation};
 use swarmlab_core::store::{Change, Delta};
 use swarmlab_core::time::SimTime;
 use swarmlab_core::view::mechanism::{ControlLoop, HeartbeatState, ReplicaSlotState};
-use swarmlab_core::view::narration;
-use swarmlab_core::view::narration::{Narration, NarratorStop, StopScene, WireMessageKind as Kind};
+use swarmlab_core::view::narration::{
+    Narration, NarratorStop, StopScene, WireMessageKind as Kind, narration,
+};
 use swarmlab_core::view::reasons;
 
 use crate::cases;
@@ -228,7 +229,7 @@ fn assert_drawn(text: &str) {
         Simulation::start(&scenario, &RunOptions::default()).expect("a valid scenario");
     let mut run = replay.fork();
     run.run_until(SimTime::from_secs(330));
-    let drawn = narration::narration(&run);
+    let drawn = narration(&run);
     assert_complete(&run, &drawn);
     assert_sent(replay.fork(), &drawn);
     assert!(drawn.stops.is_sorted_by(|a, b| a.at_ns < b.from_ns));

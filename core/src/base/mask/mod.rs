@@ -1,4 +1,4 @@
-//! Hides known values in a quoted text. `report::mask` collects the values.
+//! Hides known values in a quoted text. `run::mask` collects the values.
 
 mod search;
 

@@ -289,7 +289,7 @@ pub(super) fn node_view_inputs(simulation: &Simulation) -> Vec<NodeViewInputs> {
         is_data_blocked: swarm.kernel.network.is_data_blocked(node.id),
         free: known(node.id)
             .map(|info| (info.available_cpu_nano, info.available_memory_bytes))
-            .or_else(|| free_by_tasks(&swarm.kernel.store, node)),
+            .or_else(|| unreserved_resources(&swarm.kernel.store, node)),
     });
     nodes.collect()
 }
@@ -317,7 +317,7 @@ fn dead_tasks(swarm: &Swarm, node: NodeId) -> Vec<u32> {
 
 /// Computes the unreserved CPU and memory of a node from its tasks. This is the fallback when there is no leader, and
 /// so no scheduler that tracks them.
-fn free_by_tasks(store: &Store, node: &Node) -> Option<(i64, i64)> {
+fn unreserved_resources(store: &Store, node: &Node) -> Option<(i64, i64)> {
     let all = node.description.as_ref()?.resources.as_ref()?;
     let tasks = store.tasks_of_node(node.id);
     let reserved = tasks

@@ -30,7 +30,7 @@ pub struct LessonReport {
 /// Returns the defects that [`Exercise::test`] finds without generated answers, and the texts missing in [`LANGUAGES`].
 pub(crate) fn prove(exercise: &Exercise, seed_count: u64) -> Result<Vec<String>, Error> {
     let mut faults = missing_texts(&texts(exercise, exercise.lesson()?), &LANGUAGES);
-    faults.extend(exercise.faults(seed_count, Budget::RUN)?);
+    faults.extend(exercise.authoring_errors(seed_count, Budget::RUN)?);
     Ok(faults)
 }
 
@@ -76,7 +76,7 @@ impl Exercise {
             }
             _ => missing_texts(&texts, languages),
         };
-        let faults = self.faults(seed_count, budget)?;
+        let faults = self.authoring_errors(seed_count, budget)?;
         // Skip the generated answers if the lesson has a defect, because they would only report that defect again.
         let verdicts = if faults.is_empty() {
             self.wrong_verdicts(Rules::Current, budget)?
@@ -109,7 +109,7 @@ impl Exercise {
         Ok(report)
     }
 
-    fn faults(&self, seed_count: u64, budget: Budget) -> Result<Vec<String>, Error> {
+    fn authoring_errors(&self, seed_count: u64, budget: Budget) -> Result<Vec<String>, Error> {
         let lesson = self.lesson()?;
         let mut faults = Vec::new();
         if lesson.solution.is_empty() {

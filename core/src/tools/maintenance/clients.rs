@@ -114,8 +114,9 @@ impl MaintenanceClients {
                 failing.insert(index);
             }
         }
-        let sending = (0..self.all.len())
-            .filter(|it| failing.contains(it) || self.all[*it].is_concerned(node, &watched));
+        let sending = (0..self.all.len()).filter(|it| {
+            failing.contains(it) || self.all[*it].sends_during_maintenance(node, &watched)
+        });
         let mut sending: Vec<usize> = sending.collect();
         if sending == self.sending {
             return;
@@ -192,7 +193,7 @@ impl MaintenanceClient {
 
     /// Returns whether the client has to send while `node` is maintained. `services` are the services that may change
     /// meanwhile.
-    fn is_concerned(&self, node: &Node, services: &FlatSet<ServiceId>) -> bool {
+    fn sends_during_maintenance(&self, node: &Node, services: &FlatSet<ServiceId>) -> bool {
         self.needs.as_ref().is_none_or(|needs| {
             node.role == NodeRole::Manager
                 || needs.nodes.contains(node.hostname())
@@ -273,7 +274,9 @@ fn limit_rate(clients: &mut [MaintenanceClient], store: &Store, turns: &[String]
     let mut count = 0;
     for node in store.nodes().filter(|it| turns.contains(it.hostname())) {
         let services = services_on(store, node);
-        let concerned = clients.iter().filter(|it| it.is_concerned(node, &services));
+        let concerned = clients
+            .iter()
+            .filter(|it| it.sends_during_maintenance(node, &services));
         count += concerned.count() as u64;
     }
     let seconds = count.saturating_mul(turn_ns) / SECOND;

@@ -20,7 +20,7 @@ pub(super) fn left_behind(left: &LeftData) -> Risk {
     } else {
         message::volume_outdated(volume, new, old)
     };
-    Risk::told(RiskKind::DataLeftBehind, &left.task, message)
+    Risk::with_full_message(RiskKind::DataLeftBehind, &left.task, message)
 }
 
 /// Returns the risks from volumes that the stack's services no longer mount, and from volume changes that docker
@@ -83,12 +83,12 @@ fn pruned(before: &Store, after: &Store, old: &Service) -> Vec<Risk> {
             }
             risks.push(
                 match users(after, volume).find(|(task, _)| before.task(task.id).is_none()) {
-                    Some((task, on)) => Risk::told(
+                    Some((task, on)) => Risk::with_full_message(
                         RiskKind::DataLeftBehind,
                         &after.task_name(task),
                         message::volume_empty(volume, on, node),
                     ),
-                    None => Risk::told(
+                    None => Risk::with_full_message(
                         RiskKind::DataPruned,
                         old.name(),
                         message::data_pruned(volume, node),
@@ -114,7 +114,7 @@ fn unmounted(old: &Service, new: &Service) -> Vec<Risk> {
         }
         volume => Some(message::volume_replaced(volume, &mount.target)),
     });
-    lost.map(|it| Risk::told(RiskKind::DataLeftBehind, new.name(), it))
+    lost.map(|it| Risk::with_full_message(RiskKind::DataLeftBehind, new.name(), it))
         .collect()
 }
 
@@ -140,7 +140,7 @@ fn kept(context: &Context, service: &Service, mount: &Mount) -> Option<Risk> {
     let nodes: FlatSet<&str> = own.map(|(_, node)| node).filter(differs).collect();
     let nodes: Vec<&str> = nodes.into_iter().collect();
     (!nodes.is_empty()).then(|| {
-        Risk::told(
+        Risk::with_full_message(
             RiskKind::VolumeKept,
             service.name(),
             message::volume_kept(&mount.source, &nodes),

@@ -76,7 +76,9 @@ pub(super) fn shared_names(context: &Context, stack: &str) -> Vec<Risk> {
                 let taken = others.iter().filter(|it| has(it, name));
                 let told =
                     taken.map(|other| message::name_taken(name, network.name(), other.name()));
-                risks.extend(told.map(|it| Risk::told(RiskKind::NameTaken, service.name(), it)));
+                risks.extend(
+                    told.map(|it| Risk::with_full_message(RiskKind::NameTaken, service.name(), it)),
+                );
             }
         }
     }

@@ -148,7 +148,7 @@ pub(super) fn port_changes(before: &Store, after: &Context) -> Vec<Risk> {
         .filter(|node| loses_changed_ports(after, node.id));
     let count = nodes.count() as u64;
     let risk = |service: &Service| {
-        Risk::told(
+        Risk::with_full_message(
             RiskKind::PortChange,
             service.name(),
             message::port_change(count),

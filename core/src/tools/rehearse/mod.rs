@@ -1,4 +1,4 @@
-//! What `check`, `check --depth`, `plan`, `maintain` and `size` have in common: one way to `settle` a cluster, to list
+//! What `check`, `lint`, `plan`, `maintain` and `size` have in common: one way to `settle` a cluster, to list
 //! its failure `domains`, to maintain a node as an `operator` does, to send `clients`, and to look at the `loss` of nodes.
 //!
 //! The findings of these commands come from one observer, [`finding`](crate::run::report::finding), and from `specs`

@@ -131,7 +131,7 @@ impl Risk {
     }
 
     /// Creates a risk that shows its whole message below the heading of its kind.
-    pub(crate) fn told(kind: RiskKind, subject: &str, message: Message) -> Self {
+    pub(crate) fn with_full_message(kind: RiskKind, subject: &str, message: Message) -> Self {
         Self::new(kind, subject, message.to_string(), message)
     }
 

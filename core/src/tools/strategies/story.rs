@@ -56,11 +56,14 @@ pub fn stories_on(lab: &Lab, most: usize) -> impl Strategy<Value = LabStory> + u
 
 fn picked(all: &[Operation], picks: &[Index]) -> Vec<Operation> {
     let picks = picks.iter().filter(|_| !all.is_empty());
-    valid(all, picks.map(|it| it.get(all).clone()))
+    playable_sequence(all, picks.map(|it| it.get(all).clone()))
 }
 
 /// Drops the operations that are not in `all`, or that cannot follow the operations before them.
-fn valid(all: &[Operation], operations: impl IntoIterator<Item = Operation>) -> Vec<Operation> {
+fn playable_sequence(
+    all: &[Operation],
+    operations: impl IntoIterator<Item = Operation>,
+) -> Vec<Operation> {
     let mut sequence = Vec::new();
     for operation in operations {
         if all.contains(&operation) && operation.can_follow(&sequence, all) {
@@ -216,7 +219,7 @@ impl StoryStage {
         LabStory {
             cluster: self.cluster.clone(),
             lab: self.lab.clone().choose(choices.iter().cloned()),
-            operations: valid(&self.operations, operations),
+            operations: playable_sequence(&self.operations, operations),
             choices,
             stage: Arc::clone(self),
         }

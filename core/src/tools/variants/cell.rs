@@ -5,7 +5,7 @@ use std::sync::Arc;
 use serde::Serialize;
 
 use super::OutcomeFact;
-use super::facts::lasting;
+use super::facts::rounded_duration;
 use super::sample::{
     FactSample, MaybeFact, OutcomeGap, RunGroup, amount, gap, is_bad, is_same_outcome_kind,
 };
@@ -194,7 +194,7 @@ pub(super) fn range(facts: &[&OutcomeFact]) -> Message {
 /// Returns the range of the durations or counts of `facts`, which are sorted by them.
 pub(super) fn span(facts: &[&OutcomeFact]) -> Message {
     let [least, most] = [0, facts.len() - 1].map(|index| match facts[index] {
-        fact if fact.is_time() => compare::duration(lasting(fact.amount)),
+        fact if fact.is_time() => compare::duration(rounded_duration(fact.amount)),
         fact => message::number(fact.amount),
     });
     span_of(least, most)

@@ -2,7 +2,7 @@
 //!
 //! These facts leave out IDs, ages and addresses, which only chance gives.
 
-use super::facts::lasting;
+use super::facts::rounded_duration;
 use super::placement::counted;
 use super::readings::{self, without_volatile_values};
 use super::{FactTopic, OutcomeFact};
@@ -356,7 +356,7 @@ fn of_job(swarm: &Swarm, service: &Service) -> Vec<OutcomeFact> {
         .filter(|_| status.completed >= status.wanted);
     let time = end.map(|end| {
         let amount = end.since(job.last_execution);
-        let value = message::takes(lasting(amount));
+        let value = message::takes(rounded_duration(amount));
         OutcomeFact {
             amount,
             ..OutcomeFact::new(FactTopic::JobTime, name, message::job_time_of(name), value)

@@ -306,7 +306,7 @@ impl<'r> FactSource<'r> {
         let mut fact = OutcomeFact::new(FactTopic::Quorum, "", message::quorum(), message::kept());
         if let Some(lost) = self.take(&[FindingKind::Quorum], SWARM) {
             let value = if lost.is_over {
-                message::lost_for(lasting(lost.lasting_ns))
+                message::lost_for(rounded_duration(lost.lasting_ns))
             } else {
                 message::lost()
             };
@@ -324,7 +324,7 @@ impl<'r> FactSource<'r> {
             None => return,
             Some((_, true)) => (message::lost(), 0),
             Some((0, false)) => (message::kept(), 0),
-            Some((total_ns, false)) => (message::lost_for(lasting(total_ns)), total_ns),
+            Some((total_ns, false)) => (message::lost_for(rounded_duration(total_ns)), total_ns),
         };
         self.facts.push(OutcomeFact {
             amount,
@@ -415,7 +415,7 @@ impl<'r> FactSource<'r> {
                     FactTopic::Latency,
                     name,
                     message::latency_of(name),
-                    message::within(lasting(p99_ns)),
+                    message::within(rounded_duration(p99_ns)),
                 )
             }));
         }
@@ -470,6 +470,6 @@ fn is_mistyped(scenario: &Scenario, line: &str) -> bool {
     is_found.get()
 }
 
-pub(super) fn lasting(duration_ns: u64) -> Duration {
+pub(super) fn rounded_duration(duration_ns: u64) -> Duration {
     Duration(briefly(duration_ns))
 }

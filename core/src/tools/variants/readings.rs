@@ -1,4 +1,4 @@
-//! The output of the steps that only read, without what chance decides.
+//! The output of read-only commands, such as `docker service ls`, without the values that differ from seed to seed.
 
 use super::{FactTopic, OutcomeFact};
 use crate::run::cause::command_name::shortened;

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::facts::{FactSource, lasting};
+use super::facts::{FactSource, rounded_duration};
 use super::harms::FactHarm;
 use super::{FactTopic, OutcomeFact, details, placement};
 use crate::base::collections::FlatMap;
@@ -99,13 +99,17 @@ impl<'r> FactSource<'r> {
                     .because(start())
             }
             (Some(startup_ns), None) if uptime.has_delayed_start => fact
-                .bad(message::up_after(lasting(startup_ns)), startup_ns, None)
+                .bad(
+                    message::up_after(rounded_duration(startup_ns)),
+                    startup_ns,
+                    None,
+                )
                 .because(start()),
             (Some(_), None) if unavailable_ns > 0 => fact.bad(
                 if uptime.series.last().is_some_and(|it| it.desired == 0) {
                     message::stays_off()
                 } else {
-                    message::off_for(lasting(unavailable_ns))
+                    message::off_for(rounded_duration(unavailable_ns))
                 },
                 unavailable_ns,
                 Some(message::switched_off(name)),
@@ -115,12 +119,12 @@ impl<'r> FactSource<'r> {
                 let stays_down = last.until_ns.is_none() && is_final;
                 let value = match uptime.outages.len() {
                     _ if stays_down => message::stays_down(),
-                    1 if last.until_ns.is_none() => message::down_at_end(lasting(down_ns)),
-                    1 => message::down_for(lasting(down_ns)),
+                    1 if last.until_ns.is_none() => message::down_at_end(rounded_duration(down_ns)),
+                    1 => message::down_for(rounded_duration(down_ns)),
                     count if has(FindingKind::Loop) => {
-                        message::down_in_loop(count as u64, lasting(down_ns))
+                        message::down_in_loop(count as u64, rounded_duration(down_ns))
                     }
-                    count => message::down_often(count as u64, lasting(down_ns)),
+                    count => message::down_often(count as u64, rounded_duration(down_ns)),
                 };
                 let is_meant = |it: &CauseChain| {
                     it.effect == EffectKind::Outage && !(stays_down && it.is_over)
@@ -156,7 +160,7 @@ impl<'r> FactSource<'r> {
             FactTopic::Start,
             name,
             message::start_of(name),
-            message::takes(lasting(startup_ns)),
+            message::takes(rounded_duration(startup_ns)),
         );
         let chain = |effect| self.chains.longest(name, &|it| it.effect == effect);
         let start = OutcomeFact {
@@ -185,7 +189,7 @@ impl<'r> FactSource<'r> {
             FactTopic::Shortage,
             name,
             message::shortage_of(name),
-            compare::duration(lasting(uptime.short_ns)),
+            compare::duration(rounded_duration(uptime.short_ns)),
         );
         self.facts.extend([
             start,
@@ -299,7 +303,7 @@ impl<'r> FactSource<'r> {
         let cause = || Some(details::of_update(self.simulation.swarm(), service));
         let fact = match times {
             Some((from, Some(to))) if to > from => OutcomeFact {
-                value: message::takes(lasting(to.since(from))),
+                value: message::takes(rounded_duration(to.since(from))),
                 amount: to.since(from),
                 cause: cause(),
                 ..fact
@@ -354,7 +358,7 @@ impl<'r> FactSource<'r> {
         );
         if let Some(it) = self.take(&[FindingKind::TwoWriters, FindingKind::RunsTwice], name) {
             let value = if it.is_over {
-                message::two_for(lasting(it.lasting_ns))
+                message::two_for(rounded_duration(it.lasting_ns))
             } else {
                 message::two_at_end()
             };

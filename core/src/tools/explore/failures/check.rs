@@ -556,7 +556,7 @@ fn moments_of(faults: &[TimedFault]) -> Vec<SimTime> {
 pub(crate) fn violations(check: &Check, case: &Case, run: &Simulation) -> Violations {
     let requirements = check.requirements.iter().enumerate();
     let requirements = requirements.filter(|(_, monitored)| {
-        monitored.is_about(case) && !slow_nodes::waives(&monitored.requirement, run)
+        monitored.is_about(case) && !slow_nodes::exempts_requirement(&monitored.requirement, run)
     });
     // A run that was stopped at its budget has shown nothing, so it counts as violating every requirement that applies.
     let stopped = || run.excess().map(|limit| Cost::new(0, limit, None));

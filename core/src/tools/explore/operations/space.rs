@@ -485,7 +485,7 @@ impl SearchSpace {
         monitored: &MonitoredRequirement,
         branch: &SequenceBranch,
     ) -> bool {
-        if slow_nodes::waives(&monitored.requirement, &branch.run) {
+        if slow_nodes::exempts_requirement(&monitored.requirement, &branch.run) {
             return true;
         }
         let Requirement::Alone { service } = &monitored.requirement else {

@@ -17,7 +17,7 @@ const WAIVED: [fn(String) -> Requirement; 4] = [
 ];
 
 /// Whether a requirement does not count in a run, because its service has lost a task on a healthy node.
-pub(crate) fn waives(requirement: &Requirement, run: &Simulation) -> bool {
+pub(crate) fn exempts_requirement(requirement: &Requirement, run: &Simulation) -> bool {
     let service = requirement.subject();
     run.swarm().kernel.incidents.has_slow_node(service)
         && WAIVED
@@ -25,7 +25,7 @@ pub(crate) fn waives(requirement: &Requirement, run: &Simulation) -> bool {
             .any(|it| it(service.to_owned()) == *requirement)
 }
 
-/// Returns the word in the ID of the requirement that a finding of this kind would break, if [`waives`] can lift that.
+/// Returns the word in the ID of the requirement that a finding of this kind would break, if [`exempts_requirement`] can lift that.
 pub(crate) fn requirement_word(kind: FindingKind) -> Option<&'static str> {
     let mut all = WAIVED.iter().map(|it| it(String::new()).kinds());
     all.find(|(_, kinds)| kinds.contains(&kind)).map(|it| it.0)

@@ -3,7 +3,7 @@
 //! Each stack is deployed alone to a swarm that is generated for it (`deploy`), and nothing fails there. `rating` tells
 //! the mistakes among its findings from the warnings, and `ignores` reads the comments that accept one. `neighbours`
 //! finds what only several stacks show. `fixes` edits the files and lints them again. `report` and `explain` write
-//! the text, and `view` has the findings for the playground.
+//! the text, and `view` has the findings for the playground. The rules about specs are in `tools::rehearse::specs`.
 
 mod deploy;
 mod explain;
