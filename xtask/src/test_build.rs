@@ -34,7 +34,7 @@ pub struct TestBuild {
 }
 
 impl TestBuild {
-    /// A build that takes three times as long, and runs about three times as fast.
+    /// A build that takes longer the first time, and runs the tests several times as fast.
     pub(crate) fn optimised() -> anyhow::Result<Self> {
         let wrapper = Some(std::env::current_exe()?);
         Ok(Self { wrapper })
@@ -44,7 +44,7 @@ impl TestBuild {
     pub(crate) fn configure(&self, mut command: Command) -> Command {
         if let Some(wrapper) = &self.wrapper {
             command.env("RUSTC_WORKSPACE_WRAPPER", wrapper);
-            command.envs([(AS_WRAPPER, "1"), ("CARGO_INCREMENTAL", "0")]);
+            command.env(AS_WRAPPER, "1");
         }
         command
     }
@@ -100,8 +100,19 @@ fn optimisations(arguments: &[OsString]) -> &'static [&'static str] {
         .windows(2)
         .any(|it| it == ["--crate-name", "swarmlab_core"]);
     if is_core && arguments.iter().all(|it| it != "--test") {
-        // Level z compiles fastest. Optimising turns assertions off by default.
-        &["-Copt-level=z", "-Ccodegen-units=1", "-Cdebug-assertions"]
+        &[
+            // Lower levels call the unoptimised copies of generic functions that the dependencies have.
+            "-Copt-level=2",
+            // Each module keeps a unit of its own, so an edit recompiles little. With fewer units, rustc merges them by
+            // size, and a small edit changes most.
+            "-Ccodegen-units=4096",
+            "-Clto=off",
+            // Keep the core's assertions and overflow checks. `-Cdebug-assertions` would also check each pointer in the
+            // standard library, which only unsafe code can get wrong.
+            "-Coverflow-checks",
+            "--cfg=debug_assertions",
+            "--allow=explicit_builtin_cfgs_in_flags",
+        ]
     } else {
         &[]
     }
