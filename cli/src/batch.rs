@@ -155,7 +155,7 @@ fn job_count(parts: &Parts) -> usize {
         .map_or_else(rayon::current_num_threads, usize::from)
 }
 
-/// The same as [`run`], but `see` returns lines to print and can stop the batch.
+/// Plays a batch as [`run`] does, and lets `see` return lines to print or stop the batch.
 pub(crate) fn run_with_feedback<B: Batch>(
     batch: &B,
     parts: &Parts,

@@ -154,7 +154,7 @@ pub(crate) struct Record<'s> {
     schema_version: u32,
     /// The scenario file.
     file: &'s str,
-    /// Its title.
+    /// The scenario's title.
     title: Option<&'s str>,
     /// The parameters with their values.
     variations: Vec<Varied<'s>>,

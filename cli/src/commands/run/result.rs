@@ -41,7 +41,7 @@ pub(crate) struct Record<'r> {
     schema_version: u32,
     /// The scenario file.
     file: Cow<'r, str>,
-    /// Its title.
+    /// The scenario's title.
     title: Option<&'r str>,
     /// The seed of the run.
     seed: u64,
@@ -69,7 +69,7 @@ pub(super) struct Played<'p> {
     pub(super) source: &'p RunInput,
     pub(super) title: Option<&'p str>,
     pub(super) simulation: &'p Simulation,
-    /// Its services are unknown if the run kept no records (`--quiet`).
+    /// The outcome, which lacks the services if the run kept no records (`--quiet`).
     pub(super) outcome: Outcome,
     /// The result of `--what-if`, if requested.
     pub(super) what_if: Option<(Cases, ExperimentResult)>,
