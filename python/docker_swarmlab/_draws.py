@@ -1,4 +1,4 @@
-"""Draws clusters, and operations and choices that survive the shrinking of the cluster.
+"""Draws clusters, and operations that survive the shrinking of the cluster.
 
 Hypothesis shrinks by changing the numbers that were drawn. So a number must mean the same machine
 when another one is gone, and what only some clusters have is drawn last.
@@ -19,7 +19,6 @@ _MEMORY = ("4GiB", "8GiB", "16GiB")
 _ON_NODES = ("outage", "maintain")
 # How much likelier each of these is than an operation on one service.
 _NODE_WEIGHT = 3
-_NODE_ODDS = 11
 
 
 class DrawnWorkers(list[Node]):
@@ -100,32 +99,3 @@ def draw_operations(
         max_size, length, lambda: (dice.below(len(rows)), dice.below(len(places), likely))
     )
     return valid((at(rows[row], place) for row, place in picks), operations)
-
-
-def draw_choices(dice: Dice, choices: Sequence[_native.OpenChoice], places: Places) -> list[str]:
-    """Entries for open choices. The simplest draw leaves a choice to its default."""
-    entries: list[str | None] = []
-
-    def take(choice: _native.OpenChoice) -> str | None:
-        if not choice.is_order:
-            # Most nodes follow the entry for all, which still fits when operations move to others.
-            index = dice.below(1 + (_NODE_ODDS if choice.node else len(choice.options)))
-            return choice.entry(choice.options[index - 1 : index] if index else [])
-        names = places if choice.kind == "node-order" else choice.options
-        length = dice.random.randint(0, len(names))
-        picks = dice.several(len(names), length, lambda: dice.below(len(names)))
-        return choice.entry([name for pick in picks if (name := names[pick])])
-
-    branches = [choice for choice in choices if choice.kind == "branch-order"]
-    entries += [take(one) for one in choices if one.node is None and one not in branches]
-    of_nodes = [choice for choice in choices if choice.node is not None]
-    for name in places if of_nodes else ():
-        if name is None:
-            # A gap draws as much as a node, so that those behind it keep their draws.
-            for choice in of_nodes:
-                if choice.node == of_nodes[0].node:
-                    take(choice)
-        else:
-            entries += [take(choice) for choice in of_nodes if choice.node == name]
-    entries += map(take, branches)
-    return [entry for entry in entries if entry]

@@ -19,9 +19,9 @@ require("hypothesis", "hypothesis")
 from hypothesis import note, stateful  # noqa: E402
 from hypothesis import strategies as st  # noqa: E402
 
+from ._choices import draw_choices  # noqa: E402
 from ._dice import Dice  # noqa: E402
 from ._draws import (  # noqa: E402
-    draw_choices,
     draw_cluster,
     draw_operations,
     drawn_places,
@@ -78,13 +78,15 @@ def sequences(lab: Lab, max_size: int = 3) -> st.SearchStrategy[list[str]]:
 def choices(lab: Lab) -> st.SearchStrategy[list[str]]:
     """Ties, delays and races for `Lab.choose`. They shrink to those that a failure needs.
 
-    A lab that sets `seed` or `ties` gets none, and its own `choices` stay.
+    Each occurrence can go its own way, also in operations that the test applies later. A lab that
+    sets `seed` or `ties` gets none, and its own `choices` stay.
     """
-    open_choices, places = lab._core.open_choices(), places_of(lab)
+    chance = lab._core.open_chance()
+    places = places_of(lab)
 
     @st.composite
     def entries(draw: st.DrawFn) -> list[str]:
-        return draw_choices(Dice(draw), open_choices, places)
+        return draw_choices(Dice(draw), chance, places)
 
     return entries()
 
@@ -143,7 +145,8 @@ class Story:
 
 
 def _stories(lab: Lab, cluster: Machines, max_size: int) -> st.SearchStrategy[Story]:
-    operations, open_choices = _operations_of(lab), lab._core.open_choices()
+    operations = _operations_of(lab)
+    chance = lab._core.open_chance()
     places = places_of(lab, cluster["workers"])
 
     @st.composite
@@ -152,7 +155,7 @@ def _stories(lab: Lab, cluster: Machines, max_size: int) -> st.SearchStrategy[St
         drawn = draw_operations(
             dice, operations, places, max_size, drawn_places(cluster["workers"])
         )
-        entries = draw_choices(dice, open_choices, places)
+        entries = draw_choices(dice, chance, places)
         return Story(drawn, cluster, lab.choose(*entries), entries)
 
     return story()

@@ -1,20 +1,72 @@
 //! Choices, which Python has as the texts of their entries in a scenario file.
 
 use pyo3::prelude::*;
-use swarmlab_core::chance::{Choice, ChoiceList};
+use swarmlab_core::chance::{Choice, ChoiceList, ChoiceValue};
 use swarmlab_core::lab;
 use swarmlab_core::scenario::ParsedScenario;
 
 use crate::error;
 
 #[pyclass(frozen, module = "docker_swarmlab._native")]
-pub(crate) struct OpenChoice(pub(crate) lab::OpenChoice);
+pub(crate) struct OpenChance(pub(crate) lab::OpenChance);
+
+#[pymethods]
+impl OpenChance {
+    fn choices(&self) -> Vec<OpenChoice> {
+        self.0.choices.iter().cloned().map(OpenChoice).collect()
+    }
+
+    /// An entry with this seed for each kind of choice.
+    fn seeded(&self, seed: u64) -> Vec<Entry> {
+        self.0.seeded(seed).into_iter().map(Entry).collect()
+    }
+
+    /// Entries that name what a seeded entry draws the first `count` times.
+    fn spelled_out(&self, seeded: &Entry, count: u32) -> Vec<Entry> {
+        let entries = self.0.spelled_out(&seeded.0, count);
+        entries.into_iter().map(Entry).collect()
+    }
+}
+
+#[pyclass(frozen, module = "docker_swarmlab._native")]
+pub(crate) struct Entry(Choice);
+
+#[pymethods]
+impl Entry {
+    #[getter]
+    fn of(&self) -> Option<&str> {
+        self.0.of.as_deref()
+    }
+
+    /// The occurrence that the entry is for, from 1. It is 0 for all of them.
+    #[getter]
+    fn nth(&self) -> u32 {
+        self.0.nth.unwrap_or(0)
+    }
+
+    /// The entry as in a scenario file. An order keeps its first `name_count` names, or all.
+    fn text(&self, name_count: Option<usize>) -> String {
+        let mut entry = self.0.clone();
+        if let (ChoiceValue::Order(names), Some(count)) = (&mut entry.is, name_count) {
+            names.truncate(count);
+        }
+        entry.to_string()
+    }
+}
+
+#[pyclass(frozen, module = "docker_swarmlab._native")]
+pub(crate) struct OpenChoice(lab::OpenChoice);
 
 #[pymethods]
 impl OpenChoice {
     #[getter]
     fn kind(&self) -> &'static str {
         self.0.kind.as_str()
+    }
+
+    #[getter]
+    fn of(&self) -> Option<&str> {
+        self.0.of.as_deref()
     }
 
     /// The node that it is about, if any.

@@ -17,7 +17,7 @@ use swarmlab_core::scenario::{ParsedScenario, Scenario, Setting};
 use swarmlab_core::simulation::{Budget, Options, RunOptions};
 use swarmlab_core::time::SimTime;
 
-use crate::choices::{self, OpenChoice};
+use crate::choices::{self, OpenChance};
 use crate::property::{self, PropertyFields};
 use crate::report::{Masked, render};
 use crate::session::Session;
@@ -179,9 +179,9 @@ impl Lab {
         nodes.into_iter().map(|it| it.name.as_str()).collect()
     }
 
-    fn open_choices(&self, py: Python<'_>) -> PyResult<Vec<OpenChoice>> {
-        let all = py.detach(|| self.lab().open_choices().map_err(error::of_lab))?;
-        Ok(all.into_iter().map(OpenChoice).collect())
+    fn open_chance(&self, py: Python<'_>) -> PyResult<OpenChance> {
+        let chance = py.detach(|| self.lab().open_chance().map_err(error::of_lab))?;
+        Ok(OpenChance(chance))
     }
 
     fn operations(&self, py: Python<'_>) -> PyResult<Vec<String>> {

@@ -32,7 +32,7 @@ mod _native {
     #[pymodule_export]
     use crate::cases::{PlacementCases, service_command};
     #[pymodule_export]
-    use crate::choices::OpenChoice;
+    use crate::choices::{Entry, OpenChance, OpenChoice};
     #[pymodule_export]
     use crate::lab::{Lab, Report};
     #[pymodule_export]

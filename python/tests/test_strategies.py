@@ -97,7 +97,9 @@ def test_a_cluster_shrinks_to_the_fewest_nodes() -> None:
             failed.append(story)
         return story in failed
 
-    story = find(stories(clusters(2, 4), shop, 2), breaks, settings=SEARCH, random=Random(1))
+    # Only about one story in a hundred is such a start.
+    patient = settings(SEARCH, max_examples=1000)
+    story = find(stories(clusters(2, 4), shop, 2), breaks, settings=patient, random=Random(1))
     assert (story.operations, story.choices) == (["outage w1"], [])
     assert "count=1" in repr(story)
     assert "'w3'" not in repr(story)
@@ -221,8 +223,8 @@ def test_the_machine_draws_choices_and_operations() -> None:
 
     steps, replay = report(Late)
     # An order of nodes can stay: Hypothesis would have to drop it and change the node in one step.
-    order = r"('{choice: node-order, order: \[w.\]}', )?"
-    late = r"'{choice: loss-noticed, (of: w., )?is: latest}'"
+    order = r"('{choice: node-order, (of: db, nth: 1, )?order: \[w.\]}',\s+)?"
+    late = r"'{choice: loss-noticed, (of: w., )?(nth: 1, )?is: latest}'"
     assert re.search(rf"choose\(choices=\[{order}{late}\]", steps)
     assert "state.apply(operation='outage w" in steps
     assert not replay.run(check=False)

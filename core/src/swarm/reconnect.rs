@@ -153,7 +153,13 @@ impl Swarm {
         // depend on one draw for the pauses, and one for the managers.
         let (raft, has_choice) = (&mut self.kernel.streams.raft, candidates.odds().len() > 1);
         let draw = || raft.next_u64() ^ if has_choice { raft.next_u64() } else { 0 };
-        let seed = *lost.seed.get_or_insert_with(draw);
+        let node_seed = *lost.seed.get_or_insert_with(draw);
+        let (chooser, _) = self.kernel.chooser();
+        let seed = node_seed
+            ^ chooser
+                .listed_seed(ChoiceKind::Reconnect, node)
+                .unwrap_or(0);
+
         let stream = &mut Stream::new(seed, &format!("attempt {} at {now}", lost.failure_count));
         let (drawn, wait_max_ns) = self.replay_calls(&mut lost.retries, &mut candidates, stream);
         let manager = self.choose_manager(&candidates, drawn.manager);

@@ -31,6 +31,7 @@ mod proxies;
 mod queue;
 mod raft;
 mod random_runs;
+mod reach;
 mod reports;
 mod run;
 mod runner;

@@ -8,7 +8,7 @@ use proptest::strategy::ValueTree as _;
 use proptest::test_runner::{Config, RngSeed, TestError, TestRunner};
 use swarmlab_core::lab::{
     Choice, ChoiceKind, ChoiceValue, ClusterBuilder, Error, Fault, Lab, Operation, Property,
-    Session,
+    ServiceBuilder, Session,
 };
 use swarmlab_core::strategies::{LabStory, choices, clusters, sequences, stories, stories_on};
 
@@ -80,6 +80,96 @@ fn a_tie_is_found() {
         &stories_on(&Lab::new(TIE), 3),
         "[] with choices: [{choice: node-order, of: cache, order: [big]}]",
     );
+}
+
+/// Returns a lab in which `db` can run on `manager1` or `worker1`, and is expected to stay.
+fn unpinned_database() -> Lab {
+    Lab::cluster(1, 1)
+        .service(&ServiceBuilder::new("db"))
+        .only([Operation::update("db")])
+        .always(Property::stays("db", "node"))
+}
+
+#[test]
+fn an_update_is_a_new_tie() {
+    let lab = unpinned_database();
+    assert_shrinks_to(
+        &stories_on(&lab, 4),
+        "[update db] with choices: [{choice: node-order, of: db, nth: 1, order: [worker1]}]",
+    );
+
+    let story = shrunk(&stories_on(&lab, 4), 7, |story| story.play());
+    assert!(lab.choose(story.choices).play(&story.operations).is_err());
+}
+
+#[test]
+fn a_tie_after_many_later_operations_shrinks_to_one_entry() {
+    let lab = Lab::cluster(1, 1).service(&ServiceBuilder::new("db"));
+    let update = Operation::update("db");
+
+    let entries = shrunk(&choices(&lab), 1, |entries| {
+        let mut swarm = lab
+            .clone()
+            .choose(entries)
+            .play(&vec![update.clone(); 29])?;
+        if swarm.placement()[0].to_string() == "db on manager1" {
+            swarm.invariant("db stays", |cluster| {
+                Ok(cluster.nodes()[1].serving.is_empty())
+            });
+        }
+        swarm.apply(&update)?;
+        Ok(swarm)
+    });
+
+    let worker = ChoiceValue::Order(vec!["worker1".to_owned()]);
+    assert_eq!(
+        entries,
+        [Choice::new(ChoiceKind::NodeOrder, worker).of("db").nth(31)]
+    );
+}
+
+#[test]
+fn the_file_of_a_story_keeps_its_seeded_entries() -> Result<(), Error> {
+    let lab = Lab::cluster(3, 2).service(&ServiceBuilder::new("web").replicas(3));
+    let strategy = stories_on(&lab, 3);
+    let mut runner = runner(1);
+
+    for _ in 0..12 {
+        let story = strategy.new_tree(&mut runner).expect("a story").current();
+        let swarm = story.play()?;
+        let replay = Lab::new(swarm.saved().to_yaml()).run()?;
+        assert_eq!(replay.end.placement(), swarm.placement(), "{story:?}");
+    }
+    Ok(())
+}
+
+/// Stored files depend on these draws.
+#[test]
+fn a_seeded_entry_keeps_its_draws() -> Result<(), Error> {
+    let text = "{cluster: {managers: 1, workers: 5}, choices: [{choice: node-order, seed: 7}]}";
+    let mut swarm = Lab::new(text)
+        .service(&ServiceBuilder::new("db"))
+        .play(&[])?;
+
+    let mut nodes = Vec::new();
+    for _ in 0..5 {
+        nodes.extend(swarm.tasks("db")?.remove(0).node);
+        swarm.apply(&Operation::update("db"))?;
+    }
+    expect_test::expect!["worker4 worker5 worker1 worker2 worker2"].assert_eq(&nodes.join(" "));
+    Ok(())
+}
+
+#[test]
+fn a_seed_is_refused_where_it_cannot_draw() {
+    for (entry, why) in [
+        ("choice: node, seed: 1", "write `node-order`"),
+        ("choice: redial, is: latest, seed: 1", "cannot stand beside"),
+    ] {
+        let lab = Lab::new(format!("{TIE}choices: [{{{entry}}}]"));
+        let error = lab.start().expect_err(entry).to_string();
+        assert!(error.contains(why), "{error}");
+    }
 }
 
 #[test]

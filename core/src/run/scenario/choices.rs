@@ -31,6 +31,9 @@ pub(super) struct ChoiceFile {
     /// For an order, the names that come first.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     order: Vec<String>,
+    /// In place of `is` or `order`: a number from which the option is drawn, anew each time.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    seed: Option<u64>,
 }
 
 pub(super) fn from_file(
@@ -72,6 +75,10 @@ fn entry_from_file(
             "`nth` counts from 1",
         );
     }
+    if let Some(message) = misplaced_seed(file, kind) {
+        checker.error(Code::InvalidValue, tree.key_span("seed"), message);
+        return None;
+    }
     let Some(is) = value(file, kind) else {
         let key = if file.is.is_some() { "is" } else { "choice" };
         let message = format!("`{name}` needs {}", kind.options_text());
@@ -92,8 +99,23 @@ fn entry_from_file(
     })
 }
 
+/// Says why an entry must not have the `seed` that it has.
+fn misplaced_seed(file: &ChoiceFile, kind: ChoiceKind) -> Option<&'static str> {
+    file.seed?;
+    if kind == ChoiceKind::Node {
+        Some("`node` takes no `seed`; write `node-order` to draw the nodes")
+    } else if file.is.is_some() || !file.order.is_empty() {
+        Some("`seed` draws the option, so it cannot stand beside `is` or `order`")
+    } else {
+        None
+    }
+}
+
 /// The option, if it is written as its kind demands.
 fn value(file: &ChoiceFile, kind: ChoiceKind) -> Option<ChoiceValue> {
+    if let Some(seed) = file.seed {
+        return Some(ChoiceValue::Seeded(seed));
+    }
     Some(match (kind.form(), file.is.as_deref(), &file.order[..]) {
         (ChoiceForm::Order, None, [_, ..]) => ChoiceValue::Order(file.order.clone()),
         (ChoiceForm::Delay, Some(EARLIEST), []) => ChoiceValue::Earliest,
@@ -114,6 +136,7 @@ pub(super) fn to_file(choice: &Choice) -> ChoiceFile {
         ChoiceValue::Delay(delay_ns) => (Some(format_duration(*delay_ns)), Vec::new()),
         ChoiceValue::Earliest => (Some(EARLIEST.to_owned()), Vec::new()),
         ChoiceValue::Latest => (Some(LATEST.to_owned()), Vec::new()),
+        ChoiceValue::Seeded(_) => (None, Vec::new()),
     };
     ChoiceFile {
         choice: choice.kind.as_str().to_owned(),
@@ -121,5 +144,6 @@ pub(super) fn to_file(choice: &Choice) -> ChoiceFile {
         nth: choice.nth,
         is,
         order,
+        seed: choice.seed(),
     }
 }

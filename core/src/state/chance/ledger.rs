@@ -1,6 +1,6 @@
 //! Matches the choice points that a run meets with the entries of its list, and writes down what was chosen.
 
-use super::{Choice, ChoiceKind, ChoiceList, ChoiceSubject, ChoiceValue};
+use super::{Choice, ChoiceKind, ChoiceList, ChoiceLot, ChoiceSubject, ChoiceValue};
 use crate::base::collections::{BTreeMap, CollectTree as _, StableSort as _};
 use crate::base::diagnostic::quoted_list;
 use crate::base::ids::TaskId;
@@ -104,6 +104,15 @@ impl Ledger {
         }
     }
 
+    /// Returns the seed of the entry for the next choice about a node, without counting that choice.
+    pub(super) fn next_seed(&self, kind: ChoiceKind, hostname: &str) -> Option<u64> {
+        let count = self.counts.get(&(kind, hostname.to_owned())).unwrap_or(&0);
+        let entry = self
+            .list
+            .find(kind, (hostname, None), count.saturating_add(1))?;
+        self.list.entries()[entry].seed()
+    }
+
     pub(super) fn meet(
         &mut self,
         store: &Store,
@@ -167,6 +176,10 @@ impl ChoicePoint<'_> {
         Some(&self.ledger.list.entries()[self.entry?].is)
     }
 
+    fn lot(&self, seed: u64) -> ChoiceLot {
+        ChoiceLot::new(seed, self.kind, &self.subject, self.nth)
+    }
+
     /// Notes whether the entry, if there is one, was among the options.
     fn settle(&mut self, is_possible: bool, options: &dyn Fn() -> String) {
         if let Some(entry) = self.entry {
@@ -189,17 +202,26 @@ impl ChoicePoint<'_> {
         }
     }
 
-    /// Moves the listed names to the front of `order`, which holds indices of `names`.
+    /// Applies the entry to `order`, which holds indices of `names`. Listed names come first.
     pub(super) fn order(&mut self, names: Vec<String>, order: &mut [usize]) {
         let names = numbered(names);
-        let mut is_possible = false;
-        if let Some(ChoiceValue::Order(listed)) = self.listed() {
-            let ranks: BTreeMap<&str, usize> =
-                listed.iter().map(String::as_str).zip(0..).collect_tree();
-            let rank = |index: usize| ranks.get(names[index].as_str()).copied();
-            order.order_by_key(|&index| rank(index).unwrap_or(usize::MAX));
-            is_possible = rank(order[0]).is_some();
-        }
+        let is_possible = match self.listed() {
+            Some(ChoiceValue::Order(listed)) => {
+                let ranks: BTreeMap<&str, usize> =
+                    listed.iter().map(String::as_str).zip(0..).collect_tree();
+                let rank = |index: usize| ranks.get(names[index].as_str()).copied();
+                order.order_by_key(|&index| rank(index).unwrap_or(usize::MAX));
+                rank(order[0]).is_some()
+            }
+            Some(&ChoiceValue::Seeded(seed)) => {
+                let lot = self.lot(seed);
+                let ranks: Vec<u64> = names.iter().map(|name| lot.rank(name)).collect();
+                order.order_by_key(|&index| ranks[index]);
+                true
+            }
+            _ => false,
+        };
+
         self.settle(is_possible, &|| {
             quoted_list(names.iter().map(String::as_str))
         });
@@ -214,6 +236,12 @@ impl ChoicePoint<'_> {
             Some(ChoiceValue::Earliest) => Some(least_ns),
             Some(ChoiceValue::Latest) => Some(most_ns),
             Some(&ChoiceValue::Delay(ns)) if (least_ns..=most_ns).contains(&ns) => Some(ns),
+            // This range is only a bound. The caller has drawn from `Chooser::listed_seed` instead.
+            Some(ChoiceValue::Seeded(_)) if self.kind == ChoiceKind::Reconnect => Some(drawn_ns),
+            Some(&ChoiceValue::Seeded(seed)) => {
+                let width_ns = most_ns.saturating_sub(least_ns);
+                Some(least_ns + self.lot(seed).below(width_ns.saturating_add(1)))
+            }
             _ => None,
         };
         self.settle(listed_ns.is_some(), &|| {
@@ -236,6 +264,7 @@ impl ChoicePoint<'_> {
         let possible = || (0..words.len()).filter(|&index| weights[index] > 0);
         let listed = match self.listed() {
             Some(ChoiceValue::Word(word)) => possible().find(|&index| words[index] == *word),
+            Some(&ChoiceValue::Seeded(seed)) => self.lot(seed).weighted(&weights),
             _ => None,
         };
         self.settle(listed.is_some(), &|| {

@@ -38,6 +38,8 @@ pub enum ChoiceValue {
     Earliest,
     /// The longest possible duration.
     Latest,
+    /// An option that is drawn from this seed, anew for each subject and each time.
+    Seeded(u64),
 }
 
 /// A list of choices. Where several entries apply, the one that names its subject most closely does, then the first.
@@ -72,6 +74,14 @@ impl Choice {
     pub const fn nth(mut self, nth: u32) -> Self {
         self.nth = Some(nth);
         self
+    }
+
+    /// Returns the seed of an entry that draws its option instead of naming it.
+    pub(crate) const fn seed(&self) -> Option<u64> {
+        match self.is {
+            ChoiceValue::Seeded(seed) => Some(seed),
+            _ => None,
+        }
     }
 }
 
@@ -149,6 +159,7 @@ impl fmt::Display for Choice {
             ChoiceValue::Delay(delay_ns) => write!(f, ", is: {}}}", format_duration(*delay_ns)),
             ChoiceValue::Earliest => f.write_str(", is: earliest}"),
             ChoiceValue::Latest => f.write_str(", is: latest}"),
+            ChoiceValue::Seeded(seed) => write!(f, ", seed: {seed}}}"),
         }
     }
 }

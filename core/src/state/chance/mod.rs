@@ -2,7 +2,7 @@
 //!
 //! A component that comes to such a point asks the [`Chooser`]. The answer is the first of these:
 //!
-//! 1. what the list of the run says about it, if that is possible there (`list`, `ledger`);
+//! 1. what the list of the run says about it, if that is possible there (`list`, `lot`, `ledger`);
 //! 2. a draw from the seed: for times and crashes always, for orders and races if the [`TieRule`] says so;
 //! 3. the default: the order of names, or the commonest real outcome of a race.
 //!
@@ -15,6 +15,7 @@ mod explorer;
 mod kind;
 mod ledger;
 mod list;
+mod lot;
 mod pace;
 pub(crate) mod race;
 mod rule;
@@ -28,6 +29,7 @@ pub(crate) use kind::{ChoiceForm, ChoiceScope};
 pub(crate) use ledger::ChoiceFate;
 pub use ledger::{ChoiceMade, ChoiceOptions};
 pub use list::{Choice, ChoiceList, ChoiceValue};
+pub(crate) use lot::ChoiceLot;
 pub(crate) use pace::SilentManager;
 pub use race::{Race, RaceOutcome};
 pub(crate) use rule::JoinOrder;
@@ -192,14 +194,15 @@ impl HasStateFacts for Chance {
             deciding: _,
             explorer,
         } = self;
-        // An entry for the third time makes it matter how often a choice was met.
+
+        // An entry for the third time, or with a seed, makes it matter how often a choice was met.
         let mut fates = ledger.iter().flat_map(|it| it.fates());
-        facts.require(
-            !is_reseeded
-                && fates.all(|(it, fate)| {
-                    it.nth.is_none() || it.of.is_some() && *fate != ChoiceFate::Unmet
-                }),
-        );
+        let counts_matter = fates.any(|(entry, fate)| match entry.nth {
+            Some(_) => entry.of.is_none() || *fate == ChoiceFate::Unmet,
+            None => entry.seed().is_some(),
+        });
+        facts.require(!is_reseeded && !counts_matter);
+
         if let Some(route) = explorer.as_ref().and_then(|it| it.pace.route) {
             facts.of_node(route, "route", ());
         }
@@ -294,6 +297,13 @@ impl Chooser<'_> {
         let of = ChoiceSubject::Node(node);
         let mut point = Arc::make_mut(ledger).meet(self.store, self.now, kind, of);
         point.delay_ns(range_ns, drawn_ns)
+    }
+
+    /// Returns the seed that the list has for the next choice about a node. It is for a caller
+    /// whose draw is not uniform.
+    pub(crate) fn listed_seed(&self, kind: ChoiceKind, node: NodeId) -> Option<u64> {
+        let ledger = self.chance.ledger.as_ref()?;
+        ledger.next_seed(kind, &ChoiceSubject::Node(node).name(self.store))
     }
 
     /// One of several nodes, which have weights.

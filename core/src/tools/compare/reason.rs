@@ -113,6 +113,7 @@ fn has_chosen_nodes(simulation: &Simulation, task: TaskId) -> bool {
     context.chance.fates().any(|(choice, fate)| {
         matches!(choice.kind, ChoiceKind::Node | ChoiceKind::NodeOrder)
             && *fate == ChoiceFate::Followed
+            && choice.seed().is_none()
             && choice.of.as_deref().is_none_or(is_own)
     })
 }

@@ -1,8 +1,9 @@
 //! Lists the scheduler ties, delays and races that a `Lab` leaves to chance, so that property tests can vary them.
 
-use super::{Choice, ChoiceKind, ChoiceValue, Error, Lab, ParsedScenario};
+use super::{Choice, ChoiceKind, ChoiceValue, Error, Lab, OpenChance, ParsedScenario};
 use crate::base::collections::StableSort as _;
 use crate::base::yaml::YamlDocument;
+use crate::manager::scheduler::tree::SpreadPreference;
 use crate::state::chance::{ChoiceForm, Race};
 use crate::state::context::Ties;
 use crate::state::model::{Availability, Service, ServiceMode};
@@ -10,6 +11,8 @@ use crate::state::store::Store;
 
 /// The maximum number of slots of a service whose order can be chosen.
 const SLOTS_MAX: u64 = 16;
+/// The options of a delay.
+const ENDS: [&str; 2] = ["latest", "earliest"];
 
 /// Something that a real swarm leaves to chance, and that a lab has not decided.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -80,19 +83,41 @@ impl Lab {
     /// loss is noticed, and races. The list omits what the lab's own `choices` decide, and is empty if the lab sets
     /// `seed` or `ties`.
     pub fn open_choices(&self) -> Result<Vec<OpenChoice>, Error> {
+        Ok(self.open_chance()?.choices)
+    }
+
+    /// Returns all that the strategies of proptest and Hypothesis can vary.
+    #[doc(hidden)]
+    pub fn open_chance(&self) -> Result<OpenChance, Error> {
         let mut session = self.start()?;
         if self.fixes_seed_or_ties() {
-            return Ok(Vec::new());
+            return Ok(OpenChance::default());
         }
         session.finish_setup()?;
         let scenario = session.script();
-        let mut all = open_in(&session.simulation().swarm().kernel.store, scenario);
-        all.retain(|open| {
-            let mut own = scenario.choices.entries().iter();
-            open.options.len() > usize::from(open.is_order())
-                && !own.any(|it| it.kind == open.kind && (it.of.is_none() || it.of == open.of))
-        });
-        Ok(all)
+        let store = &session.simulation().swarm().kernel.store;
+
+        let is_open = |open: &OpenChoice| {
+            let fewest_options = if open.is_order() { 2 } else { 1 };
+            let is_decided = scenario.choices.entries().iter().any(|entry| {
+                entry.kind == open.kind && (entry.of.is_none() || entry.of == open.of)
+            });
+            open.options.len() >= fewest_options && !is_decided
+        };
+        let mut choices = open_in(store, scenario);
+        choices.retain(is_open);
+        let mut single_choices = single_choices(scenario);
+        single_choices.retain(is_open);
+
+        // `node` has no options of its own, and docker deploys a stack in only some of all orders.
+        let mut kinds = ChoiceKind::ALL.to_vec();
+        kinds.retain(|kind| !matches!(kind, ChoiceKind::Node | ChoiceKind::StackOrder));
+
+        Ok(OpenChance {
+            choices,
+            single_choices,
+            kinds,
+        })
     }
 
     /// Returns whether the lab sets `seed` or `ties`, so that strategies must not vary them.
@@ -120,7 +145,6 @@ pub(super) fn has_randomness_key(text: &str) -> bool {
 }
 
 fn open_in(store: &Store, scenario: &ParsedScenario) -> Vec<OpenChoice> {
-    const ENDS: [&str; 2] = ["latest", "earliest"];
     let is_drained = |name: &str| {
         let mut nodes = store.nodes();
         nodes.any(|it| it.hostname() == name && it.spec.availability == Availability::Drain)
@@ -172,16 +196,33 @@ fn open_in(store: &Store, scenario: &ParsedScenario) -> Vec<OpenChoice> {
     all
 }
 
-/// The values of the node labels over which a service is spread.
-fn branches<'s>(store: &'s Store, scenario: &'s ParsedScenario, service: &Service) -> Vec<&'s str> {
-    let written = scenario.nodes.iter().map(|it| &it.labels);
-    let labels = written.chain(store.nodes().map(|it| &it.spec.annotations.labels));
-    let mut values = Vec::new();
-    for labels in labels {
-        let preferences = service.spec.task.placement.preferences.iter();
-        let keys = preferences.filter_map(|it| it.strip_prefix("node.labels."));
-        values.extend(keys.filter_map(|key| labels.get(key)).map(String::as_str));
+/// Returns the choices that must not have the same outcome every time. For example, managers with
+/// equal election timeouts would keep splitting the vote.
+fn single_choices(scenario: &ParsedScenario) -> Vec<OpenChoice> {
+    let mut choices = vec![OpenChoice::new(ChoiceKind::Crash, None, ["crashes"])];
+    for &kind in ChoiceKind::ALL {
+        if kind.form() == ChoiceForm::Delay && kind != ChoiceKind::LossNoticed {
+            let nodes = scenario.nodes.iter();
+            choices.extend(nodes.map(|node| OpenChoice::new(kind, Some(&node.name), ENDS)));
+        }
     }
+    choices
+}
+
+/// Returns the values of the labels over which a service is spread, and `""` if a node lacks one.
+fn branches<'s>(store: &'s Store, scenario: &'s ParsedScenario, service: &Service) -> Vec<&'s str> {
+    let mut values = Vec::new();
+    for descriptor in &service.spec.task.placement.preferences {
+        if let Some(spread) = SpreadPreference::parse(descriptor) {
+            values.extend(store.nodes().map(|node| spread.value(node)));
+        }
+        // A machine that joins later brings its labels.
+        if let Some(key) = descriptor.strip_prefix("node.labels.") {
+            let written = scenario.nodes.iter().filter_map(|it| it.labels.get(key));
+            values.extend(written.map(String::as_str));
+        }
+    }
+
     values.order();
     values.dedup();
     values

@@ -23,6 +23,7 @@
 //! Core does no I/O: files come from [`Lab::files`].
 
 mod apply;
+mod chance;
 mod choices;
 mod error;
 mod fault;
@@ -39,6 +40,8 @@ mod view;
 use std::fmt;
 use std::sync::Arc;
 
+#[doc(hidden)]
+pub use chance::OpenChance;
 pub use choices::OpenChoice;
 pub use error::Error;
 pub use fault::Fault;

@@ -12,7 +12,7 @@ use proptest::test_runner::TestRunner;
 use super::chance;
 use super::machines::FullClusterBias;
 use super::shrink::{CandidateSource, CandidateTree, replaced, shorter};
-use crate::tools::lab::{Choice, ClusterBuilder, Error, Lab, OpenChoice, Operation, Session};
+use crate::tools::lab::{Choice, ClusterBuilder, Error, Lab, OpenChance, Operation, Session};
 
 /// Generates up to `most` of the [operations of a lab](Lab::operations), for [`Lab::play`]. A lab with an error has
 /// none, and `play` returns that error. [`stories_on`] also generates ties, delays and races.
@@ -21,8 +21,8 @@ pub fn sequences(lab: &Lab, most: usize) -> impl Strategy<Value = Vec<Operation>
     vec(any::<Index>(), 0..=most).prop_map(move |picks| picked(&all, &picks))
 }
 
-/// Generates test cases. Each has a random cluster, the lab that `lab_of` builds for it, entries for the lab's [open
-/// choices](Lab::open_choices), and up to `most` operations. The cluster, choices and operations all shrink.
+/// Generates test cases. Each has a random cluster, the lab that `lab_of` builds for it, its
+/// [choices](super::choices), and up to `most` operations. The cluster, choices and operations all shrink.
 ///
 /// If the lab reserves resources, a third of the cases use the fullest of several clusters that have room for its
 /// tasks.
@@ -104,7 +104,11 @@ impl LabStory {
         let operations = self.operations.iter();
         let operations =
             operations.filter_map(|it| Some(Operation::new(it.kind, &rename(&it.subject)?)));
-        let choices = chance::renamed(&self.choices, &stage.open, rename);
+        let choices = self
+            .choices
+            .iter()
+            .filter_map(|entry| chance::renamed(entry, &stage.open, rename))
+            .collect();
         stage.story(operations.collect(), choices)
     }
 
@@ -120,6 +124,15 @@ impl LabStory {
     fn with_fewer_operations(&self) -> Vec<Self> {
         let lists = shorter(&self.operations).into_iter();
         lists.map(|it| self.with_operations(it)).collect()
+    }
+
+    fn with_each_list(&self, lists: Vec<Vec<Choice>>) -> Vec<Self> {
+        let story = |choices| self.stage.story(self.operations.clone(), choices);
+        lists.into_iter().map(story).collect()
+    }
+
+    fn with_fewer_seeds(&self) -> Vec<Self> {
+        self.with_each_list(chance::with_fewer_seeds(&self.choices, &self.stage.open))
     }
 
     /// Returns candidates for repeating this test case on another cluster.
@@ -155,10 +168,7 @@ impl LabStory {
     /// that are earlier in the lab's list.
     fn simpler(&self) -> Vec<Self> {
         let stage = &self.stage;
-        let lists = chance::simpler(&self.choices, &stage.open).into_iter();
-        let mut stories: Vec<Self> = lists
-            .map(|it| stage.story(self.operations.clone(), it))
-            .collect();
+        let mut stories = self.with_each_list(chance::simpler(&self.choices, &stage.open));
         stories.extend(self.with_fewer_operations());
         let ranks = |story: &Self| -> Vec<Option<usize>> {
             let rank = |it| stage.operations.iter().position(|known| known == it);
@@ -201,7 +211,7 @@ struct StoryStage {
     lab: Lab,
     machines: Vec<String>,
     operations: Vec<Operation>,
-    open: Vec<OpenChoice>,
+    open: OpenChance,
 }
 
 impl StoryStage {
@@ -209,7 +219,7 @@ impl StoryStage {
         Arc::new(Self {
             machines: lab.machine_names(),
             operations: lab.operations().unwrap_or_default(),
-            open: lab.open_choices().unwrap_or_default(),
+            open: lab.open_chance().unwrap_or_default(),
             cluster,
             lab,
         })
@@ -265,10 +275,12 @@ where
 }
 
 /// The part of a test case that is being shrunk. The cluster shrinks before the fixed ties and delays, because a test
-/// case does not depend on the names of its nodes as long as every order is fixed.
+/// case does not depend on the names of its nodes as long as every order is fixed. What a seed draws does
+/// depend on them, so seeds are replaced before that.
 #[derive(Clone, Copy)]
 enum ShrinkPhase {
     Operations,
+    Seeds,
     Cluster,
     Rest,
 }
@@ -288,9 +300,11 @@ where
         let mut has_moved = match (self.phase, is_new) {
             (ShrinkPhase::Operations, true) => return Some(best.with_fewer_operations()),
             (ShrinkPhase::Rest, _) => return is_new.then(|| best.simpler()),
-            (ShrinkPhase::Operations, false) | (ShrinkPhase::Cluster, true) => {
-                self.clusters.simplify()
+            (ShrinkPhase::Operations, false) | (ShrinkPhase::Seeds, true) => {
+                self.phase = ShrinkPhase::Seeds;
+                return Some(best.with_fewer_seeds());
             }
+            (ShrinkPhase::Seeds, false) | (ShrinkPhase::Cluster, true) => self.clusters.simplify(),
             (ShrinkPhase::Cluster, false) => self.clusters.complicate(),
         };
         // Skip the cluster of `best`, which is already known to fail.
