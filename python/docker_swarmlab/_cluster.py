@@ -22,6 +22,8 @@ class Node:
     """It is not in the swarm until the operation `join NAME`."""
     paused: bool = field(default=False, kw_only=True)
     """It keeps its tasks, but takes no new ones. `drained` wins over it."""
+    _drawn_labels: tuple[str, ...] = field(default=(), kw_only=True, compare=False)
+    """The keys of the labels that its strategy draws, even if it has none of them."""
 
     def _keys(self) -> dict[str, object]:
         keys = {
@@ -36,7 +38,11 @@ class Node:
         return {key: value for key, value in keys.items() if value is not None}
 
     def __repr__(self) -> str:
-        given = (f"{key}={value!r}" for key, value in vars(self).items() if value and key != "name")
+        given = (
+            f"{key}={value!r}"
+            for key, value in vars(self).items()
+            if value and key not in ("name", "_drawn_labels")
+        )
         return f"Node({', '.join([repr(self.name), *given])})"
 
 
@@ -71,6 +77,14 @@ def describe(cluster: Machines) -> list[str]:
             ]
             lines.append(f"{role} {name}: {', '.join(filter(None, facts))}".removesuffix(": "))
     return lines
+
+
+def absent_drawn_labels(managers: Nodes, workers: Nodes) -> tuple[str, ...]:
+    """The keys of the labels that a strategy could have given these machines, and has not."""
+    nodes = [node for group in (managers, workers) if isinstance(group, Sequence) for node in group]
+    drawn = {key for node in nodes for key in node._drawn_labels}
+    present = {key for node in nodes for key in node.labels}
+    return tuple(sorted(drawn - present))
 
 
 def cluster_text(managers: Nodes, workers: Nodes) -> str:

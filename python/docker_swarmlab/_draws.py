@@ -55,7 +55,8 @@ def draw_cluster(dice: Dice, min_workers: int, max_workers: int) -> Machines:
         workers.append(Node(f"w{index + 1}", labels=labels, memory=_MEMORY[memory]))
         places.append(workers[-1].name)
     workers.places = places
-    return {"managers": [Node("manager", count=managers, drained=True)], "workers": workers}
+    manager = Node("manager", count=managers, drained=True, _drawn_labels=("zone",))
+    return {"managers": [manager], "workers": workers}
 
 
 def drawn_places(workers: object) -> Places:

@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Literal, Self, TypedDict, Unpack
 
 from . import _native
-from ._cluster import Nodes, cluster_text
+from ._cluster import Nodes, absent_drawn_labels, cluster_text
 from ._document import Document
 from ._frames import decode
 from ._property import Property
@@ -106,7 +106,8 @@ class Lab:
     @classmethod
     def cluster(cls, managers: Nodes = 1, workers: Nodes = 2, **options: Unpack[Options]) -> Self:
         """A cluster without steps. Counted nodes are `manager1`, `worker1` and so on."""
-        return cls(cluster_text(managers, workers), **options)
+        lab = cls(cluster_text(managers, workers), **options)
+        return lab._with_drawn_labels(managers, workers)
 
     @classmethod
     def stack(
@@ -125,7 +126,13 @@ class Lab:
         options["files"] = files if path.name in files else {path.name: read(path), **files}
         line = "docker stack deploy --detach -c " + shlex.join([path.name, stack or path.stem])
         step = json.dumps(line, ensure_ascii=False)
-        return cls(f"{cluster_text(managers, workers)}steps:\n- run: {step}\n", **options)
+        lab = cls(f"{cluster_text(managers, workers)}steps:\n- run: {step}\n", **options)
+        return lab._with_drawn_labels(managers, workers)
+
+    def _with_drawn_labels(self, managers: Nodes, workers: Nodes) -> Self:
+        if labels := absent_drawn_labels(managers, workers):
+            self.__setstate__(replace(self._source, drawn_labels=labels))
+        return self
 
     def always(self, *properties: Property) -> Self:
         """A lab that also expects these at every moment, once its steps have settled."""

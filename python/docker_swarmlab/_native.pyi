@@ -7,6 +7,7 @@ from ._check import Search
 from ._property import Property
 from ._search import SequenceSearch
 from ._source import Source
+from .results import NodeSnapshot
 
 __all__ = [
     "VERSION",
@@ -21,13 +22,17 @@ __all__ = [
     "Report",
     "Results",
     "Session",
+    "check_grouping",
     "main",
+    "node_group",
     "service_command",
 ]
 
 VERSION: str
 
 def main(args: Sequence[str]) -> int: ...
+def node_group(per: str, node: NodeSnapshot) -> str: ...
+def check_grouping(per: str, known_labels: Sequence[str]) -> None: ...
 def service_command(json: str) -> str: ...
 
 @final

@@ -169,4 +169,5 @@ def _node(machine: dict[str, Any]) -> Node:
         memory=f"{machine['memory_bytes'] >> 30}GiB",
         drained=machine["availability"] == "drain",
         paused=machine["availability"] == "pause",
+        _drawn_labels=("zone", "rack"),
     )

@@ -85,6 +85,8 @@ class ServicePlacement:
     """The names of the nodes that meet the constraints, in whatever state they are."""
     eligible_nodes: Rows[NodeSnapshot]
     """The nodes that meet the constraints, and are ready and active. They need not have room."""
+    known_labels: list[str] = field(default_factory=list, repr=False, compare=False)
+    """The labels that a node has now or had at the start, or that the cluster's strategy draws."""
 
     def nodes(self) -> list[NodeSnapshot]:
         """The node of each task that has one. A node with two tasks comes twice."""
@@ -99,23 +101,38 @@ class ServicePlacement:
         return node.name in self.matching_nodes
 
     def tasks_per(self, per: str) -> dict[str, int]:
-        """Count the tasks on each node that has one or is eligible.
+        """Count the tasks in each group of nodes that has a task or an eligible node.
 
-        `per` is `"node"` or `"node.hostname"`, or a node label such as `"zone"` to count by its
-        values instead. The nodes without the label are one group, named `""`. So a label that no
-        node has gives one group, and a skew of 0.
+        `per` is `"node"`, `"node.hostname"`, `"node.id"`, `"node.role"`, a node label such as
+        `"zone"`, or an engine label such as `"engine.labels.disk"`. The nodes without the label
+        are one group, named `""`. So a misspelled label gives one group; `checked_tasks_per`
+        refuses it.
         """
-        key = per.removeprefix("node.labels.")
-
-        def group(node: NodeSnapshot) -> str:
-            return node.name if per in {"node", "node.hostname"} else node.labels.get(key, "")
-
-        counts = dict.fromkeys(map(group, self.eligible_nodes), 0)
-        for name in map(group, self.nodes()):
-            counts[name] = counts.get(name, 0) + 1
+        counts = {_native.node_group(per, node): 0 for node in self.eligible_nodes}
+        for node in self.nodes():
+            group = _native.node_group(per, node)
+            counts[group] = counts.get(group, 0) + 1
         return dict(sorted(counts.items()))
 
     def skew(self, per: str) -> int:
         """How many more tasks the fullest group of `tasks_per` has than the emptiest."""
         counts = self.tasks_per(per).values()
         return max(counts, default=0) - min(counts, default=0)
+
+    def checked_tasks_per(self, per: str) -> dict[str, int]:
+        """Like `tasks_per`, but raises `NotFoundError` for a label that no node has.
+
+        A drawn cluster may lack a label that its strategy could have given to a node.
+        """
+        self._check_grouping(per)
+        return self.tasks_per(per)
+
+    def checked_skew(self, per: str) -> int:
+        """Like `skew`, but raises `NotFoundError` as `checked_tasks_per` does."""
+        self._check_grouping(per)
+        return self.skew(per)
+
+    def _check_grouping(self, per: str) -> None:
+        # A pickle of version 0.5 has no `known_labels`.
+        shown = {key for node in (*self.eligible_nodes, *self.nodes()) for key in node.labels}
+        _native.check_grouping(per, sorted(shown.union(self.known_labels)))

@@ -28,6 +28,8 @@ class Source:
     budget: int = 1
     settling: tuple[int, ...] = ()
     """The indices of the expectations that `Lab.always` has added."""
+    drawn_labels: tuple[str, ...] = ()
+    """The keys of the labels that the strategy of the cluster draws."""
 
 
 def written(value: Value) -> str:

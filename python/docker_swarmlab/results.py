@@ -420,6 +420,9 @@ class NodeSnapshot:
     """The service of each task on it that runs and is healthy."""
     available: list[str] = field(default_factory=list)
     """The service of each task on it that could answer a new connection."""
+    id: str = field(default="", compare=False)
+    """The ID that `docker node ls` shows. It depends on the seed, so `==` ignores it."""
+    engine_labels: dict[str, str] = field(default_factory=dict)
 
 
 @stored

@@ -36,6 +36,7 @@ struct Source {
     ties: Option<String>,
     until: Option<String>,
     budget: u32,
+    drawn_labels: Vec<String>,
 }
 
 #[pyclass(frozen, module = "docker_swarmlab._native")]
@@ -44,6 +45,7 @@ pub(crate) struct Lab {
     pub(crate) input: BatchInput,
     pub(crate) scenario: ParsedScenario,
     pub(crate) budget: Budget,
+    drawn_labels: Vec<String>,
     loader: Option<Loader>,
     mask: OnceLock<ValueMask>,
     /// Warnings about the scenario; empty if there are none.
@@ -98,6 +100,7 @@ impl Lab {
                 name,
                 scenario,
                 budget: Budget::RUN.times(source.budget),
+                drawn_labels: source.drawn_labels,
                 loader,
                 mask: OnceLock::new(),
             })
@@ -258,6 +261,7 @@ impl Lab {
         let (given, loader) = (self.input.files.clone(), self.loader.clone());
         lab::Lab::new(source)
             .within(self.budget)
+            .with_drawn_labels(self.drawn_labels.clone())
             .files(move |name| {
                 let given = given.get(name).cloned();
                 given.or_else(|| files::read(loader.as_ref()?, name))

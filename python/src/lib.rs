@@ -12,6 +12,7 @@ mod choices;
 
 mod error;
 mod files;
+mod grouping;
 mod lab;
 mod property;
 mod questions;
@@ -33,6 +34,8 @@ mod _native {
     use crate::cases::{PlacementCases, service_command};
     #[pymodule_export]
     use crate::choices::{Entry, OpenChance, OpenChoice};
+    #[pymodule_export]
+    use crate::grouping::{check_grouping, node_group};
     #[pymodule_export]
     use crate::lab::{Lab, Report};
     #[pymodule_export]

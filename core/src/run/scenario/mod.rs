@@ -59,13 +59,15 @@ pub(crate) use cluster::default_address;
 pub use cluster::{ClusterBuilder, NodeBuilder, node};
 pub(crate) use edit::{ScenarioEdit, is_zone_name, twin};
 pub use existing::{Existing, Located};
+#[doc(hidden)]
+pub use expect::NodeGrouping;
 pub use expect::{
     Claim, Expectation, NodeClaim, OutputClaim, PageClaim, PlacementClaim, ServiceClaim, TaskClaim,
     TolerantClaim, TrafficClaim, When,
 };
 pub(crate) use expect::{
     NodeLimits, Percent, ReservedShares, Selector, SelectorIndex, SelectorTerm, TaskTotals,
-    node_label,
+    engine_labels,
 };
 pub(crate) use freedom::{AllowedChange, EXISTS, LessonObjectKind};
 pub use lesson::{Countdown, Lesson, Question, Translated};

@@ -111,7 +111,10 @@ pub(super) fn cluster(slots: &[Option<GeneratedMachine>]) -> ClusterBuilder {
     };
     let managers = of_role(true).map(|(it, number)| it.named(&format!("manager{number}")));
     let workers = of_role(false).map(|(it, number)| it.named(&format!("worker{number}")));
-    let cluster = managers.fold(ClusterBuilder::new(), ClusterBuilder::manager);
+    let cluster = managers.fold(
+        ClusterBuilder::drawn_with(&LABEL_KEYS),
+        ClusterBuilder::manager,
+    );
     workers.fold(cluster, ClusterBuilder::worker)
 }
 

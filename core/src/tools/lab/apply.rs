@@ -47,9 +47,16 @@ impl Session {
         name: &str,
         holds: impl Fn(ClusterSnapshot<'_>) -> Result<bool, Error> + Send + Sync + 'static,
     ) {
-        let (name, state) = (name.to_owned(), self.console.state_mut());
+        let name = name.to_owned();
+        let declared_labels = self.declared_labels.clone();
+        let state = self.console.state_mut();
+
         state.invariants.add(Box::new(move |swarm| {
-            match holds(ClusterSnapshot { swarm }) {
+            let cluster = ClusterSnapshot {
+                swarm,
+                declared_labels: &declared_labels,
+            };
+            match holds(cluster) {
                 Ok(holds) => (!holds).then(|| format!("the invariant \"{name}\" is false")),
                 Err(error) => Some(format!(
                     "the invariant \"{name}\" cannot be checked: {error}"

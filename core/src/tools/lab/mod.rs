@@ -57,8 +57,12 @@ pub use crate::run::report::verdict::{Assumption, Verdict};
 pub use crate::run::scenario::{
     ClusterBuilder, NodeBuilder, Operation, OperationKind, ParsedScenario, Scenario, node,
 };
+pub use crate::run::simulation::Budget;
 pub use crate::state::chance::{Choice, ChoiceKind, ChoiceValue};
-pub use crate::state::model::TaskState;
+pub use crate::state::model::{
+    Availability, FailureAction, Labels, NodeRole, NodeState, RestartCondition, TaskState,
+    UpdateOrder,
+};
 pub use crate::tools::explore::check::Search;
 pub use crate::tools::explore::findings::Findings;
 pub use crate::tools::explore::sequences::{Counterexample, SequenceFindings, SequenceSearch};
@@ -71,7 +75,7 @@ use crate::run::report::outcome_document::{self, Story};
 use crate::run::report::traffic;
 use crate::run::scenario::{Action, NodeSetup, OperationFilter, Step, When};
 use crate::run::simulation;
-use crate::run::simulation::{Budget, RunOptions};
+use crate::run::simulation::RunOptions;
 use crate::shell::Line;
 use crate::tools::batch::BatchInput;
 use crate::tools::explore::check::Check;
@@ -93,6 +97,8 @@ pub struct Lab {
     budget: Budget,
     /// Whether the scenario's source sets `seed` or `ties`, even to the default.
     sets_chance: bool,
+    /// The keys of the labels that the strategy of the cluster draws.
+    drawn_labels: Vec<String>,
 }
 
 /// The result of a run.
@@ -122,6 +128,7 @@ impl Report {
 pub struct Source {
     scenario: Result<ParsedScenario, Error>,
     sets_chance: bool,
+    drawn_labels: &'static [&'static str],
 }
 
 impl From<&str> for Source {
@@ -130,6 +137,7 @@ impl From<&str> for Source {
         Self {
             scenario: parsed.map_err(|it| Error::Scenario(it.render(text, "scenario", false))),
             sets_chance: choices::has_randomness_key(text),
+            drawn_labels: &[],
         }
     }
 }
@@ -157,12 +165,14 @@ impl From<ParsedScenario> for Source {
         Self {
             scenario: Ok(scenario),
             sets_chance: false,
+            drawn_labels: &[],
         }
     }
 }
 
 impl From<ClusterBuilder> for Source {
     fn from(cluster: ClusterBuilder) -> Self {
+        let drawn_labels = cluster.drawn_labels;
         let scenario = cluster.build().map_err(|errors| {
             // A builder has no source text, so its errors have no positions to show.
             let messages: Vec<&str> = errors.iter().map(|error| &*error.message).collect();
@@ -171,6 +181,7 @@ impl From<ClusterBuilder> for Source {
         Self {
             scenario,
             sets_chance: false,
+            drawn_labels,
         }
     }
 }
@@ -186,6 +197,7 @@ impl From<&BatchInput> for Source {
                 || options.ties.is_some()
                 || keys.any(|key| choices::RANDOMNESS_KEYS.contains(&key))
                 || choices::has_randomness_key(&input.text),
+            drawn_labels: &[],
         }
     }
 }
@@ -197,10 +209,12 @@ impl Lab {
         let Source {
             scenario,
             sets_chance,
+            drawn_labels,
         } = scenario.into();
         Self {
             scenario,
             sets_chance,
+            drawn_labels: drawn_labels.iter().map(|&key| key.to_owned()).collect(),
             always: Vec::new(),
             budget: Budget::RUN,
             files: None,
@@ -287,6 +301,15 @@ impl Lab {
         self
     }
 
+    /// Sets the keys of the labels that the strategy of the cluster draws. Python calls this,
+    /// because it passes a cluster as text.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_drawn_labels(mut self, keys: Vec<String>) -> Self {
+        self.drawn_labels = keys;
+        self
+    }
+
     fn edited(mut self, edit: impl FnOnce(&mut ParsedScenario)) -> Self {
         if let Ok(scenario) = &mut self.scenario {
             edit(scenario);
@@ -336,7 +359,7 @@ impl Lab {
 
     /// Starts a session at the beginning of the scenario.
     pub fn start(&self) -> Result<Session, Error> {
-        Session::new(self.scenario()?, self.files.clone(), self.budget)
+        Session::new(self.scenario()?, self)
     }
 
     /// Runs the scenario many times, with one or more faults at each moment that matters, and returns the
@@ -381,7 +404,7 @@ impl Lab {
         let commands: Vec<_> = scenario.operations.commands().map(Into::into).collect();
         self.bring_files(&mut scenario, &commands);
         if !self.always.is_empty() {
-            let mut setup = Session::new(scenario.clone(), self.files.clone(), self.budget)?;
+            let mut setup = Session::new(scenario.clone(), self)?;
             setup.finish_setup()?;
             let when = When::Always {
                 from: next_second(setup.simulation()),

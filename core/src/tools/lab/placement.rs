@@ -5,13 +5,14 @@ use std::sync::Arc;
 
 use serde::Serialize;
 
+use super::error::Error;
 use super::service::ServiceBuilder;
 use super::session::Session;
-use super::view::{ClusterSnapshot, NodeSnapshot};
+use super::view::{ClusterSnapshot, NodeSnapshot, label_names};
 use crate::base::collections::{BTreeMap, StableSort as _};
 use crate::docker::cli::print::natural;
 use crate::manager::orchestrator::task::{node_meets, parse_constraints};
-use crate::state::constraint::NODE_LABEL_PREFIX;
+use crate::run::scenario::NodeGrouping;
 use crate::state::model::{Availability, Node, NodeState, Service, TaskState};
 use crate::state::store::Store;
 
@@ -29,6 +30,8 @@ pub struct ServicePlacement {
     pub matching_nodes: Vec<String>,
     /// The nodes that meet the constraints, and are ready and active. They need not have room for a task.
     pub eligible_nodes: Vec<Arc<NodeSnapshot>>,
+    /// The labels that a node has now or had at the start, or that the cluster's strategy draws.
+    known_labels: Arc<[String]>,
 }
 
 /// A task with its node, or with the reason why it has none.
@@ -62,21 +65,21 @@ impl ServicePlacement {
         self.matching_nodes.contains(&node.name)
     }
 
-    /// Counts the tasks on each node that has one or is eligible. `per` is `"node"` or `"node.hostname"`, or a node
-    /// label such as `"zone"` to count by its values instead. As in the scheduler, the nodes without the label are one
-    /// group, named `""`. So a label that no node has gives one group, and a skew of 0.
+    /// Counts the tasks in each group of nodes that has a task or an eligible node. `per` is
+    /// `"node"`, `"node.hostname"`, `"node.id"`, `"node.role"`, a node label such as `"zone"`, or an
+    /// engine label such as `"engine.labels.disk"`.
+    ///
+    /// As in the scheduler, the nodes without the label are one group, named `""`. So a misspelled
+    /// label gives one group; [`checked_tasks_per`](Self::checked_tasks_per) refuses it.
     pub fn tasks_per(&self, per: &str) -> BTreeMap<String, usize> {
-        let key = per.strip_prefix(NODE_LABEL_PREFIX).unwrap_or(per);
-        let group = |node: &NodeSnapshot| match per {
-            "node" | "node.hostname" => node.name.clone(),
-            _ => node.labels.get(key).cloned().unwrap_or_default(),
-        };
+        let grouping = NodeGrouping::parse(per);
+
         let mut counts = BTreeMap::new();
         for node in &self.eligible_nodes {
-            counts.insert(group(node), 0);
+            counts.insert(node.group(grouping), 0);
         }
         for node in self.nodes() {
-            *counts.entry(group(node)).or_default() += 1;
+            *counts.entry(node.group(grouping)).or_default() += 1;
         }
         counts
     }
@@ -87,6 +90,25 @@ impl ServicePlacement {
         let counts = self.tasks_per(per);
         let ends = counts.values().max().zip(counts.values().min());
         ends.map_or(0, |(most, fewest)| most - fewest)
+    }
+
+    /// Like [`tasks_per`](Self::tasks_per), but fails for a label that no node has, unless the
+    /// strategy that drew the cluster could have given it to one.
+    pub fn checked_tasks_per(&self, per: &str) -> Result<BTreeMap<String, usize>, Error> {
+        self.check_grouping(per)?;
+        Ok(self.tasks_per(per))
+    }
+
+    /// Like [`skew`](Self::skew), but fails as [`checked_tasks_per`](Self::checked_tasks_per) does.
+    pub fn checked_skew(&self, per: &str) -> Result<usize, Error> {
+        self.check_grouping(per)?;
+        Ok(self.skew(per))
+    }
+
+    fn check_grouping(&self, per: &str) -> Result<(), Error> {
+        NodeGrouping::parse(per)
+            .check(&self.known_labels)
+            .map_err(Error::Unknown)
     }
 }
 
@@ -118,6 +140,13 @@ impl ClusterSnapshot<'_> {
         let (store, ids) = (&self.swarm.kernel.store, &self.swarm.kernel.ids);
         let snapshots = self.nodes().into_iter().map(Arc::new);
         let nodes: Vec<_> = store.nodes().map(|it| &**it).zip(snapshots).collect();
+
+        let mut labels = self.declared_labels.clone();
+        for (_, node) in &nodes {
+            labels.extend(label_names(&node.labels, &node.engine_labels));
+        }
+        let known_labels: Arc<[String]> = labels.into_iter().collect();
+
         let services = store.services().map(|service| {
             let constraints = parse_constraints(&service.spec.task.placement.constraints);
             let matching: Vec<&Arc<NodeSnapshot>> = (nodes.iter())
@@ -126,6 +155,7 @@ impl ClusterSnapshot<'_> {
                 .collect();
             ServicePlacement {
                 name: service.name().to_owned(),
+                known_labels: Arc::clone(&known_labels),
                 spec: ServiceBuilder::of(&service.spec),
                 tasks: tasks_of(store, service, &nodes),
                 matching_nodes: matching.iter().map(|it| it.name.clone()).collect(),
@@ -171,7 +201,6 @@ fn tasks_of(
 impl Session {
     /// Returns where the tasks of each service are, with the services sorted by name.
     pub fn placement(&self) -> Vec<ServicePlacement> {
-        let swarm = self.simulation().swarm();
-        ClusterSnapshot { swarm }.placement()
+        self.snapshot().placement()
     }
 }

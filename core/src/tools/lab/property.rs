@@ -12,7 +12,8 @@ use crate::run::scenario::{
 };
 
 /// A condition on tasks or nodes that a test expects to hold. Where a function takes `per`, that is `"node"` to look at
-/// each node, or the key of any label, such as `"zone"`, to group the nodes by its value.
+/// each node, or the key of any label, such as `"zone"`, to group the nodes by its value. It can also be
+/// `"node.hostname"`, `"node.id"`, `"node.role"` or `"engine.labels.KEY"`.
 ///
 /// `service` and `nodes` are selectors: a name, a pattern (`"shop_*"`), a label (`"zone=a"`, `"node.role=manager"`), or
 /// several of these with commas between them. The tasks of several services count together. A property fails if a part
@@ -205,7 +206,7 @@ impl From<Claim> for Property {
 
 fn placement(service: &str, per: &str) -> PlacementClaim {
     PlacementClaim {
-        label: (per != "node").then(|| per.to_owned()),
+        label: PlacementClaim::label_for(per),
         ..PlacementClaim::about(Selector::parse(service))
     }
 }

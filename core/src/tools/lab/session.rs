@@ -3,9 +3,8 @@
 use std::fmt;
 use std::time::Duration;
 
-use super::view::{ClusterSnapshot, NodeSnapshot, find_service};
-use super::{Error, Fault, Problem, ReadFile};
-use crate::base::budget::Budget;
+use super::view::{ClusterSnapshot, NodeSnapshot, find_service, label_names};
+use super::{Error, Fault, Lab, Problem, ReadFile};
 use crate::base::collections::{BTreeSet, FlatSet, StableSort as _};
 use crate::base::diagnostic::nearest;
 use crate::base::ids::TaskId;
@@ -29,6 +28,8 @@ use crate::tools::explore::sequences::StoryStep;
 pub struct Session {
     pub(super) console: Console,
     files: Option<ReadFile>,
+    /// The labels that the machines of the scenario have, or that their strategy draws.
+    pub(super) declared_labels: FlatSet<String>,
     /// The state of the cluster before the first operation, such as a drain or an update, and after each one.
     pub(super) story: Vec<StoryStep>,
     /// A note for each operation, such as a drain, after which the cluster stayed busy or a node did not come back.
@@ -60,15 +61,16 @@ pub struct Task {
 }
 
 impl Session {
-    pub(super) fn new(
-        scenario: ParsedScenario,
-        files: Option<ReadFile>,
-        budget: Budget,
-    ) -> Result<Self, Error> {
-        let console = Console::start(scenario, budget)?;
+    pub(super) fn new(scenario: ParsedScenario, lab: &Lab) -> Result<Self, Error> {
+        let mut declared_labels: FlatSet<String> = lab.drawn_labels.iter().cloned().collect();
+        for machine in &scenario.nodes {
+            declared_labels.extend(label_names(&machine.labels, &machine.engine_labels));
+        }
+
         Ok(Self {
-            console,
-            files,
+            console: Console::start(scenario, lab.budget)?,
+            files: lab.files.clone(),
+            declared_labels,
             story: Vec::new(),
             cut_short: Vec::new(),
         })
@@ -196,9 +198,10 @@ impl Session {
         self.snapshot().nodes()
     }
 
-    fn snapshot(&self) -> ClusterSnapshot<'_> {
+    pub(super) fn snapshot(&self) -> ClusterSnapshot<'_> {
         ClusterSnapshot {
             swarm: self.simulation().swarm(),
+            declared_labels: &self.declared_labels,
         }
     }
 

@@ -4,7 +4,10 @@ use serde::Serialize;
 
 use super::error::Error;
 use super::session::{Session, unknown};
+use crate::base::collections::FlatSet;
 use crate::run::report::rooms::NodeCapacity;
+use crate::run::scenario::{NodeGrouping, engine_labels};
+use crate::state::constraint::ENGINE_LABEL_PREFIX;
 use crate::state::model::{Availability, Labels, NodeRole, NodeState, Service, Task};
 use crate::swarm::Swarm;
 
@@ -12,6 +15,7 @@ use crate::swarm::Swarm;
 #[derive(Clone, Copy, Debug)]
 pub struct ClusterSnapshot<'s> {
     pub(super) swarm: &'s Swarm,
+    pub(super) declared_labels: &'s FlatSet<String>,
 }
 
 /// A node with its free resources and the services that it serves.
@@ -36,6 +40,32 @@ pub struct NodeSnapshot {
     pub serving: Vec<String>,
     /// The service of each task on the node that could answer a new connection.
     pub available: Vec<String>,
+    /// The ID of the node, as `docker node ls` shows it.
+    pub id: String,
+    /// The labels of the node's engine.
+    pub engine_labels: Labels,
+}
+
+impl NodeSnapshot {
+    /// Returns the name of the node's group, which is `""` if the node lacks the label.
+    pub(super) fn group(&self, grouping: NodeGrouping<'_>) -> String {
+        let group = grouping.group(
+            &self.name,
+            &|| self.id.clone(),
+            self.role.as_str(),
+            &self.labels,
+            Some(&self.engine_labels),
+        );
+        group.unwrap_or_default().into_owned()
+    }
+}
+
+/// Returns the labels of a machine as `per` names them, such as `zone` and `engine.labels.disk`.
+pub(super) fn label_names(labels: &Labels, engine_labels: &Labels) -> impl Iterator<Item = String> {
+    let of_engine = engine_labels
+        .keys()
+        .map(|key| format!("{ENGINE_LABEL_PREFIX}{key}"));
+    labels.keys().cloned().chain(of_engine)
 }
 
 impl ClusterSnapshot<'_> {
@@ -89,6 +119,8 @@ impl ClusterSnapshot<'_> {
                 name: room.node,
                 serving: services(Swarm::is_healthy),
                 available: services(Swarm::is_available),
+                id: self.swarm.kernel.ids.text(node.id),
+                engine_labels: engine_labels(node).cloned().unwrap_or_default(),
             }
         });
         nodes.collect()
@@ -98,8 +130,7 @@ impl ClusterSnapshot<'_> {
 impl Session {
     /// The number of tasks of a service that could answer a new connection; see [`ClusterSnapshot::available`].
     pub fn available(&self, service: &str) -> Result<usize, Error> {
-        let swarm = self.simulation().swarm();
-        ClusterSnapshot { swarm }.available(service)
+        self.snapshot().available(service)
     }
 }
 

@@ -49,7 +49,8 @@ pub fn clusters(workers: RangeInclusive<usize>) -> impl Strategy<Value = Cluster
         simpler: move |cluster: &ClusterDraw| smaller_clusters(cluster, fewest),
     }
     .prop_map(|(managers, workers)| {
-        let cluster = ClusterBuilder::new().manager(node("manager").count(managers).drained());
+        let cluster = ClusterBuilder::drawn_with(&["zone"])
+            .manager(node("manager").count(managers).drained());
         workers
             .into_iter()
             .enumerate()

@@ -13,7 +13,11 @@ use crate::state::model::{Availability, NodeRole};
 /// The machines of a cluster, for [`Lab::new`](crate::lab::Lab::new).
 #[derive(Clone, Default)]
 #[must_use]
-pub struct ClusterBuilder(Vec<NodeBuilder>);
+pub struct ClusterBuilder {
+    nodes: Vec<NodeBuilder>,
+    /// The keys of the labels that the cluster's strategy draws, even if no machine here has them.
+    pub(crate) drawn_labels: &'static [&'static str],
+}
 
 /// A machine, or several equal ones. By default it has 4 CPUs and 8 GiB, as in a scenario file.
 #[derive(Clone)]
@@ -78,6 +82,14 @@ impl ClusterBuilder {
         Self::default()
     }
 
+    /// Returns a cluster without machines, for a strategy that draws labels with these keys.
+    pub(crate) const fn drawn_with(drawn_labels: &'static [&'static str]) -> Self {
+        Self {
+            nodes: Vec::new(),
+            drawn_labels,
+        }
+    }
+
     /// Adds managers.
     pub fn manager(self, node: NodeBuilder) -> Self {
         self.with(NodeRole::Manager, node)
@@ -90,14 +102,14 @@ impl ClusterBuilder {
 
     fn with(mut self, role: NodeRole, mut node: NodeBuilder) -> Self {
         node.0.role = Some(role);
-        self.0.push(node);
+        self.nodes.push(node);
         self
     }
 
     /// A scenario without steps. Names are checked as in a file.
     pub(crate) fn build(self) -> Result<ParsedScenario, Diagnostics> {
         let file = ClusterFile {
-            nodes: self.0.into_iter().map(|node| node.0).collect(),
+            nodes: self.nodes.into_iter().map(|node| node.0).collect(),
             ..ClusterFile::default()
         };
         let mut diagnostics = Diagnostics::new();
@@ -144,6 +156,6 @@ impl fmt::Debug for NodeBuilder {
 
 impl fmt::Debug for ClusterBuilder {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.0.fmt(f)
+        self.nodes.fmt(f)
     }
 }

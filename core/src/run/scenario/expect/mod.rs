@@ -1,6 +1,7 @@
 //! Expectations: claims about the swarm, and when they are evaluated.
 
 mod file;
+mod grouping;
 mod load;
 mod moment;
 mod placement;
@@ -18,10 +19,12 @@ use crate::state::message::{CommandLine, Message, expect};
 use crate::state::model::{Availability, NodeState, TaskState, UpdateState};
 
 pub(super) use file::{ExpectFile, entry_from_file, from_file, to_file};
+pub use grouping::NodeGrouping;
+pub(crate) use grouping::engine_labels;
 pub(crate) use load::{NodeLimits, Percent, ReservedShares};
 pub(crate) use placement::TaskTotals;
 pub use placement::{PlacementClaim, TolerantClaim};
-pub(crate) use selector::{Selector, SelectorIndex, SelectorTerm, node_label};
+pub(crate) use selector::{Selector, SelectorIndex, SelectorTerm};
 
 /// An expectation.
 #[derive(Clone, Debug, PartialEq, Eq)]

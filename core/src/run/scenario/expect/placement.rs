@@ -1,6 +1,6 @@
 //! Claims about where tasks are, and claims that may be false for a while.
 
-use super::{Claim, NodeLimits, Selector, SelectorIndex, SelectorTerm, numbers};
+use super::{Claim, NodeGrouping, NodeLimits, Selector, SelectorIndex, SelectorTerm, numbers};
 use crate::base::collections::FlatSet;
 use crate::run::scenario::{Count, NodeSetup};
 use crate::state::message::{Message, expect};
@@ -18,7 +18,7 @@ const MAIN_SERVICE_COUNT_MAX: usize = 6;
 pub struct PlacementClaim {
     /// The service's name. It is empty if the claim is not about one service.
     pub service: String,
-    /// The label whose values group the nodes. Without one, each node is a group.
+    /// The label whose values group the nodes, or `node.id` or `node.role`. Without one, each node is a group.
     pub label: Option<String>,
     /// The tasks in each group that has one or could take one.
     pub serving: Option<Count>,
@@ -93,6 +93,15 @@ impl PlacementClaim {
         }
     }
 
+    /// Returns the value of [`Self::label`] for the text of `per`.
+    pub(crate) fn label_for(per: &str) -> Option<String> {
+        (NodeGrouping::parse(per) != NodeGrouping::Hostname).then(|| per.to_owned())
+    }
+
+    pub(crate) fn grouping(&self) -> NodeGrouping<'_> {
+        NodeGrouping::parse(self.label.as_deref().unwrap_or(PER_NODE))
+    }
+
     pub(crate) fn service_terms(&self) -> impl Iterator<Item = SelectorTerm<'_>> {
         let is_named = self.services.is_none() && self.each_node.is_none();
         let terms = self.services.iter().flat_map(Selector::terms);
@@ -128,15 +137,11 @@ impl PlacementClaim {
     /// Whether the claim can distinguish two machines that differ only in their names.
     pub(crate) fn distinguishes(&self, one: &NodeSetup, other: &NodeSetup) -> bool {
         // A node that a task has left looks like any other, but only there may the task run again. A label shows that.
-        let has_label =
-            self.label
-                .as_deref()
-                .is_some_and(|key| match key.strip_prefix("engine.labels.") {
-                    Some(key) => one.engine_labels.contains_key(key),
-                    None => one
-                        .labels
-                        .contains_key(key.strip_prefix("node.labels.").unwrap_or(key)),
-                });
+        let has_label = match self.grouping() {
+            NodeGrouping::NodeLabel(key) => one.labels.contains_key(key),
+            NodeGrouping::EngineLabel(key) => one.engine_labels.contains_key(key),
+            NodeGrouping::Hostname | NodeGrouping::Id | NodeGrouping::Role => false,
+        };
         self.stays && !has_label
             || self
                 .node_terms()

@@ -6,6 +6,7 @@ use serde::de::value::SeqAccessDeserializer;
 use serde::de::{self, Deserializer, SeqAccess, Visitor};
 use serde::{Deserialize, Serialize, Serializer};
 
+use super::engine_labels;
 use crate::base::collections::{FlatMap, StableSort as _};
 use crate::shell::matches_pattern;
 use crate::state::model::{Node, NodeRole, Service};
@@ -164,10 +165,10 @@ fn starting_with<'t>(
 }
 
 /// Returns the value of a label such as `zone`, `node.labels.zone` or `engine.labels.disk`.
-pub(crate) fn node_label<'n>(node: &'n Node, key: &str) -> Option<&'n str> {
+fn node_label<'n>(node: &'n Node, key: &str) -> Option<&'n str> {
     let own = &node.spec.annotations.labels;
     let value = match key.strip_prefix("engine.labels.") {
-        Some(key) => node.description.as_ref()?.engine.as_ref()?.labels.get(key),
+        Some(key) => engine_labels(node)?.get(key),
         None => own.get(key.strip_prefix("node.labels.").unwrap_or(key)),
     };
     value.map(String::as_str)

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use crate::base::collections::{FlatMap, StableSort as _};
 use crate::base::ids::ServiceId;
-use crate::run::scenario::{Claim, PlacementClaim, Scenario, SelectorIndex, node_label};
+use crate::run::scenario::{Claim, PlacementClaim, Scenario, SelectorIndex};
 use crate::state::context::ChangedObjects;
 use crate::state::facts::{HasStateFacts, StateFacts};
 use crate::state::model::{SlotKey, Task, TaskState};
@@ -127,9 +127,11 @@ fn running_place(swarm: &Swarm, claim: &PlacementClaim, task: &Task) -> Option<S
         .container_of(task)?
         .runs_at(swarm.kernel.now);
     (runs && swarm.has_power(node.id)).then(|| {
-        let label = claim.label.as_ref();
-        let zone = label.and_then(|key| Some(format!("{key}={}", node_label(node, key)?)));
-        zone.unwrap_or_else(|| node.hostname().to_owned())
+        let group = claim.grouping().group_of(node, &swarm.kernel.ids);
+        match (&claim.label, group) {
+            (Some(key), Some(value)) => format!("{key}={value}"),
+            _ => node.hostname().to_owned(),
+        }
     })
 }
 

@@ -11,8 +11,8 @@ use super::selection::SelectedObjects;
 use super::serving::ServingCount;
 use super::sums::{SumChange, TaskFact, TaskShare, TaskSums};
 use crate::base::collections::{BTreeMap, FlatMap, FlatSet};
-use crate::base::ids::{NodeId, ServiceId, TaskId};
-use crate::run::scenario::{PlacementClaim, node_label};
+use crate::base::ids::{IdTexts, NodeId, ServiceId, TaskId};
+use crate::run::scenario::PlacementClaim;
 use crate::run::simulation::stage::Stage;
 use crate::state::context::ChangedObjects;
 use crate::state::model::{Node, Task, TaskState};
@@ -223,7 +223,7 @@ impl PlacementTally {
         let node = store.node(id);
         let terms = node.map(|it| self.selected_nodes.index.terms_of_node(it));
         self.selected_nodes.set(id, terms.unwrap_or_default());
-        let group = node.and_then(|it| self.group_of(it));
+        let group = node.and_then(|it| self.group_of(it, &swarm.kernel.ids));
         let is_eligible = node.filter(|_| self.covers(Some(id))).is_some_and(|node| {
             let mut services =
                 (self.constrained.values()).filter_map(|it| store.service(*it.first()?));
@@ -235,9 +235,8 @@ impl PlacementTally {
     }
 
     /// Returns the position of a node's group. A node without the label is in no group.
-    fn group_of(&mut self, node: &Node) -> Option<usize> {
-        let label = self.claim.label.as_deref();
-        let name = label.map_or(Some(node.hostname()), |it| node_label(node, it))?;
+    fn group_of(&mut self, node: &Node, ids: &IdTexts) -> Option<usize> {
+        let name = &*self.claim.grouping().group_of(node, ids)?;
         if !self.group_indexes.contains_key(name) {
             self.group_indexes
                 .insert(name.to_owned(), self.groups.len());

@@ -8,7 +8,7 @@ use super::derive::replicas;
 use super::space::SearchSpace;
 use crate::base::collections::FlatSet;
 use crate::run::report::verdict::AssumptionKind;
-use crate::run::scenario::{Claim, Count, Operation, OperationKind, Scenario};
+use crate::run::scenario::{Claim, Count, NodeGrouping, Operation, OperationKind, Scenario};
 use crate::state::chance::Tape;
 use crate::state::message::listed;
 use crate::state::model::{Node, PublishMode, Service};
@@ -108,9 +108,10 @@ fn allows(claim: &Claim, service: &str, tasks: u64, nodes: u64) -> bool {
         }
         Claim::Placement(it) if it.service == service => {
             let fullest = tasks.div_ceil(nodes.max(1));
+            let is_per_node = matches!(it.grouping(), NodeGrouping::Hostname | NodeGrouping::Id);
             it.distinct
                 .is_none_or(|count| (0..=nodes).any(|it| count.holds(it)))
-                && (it.label.is_some() || it.serving.is_none_or(|it| it.holds(fullest)))
+                && (!is_per_node || it.serving.is_none_or(|it| it.holds(fullest)))
         }
         _ => true,
     }

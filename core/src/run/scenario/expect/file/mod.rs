@@ -82,8 +82,8 @@ pub(in crate::run::scenario) struct ExpectFile {
     /// The number of tasks of the service that wait for a node.
     #[serde(skip_serializing_if = "Option::is_none")]
     pending: Option<Count>,
-    /// `node`, or a label such as `zone`. `serving` then counts for each node or value of the label that has a task
-    /// of the service or could take one.
+    /// `node`, `node.id`, `node.role`, or a label such as `zone` or `engine.labels.disk`. `serving`
+    /// then counts for each such group of nodes that has a task of the service or could take one.
     #[serde(skip_serializing_if = "Option::is_none")]
     per: Option<String>,
     /// The number of nodes, or of values of the label `per`, on which the service serves.

@@ -3,7 +3,6 @@
 use super::{ExpectationReader, PREDICATES};
 use crate::base::diagnostic::Code;
 use crate::base::yaml::NodeRef;
-use crate::run::scenario::expect::placement::PER_NODE;
 use crate::run::scenario::expect::{
     NodeLimits, PlacementClaim, Selector, SelectorTerm, TaskTotals,
 };
@@ -146,7 +145,7 @@ impl ExpectationReader<'_, '_> {
                 .help = Some("write `stays: true`, or remove the key".to_owned());
         }
         Some(PlacementClaim {
-            label: file.per.clone().filter(|it| it != PER_NODE),
+            label: file.per.as_deref().and_then(PlacementClaim::label_for),
             serving: file.serving,
             distinct: file.distinct,
             together_with: file.together_with.clone(),
