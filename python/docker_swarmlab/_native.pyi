@@ -96,6 +96,7 @@ class PlacementCases:
         workers: tuple[int, int],
         services: tuple[int, int],
         features: Sequence[str] | None,
+        require: Sequence[str],
         max_operations: int,
         operations: Sequence[str] | None,
     ) -> Self: ...

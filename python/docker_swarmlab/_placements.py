@@ -24,6 +24,8 @@ ServiceFeature = Literal[
     "host-ports",
     "update-policy",
     "restart-policy",
+    "nested-spread",
+    "shared-host-port",
 ]
 """A group of settings that drawn services may have."""
 DrawnOperation = Literal[
@@ -82,6 +84,7 @@ def placements(
     min_services: int = 1,
     max_services: int = 3,
     features: Sequence[ServiceFeature] | None = None,
+    require: Sequence[ServiceFeature] = (),
     max_operations: int | None = None,
     operations: Sequence[DrawnOperation] | None = None,
 ) -> st.SearchStrategy[PlacementCase]:
@@ -90,9 +93,11 @@ def placements(
     The services have only the given `features`, and the operations are of the given kinds. `None`
     allows all. `max_operations` is 3 if `operations` is given, and 0 otherwise. The counts go up
     to 100.
+
+    Every drawn service has all features in `require`, which need not be among `features`.
     """
     workers, services = (min_workers, max_workers), (min_services, max_services)
-    return _cases(None, workers, services, features, max_operations, operations)
+    return _cases(None, workers, services, features, require, max_operations, operations)
 
 
 def placements_on(
@@ -101,6 +106,7 @@ def placements_on(
     min_services: int = 1,
     max_services: int = 3,
     features: Sequence[ServiceFeature] | None = None,
+    require: Sequence[ServiceFeature] = (),
     max_operations: int | None = None,
     operations: Sequence[DrawnOperation] | None = None,
 ) -> st.SearchStrategy[PlacementCase]:
@@ -108,7 +114,9 @@ def placements_on(
 
     The operations also scale and update the lab's own services, except jobs.
     """
-    return _cases(lab, (0, 0), (min_services, max_services), features, max_operations, operations)
+    return _cases(
+        lab, (0, 0), (min_services, max_services), features, require, max_operations, operations
+    )
 
 
 def any_clusters(min_workers: int = 1, max_workers: int = 6) -> st.SearchStrategy[Machines]:
@@ -117,7 +125,7 @@ def any_clusters(min_workers: int = 1, max_workers: int = 6) -> st.SearchStrateg
     A node may have the labels `zone` and `rack`, has 2 to 8 CPUs and 2 to 16 GiB, and may be
     paused or drained. Zones can be uneven or missing.
     """
-    cases = _cases(None, (min_workers, max_workers), (0, 0), None, 0, None)
+    cases = _cases(None, (min_workers, max_workers), (0, 0), None, (), 0, None)
     return cases.map(lambda case: case.cluster)
 
 
@@ -131,6 +139,7 @@ def _cases(
     workers: tuple[int, int],
     services: tuple[int, int],
     features: Sequence[str] | None,
+    require: Sequence[str],
     max_operations: int | None,
     operations: Sequence[str] | None,
 ) -> st.SearchStrategy[PlacementCase]:
@@ -140,8 +149,10 @@ def _cases(
         raise ValueError(f"a number of workers, services or operations is negative: {least}")
     if isinstance(features, str) or isinstance(operations, str):
         raise TypeError("features and operations take a list of names")
+    if isinstance(require, str):
+        raise TypeError("require takes a list of names")
     core = _native.PlacementCases(
-        lab._core if lab else None, workers, services, features, max_operations, operations
+        lab._core if lab else None, workers, services, features, require, max_operations, operations
     )
     limits = core.limits()
 

@@ -21,6 +21,7 @@ impl PlacementCases {
         workers: (usize, usize),
         services: (usize, usize),
         features: Option<Vec<String>>,
+        require: Vec<String>,
         max_operations: usize,
         operations: Option<Vec<String>>,
     ) -> PyResult<Self> {
@@ -30,6 +31,7 @@ impl PlacementCases {
                 .workers(workers.0..=workers.1)
                 .services(services.0..=services.1)
                 .features(&named(features, ServiceFeature::ALL)?)
+                .require(&named(Some(require), &[])?)
                 .operations(max_operations, &named(operations, DrawnOperation::ALL)?),
         ))
     }

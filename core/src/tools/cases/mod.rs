@@ -3,11 +3,12 @@
 //! A case is a table with a row of numbers for each node, service and operation that it could have. Every table is a
 //! valid case, and a smaller number gives a simpler one, so a library only has to lower numbers to shrink it.
 //!
-//! Modules, each using only those before it: `dice`, `cluster`, `service`, `operation`, `case`.
+//! Modules, each using only those before it: `dice`, `cluster`, `feature`, `service`, `operation`, `case`.
 
 mod case;
 mod cluster;
 mod dice;
+mod feature;
 mod operation;
 mod service;
 
@@ -15,11 +16,12 @@ use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 pub use case::PlacementCase;
+pub use feature::ServiceFeature;
 pub use operation::DrawnOperation;
-pub use service::ServiceFeature;
 
 use self::cluster::GeneratedMachine;
 use self::dice::CaseDice;
+use self::feature::FeatureSelection;
 use self::operation::{OperationTargets, SlotOperation};
 use self::service::GeneratedService;
 use crate::base::collections::StableSort as _;
@@ -44,7 +46,7 @@ pub struct PlacementCases {
     label_keys: Vec<String>,
     workers: RangeInclusive<usize>,
     services: RangeInclusive<usize>,
-    features: Vec<ServiceFeature>,
+    features: FeatureSelection,
     operation_count_max: usize,
     operation_kinds: Vec<DrawnOperation>,
 }
@@ -69,7 +71,10 @@ pub fn placements() -> PlacementCases {
         label_keys: cluster::LABEL_KEYS.map(str::to_owned).into(),
         workers: 1..=6,
         services: 1..=3,
-        features: ServiceFeature::ALL.into(),
+        features: FeatureSelection {
+            allowed: ServiceFeature::ALL.into(),
+            required: Vec::new(),
+        },
         operation_count_max: 0,
         operation_kinds: Vec::new(),
     }
@@ -113,7 +118,14 @@ impl PlacementCases {
 
     /// Allows the services only these features. With none, they differ only in their number of replicas.
     pub fn features(mut self, features: &[ServiceFeature]) -> Self {
-        self.features = features.into();
+        self.features.allowed = features.into();
+        self
+    }
+
+    /// Gives every drawn service all of these features, also while a case shrinks. They need not
+    /// be among the allowed [`features`](Self::features). The test fails if no case can have them.
+    pub fn require(mut self, features: &[ServiceFeature]) -> Self {
+        self.features.required.extend(features);
         self
     }
 
@@ -183,6 +195,14 @@ impl PlacementCases {
         check_counts("workers", &self.workers)?;
         check_counts("services", &self.services)?;
         check_counts("operations", &operation_counts)?;
+        self.features
+            .check(self.label_keys.len(), *self.services.end())?;
+        let fewest_services = self
+            .features
+            .service_count_min()
+            .max(*self.services.start());
+        let service_counts = fewest_services..=*self.services.end();
+
         dice.begin_row();
         let seed = dice.below(SEED_COUNT);
         let (machines, filled): (_, Vec<Option<()>>) = if self.own_lab.is_some() {
@@ -192,8 +212,8 @@ impl PlacementCases {
             let filled = machines.iter().map(|it| it.as_ref().map(drop)).collect();
             (machines, filled)
         };
-        let count = dice.count(&self.services);
-        let services = dice.slots(&self.services, count, |dice| {
+        let count = dice.count(&service_counts);
+        let services = dice.slots(&service_counts, count, |dice| {
             service::roll(dice, &self.features, &self.label_keys, &filled)
         });
         let own = self.own_services.iter().map(|_| Some(()));

@@ -3,51 +3,13 @@
 //! A service is drawn relative to one node, its anchor: its constraints name the anchor's labels, and it reserves a
 //! share of the anchor's resources. So it still fits when the cluster shrinks.
 
-use serde::Deserialize;
-
 use super::dice::{CaseDice, occupant};
+use super::feature::{FeatureSelection, ServiceFeature};
 use crate::base::time::SECOND;
 use crate::run::scenario::NodeSetup;
 use crate::state::constraint::{Constraint, NODE_LABEL_PREFIX};
 use crate::state::model::{Availability, FailureAction, RestartCondition, UpdateOrder};
 use crate::tools::lab::{DeployMode, ServiceBuilder};
-
-/// A group of settings that drawn services may have. Each service has some of the allowed ones.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
-pub enum ServiceFeature {
-    /// The service is global. Otherwise it has one to eight replicas.
-    Global,
-    /// Up to two constraints name a label, the role or the hostname. They usually match some nodes, and sometimes none.
-    Constraints,
-    /// The tasks are spread over one or two node labels.
-    Spread,
-    /// Each task reserves CPU or memory, from a quarter of a node to twice a node.
-    Reservations,
-    /// A node may have at most one, two or three of the tasks.
-    MaxPerNode,
-    /// Each task publishes port 80 or 443 in host mode.
-    HostPorts,
-    /// Updates have another order, parallelism, delay or failure action.
-    UpdatePolicy,
-    /// Restarts have another condition, delay or number of attempts.
-    RestartPolicy,
-}
-
-impl ServiceFeature {
-    /// All features.
-    pub const ALL: &[Self] = &[
-        Self::Global,
-        Self::Constraints,
-        Self::Spread,
-        Self::Reservations,
-        Self::MaxPerNode,
-        Self::HostPorts,
-        Self::UpdatePolicy,
-        Self::RestartPolicy,
-    ];
-}
 
 /// A service, with the settings that depend on the cluster still relative to its anchor.
 pub(super) struct GeneratedService<'k> {
@@ -55,6 +17,7 @@ pub(super) struct GeneratedService<'k> {
     fixed: ServiceBuilder,
     anchor_slot: usize,
     constraints: [Option<(AnchorRelation, NodeAttribute<'k>)>; 2],
+    needs_constraint: bool,
     cpu_quarters: i64,
     memory_quarters: i64,
 }
@@ -81,15 +44,25 @@ enum NodeAttribute<'k> {
 /// Rolls the settings of allowed features, and gives the others their first value.
 struct FeatureDice<'d, 'n> {
     dice: &'d mut CaseDice<'n>,
-    features: &'d [ServiceFeature],
+    features: &'d FeatureSelection,
 }
 
 impl FeatureDice<'_, '_> {
     fn one_of<T: Copy>(&mut self, feature: ServiceFeature, values: &[(T, u64)]) -> T {
-        if self.features.contains(&feature) {
+        if self.features.allows(feature) {
             self.dice.one_of(values)
         } else {
             values[0].0
+        }
+    }
+
+    /// Rolls a setting whose first value means that the service lacks the feature. A required
+    /// feature never gets that value, so shrinking cannot remove it either.
+    fn presence<T: Copy>(&mut self, feature: ServiceFeature, values: &[(T, u64)]) -> T {
+        if self.features.requires(feature) {
+            self.dice.one_of(&values[1..])
+        } else {
+            self.one_of(feature, values)
         }
     }
 }
@@ -97,7 +70,7 @@ impl FeatureDice<'_, '_> {
 /// Rolls a service for a cluster with these slots. `keys` has its label keys, the most important first.
 pub(super) fn roll<'k, T>(
     dice: &mut CaseDice<'_>,
-    features: &[ServiceFeature],
+    features: &FeatureSelection,
     keys: &'k [String],
     machines: &[Option<T>],
 ) -> GeneratedService<'k> {
@@ -111,24 +84,33 @@ pub(super) fn roll<'k, T>(
     let attributes: Vec<_> = labels
         .chain([(NodeAttribute::Role, 2), (NodeAttribute::Hostname, 1)])
         .collect();
-    let constraints = [8, 40].map(|absent| {
-        let relations = [
-            (None, absent),
+
+    let relations = |absent_weight| {
+        [
+            (None, absent_weight),
             (Some(Same), 7),
             (Some(NotOther), 4),
             (Some(Unmatched), 1),
-        ];
-        let relation = dice.one_of(Constraints, &relations);
-        relation.zip(Some(dice.one_of(Constraints, &attributes)))
-    });
-    let [cpu_quarters, memory_quarters] = [60, 20].map(|absent| {
-        let quarters = [(0, absent), (2, 9), (1, 9), (3, 6), (4, 3), (8, 1)];
-        dice.one_of(Reservations, &quarters)
-    });
+        ]
+    };
+    let first_relation = dice.presence(Constraints, &relations(8));
+    let first_attribute = dice.one_of(Constraints, &attributes);
+    let second_relation = dice.one_of(Constraints, &relations(40));
+    let second_attribute = dice.one_of(Constraints, &attributes);
+    let constraints = [
+        first_relation.zip(Some(first_attribute)),
+        second_relation.zip(Some(second_attribute)),
+    ];
+
+    let quarters = |absent_weight| [(0, absent_weight), (2, 9), (1, 9), (3, 6), (4, 3), (8, 1)];
+    let cpu_quarters = dice.one_of(Reservations, &quarters(60));
+    let memory_quarters = dice.presence(Reservations, &quarters(20));
+
     GeneratedService {
-        fixed: with_policies(placed(&mut dice, keys, replicas), &mut dice),
+        fixed: with_policies(&placed(&mut dice, keys, replicas), &mut dice),
         anchor_slot,
         constraints,
+        needs_constraint: features.requires(Constraints),
         cpu_quarters,
         memory_quarters,
     }
@@ -136,23 +118,22 @@ pub(super) fn roll<'k, T>(
 
 /// Rolls the mode and the rules of placement that need no anchor.
 fn placed(dice: &mut FeatureDice<'_, '_>, keys: &[String], replicas: u64) -> ServiceBuilder {
-    use ServiceFeature::{Global, HostPorts, MaxPerNode, Spread};
+    use ServiceFeature::{Global, HostPorts, MaxPerNode, SharedHostPort};
 
     let mut service = ServiceBuilder::new("");
-    let is_global = dice.one_of(Global, &[(false, 5), (true, 1)]);
-    // The top level is usually the first key, and a second level is rare.
-    for (absent, first) in [(3, 5), (5, 0)] {
-        let weights = [first].into_iter().chain(std::iter::repeat(1));
-        let levels = keys.iter().map(Some).zip(weights);
-        let levels: Vec<_> = [(None, absent)].into_iter().chain(levels).collect();
-        let level = dice.one_of(Spread, &levels);
-        (service.spread).extend(level.map(|key| format!("{NODE_LABEL_PREFIX}{key}")));
-    }
-    service.spread.dedup();
+    let is_global = dice.presence(Global, &[(false, 5), (true, 1)]);
+    service.spread = spread(dice, keys);
+
     let limits = [(None, 8), (Some(1), 2), (Some(2), 1), (Some(3), 1)];
-    service.max_per_node = dice.one_of(MaxPerNode, &limits);
-    let port = dice.one_of(HostPorts, &[(None, 10), (Some(80), 2), (Some(443), 1)]);
+    service.max_per_node = dice.presence(MaxPerNode, &limits);
+
+    let port = if dice.features.requires(SharedHostPort) {
+        Some(80)
+    } else {
+        dice.presence(HostPorts, &[(None, 10), (Some(80), 2), (Some(443), 1)])
+    };
     service.host_ports.extend(port);
+
     if is_global {
         // Docker refuses a maximum per node for a global service, and the scheduler ignores its preferences.
         service.max_per_node = None;
@@ -162,8 +143,36 @@ fn placed(dice: &mut FeatureDice<'_, '_>, keys: &[String], replicas: u64) -> Ser
     service.replicas(replicas)
 }
 
+/// Rolls the spread preferences. The top level is usually the first key, and a second level is rare.
+fn spread(dice: &mut FeatureDice<'_, '_>, keys: &[String]) -> Vec<String> {
+    use ServiceFeature::{NestedSpread, Spread};
+
+    let levels = |absent_weight, first_key_weight| {
+        let weights = [first_key_weight].into_iter().chain(std::iter::repeat(1));
+        let mut levels = vec![(None, absent_weight)];
+        levels.extend(keys.iter().map(Some).zip(weights));
+        levels
+    };
+
+    let top = dice.presence(Spread, &levels(3, 5));
+    let second = if dice.features.requires(NestedSpread) {
+        let mut others = levels(0, 1);
+        others.retain(|(key, _)| *key != top);
+        dice.presence(NestedSpread, &others)
+    } else {
+        dice.one_of(Spread, &levels(5, 0))
+    };
+
+    let chosen = top.into_iter().chain(second);
+    let mut descriptors: Vec<_> = chosen
+        .map(|key| format!("{NODE_LABEL_PREFIX}{key}"))
+        .collect();
+    descriptors.dedup();
+    descriptors
+}
+
 /// Rolls the policies for updates and restarts. The first value of each is docker's default.
-fn with_policies(service: ServiceBuilder, dice: &mut FeatureDice<'_, '_>) -> ServiceBuilder {
+fn with_policies(service: &ServiceBuilder, dice: &mut FeatureDice<'_, '_>) -> ServiceBuilder {
     use ServiceFeature::{RestartPolicy, UpdatePolicy};
 
     let orders = [(UpdateOrder::StopFirst, 1), (UpdateOrder::StartFirst, 1)];
@@ -177,7 +186,7 @@ fn with_policies(service: ServiceBuilder, dice: &mut FeatureDice<'_, '_>) -> Ser
         (RestartCondition::OnFailure, 1),
         (RestartCondition::None, 1),
     ];
-    ServiceBuilder {
+    let mut rolled = ServiceBuilder {
         update_order: dice.one_of(UpdatePolicy, &orders),
         update_parallelism: dice.one_of(UpdatePolicy, &[(1, 4), (2, 1), (0, 1)]),
         update_delay_ns: dice.one_of(UpdatePolicy, &[(0, 5), (2 * SECOND, 1)]),
@@ -185,8 +194,22 @@ fn with_policies(service: ServiceBuilder, dice: &mut FeatureDice<'_, '_>) -> Ser
         restart_condition: dice.one_of(RestartPolicy, &conditions),
         restart_delay_ns: dice.one_of(RestartPolicy, &[(5 * SECOND, 5), (SECOND, 1)]),
         restart_max_attempts: dice.one_of(RestartPolicy, &[(0, 5), (2, 1)]),
-        ..service
+        ..service.clone()
+    };
+
+    let has_default_updates = rolled.update_parallelism == service.update_parallelism
+        && rolled.update_delay_ns == service.update_delay_ns
+        && rolled.update_failure_action == service.update_failure_action;
+    if has_default_updates && dice.features.requires(UpdatePolicy) {
+        rolled.update_order = UpdateOrder::StartFirst;
     }
+
+    let has_default_restarts = rolled.restart_condition == service.restart_condition
+        && rolled.restart_max_attempts == service.restart_max_attempts;
+    if has_default_restarts && dice.features.requires(RestartPolicy) {
+        rolled.restart_delay_ns = SECOND;
+    }
+    rolled
 }
 
 impl GeneratedService<'_> {
@@ -212,6 +235,12 @@ impl GeneratedService<'_> {
             .filter(|it| Constraint::parse(it).is_ok())
             .collect();
         service.constraints.dedup();
+
+        if self.needs_constraint && service.constraints.is_empty() {
+            service
+                .constraints
+                .push(format!("node.role=={}", anchor.role.as_str()));
+        }
         service
     }
 }
