@@ -6,6 +6,7 @@ use super::{
 };
 use crate::base::time::{MINUTE, SimTime};
 use crate::run::report::problems;
+use crate::run::report::verdict::never_placed;
 use crate::run::scenario::{Action, When};
 use crate::run::simulation::{End, ExpectationOutcome, RunLimit, Simulation};
 use crate::tools::explore::operations::derive;
@@ -130,6 +131,9 @@ impl Session {
             Outcome::of(&self.saved(), &end, End::Until, Vec::new(), Vec::new()).verdict;
         verdict.fail(self.console.invariants().report_violations());
         verdict.cut_short.extend_from_slice(&self.cut_short);
+
+        let unplaced = never_placed::services(&end, &self.script().expectations);
+        verdict.note_never_placed(&end, &unplaced);
         verdict
     }
 

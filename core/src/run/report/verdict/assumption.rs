@@ -166,6 +166,9 @@ assumptions! {
     ManagerLabel "manager-label",
         "these proxies need a manager's socket, so only managers have the labels and names that they ask for",
         "the constraint `node.role==manager`";
+    NeverPlaced "never-placed",
+        "these services are meant to have no task on any node, so what is required of their tasks was not tested",
+        "correct their constraints, reservations or replicas; `swarmlab explain` says why a task is pending";
 }
 
 impl AssumptionKind {

@@ -21,6 +21,7 @@ const NAME_COUNT_MAX: usize = 12;
 /// The assumptions that even the short report spells out, because they mean that the simulated input may not be what
 /// the user thinks.
 const NEVER_FOLDED: &[AssumptionKind] = &[
+    AssumptionKind::NeverPlaced,
     AssumptionKind::ImageVersion,
     AssumptionKind::MadeUpVariable,
     AssumptionKind::Variable,

@@ -2,10 +2,12 @@
 //!
 //! `of_run` reads a verdict from a simulation, and `assumption` has what it takes for granted. `gate` decides which
 //! findings fail it. `sections` adds it to a full report, and `brief` writes the short one in the order of `ranking`.
+//! `never_placed` finds the passes that have tested nothing.
 
 mod assumption;
 pub(crate) mod brief;
 mod gate;
+pub(crate) mod never_placed;
 mod of_run;
 pub(crate) mod ranking;
 mod sections;

@@ -15,6 +15,7 @@ use crate::base::diagnostic::Diagnostics;
 use crate::base::time::{MINUTE, SimTime};
 use crate::run::report::finding::{RatedFinding, SwarmFinding};
 use crate::run::report::problems::{Problem, ProblemSeverity};
+use crate::run::report::verdict::never_placed;
 use crate::run::report::verdict::{self, Assumption};
 use crate::run::scenario::{ParsedScenario, Step};
 use crate::run::simulation::{End, Prepared, RunOptions, Simulation, ToleranceDoubt};
@@ -260,6 +261,8 @@ impl Check {
             .extend(unknown.into_iter().chain(spared));
         as_written::judge(written, options, &mut problems, &mut baseline_verdict)?;
         baseline_verdict.note_engine_bugs(written);
+        let unplaced = never_placed::services(&run.ended, &written.expectations);
+        baseline_verdict.note_never_placed(&run.ended, &unplaced);
         let seed_count = usize::try_from(search.seed_count.max(1)).unwrap_or(usize::MAX);
         let single_count = single_faults.len().saturating_mul(seed_count);
         let seeds = (0..seed_count.min(search.run_count_max))

@@ -11,7 +11,7 @@ use crate::base::time::{DAY, SimTime};
 use crate::run::report::finding::{RatedFinding, SwarmFinding};
 use crate::run::report::outcome::Outcome;
 use crate::run::report::problems::{self, Problem};
-use crate::run::report::verdict::{AssumptionKind, Verdict};
+use crate::run::report::verdict::{AssumptionKind, Verdict, never_placed};
 use crate::run::scenario::{Claim, Count, Operation, OperationKind, ParsedScenario, When, twin};
 use crate::run::simulation::{ExpectationOutcome, Prepared, RunLimit, RunOptions, Simulation};
 use crate::state::chance::{Explorer, Symmetry, Tape};
@@ -181,6 +181,7 @@ impl SearchSpace {
         space.require_updates(&start);
         space.find_superseded();
         space.note_assumptions(&start, has_clients);
+        space.note_never_placed(&start);
         if !has_clients && !space.search.only_expected {
             space.unmet.extend(dead_route_findings(start.run.swarm()));
         }
@@ -208,6 +209,23 @@ impl SearchSpace {
             self.baseline_verdict
                 .assume(AssumptionKind::Entrances, names);
         }
+    }
+
+    /// Adds an assumption for the services of requirements that get no node, neither in the set-up
+    /// nor by an operation that may add a node, a label or a replica.
+    fn note_never_placed(&mut self, start: &SequenceBranch) {
+        use OperationKind::{Grow, Join, Run};
+
+        let mut unplaced = never_placed::services(&start.run, &self.given.expectations);
+        for operation in &self.operations {
+            if !unplaced.is_empty() && matches!(operation.kind, Grow | Join | Run) {
+                let mut branch = start.clone();
+                self.perform(&mut branch, Some(operation), FaultSource::Replayed(&[]));
+                unplaced.retain(|service| !never_placed::was_placed(&branch.run, service.name()));
+            }
+        }
+        self.baseline_verdict
+            .note_never_placed(&start.run, &unplaced);
     }
 
     /// Requires the updates of each running service to finish, if a step or an operation can start one. These
