@@ -88,6 +88,13 @@ class Session:
         """Raise `ViolationError` if an invariant is broken that no call has reported yet."""
         self._core.check_invariants()
 
+    def check_updates(self) -> None:
+        """Settle, and raise `ViolationError` unless every update so far has finished.
+
+        An update fails if it is stuck, is paused or was rolled back by the swarm, as in `search`.
+        """
+        self._core.check_updates()
+
     def verdict(self) -> Verdict:
         """The verdict if the session ended now: on invariants, commands and expectations."""
         return decode(Verdict, json.loads(self._core.verdict()))

@@ -62,6 +62,10 @@ impl Session {
         self.with(py, |session| session.check_invariants())
     }
 
+    fn check_updates(&self, py: Python<'_>) -> PyResult<()> {
+        self.with(py, lab::Session::check_updates)
+    }
+
     fn inject(&self, py: Python<'_>, fault: &str, operands: Vec<String>) -> PyResult<()> {
         self.with(py, |session| session.inject(Fault::named(fault, operands)?))
     }

@@ -10,7 +10,7 @@
 pub mod conclusion;
 mod failures;
 pub(crate) mod operations;
-mod requirements;
+pub(crate) mod requirements;
 mod scheduler;
 
 pub use self::conclusion::failures::remedy::ClientRemedy;

@@ -182,7 +182,9 @@ impl Session {
         Ok(())
     }
 
-    fn judge(&self) -> Result<(), Error> {
+    fn judge(&mut self) -> Result<(), Error> {
+        self.note_unfinished_update();
+
         let (mut end, expectations) = (self.simulation().fork(), &self.script().expectations);
         end.finish();
         let failed = || {
@@ -214,7 +216,7 @@ impl Session {
         Err(self.violation(&lines, &named))
     }
 
-    fn violation(&self, lines: &[String], services: &[&str]) -> Error {
+    pub(super) fn violation(&self, lines: &[String], services: &[&str]) -> Error {
         let mut scenario = self.saved();
         scenario.description = Some(lines.join("\n"));
         let rivals = rivals::of(self.simulation().swarm(), services);

@@ -35,6 +35,7 @@ mod rivals;
 mod service;
 mod session;
 mod transcript;
+mod updates;
 mod view;
 
 use std::fmt;

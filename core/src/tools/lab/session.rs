@@ -3,6 +3,7 @@
 use std::fmt;
 use std::time::Duration;
 
+use super::updates::UnfinishedUpdate;
 use super::view::{ClusterSnapshot, NodeSnapshot, find_service, label_names};
 use super::{Error, Fault, Lab, Problem, ReadFile};
 use crate::base::collections::{BTreeSet, FlatSet, StableSort as _};
@@ -34,6 +35,7 @@ pub struct Session {
     pub(super) story: Vec<StoryStep>,
     /// A note for each operation, such as a drain, after which the cluster stayed busy or a node did not come back.
     pub(super) cut_short: Vec<String>,
+    pub(super) unfinished_update: Option<UnfinishedUpdate>,
 }
 
 /// What a command printed.
@@ -73,6 +75,7 @@ impl Session {
             declared_labels,
             story: Vec::new(),
             cut_short: Vec::new(),
+            unfinished_update: None,
         })
     }
 

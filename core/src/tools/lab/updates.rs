@@ -1,0 +1,76 @@
+//! Checks that the updates of a session finish, by the rule that a search has for them.
+
+use super::{Error, Session};
+use crate::base::time::SimTime;
+use crate::run::report::finding::{ServiceProblem, SwarmObserver};
+use crate::run::scenario::{Expectation, When};
+use crate::run::simulation::Simulation;
+use crate::state::model::UpdateState;
+use crate::tools::explore::requirements::requirement::{update_ends, updates_finish};
+
+/// An update that was stuck, paused or rolled back by the swarm when the cluster had settled.
+#[derive(Clone, Debug)]
+pub(super) struct UnfinishedUpdate {
+    service: String,
+    at: SimTime,
+    /// What has become of the update, and why.
+    finding: String,
+}
+
+impl UnfinishedUpdate {
+    fn find(run: &Simulation) -> Option<Self> {
+        let services = run.swarm().kernel.store.services();
+        let mut updated = services.filter(|service| service.update_status.is_some());
+
+        updated.find_map(|service| {
+            let requirement = updates_finish(service.name()).requirement;
+            let problems = SwarmObserver::of(run).after_waiting(true).troubles(service);
+            let finding = problems
+                .iter()
+                .map(ServiceProblem::finding)
+                .find(|finding| requirement.is_about(finding))?;
+
+            Some(Self {
+                service: service.name().to_owned(),
+                at: run.moment().time,
+                finding: finding.message.to_string(),
+            })
+        })
+    }
+
+    /// Returns an expectation with which the scenario file of the run fails too.
+    fn expectation(&self) -> Option<Expectation> {
+        let mut expectation = update_ends(&self.service, UpdateState::Completed).expectation?;
+        expectation.when = When::At(self.at);
+        Some(expectation)
+    }
+}
+
+impl Session {
+    /// [Settles](Self::settle), and fails if an update is stuck, is paused or was rolled back by the
+    /// swarm, now or after an earlier operation. [`Lab::search`](super::Lab::search) requires the
+    /// same by itself; a property test writes `story.play()?.check_updates()?`.
+    pub fn check_updates(&mut self) -> Result<(), Error> {
+        self.settle()?;
+        let Some(update) = &self.unfinished_update else {
+            return Ok(());
+        };
+
+        let effect = format!("at {}: {}", update.at, update.finding);
+        let mut error = self.violation(&[effect], &[&update.service]);
+        if let Error::Violated(counterexample) = &mut error {
+            counterexample
+                .kept
+                .expectations
+                .extend(update.expectation());
+        }
+        Err(error)
+    }
+
+    /// Remembers the first update that has not finished, because a later operation may hide it.
+    pub(super) fn note_unfinished_update(&mut self) {
+        if self.unfinished_update.is_none() {
+            self.unfinished_update = UnfinishedUpdate::find(self.simulation());
+        }
+    }
+}
