@@ -17,6 +17,7 @@ mod containers;
 mod contests;
 mod convergence;
 mod curl;
+mod empty_passes;
 mod engine_bugs;
 mod engine_model;
 mod engines;

@@ -1,0 +1,283 @@
+//! A property test does not pass in silence because of a typo, or because its cases lack a feature.
+
+use expect_test::expect;
+use proptest::prelude::*;
+use proptest::strategy::ValueTree as _;
+use proptest::test_runner::TestRunner;
+use swarmlab_core::lab::{
+    ClusterBuilder, DeployMode, Error, FailureAction, Lab, Operation, Property, Search,
+    SequenceSearch, ServiceBuilder, UpdateOrder, Verdict, node,
+};
+use swarmlab_core::strategies::{
+    PlacementCases, ServiceFeature, any_clusters, placements, placements_on,
+};
+
+const MIXED_CLUSTER: &str = "
+cluster:
+  managers: [{name: m, labels: {zone: a}, engine_labels: {disk: ssd}}]
+  workers:
+  - {name: v, count: 2, labels: {zone: a}, engine_labels: {disk: hdd}}
+  - {name: w, labels: {zone: b, rack: r1}, engine_labels: {disk: ssd}}
+";
+
+fn web() -> ServiceBuilder {
+    ServiceBuilder::new("web")
+}
+
+fn one_on_a_node(lab: Lab, service: &ServiceBuilder) -> Lab {
+    lab.service(service)
+        .always(Property::serving_per("w*", "node", ..=1))
+}
+
+fn never_placed(verdict: &Verdict) -> String {
+    let assumption = verdict.assumed.iter().find(|it| it.kind == "never-placed");
+    assumption
+        .map(|it| it.subjects.join(", "))
+        .unwrap_or_default()
+}
+
+#[test]
+fn each_verdict_names_a_service_that_never_had_a_node() -> Result<(), Error> {
+    let misspelled = web().constraint("node.labels.zoen==a");
+    let services = [
+        misspelled.clone(),
+        misspelled.mode(DeployMode::Global),
+        web().mode(DeployMode::Global).memory_reserved_mib(99_000),
+        web().replicas(0),
+    ];
+
+    let mut reasons = Vec::new();
+    for service in services {
+        let lab = one_on_a_node(Lab::cluster(1, 1), &service)
+            .only(["outage".parse().expect("an operation")]);
+        let verdict = lab.play(&[])?.verdict();
+        let reason = never_placed(&verdict);
+        assert!(verdict.passes);
+
+        let failures = lab.check(&Search {
+            only_expected: true,
+            ..Search::default()
+        })?;
+        assert!(failures.hold());
+        assert_eq!(never_placed(&failures.verdict), reason);
+
+        let mut search = SequenceSearch::new(1);
+        search.only_expected = true;
+        let sequences = lab.search(&search)?;
+        assert!(sequences.hold());
+        assert_eq!(never_placed(&sequences.verdict), reason);
+        assert!(
+            sequences.to_string().contains("no task on any node"),
+            "{sequences}"
+        );
+
+        reasons.push(reason);
+    }
+    expect![[r#"
+        web asks for `node.labels.zoen==a` and is pending with "no suitable node (scheduling constraints not satisfied on 2 nodes)"
+        web asks for `node.labels.zoen==a` and has no eligible node
+        web is pending with "insufficient resources on 1 node"
+        web has 0 replicas"#]].assert_eq(&reasons.join("\n"));
+    Ok(())
+}
+
+#[test]
+fn a_service_that_had_a_node_at_some_time_is_not_named() -> Result<(), Error> {
+    let scale_down = Operation::run("docker service scale -d web=0");
+    let swarm = one_on_a_node(Lab::cluster(1, 1), &web()).play(&[scale_down])?;
+    assert_eq!(never_placed(&swarm.verdict()), "");
+
+    let cluster = ClusterBuilder::new()
+        .manager(node("m").drained())
+        .worker(node("late").outside());
+    let findings = one_on_a_node(Lab::new(cluster), &web()).search(&SequenceSearch::new(1))?;
+    assert_eq!(never_placed(&findings.verdict), "");
+    Ok(())
+}
+
+#[test]
+fn a_placement_and_a_property_form_the_same_groups() -> Result<(), Error> {
+    let lab = Lab::new(MIXED_CLUSTER).service(&web().replicas(4));
+    let placement = lab.play(&[])?.placement().remove(0);
+
+    for (per, counts, skew) in [
+        ("node", &[1, 1, 1, 1][..], 0_u8),
+        ("node.hostname", &[1, 1, 1, 1], 0),
+        ("node.id", &[1, 1, 1, 1], 0),
+        ("node.role", &[1, 3], 2),
+        ("zone", &[3, 1], 2),
+        ("node.labels.zone", &[3, 1], 2),
+        ("engine.labels.disk", &[2, 2], 0),
+    ] {
+        assert!(
+            placement.checked_tasks_per(per)?.values().eq(counts),
+            "{per}"
+        );
+        assert_eq!(placement.checked_skew(per)?, usize::from(skew), "{per}");
+
+        for most in 0..=2 {
+            let lab = lab
+                .clone()
+                .at_end(Property::max_skew("web", per, most.into()));
+            let saved = Lab::new(lab.to_yaml()?);
+            assert_eq!(saved.play(&[]).is_ok(), skew <= most, "{per}, {most}");
+        }
+    }
+    assert_eq!(placement.checked_tasks_per("rack")?.get(""), Some(&3));
+    Ok(())
+}
+
+#[test]
+fn only_the_checked_forms_refuse_an_unknown_label() -> Result<(), Error> {
+    let mut swarm = Lab::new(MIXED_CLUSTER).service(&web()).play(&[])?;
+    swarm.docker("docker node update --label-rm rack --label-add tier=1 w")?;
+    let placement = swarm.placement().remove(0);
+
+    assert_eq!(placement.checked_skew("rack")?, 0);
+    assert_eq!(placement.checked_skew("tier")?, 1);
+    assert_eq!(placement.skew("zoen"), 0);
+
+    let errors = ["zoen", "hostname", "engine.labels.dsk"]
+        .map(|per| placement.checked_skew(per).expect_err(per).to_string());
+    expect![[r#"
+        no node has the label `zoen`; did you mean `zone`?
+        no node has the label `hostname`; nodes can be grouped by `node`, `node.hostname`, `node.id`, `node.role`, `engine.labels.disk`, `rack`, `tier` or `zone`
+        no node has the label `engine.labels.dsk`; did you mean `engine.labels.disk`?"#]].assert_eq(&errors.join("\n"));
+    Ok(())
+}
+
+#[test]
+fn a_drawn_cluster_may_lack_a_label_of_its_strategy() -> Result<(), Error> {
+    let mut tree = any_clusters(1..=3)
+        .new_tree(&mut TestRunner::deterministic())
+        .expect("a cluster");
+    while tree.simplify() {}
+
+    let swarm = Lab::new(tree.current()).service(&web()).play(&[])?;
+    assert!(swarm.nodes().iter().all(|node| node.labels.is_empty()));
+
+    let placement = swarm.placement().remove(0);
+    assert_eq!(placement.checked_skew("zone")?, 0);
+    assert_eq!(placement.checked_skew("node.labels.rack")?, 0);
+    assert!(placement.checked_skew("zoen").is_err());
+    Ok(())
+}
+
+#[test]
+fn every_service_has_a_required_feature_also_while_it_shrinks() {
+    let mut runner = TestRunner::deterministic();
+    for (feature, flag, flag_count, service_count) in [
+        (ServiceFeature::Global, "--mode global", 1, 1),
+        (ServiceFeature::Constraints, "--constraint", 1, 1),
+        (ServiceFeature::Spread, "--placement-pref", 1, 1),
+        (ServiceFeature::NestedSpread, "--placement-pref", 2, 1),
+        (ServiceFeature::Reservations, "--reserve-memory", 1, 1),
+        (ServiceFeature::MaxPerNode, "--replicas-max-per-node", 1, 1),
+        (ServiceFeature::HostPorts, "mode=host", 1, 1),
+        (ServiceFeature::SharedHostPort, "published=80,", 1, 2),
+        (ServiceFeature::UpdatePolicy, "--update-", 1, 1),
+        (ServiceFeature::RestartPolicy, "--restart-", 1, 1),
+    ] {
+        for allowed in [ServiceFeature::ALL, &[]].repeat(16) {
+            let cases = placements().require(&[feature]).features(allowed);
+            let mut tree = cases.new_tree(&mut runner).expect("a case");
+            loop {
+                let services = tree.current().services;
+                assert!(services.len() >= service_count);
+                for service in services {
+                    assert!(
+                        service.to_string().matches(flag).count() >= flag_count,
+                        "{service}"
+                    );
+                }
+                if !tree.simplify() {
+                    break;
+                }
+            }
+        }
+    }
+}
+
+#[test]
+fn features_that_no_case_can_have_are_refused() {
+    use ServiceFeature::{Global, NestedSpread, SharedHostPort, Spread};
+
+    let refusal = |cases: PlacementCases| {
+        let tree = cases.new_tree(&mut TestRunner::deterministic());
+        tree.err().expect("no case").to_string()
+    };
+    let refusals = [
+        refusal(placements().require(&[Global, Spread])),
+        refusal(placements().services(1..=1).require(&[SharedHostPort])),
+        refusal(placements().services(0..=0).require(&[Global])),
+        refusal(placements_on(&Lab::cluster(1, 1)).require(&[Spread])),
+        refusal(placements_on(&Lab::cluster(1, 1)).require(&[NestedSpread])),
+    ];
+    expect![[r#"
+        cannot draw the required features: a global service has neither a spread nor a maximum per node
+        cannot draw the required features: a shared host port needs two services, and fewer are allowed
+        cannot draw the required features: only drawn services get them, and none are allowed
+        cannot draw the required features: a spread needs a node label, and the cluster has none
+        cannot draw the required features: a nested spread needs two node labels, and the cluster has fewer"#]].assert_eq(&refusals.join("\n"));
+}
+
+#[test]
+fn an_update_that_does_not_finish_fails_the_test_and_its_file() -> Result<(), Error> {
+    let too_large = web()
+        .memory_reserved_mib(5_000)
+        .update_order(UpdateOrder::StartFirst);
+    let rolls_back = web().update_failure_action(FailureAction::Rollback);
+    let update = Operation::update("web");
+    let bad_update = Operation::run("docker service update -d --entrypoint false web");
+    let removal = Operation::run("docker service rm web");
+
+    let mut texts = Vec::new();
+    for (service, operations) in [
+        (&too_large, vec![update.clone()]),
+        (&too_large, vec![update, removal]),
+        (&web(), vec![bad_update.clone()]),
+        (&rolls_back, vec![bad_update]),
+    ] {
+        let mut swarm = Lab::cluster(1, 0).service(service).play(&operations)?;
+        let error = swarm
+            .check_updates()
+            .expect_err("the update has not finished");
+
+        let replay = Lab::new(error.replay().expect("a scenario")).run();
+        assert!(matches!(replay, Err(Error::Failed(_))), "{error}");
+        texts.push(error.to_string());
+    }
+    expect![[r#"
+        a property is broken:
+          at first web on manager1
+          1. update web, then web on manager1, 1 pending
+          at 2.250s: in web, its update waits for web.1: no suitable node (insufficient resources on 1 node)
+          web.1 was pending with "no suitable node (insufficient resources on 1 node)".
+        a property is broken:
+          at first web on manager1
+          1. update web, then web on manager1, 1 pending
+          2. run docker service rm web, then 
+          at 2.250s: in web, its update waits for web.1: no suitable node (insufficient resources on 1 node)
+        a property is broken:
+          at first web on manager1
+          1. run docker service update -d --entrypoint false web, then web on manager1
+          at 900.150s: in web, a task failed with "task: non-zero exit (1)"; its update is paused, though no old task is left
+        a property is broken:
+          at first web on manager1
+          1. run docker service update -d --entrypoint false web, then web on manager1
+          at 11.450s: in web, a task failed with "task: non-zero exit (1)"; the new version fails, so the update is rolled back"#]].assert_eq(&texts.join("\n"));
+    Ok(())
+}
+
+#[test]
+fn updates_that_finish_pass_also_if_one_is_under_way() -> Result<(), Error> {
+    let lab = Lab::cluster(1, 1).service(&web().replicas(3));
+    lab.play(&[])?.check_updates()?;
+
+    let mut swarm = lab.play(&[
+        Operation::update("web"),
+        "rollback web".parse().expect("an operation"),
+    ])?;
+    swarm.docker("docker service update -d --force web")?;
+    swarm.check_updates()
+}
