@@ -52,7 +52,7 @@ pub(crate) const BELIEFS: [Belief; 10] = [
                 let most = service.spec.max_per_node.unwrap_or(u64::MAX);
                 prop_assert!(
                     service
-                        .tasks_per("node")
+                        .checked_tasks_per("node")?
                         .values()
                         .all(|&it| it as u64 <= most)
                 );
@@ -83,7 +83,7 @@ pub(crate) const BELIEFS: [Belief; 10] = [
         cases: || placements().features(&[Constraints]),
         check: |case| {
             for service in case.play()?.placement() {
-                prop_assert!(service.skew("node") <= 1);
+                prop_assert!(service.checked_skew("node")? <= 1);
             }
             Ok(())
         },
@@ -99,7 +99,7 @@ pub(crate) const BELIEFS: [Belief; 10] = [
         },
         check: |case| {
             for service in case.play()?.placement() {
-                prop_assert!(!is_spread_over_zones(&service) || service.skew("zone") <= 1);
+                prop_assert!(!is_spread_over_zones(&service) || service.checked_skew("zone")? <= 1);
             }
             Ok(())
         },
@@ -116,8 +116,8 @@ pub(crate) const BELIEFS: [Belief; 10] = [
         check: |case| {
             let before = case.lab().play(&[])?.placement();
             for (before, after) in before.iter().zip(case.play()?.placement()) {
-                if is_spread_over_zones(before) && before.skew("zone") <= 1 {
-                    prop_assert!(after.skew("zone") <= 1);
+                if is_spread_over_zones(before) && before.checked_skew("zone")? <= 1 {
+                    prop_assert!(after.checked_skew("zone")? <= 1);
                 }
             }
             Ok(())
@@ -129,7 +129,7 @@ pub(crate) const BELIEFS: [Belief; 10] = [
         cases: || placements().features(&[Spread]).operations(2, &[Maintain]),
         check: |case| {
             for service in case.play()?.placement() {
-                let zones = service.tasks_per("zone");
+                let zones = service.checked_tasks_per("zone")?;
                 // The key `""` stands for the nodes without a zone.
                 if is_spread_over_zones(&service) && !zones.contains_key("") {
                     let has_empty_zone = zones.values().any(|&count| count == 0);

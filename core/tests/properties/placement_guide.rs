@@ -15,7 +15,7 @@ proptest! {
     ) {
         for service in case.play()?.placement() {
             prop_assert!(service.nodes().all(|node| service.allows(node)));
-            prop_assert!(service.skew("node") <= 1);
+            prop_assert!(service.checked_skew("node")? <= 1);
         }
     }
 }
@@ -50,7 +50,7 @@ fn the_page_shows_this_code_and_a_real_failure() {
     });
     let result = runner.run(&placements().features(&[ServiceFeature::Spread]), |case| {
         for service in case.play()?.placement() {
-            prop_assert!(service.skew("node") <= 1);
+            prop_assert!(service.checked_skew("node")? <= 1);
         }
         Ok(())
     });

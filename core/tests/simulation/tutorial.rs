@@ -26,7 +26,7 @@ proptest! {
 
     #[test]
     fn the_shop_is_always_served(story in stories_on(&shop(FIXED), 4)) {
-        story.play()?;
+        story.play()?.check_updates()?;
     }
 }
 

@@ -22,7 +22,12 @@ choices:
 - {choice: node, of: web.1, is: worker2}
 - {choice: loss-noticed, of: worker2, is: latest}
 - {choice: instant-exit, of: web, nth: 1, is: missed}
+- {choice: node-order, of: db, seed: 7}
 ```
+
+Any entry but `node` can have a `seed` in place of its option, which is then drawn anew for each subject and each time.
+Races, managers and `reconnect` have their usual odds, and all other draws are uniform. [Property tests](../guides/rust-api.md#properties)
+write such entries.
 
 `swarmlab run --show choices` prints the list that repeats a run under any seed. An entry cannot ask for what a real
 swarm never does: `node` only breaks a tie. The report names each entry that was not followed, and `--strict` fails for it.

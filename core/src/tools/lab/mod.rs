@@ -288,7 +288,7 @@ impl Lab {
     }
 
     /// Restricts [`search`](Self::search) and the proptest strategies to these operations, as in
-    /// `lab.only([Operation::update("web"), "maintain".parse()?])`. A kind without a subject stands for all of its kind.
+    /// `lab.only([Operation::update("web"), "maintain".parse().unwrap()])`. A kind without a subject stands for all of its kind.
     #[must_use]
     pub fn only(self, operations: impl IntoIterator<Item = Operation>) -> Self {
         self.edited(|it| it.operations = OperationFilter::only(operations))
