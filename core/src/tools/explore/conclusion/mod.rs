@@ -186,7 +186,7 @@ impl PlayedSearch for Check {
     }
 
     fn evaluate(&self, results: &[Self::Run], _: Extent) -> Findings {
-        self.clone().findings_without_odds(results.to_vec())
+        self.clone().findings_without_odds(results.to_vec(), 0)
     }
 
     fn verdict_of(findings: &mut Findings) -> &mut Verdict {
@@ -216,9 +216,7 @@ impl PlayedSearch for CaseBatch {
     }
 
     fn evaluate(&self, results: &[CaseResult], _: Extent) -> Findings {
-        self.check()
-            .clone()
-            .findings_without_odds(self.by_case(results.to_vec()))
+        self.findings_without_odds(results)
     }
 
     fn verdict_of(findings: &mut Findings) -> &mut Verdict {

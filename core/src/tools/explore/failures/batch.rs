@@ -8,6 +8,7 @@ use serde_json::{Value, json};
 use super::cases::CaseList;
 use super::check::{CaseDraws, CaseResult, Check, Search, Violations};
 use super::player::{CaseProgress, CheckPlayer};
+use super::random_runs::{BLOCK_RUN_COUNT, RandomBlock};
 use crate::base::diagnostic::Diagnostics;
 use crate::run::mask::ValueMask;
 use crate::run::report::finding::SwarmFinding;
@@ -22,15 +23,28 @@ use crate::tools::explore::requirements::requirement::{Cost, Requirement};
 use crate::tools::explore::scheduler::GoOn;
 use crate::tools::explore::scheduler::rounds::FINISH_FACTOR;
 
-/// The runs of a check, by seed and then by the time of their first fault.
+/// The runs of a check, by seed and then by the time of their first fault. If a failure has many
+/// random runs, most of them follow in blocks after the last case.
 #[derive(Clone, Debug)]
 pub struct CaseBatch {
     ids: BatchIds,
     check: Check,
-    /// The index of the case of each run.
+    /// The index of the case of each run before the blocks.
     order: Vec<usize>,
+    blocks: Vec<RandomBlock>,
+    /// The number of runs that the file to resume was written for.
+    stored_run_count: Option<usize>,
     /// The mask that hides sensitive values. Stored records may be masked, so comparisons have to allow for it.
     mask: ValueMask,
+}
+
+/// The results of a [`CaseBatch`], with each block added to its case.
+pub(crate) struct PlayedCases {
+    pub(crate) check: Check,
+    /// The result of each case of `check`; none if it was not played.
+    pub(crate) results: Vec<Option<CaseResult>>,
+    /// The number of random runs in the blocks that were not played.
+    pub(crate) missing_random_count: usize,
 }
 
 #[derive(Serialize)]
@@ -111,16 +125,51 @@ impl CaseBatch {
             Some(count) => json!({ "check": search, "random_runs": count }),
         };
         let mask = ValueMask::of_records(scenario);
-        Ok(Self::of(input.ids(&parameters), mask, check))
+        let mut batch = Self::of(input.ids(&parameters), mask, check);
+        batch.number_runs_like(first_record);
+        Ok(batch)
     }
 
     pub(crate) fn of(ids: BatchIds, mask: ValueMask, check: Check) -> Self {
-        let order = check.play_order();
-        Self {
+        let mut batch = Self {
             ids,
             check,
-            order,
+            order: Vec::new(),
+            blocks: Vec::new(),
+            stored_run_count: None,
             mask,
+        };
+        batch.number_runs();
+        batch
+    }
+
+    /// Divides the random runs among the records as the file does that begins with `first_record`.
+    pub fn number_runs_like(&mut self, first_record: &str) {
+        let header = from_line::<Header>(first_record).ok();
+        self.stored_run_count = header.map(|it| it.run_count);
+        self.number_runs();
+    }
+
+    fn number_runs(&mut self) {
+        self.order = self.check.play_order();
+
+        // Version 0.5 stored all random runs of a case in its record. Such a file goes on that way.
+        let has_only_cases = self.stored_run_count == Some(self.order.len());
+        self.blocks = match &self.check.draws {
+            Some(draws) if !has_only_cases => draws.random.blocks(&self.check.cases),
+            _ => Vec::new(),
+        };
+    }
+
+    fn block(&self, number: usize) -> Option<&RandomBlock> {
+        self.blocks.get(number.checked_sub(self.order.len())?)
+    }
+
+    /// Returns the case that run `number` plays, or to which its block belongs.
+    fn case(&self, number: usize) -> &Case {
+        match self.block(number) {
+            Some(block) => &self.check.cases[block.case],
+            None => &self.check.cases[self.order[number]],
         }
     }
 
@@ -138,13 +187,13 @@ impl CaseBatch {
     /// Takes the results of the current level in order, and lists the next one. Missing results end the listing.
     pub fn add_level(&mut self, played: Vec<CaseProgress>) {
         self.check.add_turns(played);
-        self.order = self.check.play_order();
+        self.number_runs();
     }
 
     /// Plays every [`level`](Self::level) in this thread, until `go_on` returns false.
     pub fn list(&mut self, go_on: GoOn<'_>) {
         self.check.list(go_on);
-        self.order = self.check.play_order();
+        self.number_runs();
     }
 
     /// Lets the check exceed its limit if twenty times the runs are enough to try every choice. This is meant for users who
@@ -175,7 +224,7 @@ impl CaseBatch {
         result: &CaseResult,
     ) -> impl Iterator<Item = (usize, String)> {
         result.broken.iter().map(move |&(index, _)| {
-            let faults = self.check.cases[self.order[number]].faults.iter();
+            let faults = self.case(number).faults.iter();
             let faults: Vec<String> = faults.map(|it| it.mishap.to_string()).collect();
             let faults = if faults.is_empty() {
                 "without any failure".to_owned()
@@ -193,12 +242,30 @@ impl CaseBatch {
     }
 
     /// Puts the results of the first runs into the order of the cases.
-    pub(crate) fn by_case(&self, verdicts: Vec<CaseResult>) -> Vec<Option<CaseResult>> {
-        let mut by_case = vec![None; self.order.len()];
-        for (&case, verdict) in self.order.iter().zip(verdicts) {
-            by_case[case] = Some(verdict);
+    pub(crate) fn by_case(&self, played: &[CaseResult]) -> PlayedCases {
+        let (of_cases, of_blocks) = played.split_at(played.len().min(self.order.len()));
+        let mut results = vec![None; self.order.len()];
+        for (&case, result) in self.order.iter().zip(of_cases) {
+            results[case] = Some(result.clone());
         }
-        by_case
+
+        let mut check = self.check.clone();
+        for (block, block_result) in self.blocks.iter().zip(of_blocks) {
+            let result = results[block.case].as_mut().expect("cases precede blocks");
+            let has_worse_finding = result.add_block(block_result);
+            if has_worse_finding && let Some(draws) = &mut check.draws {
+                draws
+                    .random
+                    .note_worse_finding(&check.cases[block.case], block);
+            }
+        }
+
+        let missing_blocks = self.blocks.iter().skip(of_blocks.len());
+        PlayedCases {
+            check,
+            results,
+            missing_random_count: missing_blocks.map(|it| it.numbers.len()).sum(),
+        }
     }
 
     fn stored<'c>(
@@ -250,7 +317,7 @@ impl Batch for CaseBatch {
     }
 
     fn run_count(&self) -> usize {
-        self.order.len()
+        self.order.len() + self.blocks.len()
     }
 
     fn play(
@@ -259,8 +326,13 @@ impl Batch for CaseBatch {
         number: usize,
         records: Option<&mut String>,
     ) -> Result<CaseResult, Invalid> {
-        let case = &self.check.cases[self.order[number]];
-        let verdict = player.observe(&self.check, case);
+        let case = self.case(number);
+        let verdict = match self.block(number) {
+            Some(block) => player.observe_block(&self.check, block),
+            None if self.blocks.is_empty() => player.observe(&self.check, case),
+            None => player.observe_up_to(&self.check, case, BLOCK_RUN_COUNT),
+        };
+
         if let Some(records) = records {
             records.push_str(&to_line(&CheckRecord {
                 header: Header::of(self, number),
@@ -290,8 +362,7 @@ impl Batch for CaseBatch {
             // and timings.
             draws.is_whole &= batch == self.id();
         }
-        let case = self.order.get(run).map(|&case| &self.check.cases[case]);
-        if case.is_none_or(|case| json!(case.faults) != faults) {
+        if run >= self.run_count() || json!(self.case(run).faults) != faults {
             return Err(format!(
                 "run {run} has other faults in this check: start a new file"
             ));

@@ -24,7 +24,10 @@ impl DrawTally {
         let draws = result.draws.as_ref();
         self.count += draws.map_or(1, |it| it.count);
         self.random_count += draws.map_or(0, |it| it.random_count);
-        self.is_sample |= draws.is_none_or(|it| !it.is_whole || !it.doubts.is_empty());
+
+        // A block of random runs says nothing about what the directed runs cover.
+        let is_block = draws.is_some_and(|it| it.count == 0);
+        self.is_sample |= !is_block && draws.is_none_or(|it| !it.is_whole || !it.doubts.is_empty());
     }
 }
 

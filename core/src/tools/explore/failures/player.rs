@@ -2,7 +2,8 @@
 
 use super::check::{CaseDraws, CaseResult, Check, Violations, violations};
 use super::initial_states::{InitialStates, explorer};
-use crate::base::collections::FlatMap;
+use super::random_runs::RandomBlock;
+use crate::base::collections::{FlatMap, StableSort as _};
 use crate::base::time::SimTime;
 use crate::run::report::finding::{SwarmFinding, SwarmObserver};
 use crate::run::simulation::{End, Simulation};
@@ -186,6 +187,50 @@ impl CaseTally {
     }
 }
 
+impl CaseResult {
+    /// Adds the result of a later [`RandomBlock`] of the same case, as if all runs had been played
+    /// together. Returns whether the block has a new or a worse finding.
+    pub(crate) fn add_block(&mut self, block: &Self) -> bool {
+        let (Some(draws), Some(block_draws)) = (&mut self.draws, &block.draws) else {
+            return false;
+        };
+        draws.random_count += block_draws.random_count;
+
+        // A violation is certain only if every run on both sides has it.
+        draws.by_chance.extend(&block_draws.by_chance);
+        for &(requirement, _) in self.broken.iter().chain(&block.broken) {
+            let is_in = |broken: &Violations| broken.iter().any(|it| it.0 == requirement);
+            if !is_in(&self.broken) || !is_in(&block.broken) {
+                draws.by_chance.push(requirement);
+            }
+        }
+        draws.by_chance.order();
+        draws.by_chance.dedup();
+
+        for (requirement, cost) in &block.broken {
+            match self.broken.iter_mut().find(|it| it.0 == *requirement) {
+                Some((_, worst)) if worst.size >= cost.size => continue,
+                Some((_, worst)) => worst.clone_from(cost),
+                None => self.broken.push((*requirement, cost.clone())),
+            }
+
+            let worst_run = block_draws
+                .worst_random_runs
+                .iter()
+                .find(|it| it.0 == *requirement);
+            draws.worst_initial_states.retain(|it| it.0 != *requirement);
+            draws.worst_random_runs.retain(|it| it.0 != *requirement);
+            draws.worst_random_runs.extend(worst_run);
+        }
+
+        let earlier = self.findings.take().unwrap_or_default();
+        let worst = rating::worst_of(earlier.iter().chain(block.findings.iter().flatten()));
+        let has_worse_finding = worst != earlier;
+        self.findings = Some(worst);
+        has_worse_finding
+    }
+}
+
 impl Check {
     /// Returns how the set-up of a run is drawn.
     pub(crate) fn start_of(&self, draw: CaseDraw) -> RecipeDraw {
@@ -242,9 +287,35 @@ impl CheckPlayer {
 
     /// Runs a case like [`Self::play`], and also returns the findings of the run.
     pub fn observe(&mut self, check: &Check, case: &Case) -> CaseResult {
+        self.observe_up_to(check, case, usize::MAX)
+    }
+
+    /// Plays the random runs of a block.
+    pub(crate) fn observe_block(&mut self, check: &Check, block: &RandomBlock) -> CaseResult {
+        let case = &check.cases[block.case];
+        let mut progress = CaseProgress::new(case);
+        self.for_each_random_run(check, case, block.numbers.clone(), &mut |played| {
+            progress.tally.add(check, played)
+        });
+        progress.into_result(check)
+    }
+
+    /// Plays the directed runs of a case, and at most `random_count_max` of its random runs.
+    pub(crate) fn observe_up_to(
+        &mut self,
+        check: &Check,
+        case: &Case,
+        random_count_max: usize,
+    ) -> CaseResult {
         let count = check.draw_count(case);
         let mut progress = self.directed(check, case, count);
-        self.for_each_random_run(check, case, &mut |it| progress.tally.add(check, it));
+
+        let random_count = check.draws.as_ref().map_or(0, |it| it.random.count(case));
+        let numbers = 0..random_count.min(random_count_max);
+        self.for_each_random_run(check, case, numbers, &mut |played| {
+            progress.tally.add(check, played)
+        });
+
         let mut result = progress.into_result(check);
         for without in (0..case.faults.len()).filter(|_| case.faults.len() > 1) {
             if result.broken.is_empty() {
@@ -292,8 +363,8 @@ impl CheckPlayer {
                 goes_on
             },
         );
-        if goes_on {
-            self.for_each_random_run(check, case, see);
+        if goes_on && let Some(draws) = &check.draws {
+            self.for_each_random_run(check, case, draws.random.runs_to_repeat(case), see);
         }
     }
 
@@ -340,11 +411,17 @@ impl CheckPlayer {
         });
     }
 
-    fn for_each_random_run(&mut self, check: &Check, owner: &Case, see: RunVisitor<'_>) {
+    fn for_each_random_run(
+        &mut self,
+        check: &Check,
+        owner: &Case,
+        numbers: impl IntoIterator<Item = usize>,
+        see: RunVisitor<'_>,
+    ) {
         let Some(random) = check.draws.as_ref().map(|it| &it.random) else {
             return;
         };
-        for number in 0..random.count(owner) {
+        for number in numbers {
             let (case, from) = random.case(check, owner, number);
             if !self.play_random(check, &case, (from, number), see) {
                 return;

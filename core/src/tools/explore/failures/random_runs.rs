@@ -1,6 +1,9 @@
 //! The random runs of a check: each failure with other seeds, at random moments.
 //!
-//! The runs of a failure belong to its latest case, so they are stored, resumed and sharded with that.
+//! The runs of a failure belong to its latest case. A batch stores the first of them with that
+//! case, and the others in [blocks](RandomBlock), so that a long search can be stopped and resumed.
+
+use std::ops::Range;
 
 use super::check::Check;
 use crate::base::collections::{FlatMap, StableSort as _};
@@ -10,6 +13,17 @@ use crate::run::scenario::Action;
 use crate::tools::explore::requirements::fault::{Case, Mishap, Target, TimedFault};
 use crate::tools::explore::scheduler::random::{RandomBudget, SubjectTier, pick, random_seed};
 
+/// The most random runs in one record of a batch. Ctrl-C waits for so many.
+pub(crate) const BLOCK_RUN_COUNT: usize = 50;
+
+/// Consecutive random runs of one case, which have a record of their own.
+#[derive(Clone, Debug)]
+pub(crate) struct RandomBlock {
+    /// The index of the case.
+    pub(crate) case: usize,
+    pub(crate) numbers: Range<usize>,
+}
+
 /// The random runs of a check.
 #[derive(Clone, Debug)]
 pub(crate) struct RandomCases {
@@ -18,6 +32,8 @@ pub(crate) struct RandomCases {
     subjects: FlatMap<Option<Mishap>, (SubjectTier, Vec<SimTime>)>,
     /// The number of random runs that belong to each case.
     counts: FlatMap<Case, usize>,
+    /// For each case that was played in blocks, the runs among which its worst findings are.
+    notable: FlatMap<Case, Vec<usize>>,
 }
 
 impl RandomCases {
@@ -54,6 +70,7 @@ impl RandomCases {
             budget: RandomBudget::new(asked, count, first_count, run_count),
             subjects,
             counts: FlatMap::new(),
+            notable: FlatMap::new(),
         }
     }
 
@@ -82,6 +99,41 @@ impl RandomCases {
     /// Returns the number of random runs that belong to a case.
     pub(crate) fn count(&self, case: &Case) -> usize {
         self.counts.get(case).copied().unwrap_or(0)
+    }
+
+    /// Returns the blocks for the runs that do not fit into the records of `cases`. The failures
+    /// take turns, so that an interrupted search has tried each about equally often.
+    pub(crate) fn blocks(&self, cases: &[Case]) -> Vec<RandomBlock> {
+        let mut blocks = Vec::new();
+        for (index, case) in cases.iter().enumerate() {
+            let count = self.count(case);
+            for first in (BLOCK_RUN_COUNT..count).step_by(BLOCK_RUN_COUNT) {
+                blocks.push(RandomBlock {
+                    case: index,
+                    numbers: first..count.min(first + BLOCK_RUN_COUNT),
+                });
+            }
+        }
+
+        blocks.order_by_key(|block| block.numbers.start);
+        blocks
+    }
+
+    /// Notes that a block of `case` has a worse finding than the runs before it.
+    pub(crate) fn note_worse_finding(&mut self, case: &Case, block: &RandomBlock) {
+        self.notable
+            .entry(case.clone())
+            .or_insert_with(|| (0..BLOCK_RUN_COUNT).collect())
+            .extend(block.numbers.clone());
+    }
+
+    /// Returns the numbers of the runs that a report repeats to see the findings of a case again.
+    /// To repeat all of them could take as long as the search did.
+    pub(crate) fn runs_to_repeat(&self, case: &Case) -> Vec<usize> {
+        match self.notable.get(case) {
+            Some(numbers) => numbers.clone(),
+            None => (0..self.count(case)).collect(),
+        }
     }
 
     pub(crate) fn total(&self) -> usize {

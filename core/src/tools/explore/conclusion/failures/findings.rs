@@ -266,12 +266,16 @@ impl Check {
     /// Returns the findings for the results, which are in the order of [`Self::cases`]. A `None` counts as a missing
     /// run.
     pub fn conclude(self, verdicts: Vec<Option<CaseResult>>) -> Findings {
-        let mut findings = self.findings_without_odds(verdicts);
+        let mut findings = self.findings_without_odds(verdicts, 0);
         findings.measure_odds(Extent::FULL);
         findings
     }
 
-    pub(crate) fn findings_without_odds(mut self, verdicts: Vec<Option<CaseResult>>) -> Findings {
+    pub(crate) fn findings_without_odds(
+        mut self,
+        verdicts: Vec<Option<CaseResult>>,
+        missing_random_count: usize,
+    ) -> Findings {
         let total = self.cases.len();
         let cases = std::mem::take(&mut self.cases).into_iter().zip(verdicts);
         let played = cases.filter_map(|(case, verdict)| Some((case, verdict?)));
@@ -285,7 +289,7 @@ impl Check {
                 .extend(others.filter(|it| !broken.contains(&it.0)));
         }
         self.cases = cases;
-        let missing = total - self.cases.len();
+        let missing = total - self.cases.len() + missing_random_count;
         Findings::new(self, &verdicts, missing)
     }
 }
@@ -293,8 +297,18 @@ impl Check {
 impl CaseBatch {
     /// Returns the findings so far. `verdicts` holds the results in the order of the batch's runs, and may stop early.
     /// The check cannot pass while results are missing.
+    #[expect(clippy::needless_pass_by_value, reason = "the signature is released")]
     pub fn findings(&self, verdicts: Vec<CaseResult>) -> Findings {
-        self.check().clone().conclude(self.by_case(verdicts))
+        let mut findings = self.findings_without_odds(&verdicts);
+        findings.measure_odds(Extent::FULL);
+        findings
+    }
+
+    pub(crate) fn findings_without_odds(&self, results: &[CaseResult]) -> Findings {
+        let played = self.by_case(results);
+        played
+            .check
+            .findings_without_odds(played.results, played.missing_random_count)
     }
 }
 
