@@ -17,7 +17,7 @@ injected.
 With --depth, it tries operations in a row instead, the shortest sequences first; --faults adds failures to them.
 
 Both direct their runs through each placement and race with the earliest and latest timings, or through a sample of \
-them if that exceeds --runs. Both also play ordinary runs with random seeds and moments. The last line says what was \
+them if that exceeds --runs. Both also play ordinary runs with random seeds and moments. The verdict says what was \
 tried. --ties, the key `ties` and --seeds fix the draws instead, and get no random runs. Both test their remedies.
 
 Examples:

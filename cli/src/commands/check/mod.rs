@@ -14,6 +14,7 @@ use swarmlab_core::explore::document::Extent;
 use swarmlab_core::explore::fault::Kind;
 use swarmlab_core::explore::sequences::{SequenceBatch, SequenceSearch};
 use swarmlab_core::project::{ReportSubject, StackProject, StackReview};
+use swarmlab_core::report::document::Document;
 use swarmlab_core::report::metrics::prometheus;
 use swarmlab_core::report::verdict::Verdict;
 use swarmlab_core::scenario::ParsedScenario;
@@ -277,11 +278,17 @@ impl CheckReport<'_> {
             &arguments.inputs,
             self.subject.project.as_ref(),
         ));
-        report::write_files(&report.whole, findings, &arguments.report)?;
+
+        for file in &arguments.report {
+            let document = with_verdict_first(&report.whole, file.format);
+            report::write_files(&document, findings, std::slice::from_ref(file))?;
+        }
+
         let mut out = output::stdout(self.color);
         match arguments.format {
             CheckFormat::Report(format) => {
-                report::print(&mut out, report.printed(format), findings, format)?;
+                let document = with_verdict_first(report.printed(format), format);
+                report::print(&mut out, &document, findings, format)?;
             }
             CheckFormat::Prometheus => {
                 out.write_all(prometheus(verdict).as_bytes())?;
@@ -293,6 +300,15 @@ impl CheckReport<'_> {
             Some(directory) => keep(findings.counterexamples(), directory, arguments.force),
             None => Ok(()),
         }
+    }
+}
+
+/// Lays out a report so that it begins with its verdict in this format.
+fn with_verdict_first(document: &Document, format: ReportFormat) -> Document {
+    if format == ReportFormat::Text {
+        document.with_headline_first()
+    } else {
+        document.clone()
     }
 }
 

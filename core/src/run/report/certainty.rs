@@ -103,8 +103,8 @@ impl Certainty {
     pub(crate) fn brief(self) -> String {
         match (self.kind, self.seeds) {
             (CertaintyKind::EveryChoice, _) => format!(
-                "with every placement and {}",
-                counted(self.random_runs, "random run")
+                "with every placement in {}",
+                counted(self.runs + self.random_runs, "run")
             ),
             (CertaintyKind::Sample, None) => format!(
                 "in a sample of {}",
@@ -148,9 +148,11 @@ fn counted(count: u64, noun: &str) -> String {
 
 impl fmt::Display for Odds {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        // These repetitions are not among the random runs that the verdict counts, so they do not
+        // have that name.
         match self.broken {
-            0 => write!(f, "rarely: in none of {} random runs", self.runs),
-            broken => write!(f, "in {broken} of {} random runs", self.runs),
+            0 => write!(f, "rarely, with none of {} other seeds", self.runs),
+            broken => write!(f, "with {broken} of {} seeds", self.runs),
         }
     }
 }

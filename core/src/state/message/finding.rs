@@ -22,6 +22,10 @@ messages! {
     after(what: Message, failure: Message) = "if {failure}, {what}";
     /// A finding of a search for sequences, with the operations of its worst run.
     after_operations(what: Message, operations: &str) = "after {operations}, {what}";
+    /// An update that is stuck, paused or rolled back in a run of a search.
+    update_fails(subject: &str, what: Message) = "{subject} does not finish its update, because {what}";
+    /// Another lasting problem of a service in a run of a search.
+    needs_attention(subject: &str, what: Message) = "{subject} needs attention, because {what}";
     /// A finding that a search has had only after a healthy node was marked down by a new leader.
     with_slow_node(what: Message) = "{what}, but only when a healthy worker reaches the new leader too late and is marked down";
     /// A service had no task that serves.

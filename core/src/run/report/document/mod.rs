@@ -179,6 +179,17 @@ pub struct FileLocation {
 }
 
 impl Document {
+    /// Returns a copy for [`text`] in which the headline follows the title, instead of coming last.
+    /// The other formats begin with the headline anyway.
+    #[must_use]
+    pub fn with_headline_first(&self) -> Self {
+        let mut document = self.clone();
+        let headline = std::mem::take(&mut document.headline);
+        let answer = format!("{} {headline}", self.verdict.mark());
+        document.parts.insert(0, DocumentPart::Paragraph(answer));
+        document
+    }
+
     /// Returns the parts for text formats: all except pictures and the headings directly above them.
     fn written_parts(&self) -> impl Iterator<Item = &DocumentPart> {
         let parts = self.parts.iter().enumerate();

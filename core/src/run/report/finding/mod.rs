@@ -321,6 +321,13 @@ impl RatedFinding {
         })
     }
 
+    /// Returns the lines of the counterexample that a search has attached to this finding.
+    pub(crate) fn counterexample_lines(&self) -> Vec<String> {
+        self.review
+            .as_ref()
+            .map_or_else(Vec::new, |it| it.steps.clone())
+    }
+
     /// Returns the lines that follow the finding in a report: what caused it, and what the swarm waited for meanwhile.
     pub fn cause_lines(&self) -> Vec<String> {
         let Some(chain) = &self.cause else {

@@ -52,22 +52,27 @@ impl Verdict {
         document
     }
 
-    /// Removes from a document the findings and the tested fixes that its opening explains, and each section that has
-    /// nothing else.
+    /// Removes from a document the findings, counterexamples and tested fixes that its opening
+    /// explains, and each section that has nothing else.
     fn drop_repetitions(&self, document: &mut Document) {
         let explained = self.ranked().into_iter().map(|it| it[0]);
         let explained: Vec<_> = explained
             .filter(|it| it.is_explained_in_full())
-            .map(|it| (it.item(), it.trial_lines()))
+            .map(|it| (it.item(), [it.trial_lines(), it.counterexample_lines()]))
             .collect();
         let is_new = |item: &mut ListItem| {
             if explained.iter().any(|(own, _)| own == item) {
                 return false;
             }
             let had_details = !item.details.is_empty();
-            for (_, fix) in explained.iter().filter(|(_, fix)| !fix.is_empty()) {
-                if let Some(at) = item.details.windows(fix.len()).position(|it| it == fix) {
-                    item.details.drain(at..at + fix.len());
+            let passages = explained.iter().flat_map(|(_, passages)| passages);
+            for passage in passages.filter(|it| !it.is_empty()) {
+                if let Some(at) = item
+                    .details
+                    .windows(passage.len())
+                    .position(|it| it == passage)
+                {
+                    item.details.drain(at..at + passage.len());
                 }
             }
             !had_details || !item.details.is_empty()
@@ -112,6 +117,10 @@ impl Verdict {
             (document.headline, document.verdict) = headline.clone();
             self.conclude(&mut document, &items);
             document.parts = self.opening(items);
+            if self.is_passed_search() {
+                let assumptions = self.unusual_assumptions().map(ListItem::new).collect();
+                document.parts.splice(..0, self.held_under(assumptions));
+            }
             document.parts.extend(own(is_tight));
             document
                 .parts
@@ -144,8 +153,12 @@ impl Verdict {
                     (_, 1) => ", and 1 is a warning".to_owned(),
                     _ => format!(", and {warnings} are warnings"),
                 };
+                // A check also passes if its broken requirements are accepted or intended.
+                let is_any_broken = self.findings.iter().any(|it| it.requirement_word.is_some());
                 document.headline = match failing {
-                    0 => format!("{start}{with}. No requirement broke {certainty}."),
+                    0 if !is_any_broken => {
+                        format!("{start}{with}. No requirement broke {certainty}.")
+                    }
                     _ if self.error_count() > 0 => format!("{start}{with}."),
                     _ => format!("{start}{with}. The search played {}.", certainty.played()),
                 };
@@ -338,6 +351,24 @@ impl Verdict {
         )
     }
 
+    /// Whether even the short report spells out an assumption.
+    fn is_unusual(&self, assumption: &Assumption) -> bool {
+        // The directed runs assume that at most one worker keeps picking a lost manager. That
+        // limits what "every placement" covers.
+        let is_exhaustive = self
+            .certainty
+            .is_some_and(|it| it.kind == CertaintyKind::EveryChoice);
+        is_exhaustive && assumption.is(AssumptionKind::Straggler)
+            || NEVER_FOLDED.iter().any(|&kind| assumption.is(kind))
+    }
+
+    fn unusual_assumptions(&self) -> impl Iterator<Item = String> {
+        self.assumed
+            .iter()
+            .filter(|it| self.is_unusual(it))
+            .map(|it| format!("Assumed: {}", with_all_names(it)))
+    }
+
     /// Returns the closing notes of the short report: open questions, unusual assumptions, and a line that counts what
     /// only `--all` shows.
     fn notes(&self, hidden_count: usize) -> Vec<ListItem> {
@@ -360,23 +391,14 @@ impl Verdict {
                 .first()
                 .map(|it| format!("Decided by a race: {it}")),
         );
-        let assumed = self
+        if !self.is_passed_search() {
+            lines.extend(self.unusual_assumptions());
+        }
+
+        let routine = self
             .assumed
             .iter()
-            .filter(|it| !it.is(AssumptionKind::Cluster));
-        // The directed runs assume that at most one worker keeps picking a lost manager. That limits what
-        // "every placement" covers, so the assumption is spelled out.
-        let is_whole = self
-            .certainty
-            .is_some_and(|it| it.kind == CertaintyKind::EveryChoice);
-        let bounds_claim = |it: &Assumption| is_whole && it.is(AssumptionKind::Straggler);
-        let (unusual, routine): (Vec<_>, Vec<_>) =
-            assumed.partition(|one| bounds_claim(one) || NEVER_FOLDED.iter().any(|&it| one.is(it)));
-        lines.extend(
-            unusual
-                .iter()
-                .map(|it| format!("Assumed: {}", with_all_names(it))),
-        );
+            .filter(|it| !it.is(AssumptionKind::Cluster) && !self.is_unusual(it));
         let accepted: FlatSet<_> = self
             .findings
             .iter()
@@ -386,7 +408,7 @@ impl Verdict {
         let folded = [
             (hidden_count, "minor finding"),
             (accepted.len(), "accepted finding"),
-            (routine.len(), "routine assumption"),
+            (routine.count(), "routine assumption"),
             (
                 unknown.count() + self.unfollowed.len() + self.races.len().saturating_sub(1),
                 "open question",
@@ -430,7 +452,7 @@ fn counted(count: usize, what: &str) -> String {
 }
 
 /// Joins names as `a, b and c`. A long list is cut off, and ends with `and 3 more`.
-fn named(names: &[impl AsRef<str>]) -> String {
+pub(crate) fn named(names: &[impl AsRef<str>]) -> String {
     let names: Vec<&str> = names.iter().map(AsRef::as_ref).collect();
     match names.len() {
         0 | 1 => names.concat(),
@@ -471,9 +493,6 @@ fn item_of(group: &[&RatedFinding], is_explained: bool, is_fix_shown: bool) -> L
     );
     let note = match review.odds {
         Some(_) if is_explained && !review.steps.is_empty() => String::new(),
-        Some(odds) if odds.broken == 0 => {
-            format!(" None of {} random runs had it.", odds.runs)
-        }
         Some(odds) => format!(" That happened {odds}."),
         None if review.is_old => " The cluster has this already.".to_owned(),
         None => String::new(),

@@ -69,6 +69,9 @@ pub struct Verdict {
     /// When the snapshot was taken, if the cluster is imported.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub snapshot: Option<SnapshotDate>,
+    /// Sentences that name the requirements which no run of a search has broken.
+    #[serde(skip)]
+    pub(crate) held: Vec<String>,
     /// The commands that failed while the cluster was being set up.
     #[serde(skip)]
     setup: Vec<String>,
@@ -123,6 +126,7 @@ impl Verdict {
             engine_bugs: Vec::new(),
             stale: Vec::new(),
             snapshot: None,
+            held: Vec::new(),
             setup: Vec::new(),
             errors: Vec::new(),
             is_aborted: false,
@@ -228,6 +232,7 @@ impl Verdict {
             &mut self.failed,
             &mut self.not_simulated,
             &mut self.cut_short,
+            &mut self.held,
             &mut self.setup,
             &mut self.errors,
         ];

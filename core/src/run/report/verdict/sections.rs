@@ -10,6 +10,39 @@ impl Verdict {
         errors.map(|it| ListItem::judged(Rating::Bad, it)).collect()
     }
 
+    /// Whether this is the verdict of a search that passes. Its report opens with what held, and
+    /// with the assumptions under which it did.
+    pub(super) const fn is_passed_search(&self) -> bool {
+        self.passes && self.certainty.is_some()
+    }
+
+    /// Returns the list of what held in a search that passes, followed by `assumptions`.
+    pub(super) fn held_under(&self, assumptions: Vec<ListItem>) -> Option<DocumentPart> {
+        let held = self
+            .held
+            .iter()
+            .map(|it| ListItem::judged(Rating::Good, it));
+        let items: Vec<ListItem> = held.chain(assumptions).collect();
+        (!items.is_empty()).then_some(DocumentPart::List(items))
+    }
+
+    fn add_assumptions(&self, document: &mut Document) {
+        let notes: Vec<_> = self
+            .assumed
+            .iter()
+            .map(|it| (it.to_string(), &it.remedy))
+            .collect();
+        if !self.is_passed_search() {
+            return add_notes(document, "Assumed", &notes);
+        }
+
+        let items = notes
+            .iter()
+            .map(|(text, remedy)| note_item(&format!("Assumed: {text}"), remedy));
+        document.parts.splice(..0, self.held_under(items.collect()));
+        document.cases.extend(notes_case("Assumed", &notes));
+    }
+
     /// Adds the verdict's limits, races, engine bugs and assumptions to a document, and updates its rating. The
     /// document is expected to list the problems of the run already.
     pub(crate) fn append_to(&self, mut document: Document) -> Document {
@@ -43,7 +76,11 @@ impl Verdict {
             &self.unfollowed,
         );
         let races = self.races.iter().map(|it| (it.to_string(), &it.otherwise));
-        add_notes(&mut document, "Decided by a race", races.collect());
+        add_notes(
+            &mut document,
+            "Decided by a race",
+            &races.collect::<Vec<_>>(),
+        );
         let bugs: Vec<String> = self.engine_bugs.iter().map(ToString::to_string).collect();
         if !bugs.is_empty() {
             let items = bugs.iter().map(ListItem::new);
@@ -52,8 +89,7 @@ impl Verdict {
                 DocumentPart::List(items.collect()),
             ]);
         }
-        let assumed = self.assumed.iter().map(|it| (it.to_string(), &it.remedy));
-        add_notes(&mut document, "Assumed", assumed.collect());
+        self.add_assumptions(&mut document);
         if !self.passes || !self.cut_short.is_empty() {
             document.verdict = document.verdict.max(limit);
         }
@@ -111,21 +147,29 @@ fn add_section(document: &mut Document, heading: &str, rating: Rating, lines: &[
 
 /// Adds a section of notes, each with what the user can do about it, and a test case with a warning. Does nothing if
 /// `notes` is empty.
-fn add_notes(document: &mut Document, heading: &str, notes: Vec<(String, &String)>) {
+fn add_notes(document: &mut Document, heading: &str, notes: &[(String, &String)]) {
     if notes.is_empty() {
         return;
     }
-    let lines = notes
-        .iter()
-        .map(|(text, remedy)| format!("{text} → {remedy}"));
-    let lines: Vec<String> = lines.collect();
-    let items = notes.into_iter();
-    let items = items.map(|(text, remedy)| ListItem::new(text).with([format!("→ {remedy}")]));
+
+    let items = notes.iter().map(|(text, remedy)| note_item(text, remedy));
     document.parts.extend([
         DocumentPart::Heading(heading.to_owned()),
         DocumentPart::List(items.collect()),
     ]);
-    document.cases.push(case(heading, Rating::Warning, &lines));
+    document.cases.extend(notes_case(heading, notes));
+}
+
+fn note_item(text: &str, remedy: &str) -> ListItem {
+    ListItem::new(text).with([format!("→ {remedy}")])
+}
+
+fn notes_case(name: &str, notes: &[(String, &String)]) -> Option<TestCase> {
+    let lines: Vec<String> = notes
+        .iter()
+        .map(|(text, remedy)| format!("{text} → {remedy}"))
+        .collect();
+    (!lines.is_empty()).then(|| case(name, Rating::Warning, &lines))
 }
 
 fn case(name: &str, verdict: Rating, lines: &[String]) -> TestCase {

@@ -3,7 +3,7 @@
 
 // A violating run is a `RunRecipe`. `reduction` shrinks it, `odds` repeats it with random seeds, `chains` plays it with
 // a log of causes, `counterexample` presents it, and `remedies` tests changes against it. `failures` and `operations`
-// choose the runs for that, and hold the results in the two released forms. `report` writes the last line of both.
+// choose the runs for that, and hold the results in the two released forms. `report` writes the verdict of both.
 pub(crate) mod chains;
 pub(crate) mod counterexample;
 pub(crate) mod failures;

@@ -164,6 +164,12 @@ impl SearchSummary<'_> {
             }
             Some(_) => {}
         }
+
+        if self.is_interrupted
+            && let Some(certainty) = verdict.certainty
+        {
+            line = format!("{line}. The search played {}", certainty.played());
+        }
         line
     }
 

@@ -2,9 +2,13 @@
 
 use super::requirement::Requirement;
 use crate::base::collections::{FlatMap, StableSort as _};
+use crate::run::report::verdict::brief::named;
 use crate::run::report::verdict::{Certainty, CertaintyKind, Verdict};
 use crate::run::simulation::{Simulation, ToleranceDoubt};
 use crate::state::message::listed;
+
+/// A report names this many expectations that held, and counts the others.
+const NAMED_EXPECTATION_COUNT_MAX: usize = 8;
 
 /// What the runs of a search have shown of one requirement.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -58,19 +62,23 @@ pub(crate) fn assign_certainty<'r>(
     mut of_runs: Certainty,
     all: impl Iterator<Item = (&'r Requirement, &'r SearchEvidence)>,
 ) {
-    let (mut gaps, mut does_any_hold) = (FlatMap::<CoverageGap, Vec<String>>::new(), false);
+    let mut gaps = FlatMap::<CoverageGap, Vec<String>>::new();
+    let mut unbroken = Vec::new();
     for (requirement, evidence) in all {
         let SearchEvidence::Holds(own) = evidence else {
             continue;
         };
-        does_any_hold = true;
+        unbroken.push(requirement);
         for &gap in own {
             gaps.entry(gap)
                 .or_default()
                 .push(format!("`{}`", requirement.title()));
         }
     }
-    if does_any_hold {
+
+    verdict.held = describe_held(&unbroken, verdict);
+
+    if !unbroken.is_empty() {
         of_runs.kind = if gaps.is_empty() {
             CertaintyKind::EveryChoice
         } else {
@@ -88,6 +96,54 @@ pub(crate) fn assign_certainty<'r>(
             CoverageGap::LaterStep => format!("whether a failure whose effect lasts into a later step exceeds the time limit of {titles}"),
         });
     }
+}
+
+/// Returns a sentence for each expectation that held, and one for each group of services or
+/// clients that met the same built-in requirements.
+fn describe_held(unbroken: &[&Requirement], verdict: &Verdict) -> Vec<String> {
+    let mut sentences = Vec::new();
+    let mut outcomes_by_subject = FlatMap::<&str, Vec<&str>>::new();
+    for requirement in unbroken {
+        // A run with a slow worker breaks no built-in requirement, but its warning is no success.
+        let mut findings = verdict.findings.iter();
+        if findings.any(|it| it.needs_slow_node && requirement.is_violated_by(it)) {
+            continue;
+        }
+
+        let outcome = match requirement {
+            Requirement::Expected { claim, .. } => {
+                sentences.push(format!("`{claim}` held."));
+                continue;
+            }
+            Requirement::Served { .. } => "kept serving",
+            Requirement::Alone { .. } => "never ran twice",
+            Requirement::Recovers { .. } => "recovered",
+            Requirement::Updated { .. } => "finished each update",
+            Requirement::Answered { .. } => "lost no additional requests",
+            Requirement::KeepsData { .. } => "left no data behind",
+        };
+        outcomes_by_subject
+            .entry(requirement.subject())
+            .or_default()
+            .push(outcome);
+    }
+
+    if sentences.len() > NAMED_EXPECTATION_COUNT_MAX + 1 {
+        let others = sentences.split_off(NAMED_EXPECTATION_COUNT_MAX);
+        sentences.push(format!("{} more expectations held.", others.len()));
+    }
+
+    let mut subjects_by_outcomes = FlatMap::<Vec<&str>, Vec<&str>>::new();
+    for (subject, outcomes) in outcomes_by_subject {
+        subjects_by_outcomes
+            .entry(outcomes)
+            .or_default()
+            .push(subject);
+    }
+    for (outcomes, subjects) in subjects_by_outcomes {
+        sentences.push(format!("{} {}.", listed(&subjects), named(&outcomes)));
+    }
+    sentences
 }
 
 /// Adds to `known` the requirements whose time limit could be exceeded in a run much like `run`. Keeps `known` sorted and

@@ -216,11 +216,19 @@ pub fn document(findings: &Findings, file: &str, extent: Extent) -> Document {
     summary.document(file, extent)
 }
 
-/// Lists the chains of causes of the findings that violate a requirement.
+/// Lists the counterexamples and the chains of causes of the findings that violate a requirement.
 fn chains(findings: &Findings, extent: Extent) -> Vec<ListItem> {
     let all = findings.verdict.findings.iter();
     let all = all.filter(|it| is_problem(it) || findings.violated_by(it).is_some());
+
     let mut items = Vec::new();
+    for finding in all.clone() {
+        let lines = finding.counterexample_lines();
+        if !lines.is_empty() {
+            items.push(ListItem::new(format!("{}.", finding.text)).with(lines));
+        }
+    }
+
     for chain in all.filter_map(|it| it.cause.as_ref()) {
         let item = ListItem::new(format!("{}.", chain.message)).with(chain.part_lines());
         // Show a third as many chains of causes as failures, because each takes about three times as many lines.

@@ -507,7 +507,7 @@ fn failures(case: &Case) -> Vec<&Mishap> {
 impl fmt::Display for Findings {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let document = document(self, "", Extent::SHORT);
-        f.write_str(&text(&document, TEXT_WIDTH))
+        f.write_str(&text(&document.with_headline_first(), TEXT_WIDTH))
     }
 }
 

@@ -165,6 +165,7 @@ fn details(finding: &SequenceFinding) -> Vec<String> {
 
 impl fmt::Display for SequenceFindings {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&text(&self.document("", Extent::SHORT), 100))
+        let document = self.document("", Extent::SHORT);
+        f.write_str(&text(&document.with_headline_first(), 100))
     }
 }

@@ -10,7 +10,7 @@ use crate::base::collections::StableSort as _;
 use crate::run::report::certainty::grouped;
 use crate::run::report::json::SCHEMA_VERSION;
 use crate::run::report::verdict::{AssumptionKind, Certainty, CertaintyKind, Verdict};
-use crate::run::scenario::{FaultKind, Operation};
+use crate::run::scenario::{FaultKind, Operation, OperationKind};
 use crate::run::simulation::ToleranceDoubt;
 use crate::state::context::Ties;
 use crate::state::message::check;
@@ -397,9 +397,24 @@ impl SequenceBatch {
             &|index, _| self.tree.runs[index].level(),
             &|index, observed| match &self.tree.runs[index].operations()[..] {
                 [] => observed,
-                path => after_operations(observed, &self.space.name(path)),
+                path => after_operations(observed, &self.quoted_operations(path)),
             },
         )
+    }
+
+    /// Names operations within a sentence, as in "`maintain w1` and then `update web`".
+    fn quoted_operations(&self, path: &[usize]) -> String {
+        let quote = |&index: &usize| {
+            let operation = self.space.operations[index].masked(&self.space.scenario.mask);
+            match operation.kind {
+                OperationKind::Run => format!("`{}`", operation.subject),
+                _ => format!("`{operation}`"),
+            }
+        };
+        path.iter()
+            .map(quote)
+            .collect::<Vec<_>>()
+            .join(" and then ")
     }
 
     /// Says why a search that was not interrupted has tested no requirement.
