@@ -5,6 +5,7 @@ use std::panic::AssertUnwindSafe;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
+use crate::base::time::SimTime;
 use crate::swarm::Swarm;
 
 /// Says what is wrong with a swarm, if anything.
@@ -23,12 +24,18 @@ pub(crate) struct CallerInvariants {
 struct BrokenInvariant {
     /// What was wrong, with its time.
     what: String,
+    at: SimTime,
     is_reported: AtomicBool,
 }
 
 impl CallerInvariants {
     pub(crate) fn add(&mut self, check: InvariantCheck) {
         self.holding.push(Arc::new(AssertUnwindSafe(check)));
+    }
+
+    /// Returns when the first invariant broke.
+    pub(crate) fn first_broken_at(&self) -> Option<SimTime> {
+        self.broken.first().map(|it| it.at)
     }
 
     pub(crate) fn check(&mut self, swarm: &Swarm) {
@@ -38,6 +45,7 @@ impl CallerInvariants {
             };
             self.broken.push(Arc::new(BrokenInvariant {
                 what: format!("at {}: {what}", swarm.kernel.now),
+                at: swarm.kernel.now,
                 is_reported: AtomicBool::new(false),
             }));
             false

@@ -25,6 +25,7 @@ pub(crate) mod routes;
 #[cfg(feature = "schema")]
 pub mod schema;
 pub mod stalls;
+pub(crate) mod steps;
 pub mod timeline;
 pub mod traffic;
 pub mod verdict;

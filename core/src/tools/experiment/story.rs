@@ -1,12 +1,11 @@
 //! Tells in a sentence or two what all variants of an experiment share: the cluster, the services and the steps.
 
 use crate::base::collections::FlatSet;
-use crate::base::time::{SECOND, SimTime, format_duration};
-use crate::run::cause::command_name::shortened;
+use crate::base::time::{SimTime, format_duration};
 use crate::run::report::outcome::Outcome;
+use crate::run::report::steps::{event, sets_up};
 use crate::run::scenario::{Action, NodeSetup, ParsedScenario, Step};
 use crate::run::simulation::Simulation;
-use crate::state::message::listed;
 use crate::state::model::{Availability, NodeRole};
 use crate::swarm::cause_log::CauseEntry;
 
@@ -14,8 +13,6 @@ use crate::swarm::cause_log::CauseEntry;
 const MOMENT_COUNT_MAX: usize = 4;
 /// The story gives the replicas of at most this many services.
 const SERVICE_COUNT_MAX: usize = 2;
-/// The story leaves out the middle of a longer command.
-const COMMAND_LENGTH_MAX: usize = 64;
 
 /// A variant with its own run.
 pub(super) type PlayedVariant<'v> = (&'v ParsedScenario, &'v (Outcome, Simulation));
@@ -119,13 +116,6 @@ fn steps(variants: &[PlayedVariant<'_>]) -> Option<String> {
                 .filter_map(|it| it.desired_at_ns),
         )
         .collect();
-    let sets_up = |step: &Step| {
-        let creates = created
-            .iter()
-            .any(|it| (step.at..step.at + SECOND).contains(it));
-        let is_early = !created.is_empty() && created.iter().all(|it| step.at <= *it);
-        matches!(step.action, Action::Run { .. }) && (creates || is_early)
-    };
     let readings = simulation
         .swarm()
         .causes
@@ -144,7 +134,7 @@ fn steps(variants: &[PlayedVariant<'_>]) -> Option<String> {
     let told: Vec<&Step> = scenario
         .steps
         .iter()
-        .skip_while(|it| sets_up(it))
+        .skip_while(|it| sets_up(it, &created))
         .filter(is_told)
         .collect();
     let is_one_crash = |a: &&Step, b: &&Step| {
@@ -177,48 +167,4 @@ fn steps(variants: &[PlayedVariant<'_>]) -> Option<String> {
     } else {
         format!("Then {}, and {last}.", parts.join(", "))
     })
-}
-
-/// Describes one step, or several crashes at the same time.
-fn event(scenario: &ParsedScenario, steps: &[&Step]) -> String {
-    let command = |line| {
-        let line = scenario.mask.text(line);
-        let words: Vec<&str> = line
-            .split_whitespace()
-            .filter(|it| *it != "--detach")
-            .collect();
-        Some(words.join(" "))
-            .filter(|it| it.len() <= COMMAND_LENGTH_MAX)
-            .unwrap_or_else(|| shortened(&line))
-    };
-    let crashed = steps.iter().filter_map(|it| match &it.action {
-        Action::Crash { node } => Some(node.as_str()),
-        _ => None,
-    });
-    match (&steps[0].action, &crashed.collect::<Vec<_>>()[..]) {
-        (_, [label]) if label.contains('=') => format!("the nodes with {label} lose power"),
-        (_, [node]) => format!("{node} loses power"),
-        (_, [first @ .., last]) => format!("{} and {last} lose power", listed(first)),
-        (Action::StopEngine { node }, _) => format!("the engine of {node} stops"),
-        (Action::Kill { task }, _) => format!("{task} is killed"),
-        (
-            Action::Partition {
-                nodes,
-                one_way: false,
-            },
-            _,
-        ) => format!("a partition cuts off {}", listed(nodes)),
-        (Action::Push { image }, _) => {
-            format!("a new build of {} is pushed", scenario.mask.text(image))
-        }
-        (Action::Heal, _) => "the network is repaired".to_owned(),
-        (Action::Recover { node }, _) => format!("{node} comes back"),
-        (Action::Run { on, line }, _)
-            if scenario.nodes.first().is_some_and(|it| it.name != *on) =>
-        {
-            format!("{on} runs `{}`", command(line))
-        }
-        (Action::Run { line, .. }, _) => format!("`{}` runs", command(line)),
-        (action, _) => format!("`{}` happens", scenario.mask.text(&action.line())),
-    }
 }

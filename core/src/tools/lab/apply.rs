@@ -1,9 +1,6 @@
 //! Applies operations, such as drains and updates, to a test session, and checks the test's invariants.
 
-use super::{
-    ClusterSnapshot, Counterexample, Error, Operation, OperationKind, Outcome, Problem, Session,
-    Verdict, rivals,
-};
+use super::{ClusterSnapshot, Error, Operation, OperationKind, Outcome, Problem, Session, Verdict};
 use crate::base::time::{MINUTE, SimTime};
 use crate::run::report::problems;
 use crate::run::scenario::{Action, When};
@@ -89,6 +86,7 @@ impl Session {
         if operation.kind == OperationKind::Run {
             self.bring_files(&operation.subject)?;
         }
+        let first_input = self.simulation().inputs().count();
         let failed_count = self.simulation().failed_lines().len();
         // Wait until the cluster is idle, unless a service is known to be in a restart loop. A cluster that is merely
         // busy may still be finishing an earlier command.
@@ -106,8 +104,10 @@ impl Session {
                 patience.settle(self, &|run| !run.has_tolerated_violation() && are_back(run));
             }
         }
-        self.story
-            .push(StoryStep::of(self.simulation().swarm(), Some(operation)));
+        self.story.push(StoryStep {
+            inputs: first_input..self.simulation().inputs().count(),
+            ..StoryStep::of(self.simulation().swarm(), Some(operation))
+        });
         match self.simulation().failed_lines().get(failed_count) {
             Some(line) => Err(Error::Command(Box::new((**line).clone()))),
             None => self.judge(),
@@ -201,17 +201,5 @@ impl Session {
             .flat_map(|(it, _)| it.claim.main_services(store))
             .collect();
         Err(self.violation(&lines, &named))
-    }
-
-    fn violation(&self, lines: &[String], services: &[&str]) -> Error {
-        let mut scenario = self.saved();
-        scenario.description = Some(lines.join("\n"));
-        let rivals = rivals::of(self.simulation().swarm(), services);
-        Error::Violated(Box::new(Counterexample::of_session(
-            self.story.clone(),
-            (services, &rivals),
-            lines.join("\n"),
-            (self.simulation(), scenario),
-        )))
     }
 }

@@ -35,6 +35,7 @@ mod service;
 mod session;
 mod transcript;
 mod view;
+mod violation;
 
 use std::fmt;
 use std::sync::Arc;

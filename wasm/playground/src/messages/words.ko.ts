@@ -780,6 +780,9 @@ export const ko: Wording = {
   "check.running_and_serving": () =>
     "`running`은 docker처럼 연결이 끊긴 노드의 태스크도 세고, `serving`은 실제로 실행 중인 컨테이너만 셉니다",
   "check.nobody_serves": ({ lasting_ns }) => `${duration(lasting_ns)} 동안 응답하는 태스크가 없습니다`,
+  "check.nobody_serves_to_end": ({ lasting_ns }) =>
+    `실행이 끝날 때까지 최소 ${duration(lasting_ns)} 동안 응답하는 태스크가 없습니다`,
+  "check.seen_to_end": ({ seen, lasting_ns }) => `실행이 끝날 때까지 최소 ${duration(lasting_ns)} 동안 ${say(seen)}`,
   "check.seen_for": ({ seen, lasting_ns }) => `${duration(lasting_ns)} 동안 ${say(seen)}`,
   "check.update_state": ({ state }) => state,
   "check.requests_fail": ({ failed, sent }) => `요청 ${sent}건 중 ${failed}건이 실패합니다`,

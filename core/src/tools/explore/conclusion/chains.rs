@@ -3,17 +3,16 @@
 
 use super::report::Extent;
 use crate::base::collections::FlatMap;
-use crate::run::cause::{CauseChain, EffectKind};
-use crate::run::report::finding::causes::{self, explain_findings};
+use crate::run::cause::EffectKind;
+use crate::run::report::finding::causes::explain_findings;
 use crate::run::report::finding::{FindingKind, RatedFinding, SwarmFinding};
 use crate::run::report::routes::RouteResult;
 use crate::run::report::traffic;
 use crate::run::report::verdict::Verdict;
-use crate::run::scenario::Claim;
 use crate::run::simulation::Simulation;
 use crate::state::message::{Argument, Message, finding};
 use crate::tools::explore::requirements::rating;
-use crate::tools::explore::requirements::requirement::{MonitoredRequirement, Requirement};
+use crate::tools::explore::requirements::requirement::Requirement;
 use crate::tools::explore::scheduler::recipe::{RecipeRunner, RunRecipe};
 
 /// The worst finding of one kind about one service, node or client, with the run of the search that had it.
@@ -142,40 +141,15 @@ pub(crate) fn explain(
 /// If a finding is about failed requests, notes why they have failed in `run`.
 pub(crate) fn note_failed_requests(finding: &mut RatedFinding, run: &Simulation) {
     if finding.kind == FindingKind::Requests {
-        let mut clients = traffic::sums(run).into_iter();
-        let own = clients.find(|it| it.client == finding.subject.name);
-        finding.request_causes = own
-            .map(|it| RouteResult::of(&it).causes)
-            .unwrap_or_default();
+        finding.request_causes = request_causes(run, &finding.subject.name);
     }
 }
 
-impl MonitoredRequirement {
-    /// Whether this is an expectation about the number of available tasks.
-    pub(crate) fn counts_tasks(&self) -> bool {
-        matches!((&self.requirement, self.claim()),
-            (Requirement::Expected { .. }, Some(Claim::Service(it))) if it.serving.is_some())
-    }
-
-    /// Returns the chain of causes that led `run` to violate this requirement. `run` must be traced, and have this
-    /// requirement as its only expectation.
-    pub(crate) fn chain_in(&self, run: &Simulation) -> Option<CauseChain> {
-        let effects = match &self.requirement {
-            _ if self.counts_tasks() => EffectKind::of(FindingKind::Short),
-            other => EffectKind::of(other.kinds().1[0]),
-        };
-        let broken_at = run.judgements().first().and_then(|it| it.at);
-        let is_meant = |it: &CauseChain| match it.effect {
-            EffectKind::Update | EffectKind::Data => true,
-            _ => broken_at.is_some_and(|at| {
-                it.from_ns <= at && (!it.is_over || at < it.from_ns + it.lasting_ns)
-            }),
-        };
-        let mut chains = causes::since(run, self.from).into_iter();
-        chains.find(|it| {
-            effects.contains(&it.effect)
-                && self.services().contains(&it.subject.as_str())
-                && is_meant(it)
-        })
-    }
+/// Returns a line for each reason why requests of a client have failed in `run`.
+pub(super) fn request_causes(run: &Simulation, client: &str) -> Vec<String> {
+    let sums = traffic::sums(run)
+        .into_iter()
+        .find(|it| it.client == client);
+    sums.map(|it| RouteResult::of(&it).causes)
+        .unwrap_or_default()
 }

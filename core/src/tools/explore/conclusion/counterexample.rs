@@ -1,22 +1,24 @@
 //! Presents a run that breaks a requirement, as a few lines of text and as a scenario that repeats the run.
 
 use std::fmt;
+use std::ops::Range;
 
 use serde::Serialize;
 
+use super::account::{Breach, RunAccount};
 use super::remarks;
 use crate::base::collections::{BTreeMap, CollectTree as _, StableSort as _};
 use crate::base::time::{SECOND, SimTime, briefly, format_duration};
-use crate::run::cause::CauseChain;
+use crate::run::cause::{CauseChain, EffectKind};
 use crate::run::report::verdict::{Odds, Verdict};
-use crate::run::scenario::{Expectation, Operation, ParsedScenario, Scenario, When};
+use crate::run::scenario::{Expectation, Operation, ParsedScenario, Scenario, Step, When};
 use crate::run::simulation::{Budget, RunLimit, RunOptions, Simulation};
 use crate::state::chance::Choice;
 use crate::state::message::{Message, listed};
 use crate::state::model::TaskName;
 use crate::swarm::Swarm;
 use crate::tools::explore::requirements::fault::Mishap;
-use crate::tools::explore::requirements::requirement::{MonitoredRequirement, Requirement};
+use crate::tools::explore::requirements::requirement::{Cost, MonitoredRequirement, Requirement};
 use crate::tools::explore::scheduler::recipe::RunRecipe;
 
 /// A counterexample shows at most this many services besides those that the requirement names.
@@ -60,9 +62,12 @@ pub struct Counterexample {
     /// The effect of the violation as a translatable [`Message`]. None if the replay did not show it.
     #[serde(skip)]
     pub(crate) cost: Option<Message>,
-    /// A sentence with the scheduler's reason, if a task of a service that the requirement names found no node.
+    /// What the run of `kept` shows about the violation.
     #[serde(skip)]
-    pub(crate) pending: Option<String>,
+    pub(super) account: RunAccount,
+    /// The placement at the end of that run, in words.
+    #[serde(skip)]
+    pub(super) last_placement: String,
     /// Further sentences that help to read the placements.
     #[serde(skip)]
     pub(crate) remarks: Vec<String>,
@@ -81,6 +86,12 @@ pub struct StoryStep {
     pub faults: Vec<StoryFault>,
     /// For each service, the node of each task that should be running; none for a task that is waiting for a node.
     pub placement: BTreeMap<String, Vec<Option<String>>>,
+    /// The time of `placement`.
+    #[serde(skip)]
+    pub(crate) placed_at: SimTime,
+    /// In a session, the indexes of the commands and faults that the operation consists of.
+    #[serde(skip)]
+    pub(crate) inputs: Range<usize>,
 }
 
 /// A failure in a counterexample.
@@ -141,7 +152,17 @@ impl StoryStep {
             operation: operation.map(|it| it.masked(&swarm.kernel.mask)),
             faults: Vec::new(),
             placement: placement.collect_tree(),
+            placed_at: swarm.kernel.now,
+            inputs: 0..0,
         }
+    }
+
+    fn placement_text(&self) -> String {
+        let services = self
+            .placement
+            .iter()
+            .map(|(name, nodes)| placement(name, nodes));
+        services.collect::<Vec<_>>().join("; ")
     }
 }
 
@@ -190,43 +211,71 @@ impl Counterexample {
             kept: scenario,
             begins: Vec::new(),
             cost: None,
-            pending: None,
+            account: RunAccount::default(),
+            last_placement: String::new(),
             remarks: Vec::new(),
         }
     }
 
-    /// Creates the counterexample of a test's session, which has ended in `run`. It shows the `named` services and their
-    /// `rivals`. Nothing has measured whether the other services take part, so it names them too.
-    pub(crate) fn of_session(
-        steps: Vec<StoryStep>,
-        (named, rivals): (&[&str], &[&str]),
-        effect: String,
-        (run, scenario): (&Simulation, ParsedScenario),
-    ) -> Self {
-        let mut own = Self::new(steps, &[named, rivals].concat(), effect, scenario);
-        own.pending = remarks::pending(run, named);
-        let (Some(first), Some(last)) = (own.steps.first(), own.steps.last()) else {
-            return own;
+    /// Adds what `run`, which has played the kept scenario, shows about the violation. `pending`
+    /// says why a task found no node, for a wait that has left no other trace.
+    fn explain(
+        &mut self,
+        run: &Simulation,
+        account: RunAccount,
+        named: &[&str],
+        pending: Option<String>,
+    ) {
+        if account.reasons().is_empty() {
+            self.remarks.extend(pending);
+        }
+        if let Some(start) = self.steps.first() {
+            self.remarks
+                .extend(remarks::unlabelled_nodes(run.swarm(), start, named));
+        }
+
+        let mut end = StoryStep::of(run.swarm(), None);
+        if let Some(last) = self.steps.last() {
+            end.placement.retain(|name, _| {
+                last.placement.contains_key(name) || named.contains(&name.as_str())
+            });
+        }
+        self.last_placement = end.placement_text();
+        self.cause = account.chains.first().cloned();
+        self.account = account;
+    }
+
+    /// Explains the counterexample of a test's session, which has ended in `run`. Nothing has
+    /// measured whether the services that it leaves out take part, so it names them.
+    pub(crate) fn explain_session(
+        &mut self,
+        run: &Simulation,
+        account: RunAccount,
+        named: &[&str],
+    ) {
+        self.explain(run, account, named, remarks::pending(run, named));
+
+        let Some(last) = self.steps.last() else {
+            return;
         };
-        let uneven = remarks::unlabelled_nodes(run.swarm(), first, named);
         let services = run.swarm().kernel.store.services().map(|it| it.name());
         let hidden: Vec<&str> = services
             .filter(|it| !last.placement.contains_key(*it))
             .collect();
-        let hidden = (!hidden.is_empty()).then(|| {
-            format!(
+        if !hidden.is_empty() {
+            self.remarks.push(format!(
                 "Not shown: {}. Any task can affect which node the next one gets.",
                 listed(&hidden)
-            )
-        });
-        own.remarks = uneven.into_iter().chain(hidden).collect();
-        own
+            ));
+        }
     }
 
-    /// Creates a counterexample by running `scenario` and reading the effect and its causes from that run. The report
-    /// and the saved scenario therefore cannot disagree.
+    /// Creates a counterexample by running `scenario` and reading the effect and its causes from
+    /// that run. The report and the saved scenario therefore cannot disagree. `other_steps` are the
+    /// steps of the scenario for which `steps` have no operation or failure.
     pub(crate) fn replayed(
         mut steps: Vec<StoryStep>,
+        other_steps: &[Step],
         monitored: &MonitoredRequirement,
         choices: &[Choice],
         scenario: ParsedScenario,
@@ -236,22 +285,10 @@ impl Counterexample {
         let Some((run, pending)) = replay(&scenario, monitored, budget) else {
             return Self::new(steps, &[], LOST.to_owned(), scenario);
         };
-        let (mut named, cost) = (
-            monitored.main_services(run.swarm()),
-            monitored.cost(0, &run),
-        );
-        // Also show a few services whose tasks must be placed or timed in a certain way for the violation to occur.
-        let tied = choices.iter().filter_map(|it| it.of.as_deref());
-        let tied = tied.map(|it| TaskName::parse(it).service);
-        let tied = tied.filter(|it| run.swarm().kernel.store.service_by_name(it).is_some());
-        if !named.is_empty() {
-            named.extend(
-                tied.filter(|it| !named.contains(it))
-                    .take(OTHERS_SHOWN)
-                    .collect::<Vec<_>>(),
-            );
-        }
-        // Without an operation or a failure, the only placement would be the one at the end, after the tasks were replaced.
+        let named = shown_services(monitored, choices, run.swarm());
+
+        // Without an operation or a failure, the only placement would be the one at the end, after
+        // the tasks were replaced.
         if let ([only], When::Always { from, .. }) = (&mut steps[..], monitored.when())
             && only.faults.is_empty()
             && monitored.counts_tasks()
@@ -260,38 +297,46 @@ impl Counterexample {
             before.run_until(from);
             *only = StoryStep::of(before.swarm(), None);
         }
+
+        // The other services are only shown to explain why a task found no node.
         if pending.is_none() && !named.is_empty() {
-            // No task was pending, so hide the other services. They are only shown to explain why a task found no node.
             for step in &mut steps {
                 step.placement
                     .retain(|name, _| named.contains(&name.as_str()));
             }
         }
-        let mut effect = match (&cost, steps.len() - 1, monitored.when()) {
-            (None, ..) => LOST.to_owned(),
-            (Some(cost), 0, _) if !steps[0].faults.is_empty() => cost.text.clone(),
-            (Some(cost), 0, _) => format!("without any operation or failure: {}", cost.text),
-            (Some(cost), last, When::End) => format!("after step {last}: {}", cost.text),
-            (Some(cost), last, _) => format!("during step {last}: {}", cost.text),
+
+        let mut counterexample = Self::new(steps, &named, LOST.to_owned(), scenario);
+        counterexample.choices = choices.iter().map(ToString::to_string).collect();
+        let Some(cost) = monitored.cost(0, &run) else {
+            return counterexample;
         };
-        let cause = cost.as_ref().and_then(|_| monitored.chain_in(&run));
-        // The effect adds up all periods in which the requirement was broken, and the cause explains the first.
-        if let Some((cause, cost)) = cause.as_ref().zip(cost.as_ref())
+
+        let breach = find_breach(monitored, &run);
+        let account = RunAccount::of(&run, &counterexample.kept, other_steps, &breach);
+        counterexample.explain(&run, account, &named, pending);
+        counterexample.effect = counterexample.describe_effect(monitored, &cost);
+        counterexample.cost = Some(cost.message);
+        counterexample
+    }
+
+    fn describe_effect(&self, monitored: &MonitoredRequirement, cost: &Cost) -> String {
+        let mut effect = match (self.steps.len() - 1, monitored.when()) {
+            (0, _) if !self.steps[0].faults.is_empty() => cost.text.clone(),
+            (0, _) => format!("without any operation or failure: {}", cost.text),
+            (last, When::End) => format!("after step {last}: {}", cost.text),
+            (last, _) => format!("during step {last}: {}", cost.text),
+        };
+
+        // The effect adds up all periods in which the requirement was broken, and the cause
+        // explains the first.
+        if let Some(cause) = &self.cause
             && cause.is_over
             && cause.lasting_ns + SECOND < cost.size
         {
             effect += " in all";
         }
-        Self {
-            cause,
-            choices: choices.iter().map(ToString::to_string).collect(),
-            cost: cost.map(|it| it.message),
-            pending,
-            remarks: remarks::unlabelled_nodes(run.swarm(), &steps[0], &named)
-                .into_iter()
-                .collect(),
-            ..Self::new(steps, &named, effect, scenario)
-        }
+        effect
     }
 
     /// The operations in their order.
@@ -300,39 +345,97 @@ impl Counterexample {
     }
 
     pub(crate) fn lines(&self) -> Vec<String> {
-        let lines = self.steps.iter().enumerate().map(|(number, step)| {
-            let services = step
-                .placement
-                .iter()
-                .map(|(name, nodes)| placement(name, nodes));
-            let what = match number {
-                0 if step.faults.is_empty() => "at first".to_owned(),
-                0 => format!("before any operation {}, then", step.what()),
-                _ => format!("{number}. {}, then", step.what()),
+        let mut lines = self.timeline();
+        lines.push(self.effect.clone());
+        lines.extend(self.account.reasons());
+        lines.extend(self.remarks.iter().cloned());
+
+        if let Some(odds) = self.odds {
+            let needs = match &self.choices[..] {
+                [] => String::new(),
+                [choice] => format!(" This run needs `{choice}`."),
+                choices => format!(
+                    " This run needs {} choices, which `--keep` writes down.",
+                    choices.len()
+                ),
             };
-            format!("{what} {}", services.collect::<Vec<_>>().join("; "))
-        });
-        let odds = self.odds.map(|odds| match &self.choices[..] {
-            [] => format!("by chance, {odds}"),
-            [one] => format!("by chance, {odds}; here with `{one}`"),
-            all => format!(
-                "by chance, {odds}; here with {} choices, which `--keep` writes down",
-                all.len()
-            ),
-        });
-        let cause = self.cause.iter().flat_map(|it| {
-            [format!("{}.", it.message)]
-                .into_iter()
-                .chain(it.part_lines())
-        });
+            lines.push(format!(
+                "That depends on chance, and happened {odds}.{needs}"
+            ));
+        }
         lines
-            .chain([self.effect.clone()])
-            .chain(cause)
-            .chain(self.pending.clone().filter(|_| self.cause.is_none()))
-            .chain(self.remarks.iter().cloned())
-            .chain(odds)
-            .collect()
     }
+
+    /// Returns the placements, operations, failures and other steps in order of time.
+    fn timeline(&self) -> Vec<String> {
+        let mut lines = Vec::new();
+        let mut other_steps = self.account.steps.iter().peekable();
+        for (number, step) in self.steps.iter().enumerate() {
+            let failed_at = step.faults.first().and_then(|it| it.at);
+            let moment = failed_at.unwrap_or(step.placed_at);
+            while let Some((_, line)) = other_steps.next_if(|(at, _)| *at < moment) {
+                lines.push(line.clone());
+            }
+
+            let what = step.what();
+            let placement = step.placement_text();
+            let is_placed_later = other_steps
+                .peek()
+                .is_some_and(|(at, _)| *at < step.placed_at);
+            lines.push(match number {
+                0 if !what.is_empty() => format!("before any operation {what}, then {placement}"),
+                0 if lines.is_empty() => format!("at first {placement}"),
+                0 => format!("then {placement}"),
+                _ if is_placed_later => format!("{number}. {what}"),
+                _ => format!("{number}. {what}, then {placement}"),
+            });
+        }
+
+        if other_steps.peek().is_some() {
+            lines.extend(other_steps.map(|(_, line)| line.clone()));
+            if !self.last_placement.is_empty() {
+                lines.push(format!("in the end {}", self.last_placement));
+            }
+        }
+        lines
+    }
+}
+
+/// Returns the services that a requirement names, and a few whose tasks must be placed or timed in
+/// a certain way for it to break. Empty if it names none.
+fn shown_services<'s>(
+    monitored: &'s MonitoredRequirement,
+    choices: &'s [Choice],
+    swarm: &'s Swarm,
+) -> Vec<&'s str> {
+    let mut services = monitored.main_services(swarm);
+    if services.is_empty() {
+        return services;
+    }
+
+    let tied: Vec<&str> = choices
+        .iter()
+        .filter_map(|choice| choice.of.as_deref())
+        .map(|task| TaskName::parse(task).service)
+        .filter(|name| swarm.kernel.store.service_by_name(name).is_some())
+        .filter(|name| !services.contains(name))
+        .take(OTHERS_SHOWN)
+        .collect();
+    services.extend(tied);
+    services
+}
+
+/// Returns the breach of a requirement in a run that has no other expectation.
+fn find_breach<'r>(monitored: &'r MonitoredRequirement, run: &'r Simulation) -> Breach<'r> {
+    let mut breach = match &monitored.expectation {
+        Some(expectation) => Breach::of(expectation, &run.judgements()[0], run),
+        None => Breach::at(run.moment().time),
+    };
+
+    let (_, finding_kinds) = monitored.requirement.kinds();
+    breach.effects = EffectKind::of(finding_kinds[0]);
+    breach.services = monitored.main_services(run.swarm());
+    breach
 }
 
 /// Describes a placement, as in `web on w1×2 w2, 1 pending`. `nodes` must be sorted.

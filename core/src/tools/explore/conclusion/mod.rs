@@ -1,9 +1,12 @@
 //! Turns the results of `check`, with or without `--depth`, into a report. The program, the playground and the Rust and
 //! Python libraries all use this path.
 
-// A violating run is a `RunRecipe`. `reduction` shrinks it, `odds` repeats it with random seeds, `chains` plays it with
-// a log of causes, `counterexample` presents it, and `remedies` tests changes against it. `failures` and `operations`
-// choose the runs for that, and hold the results in the two released forms. `report` writes the verdict of both.
+// A violating run is a `RunRecipe`. `reduction` shrinks it, `odds` repeats it with random seeds,
+// and `chains` plays it with a log of causes. `counterexample` presents it with the `account` that
+// `swarmlab run` would give, and `remedies` tests changes against it. `failures` and `operations`
+// choose the runs for that, and hold the results in the two released forms. `report` writes the
+// verdict of both.
+pub(crate) mod account;
 pub(crate) mod chains;
 pub(crate) mod counterexample;
 pub(crate) mod failures;

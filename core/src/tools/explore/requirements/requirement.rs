@@ -466,9 +466,16 @@ impl MonitoredRequirement {
         let failing_ns = judgement.failing_ns;
         let lasting = Duration(briefly(failing_ns));
         let (size, message) = match &self.requirement {
+            Requirement::Served { .. } if self.is_still_broken(run) => {
+                (failing_ns, message::nobody_serves_to_end(lasting))
+            }
             Requirement::Served { .. } => (failing_ns, message::nobody_serves(lasting)),
             Requirement::Expected { .. } | Requirement::Alone { .. } if failing_ns > 0 => {
-                (failing_ns, message::seen_for(seen, lasting))
+                if self.is_still_broken(run) {
+                    (failing_ns, message::seen_to_end(seen, lasting))
+                } else {
+                    (failing_ns, message::seen_for(seen, lasting))
+                }
             }
             Requirement::Updated { service } => {
                 let service = run.swarm().kernel.store.service_by_name(service);
@@ -486,6 +493,18 @@ impl MonitoredRequirement {
             },
         };
         Some(Cost::new(size, message, self.remedy(run)))
+    }
+
+    /// Whether the claim is false where the run has stopped. The measured duration then only says
+    /// how long the search has waited.
+    fn is_still_broken(&self, run: &Simulation) -> bool {
+        self.applies_at(run.moment().time) && self.claim().is_some_and(|claim| !run.holds(claim))
+    }
+
+    /// Whether this is an expectation about the number of available tasks.
+    pub(crate) fn counts_tasks(&self) -> bool {
+        matches!((&self.requirement, self.claim()),
+            (Requirement::Expected { .. }, Some(Claim::Service(it))) if it.serving.is_some())
     }
 
     /// Returns advice for a violation in this run, unless the service or the client already follows it.

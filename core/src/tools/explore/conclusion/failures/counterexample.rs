@@ -4,8 +4,9 @@ use std::cmp::Reverse;
 
 use super::findings::Findings;
 use super::odds::FailureSetIndex;
+use crate::base::collections::StableSort as _;
 use crate::run::report::finding::RatedFinding;
-use crate::run::scenario::ParsedScenario;
+use crate::run::scenario::{ParsedScenario, Step};
 use crate::state::message::finding::violated;
 use crate::tools::explore::conclusion::counterexample::{
     Counterexample, FindingDetails, StoryFault, StoryStep,
@@ -69,6 +70,16 @@ impl Findings {
             faults: faults.collect(),
             ..StoryStep::of(run.swarm(), None)
         });
+        steps
+    }
+
+    /// Returns the steps of the user's scenario and the repairs of the failures, in order of time.
+    fn other_steps(&self, recipe: &RunRecipe) -> Vec<Step> {
+        let mut steps = self.check.scenario.steps.clone();
+        for fault in recipe.case().faults {
+            steps.extend(fault.steps().skip(1));
+        }
+        steps.order_by_key(|step| step.at);
         steps
     }
 
@@ -138,6 +149,7 @@ impl Findings {
             let check = &self.check;
             let mut counterexample = Counterexample::replayed(
                 self.steps(&recipe),
+                &self.other_steps(&recipe),
                 &check.requirements[index],
                 &recipe.choices,
                 self.scenario_of(&recipe, index),

@@ -35,6 +35,8 @@ impl SearchSpace {
             operation: index.map(|it| self.operations[it].masked(&self.scenario.mask)),
             faults: Vec::new(),
             placement: BTreeMap::new(),
+            placed_at: SimTime::ZERO,
+            inputs: 0..0,
         });
         let steps: Vec<StoryStep> = steps.collect();
         let mut words = Vec::new();
@@ -124,16 +126,17 @@ impl SearchSpace {
         for client in &mut scenario.traffic {
             client.until = until.max(client.from);
         }
-        Counterexample {
-            begins,
-            played: operations.into_iter().cloned().collect(),
-            ..Counterexample::replayed(
-                steps,
-                monitored,
-                &recipe.choices,
-                scenario,
-                self.search.budget,
-            )
-        }
+
+        let mut counterexample = Counterexample::replayed(
+            steps,
+            &self.scenario.steps,
+            monitored,
+            &recipe.choices,
+            scenario,
+            self.search.budget,
+        );
+        counterexample.begins = begins;
+        counterexample.played = operations.into_iter().cloned().collect();
+        counterexample
     }
 }

@@ -1,0 +1,206 @@
+//! Picks from what `swarmlab run` reports about the file of a counterexample the part that concerns
+//! its violation: steps, chains of causes, failed requests and stalls.
+
+use super::chains::request_causes;
+use crate::base::collections::StableSort as _;
+use crate::base::time::{SimTime, briefly, format_duration};
+use crate::run::cause::{CauseChain, EffectKind};
+use crate::run::report::finding::causes;
+use crate::run::report::stalls::{self, StallKind};
+use crate::run::report::steps::{event, sets_up};
+use crate::run::scenario::{Claim, Expectation, ParsedScenario, Step, When};
+use crate::run::simulation::{Judgement, Simulation};
+
+/// An account has at most this many chains of causes, and as many stalls.
+const REASON_COUNT_MAX: usize = 3;
+/// An account has at most this many steps besides the operations and the injected failures.
+const STEP_COUNT_MAX: usize = 8;
+
+/// When a run has broken a requirement, and what that is about.
+#[derive(Clone, Debug)]
+pub(crate) struct Breach<'r> {
+    /// Since when the claim was false. With `tolerate`, that is earlier than `broken_at`.
+    from: SimTime,
+    pub(crate) broken_at: SimTime,
+    /// For how long the claim was false in all.
+    lasting_ns: u64,
+    /// The services that the requirement names. If there are none, all of them count.
+    pub(crate) services: Vec<&'r str>,
+    client: Option<&'r str>,
+    /// The only effects that can break the requirement. Empty if that is not known.
+    pub(crate) effects: &'static [EffectKind],
+}
+
+impl<'r> Breach<'r> {
+    /// Returns a breach of which only the time is known, as for an invariant of a test.
+    pub(crate) const fn at(moment: SimTime) -> Self {
+        Self {
+            from: moment,
+            broken_at: moment,
+            lasting_ns: 0,
+            services: Vec::new(),
+            client: None,
+            effects: &[],
+        }
+    }
+
+    /// Returns the breach of an expectation that has failed in `run`.
+    pub(crate) fn of(
+        expectation: &'r Expectation,
+        judgement: &Judgement,
+        run: &'r Simulation,
+    ) -> Self {
+        let broken_at = judgement.at.unwrap_or(run.moment().time);
+        let mut breach = Self {
+            lasting_ns: judgement.failing_ns,
+            services: expectation.claim.main_services(&run.swarm().kernel.store),
+            ..Self::at(broken_at)
+        };
+
+        if let (Claim::Tolerant(tolerant), When::Always { .. }) =
+            (&expectation.claim, expectation.when)
+        {
+            // A tolerance is exceeded one nanosecond after it is used up.
+            breach.from = SimTime(broken_at.0.saturating_sub(tolerant.tolerance_ns + 1));
+        }
+        if let Claim::Traffic(traffic) = expectation.claim.strict() {
+            breach.client = Some(&traffic.client);
+        }
+        breach
+    }
+
+    fn concerns(&self, service: &str) -> bool {
+        self.services.is_empty() || self.services.contains(&service)
+    }
+
+    fn is_explained_by(&self, chain: &CauseChain) -> bool {
+        if !self.effects.is_empty() && !self.effects.contains(&chain.effect) {
+            return false;
+        }
+
+        let has_begun = chain.from_ns <= self.broken_at;
+        let has_ended = chain.is_over && chain.from_ns + chain.lasting_ns <= self.from;
+        match chain.effect {
+            EffectKind::Command => false,
+            EffectKind::Quorum => has_begun && !has_ended,
+            // These two have no duration: what they leave behind stays.
+            EffectKind::Update | EffectKind::Data => has_begun && self.concerns(&chain.subject),
+            EffectKind::Outage | EffectKind::LateStart | EffectKind::Shortfall => {
+                has_begun && !has_ended && self.concerns(&chain.subject)
+            }
+        }
+    }
+}
+
+/// What the run of a counterexample shows about its violation.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct RunAccount {
+    /// The steps that are no part of an operation, each with its time and in words.
+    pub(super) steps: Vec<(SimTime, String)>,
+    /// The chains of causes, those about services first.
+    pub(super) chains: Vec<CauseChain>,
+    request_causes: Vec<String>,
+    stalls: Vec<String>,
+}
+
+impl RunAccount {
+    /// Reads the account from `run`, which has played `scenario` to its end with a trace.
+    /// `other_steps` are the steps of the scenario that the counterexample does not number.
+    pub(crate) fn of(
+        run: &Simulation,
+        scenario: &ParsedScenario,
+        other_steps: &[Step],
+        breach: &Breach<'_>,
+    ) -> Self {
+        let stalls = stalls::of(run)
+            .into_iter()
+            .filter(|it| !matches!(it.kind, StallKind::Line | StallKind::Pitfall))
+            .filter(|it| breach.concerns(&it.subject))
+            .map(|it| {
+                format!(
+                    "{} stays stuck until an operator acts, because {}.",
+                    it.subject, it.what
+                )
+            });
+
+        Self {
+            steps: describe_steps(run, scenario, other_steps, breach),
+            chains: find_chains(run, breach),
+            request_causes: breach
+                .client
+                .map(|client| request_causes(run, client))
+                .unwrap_or_default(),
+            stalls: stalls.collect(),
+        }
+    }
+
+    /// Returns the lines that say why the requirement broke.
+    pub(super) fn reasons(&self) -> Vec<String> {
+        let mut lines = self.request_causes.clone();
+        for chain in self.chains.iter().take(REASON_COUNT_MAX) {
+            lines.push(format!("{}.", chain.message));
+            lines.extend(chain.part_lines());
+        }
+        lines.extend(self.stalls.iter().take(REASON_COUNT_MAX).cloned());
+
+        if self.chains.len().max(self.stalls.len()) > REASON_COUNT_MAX {
+            lines.push(
+                "`swarmlab run` shows further problems in the file of this counterexample."
+                    .to_owned(),
+            );
+        }
+        lines
+    }
+}
+
+fn find_chains(run: &Simulation, breach: &Breach<'_>) -> Vec<CauseChain> {
+    // A run explains only the worst periods of each service. Ask again from the breach on, so that
+    // a worse period before it cannot take the place of the one that matters.
+    let mut chains = causes::of(run);
+    for chain in causes::since(run, breach.from) {
+        if !chains.contains(&chain) {
+            chains.push(chain);
+        }
+    }
+
+    chains.retain(|chain| breach.is_explained_by(chain));
+    chains.order_by_key(|it| (it.effect, it.from_ns));
+    chains
+}
+
+/// Describes the steps between the set-up and the end of the breach.
+fn describe_steps(
+    run: &Simulation,
+    scenario: &ParsedScenario,
+    steps: &[Step],
+    breach: &Breach<'_>,
+) -> Vec<(SimTime, String)> {
+    let services = run.swarm().kernel.store.services();
+    let created: Vec<SimTime> = services.map(|it| it.meta.created_at).collect();
+    let until = breach.broken_at.max(breach.from + breach.lasting_ns);
+    let steps: Vec<&Step> = steps
+        .iter()
+        .skip_while(|step| sets_up(step, &created))
+        .take_while(|step| step.at <= until)
+        .collect();
+
+    // If there are too many, keep those that lead up to the breach.
+    let leading_count = steps.partition_point(|step| step.at <= breach.broken_at);
+    let (earlier, rest) = steps.split_at(leading_count.saturating_sub(STEP_COUNT_MAX));
+    let (shown, later) = rest.split_at(rest.len().min(STEP_COUNT_MAX));
+    let omission = |omitted: &[&Step]| {
+        let line = match omitted.len() {
+            1 => "(1 step is not shown)".to_owned(),
+            count => format!("({count} steps are not shown)"),
+        };
+        omitted.first().map(|step| (step.at, line))
+    };
+
+    let mut lines = Vec::from_iter(omission(earlier));
+    for &step in shown {
+        let time = format_duration(briefly(step.at.0));
+        lines.push((step.at, format!("at {time}, {}", event(scenario, &[step]))));
+    }
+    lines.extend(omission(later));
+    lines
+}

@@ -1,0 +1,69 @@
+//! Turns a session that has broken a property into a counterexample.
+
+use super::{Counterexample, Error, Session, rivals};
+use crate::base::collections::StableSort as _;
+use crate::base::mask::ValueMask;
+use crate::run::scenario::{ParsedScenario, Step};
+use crate::run::simulation::{ExpectationOutcome, Simulation};
+use crate::tools::explore::conclusion::account::{Breach, RunAccount};
+use crate::tools::rehearse::without_reads;
+
+impl Session {
+    /// Returns the error for the broken properties that `lines` describe, and that name `services`.
+    pub(super) fn violation(&self, lines: &[String], services: &[&str]) -> Error {
+        let effect = lines.join("\n");
+        let mut kept = self.saved();
+        kept.description = Some(effect.clone());
+
+        // A session hides nothing from its test, but this text ends up in the logs of CI.
+        let mask = ValueMask::of_records(&kept);
+        let mut end = self.simulation().with_mask(&mask);
+        end.finish();
+        let mut scenario = self.without_operations();
+        scenario.mask = mask;
+        let account = RunAccount::of(
+            &end,
+            &scenario,
+            &scenario.steps,
+            &self.first_breach(&end, services),
+        );
+
+        let shown = [services, &rivals::of(end.swarm(), services)].concat();
+        let mut counterexample = Counterexample::new(self.story.clone(), &shown, effect, kept);
+        counterexample.explain_session(&end, account, services);
+        Error::Violated(Box::new(counterexample))
+    }
+
+    /// Returns the scenario with the commands and faults by which the test itself has changed the
+    /// cluster, but without those of its operations.
+    fn without_operations(&self) -> ParsedScenario {
+        let mut scenario = self.script().clone();
+        for (index, (at, action)) in self.simulation().inputs().enumerate() {
+            if !self.story.iter().any(|step| step.inputs.contains(&index)) {
+                scenario.steps.push(Step::new(at, action));
+            }
+        }
+
+        scenario.steps.order_by_key(|step| step.at);
+        without_reads(&scenario)
+    }
+
+    /// Returns the earliest breach of an expectation or an invariant. Any other error is explained
+    /// by the state of `services` at the end.
+    fn first_breach<'r>(&'r self, end: &'r Simulation, services: &[&'r str]) -> Breach<'r> {
+        let judged = self.script().expectations.iter().zip(end.judgements());
+        let of_expectations = judged
+            .filter(|(_, judgement)| judgement.outcome == ExpectationOutcome::Fails)
+            .map(|(expectation, judgement)| Breach::of(expectation, judgement, end));
+        let of_invariant = self.console.invariants().first_broken_at().map(Breach::at);
+
+        let first = of_expectations
+            .chain(of_invariant)
+            .min_by_key(|breach| breach.broken_at);
+        first.unwrap_or_else(|| {
+            let mut breach = Breach::at(end.moment().time);
+            breach.services = services.to_vec();
+            breach
+        })
+    }
+}
