@@ -1,5 +1,6 @@
 //! Runs a search for sequences of operations as a [`Batch`], whose numbered runs can be stored, resumed and sharded.
 
+use std::borrow::Cow;
 use std::ops::Range;
 
 use serde::{Deserialize, Serialize};
@@ -80,7 +81,7 @@ impl SequenceBatch {
 
     /// Simulates one turn of the current [`level`](Self::level).
     pub fn play_level(&self, player: &mut SequencePlayer, number: usize) -> LevelRun {
-        self.space.play(player, self.run(number))
+        self.space.play(player, &self.run(number))
     }
 
     /// Takes the results of the current level in order, and lists the next one. Missing results interrupt the search.
@@ -117,10 +118,11 @@ impl SequenceBatch {
     }
 
     /// Returns the run with this number, or the run that has this turn while the search lists its runs.
-    pub(crate) fn run(&self, number: usize) -> &TreeRun {
-        &self.tree.runs[self
+    pub(crate) fn run(&self, number: usize) -> Cow<'_, TreeRun> {
+        let index = self
             .level()
-            .map_or(number, |_| self.scheduler.lane_of(number))]
+            .map_or(number, |_| self.scheduler.lane_of(number));
+        self.tree.run(&self.space, index)
     }
 
     /// Whether the remaining turns of a [`level`](Self::level) can be skipped. They never can: the search ends by itself
@@ -256,7 +258,11 @@ impl SequenceBatch {
     }
 
     fn operations(&self, number: usize) -> Option<Vec<String>> {
-        let all = self.tree.runs.get(number)?.operations().into_iter();
+        if number >= self.run_count() {
+            return None;
+        }
+
+        let all = self.tree.run(&self.space, number).operations().into_iter();
         Some(all.map(|it| self.space.name(&[it])).collect())
     }
 }
@@ -278,7 +284,7 @@ impl Batch for SequenceBatch {
     }
 
     fn run_count(&self) -> usize {
-        self.tree.runs.len()
+        self.tree.run_count()
     }
 
     fn play(
@@ -289,12 +295,13 @@ impl Batch for SequenceBatch {
     ) -> Result<SequenceResult, Invalid> {
         let result = self.result(player, number);
         if let Some(records) = records {
+            let run = self.tree.run(&self.space, number);
             records.push_str(&to_line(&SequenceRecord {
                 header: Header::of(self, number),
                 job: self.job_id().to_owned(),
-                seed: self.tree.runs[number].seed,
+                seed: run.seed,
                 operations: self.operations(number).unwrap_or_default(),
-                is_random: self.tree.runs[number].random.is_some(),
+                is_random: run.random.is_some(),
                 result: result.clone(),
             }));
         }

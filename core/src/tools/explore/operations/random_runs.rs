@@ -21,6 +21,52 @@ enum RandomSubject<'s> {
     Failure(&'s Mishap),
 }
 
+/// The random runs of a search. They come in rounds, in which each subject that has runs left gets
+/// one with the same seed. A run is made when it is needed, since millions take seconds to list.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct RandomSequences {
+    /// The number of runs for each subject.
+    counts: Vec<usize>,
+}
+
+impl RandomSequences {
+    pub(crate) fn total(&self) -> usize {
+        self.counts.iter().sum()
+    }
+
+    /// Returns the recipe of the run with this index, which must be below [`Self::total`].
+    pub(crate) fn recipe(&self, space: &SearchSpace, index: usize) -> RunRecipe {
+        let round = self.round_of(index);
+        let subject_index = (0..self.counts.len())
+            .filter(|&subject| round < self.counts[subject])
+            .nth(index - self.count_before(round))
+            .expect("an index below the total");
+
+        let (subject, _) = space.random_subjects()[subject_index];
+        let seed = random_seed(space.scenario.seed, round);
+        let mut lots = Stream::new(seed, &format!("subject {subject_index}"));
+        space.random_run(subject, seed, &mut lots)
+    }
+
+    fn count_before(&self, round: usize) -> usize {
+        self.counts.iter().map(|&count| count.min(round)).sum()
+    }
+
+    /// Finds the round of a run by bisection.
+    fn round_of(&self, index: usize) -> usize {
+        let mut rounds = 0..index + 1;
+        while rounds.len() > 1 {
+            let middle = rounds.start.midpoint(rounds.end);
+            if self.count_before(middle) <= index {
+                rounds.start = middle;
+            } else {
+                rounds.end = middle;
+            }
+        }
+        rounds.start
+    }
+}
+
 /// Whether a failure can meet an operation. An outage cannot take the power from a node that has lost it.
 fn can_coincide(operation: &Operation, failure: &Mishap) -> bool {
     let subjects = [&operation.subject, &failure.subject];
@@ -74,24 +120,17 @@ impl SearchSpace {
         )
     }
 
-    /// Returns the random runs, after the directed ones have spent so many draws. Those of one seed come together.
-    pub(crate) fn random_runs(&self, spent_count: usize) -> Vec<RunRecipe> {
-        let (subjects, tiers): (Vec<_>, Vec<_>) = self.random_subjects().into_iter().unzip();
+    /// Shares the random runs among their subjects, after the directed ones have spent so many draws.
+    pub(crate) fn random_runs(&self, spent_count: usize) -> RandomSequences {
+        let tiers: Vec<SubjectTier> = self
+            .random_subjects()
+            .into_iter()
+            .map(|(_, tier)| tier)
+            .collect();
         let left = self.draw_budget().sample_count.saturating_sub(spent_count);
-        let counts = self.random_budget().shares(&tiers, left);
-        let mut runs = Vec::new();
-        for number in 0..counts.iter().copied().max().unwrap_or(0) {
-            let seed = random_seed(self.scenario.seed, number);
-            let due = (0..subjects.len()).filter(|&it| number < counts[it]);
-            runs.extend(due.map(|it| {
-                self.random_run(
-                    subjects[it],
-                    seed,
-                    &mut Stream::new(seed, &format!("subject {it}")),
-                )
-            }));
+        RandomSequences {
+            counts: self.random_budget().shares(&tiers, left),
         }
-        runs
     }
 
     fn random_run(&self, subject: RandomSubject<'_>, seed: u64, lots: &mut Stream) -> RunRecipe {

@@ -3,7 +3,7 @@
 use super::branch::{FaultSource, SequenceBranch};
 use super::play::SequencePlayer;
 use super::space::SearchSpace;
-use super::tree::TreeRun;
+use super::tree::SequenceTree;
 use crate::base::collections::FlatMap;
 use crate::base::rng::Stream;
 use crate::state::chance::{Choice, DrawScript, Tape};
@@ -16,7 +16,7 @@ use crate::tools::explore::scheduler::recipe::{
 /// The [`RecipeRunner`] of a search for sequences.
 pub(crate) struct SequenceRunner<'s> {
     pub(crate) space: &'s SearchSpace,
-    runs: &'s [TreeRun],
+    tree: &'s SequenceTree,
     /// Whether the search has tried every choice, and so cannot have missed a shorter counterexample.
     is_whole: bool,
     pub(crate) player: SequencePlayer,
@@ -29,10 +29,10 @@ pub(crate) struct SequenceRunner<'s> {
 }
 
 impl<'s> SequenceRunner<'s> {
-    pub(crate) fn new(space: &'s SearchSpace, runs: &'s [TreeRun], is_whole: bool) -> Self {
+    pub(crate) fn new(space: &'s SearchSpace, tree: &'s SequenceTree, is_whole: bool) -> Self {
         Self {
             space,
-            runs,
+            tree,
             is_whole,
             player: SequencePlayer::default(),
             starts: FlatMap::new(),
@@ -109,9 +109,8 @@ impl RecipeRunner for SequenceRunner<'_> {
     }
 
     fn each_draw(&mut self, number: usize, see: DrawVisitor<'_>) {
-        let (space, Some(run)) = (self.space, self.runs.get(number)) else {
-            return;
-        };
+        let space = self.space;
+        let run = &*self.tree.run(space, number);
         space.each_draw(&mut self.player, (run, &mut None), &mut |branch| {
             let recipe = run.recipe(branch);
             see(

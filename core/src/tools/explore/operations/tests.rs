@@ -12,7 +12,10 @@ use crate::tools::batch::BatchInput;
 fn listed(text: &str, search: &SequenceSearch) -> Vec<TreeRun> {
     let (scenario, _) = ParsedScenario::parse(text).expect("a scenario");
     let batch = SequenceBatch::prepare(&BatchInput::default(), &scenario, search, "", &|_, _| true);
-    batch.expect("a search").tree.runs
+    let batch = batch.expect("a search");
+    (0..batch.tree.run_count())
+        .map(|number| batch.run(number).into_owned())
+        .collect()
 }
 
 proptest! {

@@ -4,6 +4,7 @@
 //! a *draw*. A *level* has the runs for sequences of one length. Its [lane](super::lanes) decides when a run gets the
 //! next draws.
 
+use std::borrow::Cow;
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -11,6 +12,7 @@ use serde::Serialize;
 
 use super::derive::sequence_count;
 use super::play::{LevelRun, OperationChoices, RunEnd, RunProgress, SequenceResult};
+use super::random_runs::RandomSequences;
 use super::space::SearchSpace;
 use crate::base::collections::{BTreeMap, FlatMap, StableSort as _};
 use crate::base::rng::Stream;
@@ -21,9 +23,11 @@ use crate::tools::explore::scheduler::recipe::RunRecipe;
 /// The runs of a search.
 #[derive(Clone, Debug)]
 pub(crate) struct SequenceTree {
-    /// All runs listed so far, beginning with one run of the set-up for each seed. [`Self::close`] sorts them by length,
-    /// and appends the random ones.
+    /// The directed runs listed so far, beginning with one run of the set-up for each seed.
+    /// [`Self::close`] sorts them by length.
     pub(crate) runs: Vec<TreeRun>,
+    /// The random runs, whose numbers follow those of `runs`. Empty until [`Self::close`].
+    random: RandomSequences,
     /// The results of the first runs, up to one that has draws left to play. Empty until [`Self::close`].
     pub(crate) results: Vec<SequenceResult>,
     /// The number of operations in the longest sequences that count.
@@ -157,6 +161,7 @@ impl SequenceTree {
         });
         Self {
             runs: starts.collect(),
+            random: RandomSequences::default(),
             results: Vec::new(),
             depth: 0,
             is_interrupted: false,
@@ -322,26 +327,38 @@ impl SequenceTree {
             run.progress.close();
         }
         if !self.is_interrupted && breaking_length.is_none() {
-            let random = space.random_runs(spent_count).into_iter();
-            self.runs.extend(random.map(|recipe| TreeRun {
-                seed: recipe.seed,
-                granted_count: 1,
-                random: Some(Box::new(recipe)),
-                ..TreeRun::default()
-            }));
+            self.random = space.random_runs(spent_count);
         }
+    }
+
+    /// Returns the number of directed and random runs.
+    pub(crate) fn run_count(&self) -> usize {
+        self.runs.len() + self.random.total()
+    }
+
+    /// Returns the directed or random run with this number.
+    pub(crate) fn run(&self, space: &SearchSpace, number: usize) -> Cow<'_, TreeRun> {
+        if let Some(directed) = self.runs.get(number) {
+            return Cow::Borrowed(directed);
+        }
+
+        let recipe = self.random.recipe(space, number - self.runs.len());
+        Cow::Owned(TreeRun {
+            seed: recipe.seed,
+            granted_count: 1,
+            random: Some(Box::new(recipe)),
+            ..TreeRun::default()
+        })
     }
 
     /// Returns those of `results` that belong to directed runs.
     pub(crate) fn directed<'r>(&self, results: &'r [SequenceResult]) -> &'r [SequenceResult] {
-        &results[..results
-            .len()
-            .min(self.runs.partition_point(|it| it.random.is_none()))]
+        &results[..results.len().min(self.runs.len())]
     }
 
     /// Returns the directed runs of the set-up, one for each seed.
     pub(crate) fn starts(&self) -> impl Iterator<Item = &TreeRun> {
-        (self.runs.iter()).take_while(|it| it.operation.is_none() && it.random.is_none())
+        self.runs.iter().take_while(|it| it.operation.is_none())
     }
 
     /// Whether `results`, which belong to the first runs, have tried every choice.

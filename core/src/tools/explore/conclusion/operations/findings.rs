@@ -1,5 +1,6 @@
 //! The result of a search for sequences.
 
+use std::borrow::Cow;
 use std::fmt;
 
 use serde::Serialize;
@@ -27,6 +28,9 @@ use crate::tools::explore::requirements::coverage::{self, CoverageGap, SearchEvi
 use crate::tools::explore::requirements::rating;
 use crate::tools::explore::requirements::requirement::{Cost, Requirement, why_no_requirement};
 use crate::tools::explore::scheduler::GoOn;
+
+/// About so many random runs are candidates for a likelier counterexample.
+const RANDOM_ALTERNATIVE_COUNT: usize = 10_000;
 
 /// The result of a search for sequences.
 #[derive(Clone, Debug, Serialize)]
@@ -134,7 +138,9 @@ impl fmt::Display for Coverage {
             grouped(self.sequences),
             if self.depth == 1 { "" } else { "s" },
         );
-        if self.covered == self.sequences {
+        if self.covered == 1 && self.sequences == 1 {
+            f.write_str("the only sequence")?;
+        } else if self.covered == self.sequences {
             write!(f, "all {all} sequences")?;
         } else {
             let permille = u128::from(self.covered) * 1000 / u128::from(self.sequences.max(1));
@@ -180,33 +186,37 @@ impl SequenceBatch {
 
     /// Returns the first of the shortest runs that break a requirement, and the equally long ones after it that break it
     /// too or were not played.
-    fn shortest_runs(&self, results: &[SequenceResult], requirement: usize) -> Vec<&TreeRun> {
-        let (space, runs) = (&self.space, &self.tree.runs);
-        let breaking = (0..results.len()).filter(|&it| results[it].broken.contains(&requirement));
-        let Some(first) = breaking.min_by_key(|&it| runs[it].level()) else {
+    fn shortest_runs(
+        &self,
+        results: &[SequenceResult],
+        requirement: usize,
+    ) -> Vec<Cow<'_, TreeRun>> {
+        let space = &self.space;
+        let run = |number| self.tree.run(space, number);
+        let may_break = |&number: &usize| {
+            results
+                .get(number)
+                .is_none_or(|it| it.broken.contains(&requirement))
+        };
+        let breaking = (0..results.len()).filter(may_break);
+        let Some(first) = breaking.min_by_key(|&number| run(number).level()) else {
             return Vec::new();
         };
-        let others = (first + 1..runs.len()).filter(|&it| {
-            runs[it].level() == runs[first].level()
-                && (results.get(it)).is_none_or(|it| it.broken.contains(&requirement))
-        });
-        // Skip alternatives that use the generated spare node, because they would add an assumption to the report.
+
+        // An alternative that uses the generated spare node would add an assumption to the report.
         let is_generated =
             |&it: &usize| space.spare.as_ref() == Some(&space.operations[it].subject);
-        let others = others.filter(|&it| !runs[it].operations().iter().any(is_generated));
-        [first]
-            .into_iter()
-            .chain(others)
-            .map(|it| &runs[it])
-            .collect()
+        let level = run(first).level();
+        let others = (first + 1..self.tree.run_count())
+            .filter(may_break)
+            .take(self.tree.runs.len() + RANDOM_ALTERNATIVE_COUNT)
+            .map(run)
+            .filter(|it| it.level() == level && !it.operations().iter().any(is_generated));
+        [run(first)].into_iter().chain(others).collect()
     }
 
     pub(crate) fn runner(&self, results: &[SequenceResult]) -> SequenceRunner<'_> {
-        SequenceRunner::new(
-            &self.space,
-            &self.tree.runs,
-            self.tree.has_every_choice(results),
-        )
+        SequenceRunner::new(&self.space, &self.tree, self.tree.has_every_choice(results))
     }
 
     /// Computes the full counterexamples that a report of this extent shows. They are done one at a time, because the
@@ -344,7 +354,7 @@ impl SequenceBatch {
             seeds: tree.starts().map(|run| run.seed).collect(),
             coverage,
             is_interrupted: tree.is_interrupted
-                || early_stop_count.is_none() && results.len() < tree.runs.len(),
+                || early_stop_count.is_none() && results.len() < tree.run_count(),
             requirements,
             verdict: space.baseline_verdict.clone(),
             origins,
@@ -361,7 +371,7 @@ impl SequenceBatch {
                 return;
             };
             let count = results.iter().filter(|it| has_it(it)).count();
-            let first = match &tree.runs[first].operations()[..] {
+            let first = match &tree.run(space, first).operations()[..] {
                 [] => "the start".to_owned(),
                 path => format!("`{}`", space.name(path)),
             };
@@ -382,7 +392,7 @@ impl SequenceBatch {
     pub fn explain(&self, findings: &mut SequenceFindings) {
         let mut space = self.space.clone();
         space.is_traced = true;
-        let mut runner = SequenceRunner::new(&space, &self.tree.runs, false);
+        let mut runner = SequenceRunner::new(&space, &self.tree, false);
         chains::explain(&mut findings.verdict, &findings.origins, &mut runner);
     }
 
@@ -394,8 +404,8 @@ impl SequenceBatch {
             .collect();
         FindingOrigin::worst_of(
             &runs,
-            &|index, _| self.tree.runs[index].level(),
-            &|index, observed| match &self.tree.runs[index].operations()[..] {
+            &|index, _| self.tree.run(&self.space, index).level(),
+            &|index, observed| match &self.tree.run(&self.space, index).operations()[..] {
                 [] => observed,
                 path => after_operations(observed, &self.quoted_operations(path)),
             },

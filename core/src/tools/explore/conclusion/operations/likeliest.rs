@@ -3,6 +3,8 @@
 //! [`CounterexampleFinder`] reduces a violating run, and measures its odds. If the violation is rare, the finder compares
 //! it with equally short ones.
 
+use std::borrow::Cow;
+
 use crate::base::collections::FlatSet;
 use crate::run::report::verdict::Odds;
 use crate::tools::explore::conclusion::counterexample::Counterexample;
@@ -27,10 +29,10 @@ impl<'s> CounterexampleFinder<'s> {
     /// it, a limited search of `runs` looks for a likelier one.
     pub(crate) fn counterexample(
         &mut self,
-        runs: &[&TreeRun],
+        runs: &[Cow<'_, TreeRun>],
         requirement: usize,
     ) -> Counterexample {
-        let recipe = self.first_violating_run(runs[0], requirement);
+        let recipe = self.first_violating_run(&runs[0], requirement);
         let first = self.reduced(recipe, requirement);
         let Some(odds) = first.odds.filter(|it| 2 * it.broken < it.runs) else {
             return first;
@@ -84,7 +86,7 @@ impl<'s> CounterexampleFinder<'s> {
     /// of failures, and is no longer than `known`.
     fn alternatives(
         &mut self,
-        runs: &[&TreeRun],
+        runs: &[Cow<'_, TreeRun>],
         known: &Counterexample,
         requirement: usize,
     ) -> Vec<RunRecipe> {
@@ -93,7 +95,7 @@ impl<'s> CounterexampleFinder<'s> {
         let failures: Vec<_> = failures.map(|it| it.mishap.kind).collect();
         let mut seen = FlatSet::from_iter([(runs[0].operations(), failures.clone())]);
         let (mut found, mut left) = (Vec::new(), 2 * space.repeat_count);
-        for &run in runs {
+        for run in runs {
             let operations = run.operations();
             if left == 0 || found.len() == count_max || operations.len() > known.played.len() {
                 break;
@@ -102,17 +104,21 @@ impl<'s> CounterexampleFinder<'s> {
             if is_done(&seen) {
                 continue;
             }
-            space.each_draw(&mut self.runner.player, (run, &mut None), &mut |branch| {
-                let kinds = branch.faults.iter().map(|it| it.fault.mishap.kind);
-                if branch.faults.len() <= failures.len()
-                    && space.broken(branch).contains(&requirement)
-                    && seen.insert((operations.clone(), kinds.collect()))
-                {
-                    found.push(run.recipe(branch));
-                }
-                left -= 1;
-                left > 0 && found.len() < count_max && !is_done(&seen)
-            });
+            space.each_draw(
+                &mut self.runner.player,
+                (run.as_ref(), &mut None),
+                &mut |branch| {
+                    let kinds = branch.faults.iter().map(|it| it.fault.mishap.kind);
+                    if branch.faults.len() <= failures.len()
+                        && space.broken(branch).contains(&requirement)
+                        && seen.insert((operations.clone(), kinds.collect()))
+                    {
+                        found.push(run.recipe(branch));
+                    }
+                    left -= 1;
+                    left > 0 && found.len() < count_max && !is_done(&seen)
+                },
+            );
         }
         found
     }
