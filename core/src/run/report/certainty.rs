@@ -151,7 +151,7 @@ impl fmt::Display for Odds {
         // These repetitions are not among the random runs that the verdict counts, so they do not
         // have that name.
         match self.broken {
-            0 => write!(f, "rarely, with none of {} other seeds", self.runs),
+            0 => write!(f, "with none of {} other seeds", self.runs),
             broken => write!(f, "with {broken} of {} seeds", self.runs),
         }
     }

@@ -18,10 +18,12 @@ impl Verdict {
 
     /// Returns the list of what held in a search that passes, followed by `assumptions`.
     pub(super) fn held_under(&self, assumptions: Vec<ListItem>) -> Option<DocumentPart> {
-        let held = self
-            .held
-            .iter()
-            .map(|it| ListItem::judged(Rating::Good, it));
+        // Like the headline, a requirement gets no tick while questions are open.
+        let rating = self.cut_short.is_empty().then_some(Rating::Good);
+        let held = self.held.iter().map(|sentence| ListItem {
+            verdict: rating,
+            ..ListItem::new(sentence)
+        });
         let items: Vec<ListItem> = held.chain(assumptions).collect();
         (!items.is_empty()).then_some(DocumentPart::List(items))
     }

@@ -112,25 +112,16 @@ impl RunAccount {
         other_steps: &[Step],
         breach: &Breach<'_>,
     ) -> Self {
-        let stalls = stalls::of(run)
-            .into_iter()
-            .filter(|it| !matches!(it.kind, StallKind::Line | StallKind::Pitfall))
-            .filter(|it| breach.concerns(&it.subject))
-            .map(|it| {
-                format!(
-                    "{} stays stuck until an operator acts, because {}.",
-                    it.subject, it.what
-                )
-            });
-
+        let chains = find_chains(run, breach);
         Self {
             steps: describe_steps(run, scenario, other_steps, breach),
-            chains: find_chains(run, breach),
+
             request_causes: breach
                 .client
                 .map(|client| request_causes(run, client))
                 .unwrap_or_default(),
-            stalls: stalls.collect(),
+            stalls: describe_stalls(run, &chains, breach),
+            chains,
         }
     }
 
@@ -166,6 +157,40 @@ fn find_chains(run: &Simulation, breach: &Breach<'_>) -> Vec<CauseChain> {
     chains.retain(|chain| breach.is_explained_by(chain));
     chains.order_by_key(|it| (it.effect, it.from_ns));
     chains
+}
+
+/// Says what does not end by itself, with the reason unless one of `chains` gives it.
+fn describe_stalls(run: &Simulation, chains: &[CauseChain], breach: &Breach<'_>) -> Vec<String> {
+    let mut lines = Vec::new();
+    for stall in stalls::of(run) {
+        if matches!(stall.kind, StallKind::Line | StallKind::Pitfall)
+            || !breach.concerns(&stall.subject)
+        {
+            continue;
+        }
+
+        let is_explained = chains
+            .iter()
+            .filter(|chain| chain.subject == stall.subject)
+            .any(|chain| match stall.kind {
+                StallKind::Update | StallKind::Stopped => {
+                    chain.effect == EffectKind::Update && !chain.triggers.is_empty()
+                }
+                StallKind::Unplaced | StallKind::GivenUp => {
+                    !chain.is_over && !chain.parts.is_empty()
+                }
+                _ => false,
+            });
+        let sentence = format!("{} stays stuck until an operator acts", stall.subject);
+        lines.push(if is_explained {
+            format!("{sentence}.")
+        } else {
+            format!("{sentence}; {}.", stall.what)
+        });
+    }
+
+    lines.dedup();
+    lines
 }
 
 /// Describes the steps between the set-up and the end of the breach.

@@ -104,9 +104,13 @@ fn describe_held(unbroken: &[&Requirement], verdict: &Verdict) -> Vec<String> {
     let mut sentences = Vec::new();
     let mut outcomes_by_subject = FlatMap::<&str, Vec<&str>>::new();
     for requirement in unbroken {
-        // A run with a slow worker breaks no built-in requirement, but its warning is no success.
-        let mut findings = verdict.findings.iter();
-        if findings.any(|it| it.needs_slow_node && requirement.is_violated_by(it)) {
+        // An outage that needs a slow worker, or a route that always fails, breaks no built-in
+        // requirement. But what has a warning is no success either.
+        if verdict
+            .findings
+            .iter()
+            .any(|it| requirement.is_violated_by(it))
+        {
             continue;
         }
 
