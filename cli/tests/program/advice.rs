@@ -544,6 +544,10 @@ services:
     expect_test::expect![[r#"
         Stack s: what breaks if something fails
 
+        ! The check passes with 3 warnings. No requirement broke in a sample of 1 seed.
+
+          s_db, s_other, s_web kept serving, recovered and never ran twice.
+
         Generated cluster: 3 managers and 2 workers, each with 4 CPUs and 8GiB.
 
           ! s.yml:7: s_db keeps its data in ./rows on the host, and may move to another node. Unless all
@@ -570,7 +574,5 @@ services:
         `--depth 2` tries updates, drains and power losses in a row instead.
 
           `--all` shows the whole report, with 1 routine assumption.
-
-        ! The check passes with 3 warnings. No requirement broke in a sample of 1 seed.
     "#]].assert_eq(&out);
 }

@@ -113,10 +113,11 @@ configs: {site: {file: site.conf}}";
             .contains("s.yml:2: 359 of 359 requests fail for s_proxy:80/api. s_proxy:80/api: 502"),
         "{report}"
     );
-    assert!(
-        !report.contains("s_agent") && !report.contains("per node"),
-        "{report}"
-    );
+
+    let rest = report.replace("s_agent, s_proxy kept serving and recovered.", "");
+    for wrong in ["s_agent", "per node", "lost no additional requests"] {
+        assert!(!rest.contains(wrong), "{report}");
+    }
 }
 
 #[test]
@@ -153,7 +154,7 @@ steps: [{at: 1s, run: docker service create -d --name web --replicas 2 nginx}]";
     for said in [
         "! if m1 loses power, web is down for",
         "only when a healthy worker reaches the new leader too late",
-        "of 100 random runs",
+        "with none of 100 other seeds",
         "The check passes with 1 warning",
     ] {
         assert!(report.contains(said), "{report}");

@@ -22,6 +22,9 @@ fn everything_goes_wrong_once() {
         &expect![[r#"
             What breaks if something fails
 
+            ✗ 2 findings fail the check, and 1 is a warning. The search played 67 directed runs (every
+            placement, earliest and latest timings) and 200 random runs.
+
               ✗ if worker1 loses power, web is down for 1m2.5s.
                   because worker1 lost power at 12.1s
                   1m1.4s until worker1 was back; web.1 was pending with "no suitable node (1 node not available
@@ -41,9 +44,6 @@ fn everything_goes_wrong_once() {
             `--depth 2` tries updates, drains and power losses in a row instead.
 
               `--all` shows the whole report.
-
-            ✗ 2 findings fail the check, and 1 is a warning. The search played 67 directed runs (every
-              placement, earliest and latest timings) and 200 random runs.
         "#]],
     );
     let calm = ["check", "--kind", "freeze", "--only-expected", "-"];
@@ -54,13 +54,16 @@ fn everything_goes_wrong_once() {
         &expect![[r#"
             What breaks if something fails
 
+            ✓ No requirement broke in 33 directed runs (every placement, earliest and latest timings) and 60
+            random runs
+
+              ✓ `web: serving at least 1` held.
+              ✓ `web: running 1` held.
+
             Each run had one failure (freeze), repaired after 1m0s.
             `--depth 2` tries updates, drains and power losses in a row instead.
 
               `--all` shows the whole report.
-
-            ✓ No requirement broke in 33 directed runs (every placement, earliest and latest timings) and 60
-              random runs
         "#]],
     );
 }

@@ -8,6 +8,7 @@ mod advice_traps;
 mod certificates;
 mod check;
 mod compare;
+mod counterexamples;
 mod docker;
 mod experiments;
 mod files;

@@ -126,6 +126,8 @@ fn a_missing_stack_file_fails_a_run_and_a_check() {
         &expect![[r#"
             What breaks if something fails
 
+            ✗ 1 finding fails the check.
+
               ✗ line 3: docker stack deploy -c shop.yml shop: open shop.yml: no such file or directory
 
             Hint: shop.yml: put it beside the scenario file, or into `files` in it
@@ -134,8 +136,6 @@ fn a_missing_stack_file_fails_a_run_and_a_check() {
               Not known: there is no requirement to check, because no service keeps running, and the scenario
                 has no expectation with `always` or `at: end`
               `--all` shows the whole report.
-
-            ✗ 1 finding fails the check.
         "#]],
     );
 }
@@ -149,12 +149,15 @@ fn a_check_tells_what_never_runs() {
         &expect![[r#"
             What breaks if something fails
 
+            ✗ 1 finding fails the check. The search played 1 directed run (every placement, earliest and latest
+            timings) and 20 random runs.
+
               ✗ nowhere has 0 of 1 task running; nowhere.1 waits for a node: no suitable node (scheduling
                 constraints not satisfied on 3 nodes).
                   250ms so far, and nowhere.1 is pending with "no suitable node (scheduling constraints not
                     satisfied on 3 nodes)"
-                  → Fix, tested with every placement and 20 random runs: drop the constraint
-                    `node.labels.gpu==1` of nowhere.
+                  → Fix, tested with every placement in 22 runs: drop the constraint `node.labels.gpu==1` of
+                    nowhere.
                       docker service update --detach --constraint-rm node.labels.gpu==1 nowhere
                   In a stack file, that is `deploy: {placement: {constraints: []}}`.
                   To try it in the simulator, add:
@@ -165,9 +168,6 @@ fn a_check_tells_what_never_runs() {
             `--depth 2` tries updates, drains and power losses in a row instead.
 
               `--all` shows the whole report.
-
-            ✗ 1 finding fails the check. The search played 1 directed run (every placement, earliest and latest
-              timings) and 20 random runs.
         "#]],
     );
     check(
@@ -176,6 +176,8 @@ fn a_check_tells_what_never_runs() {
         1,
         &expect![[r#"
             What breaks if something fails
+
+            ✗ 2 findings fail the check.
 
               ✗ line 4: docker service create -d --name web --replcas 3 nginx: unknown flag: --replcas
               ✗ line 5: dokcer service ls: dokcer: command not found (`help` lists what is simulated)
@@ -188,8 +190,6 @@ fn a_check_tells_what_never_runs() {
               Not known: there is no requirement to check, because no service keeps running, and the scenario
                 has no expectation with `always` or `at: end`
               `--all` shows the whole report.
-
-            ✗ 2 findings fail the check.
         "#]],
     );
     // The scenario itself expects nothing of that service.

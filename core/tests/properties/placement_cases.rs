@@ -345,7 +345,9 @@ fn a_transcript_shows_the_cluster_the_commands_and_the_placement() -> Result<(),
           1. outage w1, then web on w1 w2×2
           2. drain w2, then web on w1×2, 1 pending
           at 67.250s: expected web: pending at most 0; seen pending 1
-          web.2 was pending with "no suitable node (2 nodes not available for new tasks; insufficient resources on 1 node)"."#]].assert_eq(&lab.transcript(&operations));
+          web has had 2/3 replicas available since 1m6.9s because w2 was drained at 1m5s.
+          350ms  so far, and web.2 is pending with "no suitable node (2 nodes not available for new tasks; insufficient resources on 1 node)"
+          web stays stuck until an operator acts."#]].assert_eq(&lab.transcript(&operations));
     let replay = Lab::new(lab.replay(&operations)?).run();
     assert!(matches!(replay, Err(Error::Failed(_))));
     Ok(())

@@ -136,12 +136,12 @@ steps:
 }
 
 #[test]
-fn the_last_line_says_what_was_tried() {
+fn the_verdict_says_what_was_tried() {
     let (safe, lucky) = (
         format!("{DB}tolerate: 25s}}"),
         format!("{DB}tolerate: 21s}}"),
     );
-    let last = |text: &str, run_count_max| {
+    let verdicts = |text: &str, run_count_max| {
         let lab = Lab::new(text);
         let sequences = search(&lab, 1, |it| it.run_count_max = run_count_max).to_string();
         let wanted = Search {
@@ -152,36 +152,30 @@ fn the_last_line_says_what_was_tried() {
         };
         let check = lab.check(&wanted).expect("a valid scenario").to_string();
         [sequences, check]
-            .map(|it| {
-                it.trim_end()
-                    .rsplit("\n\n")
-                    .next()
-                    .unwrap_or_default()
-                    .to_owned()
-            })
+            .map(|it| it.split("\n\n").nth(1).unwrap_or_default().to_owned())
             .join("\n")
     };
     let untested = safe
         .replace("always: {from: 10s}", "at: 10s")
         .replace("tolerate: 25s", "");
     let all = [
-        last(&safe, 1_000),
-        last(&safe, 8),
-        last(&lucky, 1_000),
-        last(&format!("ties: by-name\n{lucky}"), 1_000),
-        last(&untested, 1_000),
+        verdicts(&safe, 1_000),
+        verdicts(&safe, 8),
+        verdicts(&lucky, 1_000),
+        verdicts(&format!("ties: by-name\n{lucky}"), 1_000),
+        verdicts(&untested, 1_000),
     ];
     expect![[r#"
         ✓ No requirement broke in 14 directed runs (every placement, earliest and latest timings) and 220
-          random runs
+        random runs
         ✓ No requirement broke in 7 directed runs (every placement, earliest and latest timings) and 80
-          random runs
+        random runs
         ! No requirement broke in 6 directed runs (a sample of placements and timings) and 2 random runs
         ! No requirement broke in 6 directed runs (a sample of placements and timings) and 2 random runs
         ✗ 1 of 1 requirements break. The search played 11 directed runs (a sample of placements and timings)
-          and 0 random runs
+        and 0 random runs
         ✗ 1 of 1 requirements break. The search played 7 directed runs (every placement, earliest and latest
-          timings) and 80 random runs
+        timings) and 80 random runs
         ! No requirement broke in a sample of 1 seed
         ! No requirement broke in a sample of 1 seed
         ✗ No requirement was tested: not decided
@@ -211,12 +205,24 @@ expect: [{always: {from: 10s}, service: web, serving: {at_least: 1}}]",
         What breaks if something fails
 
           ✗ If all nodes with zone=b fail
-              `web: serving at least 1` does not hold (observed: serving 0 for 22s) (in 9 of 100 random
-                runs)
+              `web: serving at least 1` does not hold (observed: serving 0 for 22s) (with 9 of 100 seeds)
+
+        Causes in the worst runs:
+          the requirement `web: serving at least 1` does not hold (observed: serving 0 for 22s).
+              The shortest counterexample:
+              at first web on b1 b2 b3
+              1. every node with zone=b loses power at 12.1s, then web on a1 a2 b1
+              during step 1: serving 0 for 22s
+              web was down for 22s because b1, b2, b3 lost power at 12.1s.
+              16.5s until the managers marked b1 as down
+              5s until the restart delay was over
+              500ms until web.1 had started on a1
+              That depends on chance, and happened with 9 of 100 seeds. This run needs 4 choices, which
+                `--keep` writes down.
 
         What helps:
           `web: serving at least 1` does not hold
-              → Fix, tested with every placement and 60 random runs: spread web over node.labels.zone.
+              → Fix, tested with every placement in 120 runs: spread web over node.labels.zone.
                   docker service update --detach --force --placement-pref-add spread=node.labels.zone web
               In a stack file, that is `deploy: {placement: {preferences: [{spread: "node.labels.zone"}]}}`.
               To try it in the simulator, add:
@@ -359,12 +365,11 @@ operations: {only: [outage]}\n";
         ),
     ];
     expect![[r#"
-        → Fix, tested with every placement and 100 random runs: update web after each maintenance and
-        outage.
+        → Fix, tested with every placement in 110 runs: update web after each maintenance and outage.
         docker service update --force web
         Cost: all tasks of web are replaced each time.
 
-        → Fix, tested with every placement and 100 random runs: limit web to 2 per node.
+        → Fix, tested with every placement in 102 runs: limit web to 2 per node.
         docker service update --detach --force --replicas-max-per-node 2 web
         In a stack file, that is `deploy: {placement: {max_replicas_per_node: 2}}`.
         To try it in the simulator, add:
@@ -372,7 +377,7 @@ operations: {only: [outage]}\n";
         Cost: it takes a forced update of web to move its tasks.
         Cost: 2 tasks of web do not run while their node is drained.
 
-        → Fix, tested with every placement and 180 random runs: spread web over node.labels.zone.
+        → Fix, tested with every placement in 203 runs: spread web over node.labels.zone.
         docker service update --detach --force --placement-pref-add spread=node.labels.zone web
         In a stack file, that is `deploy: {placement: {preferences: [{spread: "node.labels.zone"}]}}`.
         To try it in the simulator, add:
@@ -381,7 +386,7 @@ operations: {only: [outage]}\n";
 
         → No fix was found. Tried: run 3 managers (`outage m` still breaks it); run 5 managers.
 
-        → Fix, tested with every placement and 100 random runs: restart web without a limit.
+        → Fix, tested with every placement in 103 runs: restart web without a limit.
         docker service update --detach --restart-max-attempts 0 web
         In a stack file, that is `deploy: {restart_policy: {max_attempts: 0}}`.
         To try it in the simulator, add:

@@ -39,6 +39,8 @@ fn one_thing_at_a_time() {
         &expect![[r#"
             What breaks if something fails
 
+            ✗ 3 of 4 requirements break; the others held in a sample of 1 seed
+
               ✗ If a fails
                   shop is down for 2.6s [power, network]
                   requests fail for people (36 of 125 fail) [power, network, engine, freeze]
@@ -76,8 +78,6 @@ fn one_thing_at_a_time() {
             Not known:
               ! other placements and timings were not tested, because `ties` or `--seeds` fixes them
               ! failures were tested only at some moments. Raise `--moments` to test more
-
-            ✗ 3 of 4 requirements break; the others held in a sample of 1 seed
         "#]],
     );
 }
@@ -104,6 +104,8 @@ expect:
         &expect![[r#"
             What breaks if something fails
 
+            ✗ 1 of 2 requirements break; the others held in a sample of 1 seed
+
               ✗ If a fails
                   `shop: serving at least 1` does not hold (observed: serving 0 (1 running but not available)
                     for 2.6s) [power]
@@ -125,8 +127,6 @@ expect:
                 checked under failures
               ! other placements and timings were not tested, because `ties` or `--seeds` fixes them
               ! failures were tested only at some moments. Raise `--moments` to test more
-
-            ✗ 1 of 2 requirements break; the others held in a sample of 1 seed
         "#]],
     );
 }
@@ -145,6 +145,8 @@ fn what_needs_two_faults_is_told_only_once() {
         &wanted,
         &expect![[r#"
             What breaks if something fails
+
+            ✗ 3 of 4 requirements break; the others held in a sample of 1 seed
 
               ✗ If b fails
                   shop is down for 300ms [power]
@@ -179,8 +181,6 @@ fn what_needs_two_faults_is_told_only_once() {
             Not known:
               ! other placements and timings were not tested, because `ties` or `--seeds` fixes them
               ! failures were tested only at some moments. Raise `--moments` to test more
-
-            ✗ 3 of 4 requirements break; the others held in a sample of 1 seed
         "#]],
     );
 }
@@ -205,6 +205,8 @@ expect:
         &expect![[r#"
             What breaks if something fails
 
+            ✗ 1 of 4 requirements break; the others held in a sample of 20 seeds
+
               ✗ Without any failure
                   `web on manager1: running 1` does not hold (observed: running 0)
 
@@ -212,8 +214,6 @@ expect:
 
             Not known:
               ! other placements and timings were not tested, because `ties` or `--seeds` fixes them
-
-            ✗ 1 of 4 requirements break; the others held in a sample of 20 seeds
         "#]],
     );
 }
@@ -322,6 +322,9 @@ expect: [{always: {from: 30s}, service: web, serving: {at_least: 3}}]
         &expect![[r#"
             What breaks if something fails
 
+            ✗ 1 of 1 requirements break. The search played 17 directed runs (every placement, earliest and
+            latest timings) and 80 random runs
+
               ✗ If manager1 fails
                   `web: serving at least 3` does not hold (observed: serving 2 for 1m7s) [power]
               ✗ If worker1 fails
@@ -333,9 +336,6 @@ expect: [{always: {from: 30s}, service: web, serving: {at_least: 3}}]
             timings
 
             Only single failures were tried. `--depth 2` also tries one operation after another.
-
-            ✗ 1 of 1 requirements break. The search played 17 directed runs (every placement, earliest and
-              latest timings) and 80 random runs
         "#]],
     );
     wanted.kinds = vec![Kind::Zone];
@@ -345,13 +345,13 @@ expect: [{always: {from: 30s}, service: web, serving: {at_least: 3}}]
         &expect![[r#"
             What breaks if something fails
 
+            ✗ No requirement was tested: not decided
+
             1 run without a failure
 
             Not known:
               ✗ line 3: web: serving at least 3: no run has a failure while it applies, because the cluster then
                 has no target for these kinds of failure
-
-            ✗ No requirement was tested: not decided
         "#]],
     );
 }
@@ -477,16 +477,16 @@ expect: [{at: end, service: app, serving: 1}]
         &expect![[r#"
             What breaks if something fails
 
+            ✗ 1 of 1 requirements break. The search played 150 directed runs (a sample of placements and
+            timings) and 80 random runs
+
               ✗ If worker1 loses power, and after its repair worker2 loses power
-                  `app: serving 1` does not hold (observed: serving 0) (in 87 of 100 random runs)
+                  `app: serving 1` does not hold (observed: serving 0) (with 87 of 100 seeds)
               ✗ If worker2 loses power, and after its repair worker1 loses power
-                  `app: serving 1` does not hold (observed: serving 0) (in 13 of 100 random runs)
+                  `app: serving 1` does not hold (observed: serving 0) (with 13 of 100 seeds)
 
             16 runs, 3 of them with one failure that lasts 1m0s, 12 with several; 150 directed runs in all,
             counting other ties and timings
-
-            ✗ 1 of 1 requirements break. The search played 150 directed runs (a sample of placements and
-              timings) and 80 random runs
         "#]],
     );
 }

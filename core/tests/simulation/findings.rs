@@ -217,7 +217,7 @@ fn five_commands_have_five_ids_for_one_weakness() {
     let verdicts = of_pinned();
     expect![[r#"
         check/served/app_db (high) fails: if worker1 loses power, app_db is down for 1m2.5s
-        sequences/served/app_db (high) fails: after outage worker1, app_db is down for 1m2.5s
+        sequences/served/app_db (high) fails: after `outage worker1`, app_db is down for 1m2.5s
         maintain/outage/app_db (high) fails: app_db is down for 1m4.5s, while worker1 is out of service
         size/loss/app_db (high): app_db is down, with no task available, while worker1 is out of service
         size/nothing-reserved/swarm (low): nothing is reserved, so the scheduler puts any number of tasks on a node
@@ -254,6 +254,8 @@ fn an_expectation_that_repeats_a_requirement_is_shown_once() {
     expect![[r#"
         What breaks if something fails
 
+        ✗ 1 of 3 requirements break; the others held in a sample of 1 seed
+
           ✗ If worker1 fails
               app_db is down for 1m2.5s [power]
 
@@ -273,14 +275,14 @@ fn an_expectation_that_repeats_a_requirement_is_shown_once() {
         Not known:
           ! other placements and timings were not tested, because `ties` or `--seeds` fixes them
           ! failures were tested only at some moments. Raise `--moments` to test more
-
-        ✗ 1 of 3 requirements break; the others held in a sample of 1 seed
     "#]]
     .assert_eq(&lab.check(&power()).expect("a check").to_string());
     let mut search = SequenceSearch::new(1);
     search.tries_remedies = false;
     expect![[r#"
         Search for sequences of operations
+
+        ✗ 1 of 4 requirements break; the others held in a sample of 1 seed
 
           ✗ `app_db: serving at least 1` does not hold
               at first app_db on worker1
@@ -298,8 +300,6 @@ fn an_expectation_that_repeats_a_requirement_is_shown_once() {
 
         Not known:
           ! other placements and timings were not tested, because `ties` or `--seeds` fixes them
-
-        ✗ 1 of 4 requirements break; the others held in a sample of 1 seed
     "#]].assert_eq(&lab.search(&search).expect("a search").to_string());
 }
 
@@ -312,6 +312,9 @@ steps: [{{at: 1s, run: 'docker service create -d --name db --mount src=rows,dst=
     let findings = lab.search(&SequenceSearch::new(1)).expect("a search");
     expect![[r#"
         Search for sequences of operations
+
+        ✗ 2 of 4 requirements break; the others held in 3 directed runs (every placement, earliest and
+        latest timings) and 60 random runs
 
           ✗ db goes down
               at first db on worker1
@@ -327,20 +330,17 @@ steps: [{{at: 1s, run: 'docker service create -d --name db --mount src=rows,dst=
               during step 1: db.1 finds an empty volume rows on worker2, while its data is on worker1
               db.1 started on worker2 and left the data in "rows" on worker1 because worker1 was drained at
                 3s.
-              → Fix, tested with every placement and 60 random runs: pin db to the node that has its data.
+              → Fix, tested with every placement in 63 runs: pin db to the node that has its data.
                   docker node update --label-add rows=true "$(docker service ps -f desired-state=running --format '{{.Node}}' db)" && docker service update --detach --constraint-add node.labels.rows==true db
               In a stack file, that is `deploy: {placement: {constraints: ["node.labels.rows==true"]}}`.
               To try it in the simulator, add:
                   --set node-label=worker1:rows=true --set db.constraint-add=node.labels.rows==true
               Cost: a task of db does not run while its node (the test has labelled worker1) is drained or
                 down, however long that takes.
-              Cost: after maintain worker1, db is down for 59.6s.
+              Cost: after `maintain worker1`, db is down for 59.6s.
 
         The search covers all 2 sequences of up to 1 operation. Its operations: maintain worker1, worker2. A
         node is drained or down for 1m0s.
-
-        ✗ 2 of 4 requirements break; the others held in 3 directed runs (every placement, earliest and
-          latest timings) and 60 random runs
     "#]].assert_eq(&findings.to_string());
     let story = findings
         .requirements
@@ -394,7 +394,7 @@ steps:
     let verdict = lab.search(&search).expect("a search").verdict;
     let assumed = verdict.assumed.iter().map(ToString::to_string);
     expect![[r#"
-        sequences/served/api (high) fails: after outage rack=r1, api is down for 1m2.5s
+        sequences/served/api (high) fails: after `outage rack=r1`, api is down for 1m2.5s
         nodes with these labels do not fail together: disk=ssd"#]]
     .assert_eq(&(listed(&verdict) + &assumed.collect::<String>()));
 }

@@ -77,7 +77,10 @@ fn an_invariant_is_checked_after_every_event() -> Result<(), Error> {
         a property is broken:
           at first shop_web on w1 w2
           1. update shop_web, then shop_web on w1 w2
-          at 5.400s: the invariant "both serve" is false"#]]
+          at 5.400s: the invariant "both serve" is false
+          shop_web had 1/2 replicas available for 2.6s because shop_web was updated at 2s.
+           2.1s  until the old container of shop_web.1 had stopped
+          500ms  until shop_web.1 had started on w1"#]]
     .assert_eq(&format!("{error:?}"));
 
     let updated = waited.docker("docker service update --force shop_web");
@@ -221,7 +224,9 @@ fn a_time_limit_runs_out_even_if_no_operation_follows() {
         a property is broken:
           at first shop_web on w1 w2, 1 pending
           at 62.000s: expected shop_web: pending at most 0, except for 1m0s at a time; seen pending 1
-          shop_web.3 was pending with "no suitable node (insufficient resources on 2 nodes; 1 node not available for new tasks)".
+          shop_web has had 2/3 replicas available since 1s.
+          1m1s  so far, and shop_web.3 is pending with "no suitable node (insufficient resources on 2 nodes; 1 node not available for new tasks)"
+          shop_web stays stuck until an operator acts.
           Not shown: shop_log. Any task can affect which node the next one gets."#]].assert_eq(&violation(stack, two_workers(), property));
 }
 
@@ -238,4 +243,28 @@ fn an_uneven_start_names_the_nodes_without_the_label() {
           at first shop_web on a×3 b×2 c
           at 2.000s: expected shop_web per zone: task counts differ by at most 1; seen shop_web a×3 b×2 c×1
           shop_web is unevenly spread over `node.labels.zone`. The scheduler also gives a share to the nodes without that label (m), even if they cannot take a task."#]].assert_eq(&violation(stack, cluster, property));
+}
+
+#[test]
+fn a_failed_story_has_the_commands_of_its_test_without_their_secrets() -> Result<(), Error> {
+    let mut swarm = shop(two_workers()).play(&[])?;
+    swarm.invariant("one serves", |cluster| Ok(cluster.serving("shop_web")? > 0));
+    swarm.docker("docker service update --env-add TOKEN=hunter2hunter2 shop_web")?;
+    swarm.apply(&Operation::maintain("w1"))?;
+    swarm.docker("docker service ls")?;
+    swarm.docker("docker node update --availability drain w2")?;
+
+    let error = swarm.settle().expect_err("both tasks were on w2");
+    expect![[r#"
+        a property is broken:
+          at first shop_web on w1 w2
+          at 1.3s, `docker service update --env-add TOKEN=*** shop_web` runs
+          1. maintain w1, then shop_web on w2×2
+          at 1m15s, `docker node update --availability drain w2` runs
+          in the end shop_web on w1×2
+          at 78.402s: the invariant "one serves" is false
+          shop_web was down for 2.6s because w1 was drained at 15s (which moved shop_web.1) and w2 was drained at 1m15s.
+           2.1s  until the old container of shop_web.1 had stopped
+          500ms  until shop_web.1 had started on w1"#]].assert_eq(&error.to_string());
+    Ok(())
 }

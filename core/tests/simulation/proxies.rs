@@ -500,19 +500,22 @@ fn a_check_sends_clients_to_the_routes() {
     expect![[r#"
         What breaks if something fails
 
+        ✗ 4 of 10 requirements break; the others held in 140 directed runs (a sample of placements and
+        timings) and 260 random runs
+
           ✗ If manager1 fails
-              shop_db is down for 1m32.5s (in 25 of 60 random runs), shop_traefik is down for 1m32.5s [stop,
+              shop_db is down for 1m32.5s (with 25 of 60 seeds), shop_traefik is down for 1m32.5s [stop,
                 data, gossip]
               requests fail for shop.example.com (186 of 389 fail) [stop, data, gossip]
           ✗ If worker1 fails
-              shop_db is down for 1m0s (in 11 of 60 random runs), shop_web is down for 1m0s (in 48 of 60
-                random runs) [stop, data, gossip]
-              requests fail for shop.example.com (111 of 389 fail) (in 48 of 60 random runs) [stop, data,
+              shop_db is down for 1m0s (with 11 of 60 seeds), shop_web is down for 1m0s (with 48 of 60
+                seeds) [stop, data, gossip]
+              requests fail for shop.example.com (111 of 389 fail) (with 48 of 60 seeds) [stop, data,
                 gossip]
           ✗ If worker2 fails
-              shop_db is down for 1m0s (in 24 of 60 random runs), shop_web is down for 1m0s (in 12 of 60
-                random runs) [stop, data, gossip]
-              requests fail for shop.example.com (111 of 389 fail) (in 12 of 60 random runs) [stop, data,
+              shop_db is down for 1m0s (with 24 of 60 seeds), shop_web is down for 1m0s (with 12 of 60
+                seeds) [stop, data, gossip]
+              requests fail for shop.example.com (111 of 389 fail) (with 12 of 60 seeds) [stop, data,
                 gossip]
 
         Also found:
@@ -537,9 +540,6 @@ fn a_check_sends_clients_to_the_routes() {
           these likely mistakes have no effect: shop_db runs postgres, which exits at its first start unless
             POSTGRES_PASSWORD is set
               → correct them, or see their effect with `well_known_images: true`
-
-        ✗ 4 of 10 requirements break; the others held in 140 directed runs (a sample of placements and
-          timings) and 260 random runs
     "#]]
     .assert_eq(&findings.to_string());
 }

@@ -1,8 +1,14 @@
 //! Both searches play ordinary seeded runs, which find what the directed runs leave out.
 
+use serde_json::json;
+use swarmlab_core::explore::batch::{Batch as _, BatchInput};
+use swarmlab_core::explore::check::{CaseResult, CheckPlayer};
+use swarmlab_core::explore::check_batch::CaseBatch;
+use swarmlab_core::explore::conclusion::conclude_in_full;
 use swarmlab_core::explore::fault::Kind;
 use swarmlab_core::lab::{Error, Lab, Search, SequenceSearch};
 use swarmlab_core::report::verdict::{CertaintyKind, Verdict};
+use swarmlab_core::simulation::Budget;
 
 use crate::hazard_list;
 
@@ -127,4 +133,61 @@ expect: [{at: end, service: web, desired: 2}]",
         .check_with_random_runs(&search, Some(800))
         .expect("a check");
     assert!(findings.hold(), "{findings}");
+}
+
+/// Plays a check with 600 random runs, and with so few directed ones that these find the worst.
+fn play_batch(first_record: &str) -> (CaseBatch, Vec<CaseResult>) {
+    let input = BatchInput {
+        text: SAFE.to_owned(),
+        ..BatchInput::default()
+    };
+    let scenario = input.parse(&[]).expect("a scenario");
+    let search = Search {
+        kinds: vec![Kind::Power],
+        run_count_max: 4,
+        ..Search::default()
+    };
+    let mut batch = CaseBatch::begin(
+        &input,
+        &scenario,
+        (&search, Some(600)),
+        first_record,
+        Budget::RUN,
+    )
+    .expect("a check");
+    batch.list(&|_, _| true);
+
+    let mut player = CheckPlayer::default();
+    let results = (0..batch.run_count())
+        .map(|number| batch.play(&mut player, number, None).expect("a run"))
+        .collect();
+    (batch, results)
+}
+
+#[test]
+fn an_interrupted_check_keeps_its_finished_random_runs() {
+    let (batch, mut results) = play_batch("");
+    let mut draws = results.iter().flat_map(|it| &it.draws);
+    assert!(draws.all(|it| it.random_count <= 50));
+
+    results.pop();
+    let findings = batch.findings(results);
+    let certainty = findings.verdict.certainty.expect("a search");
+    assert_eq!(certainty.kind, CertaintyKind::NotDecided);
+    assert_eq!((certainty.random_runs, findings.missing), (550, 50));
+}
+
+#[test]
+fn a_file_with_one_record_for_each_case_goes_on_with_the_same_findings() {
+    let (in_blocks, block_results) = play_batch("");
+    let case_count = in_blocks.check().cases().len();
+    let record = json!({"batch": "", "job": "", "run": 0, "run_count": case_count, "findings": []});
+    let (by_case, case_results) = play_batch(&record.to_string());
+
+    assert_eq!(by_case.run_count(), case_count);
+    assert!(in_blocks.run_count() > case_count);
+    assert_eq!(
+        json!(conclude_in_full(&in_blocks, &block_results, None)),
+        json!(conclude_in_full(&by_case, &case_results, None))
+    );
 }

@@ -288,7 +288,9 @@ steps:
         a property is broken:
           at first cache on manager1; db has 1 pending
           at 3.250s: expected d* in total: serving at least 1; seen serving 0
-          db.1 was pending with "no suitable node (insufficient resources on 1 node)".
+          db has never been available.
+          250ms  so far, and db.1 is pending with "no suitable node (insufficient resources on 1 node)"
+          db stays stuck until an operator acts.
           Not shown: bystander. Any task can affect which node the next one gets."#]]
     .assert_eq(&error.to_string());
 }

@@ -69,14 +69,20 @@ fn a_search_says_what_it_has_covered() {
     expect![[r#"
         Search for sequences of operations
 
+        ✓ No requirement broke in 134 directed runs (every placement, earliest and latest timings) and 380
+        random runs
+
+          ✓ `web: serving at least 1` held.
+
         The search covers all 91 sequences of up to 2 operations. Its operations: maintain w1, w2, new-node;
         outage m, w1, w2, new-node; update web; rollback web; scale web; join new-node. A node is drained or
         down for 1m0s.
 
-        ✓ No requirement broke in 134 directed runs (every placement, earliest and latest timings) and 380
-          random runs
-
         Search for sequences of operations
+
+        ! No requirement broke in 30 directed runs (a sample of placements and timings) and 10 random runs
+
+          `web: serving at least 1` held.
 
         The search covers 343 of 847 sequences (40.4 %) of up to 3 operations. Its operations: maintain w1,
         w2, new-node; outage m, w1, w2, new-node; update web; rollback web; scale web; join new-node. A node
@@ -86,9 +92,11 @@ fn a_search_says_what_it_has_covered() {
           ! only a sample of the sequences was tested, so raise `--runs` to test more
           ! only a sample of placements and timings was tested, so raise `--runs` to test more
 
-        ! No requirement broke in 30 directed runs (a sample of placements and timings) and 10 random runs
-
         Search for sequences of operations
+
+        ! No requirement broke in a sample of 3 seeds
+
+          `web: serving at least 1` held.
 
         The search covers all 273 sequences of up to 2 operations. Its operations: maintain w1, w2,
         new-node; outage m, w1, w2, new-node; update web; rollback web; scale web; join new-node. A node is
@@ -96,8 +104,6 @@ fn a_search_says_what_it_has_covered() {
 
         Not known:
           ! other placements and timings were not tested, because `ties` or `--seeds` fixes them
-
-        ! No requirement broke in a sample of 3 seeds
     "#]].assert_eq(&told.join("\n"));
 }
 
@@ -190,6 +196,9 @@ fn it_says_so_if_no_remedy_helps() {
     expect![[r#"
         Search for sequences of operations
 
+        ✗ 1 of 1 requirements break. The search played 9 directed runs (a sample of placements and timings)
+        and 0 random runs
+
           ✗ `web: serving at least 1` does not hold
               at first web on w1
               1. maintain w1, then web on w1
@@ -204,9 +213,6 @@ fn it_says_so_if_no_remedy_helps() {
         The search covers all 8 sequences of up to 1 operation. Its operations: maintain w1, w2, new-node;
         outage m, w1, w2, new-node; update web; rollback web; join new-node. A node is drained or down for
         1m0s.
-
-        ✗ 1 of 1 requirements break. The search played 9 directed runs (a sample of placements and timings)
-          and 0 random runs
     "#]].assert_eq(&findings.to_string());
 }
 
