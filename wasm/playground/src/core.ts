@@ -836,6 +836,12 @@ export interface MessageArgs {
   /** What was seen instead, and for how long.
    * @example {seen} for {lasting_ns} */
   "check.seen_for": { seen: Message; lasting_ns: number };
+  /** What was seen instead, if it had not ended when the run did.
+   * @example {seen} to the end of the run, so for at least {lasting_ns} */
+  "check.seen_to_end": { seen: Message; lasting_ns: number };
+  /** No task served, and none did when the run ended.
+   * @example no task serves to the end of the run, so for at least {lasting_ns} */
+  "check.nobody_serves_to_end": { lasting_ns: number };
   /** The state of an update that has not completed.
    * @example {state} */
   "check.update_state": { state: string };
@@ -1857,6 +1863,12 @@ export interface MessageArgs {
   /** A finding of a search for sequences, with the operations of its worst run.
    * @example after {operations}, {what} */
   "finding.after_operations": { what: Message; operations: string };
+  /** An update that is stuck, paused or rolled back in a run of a search.
+   * @example {subject} does not finish its update, because {what} */
+  "finding.update_fails": { subject: string; what: Message };
+  /** Another lasting problem of a service in a run of a search.
+   * @example {subject} needs attention, because {what} */
+  "finding.needs_attention": { subject: string; what: Message };
   /** A finding that a search has had only after a healthy node was marked down by a new leader.
    * @example {what}, but only when a healthy worker reaches the new leader too late and is marked down */
   "finding.with_slow_node": { what: Message };
