@@ -37,6 +37,7 @@ mod session;
 mod transcript;
 mod updates;
 mod view;
+mod violation;
 
 use std::fmt;
 use std::sync::Arc;

@@ -686,6 +686,8 @@ export const ko: Wording = {
   "finding.violated": ({ requirement, cost }) => `${say(requirement)}: ${say(cost)}`,
   "finding.after": ({ what, failure }) => `${say(failure)}. 그러면 ${say(what)}`,
   "finding.with_slow_node": ({ what }) => `${say(what)} (정상인 워커가 새 리더에 너무 늦게 닿아 다운으로 표시될 때만)`,
+  "finding.update_fails": ({ subject, what }) => `${subject}의 업데이트가 끝나지 않습니다: ${say(what)}`,
+  "finding.needs_attention": ({ subject, what }) => `${subject}에 주의가 필요합니다: ${say(what)}`,
   "finding.after_operations": ({ what, operations }) => `${operations} 뒤에 ${say(what)}`,
   "finding.outage": ({ service, lasting_ns }) => `${josa(service, "이/가")} ${duration(lasting_ns)} 동안 중단됩니다`,
   "finding.still_down": ({ service }) => `${josa(service, "이/가")} 중단되었습니다. 응답하는 태스크가 없습니다`,
@@ -778,6 +780,9 @@ export const ko: Wording = {
   "check.running_and_serving": () =>
     "`running`은 docker처럼 연결이 끊긴 노드의 태스크도 세고, `serving`은 실제로 실행 중인 컨테이너만 셉니다",
   "check.nobody_serves": ({ lasting_ns }) => `${duration(lasting_ns)} 동안 응답하는 태스크가 없습니다`,
+  "check.nobody_serves_to_end": ({ lasting_ns }) =>
+    `실행이 끝날 때까지 최소 ${duration(lasting_ns)} 동안 응답하는 태스크가 없습니다`,
+  "check.seen_to_end": ({ seen, lasting_ns }) => `실행이 끝날 때까지 최소 ${duration(lasting_ns)} 동안 ${say(seen)}`,
   "check.seen_for": ({ seen, lasting_ns }) => `${duration(lasting_ns)} 동안 ${say(seen)}`,
   "check.update_state": ({ state }) => state,
   "check.requests_fail": ({ failed, sent }) => `요청 ${sent}건 중 ${failed}건이 실패합니다`,
