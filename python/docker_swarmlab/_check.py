@@ -119,9 +119,11 @@ def check_on(
 ) -> Findings:
     """`check` on threads or on Dask."""
     search = search or Search()
-    _, results = collect(partial(_batch, lab, search), engine, resume, progress)
+    recipe = partial(_batch, lab, search, _native.Batch.first_record(resume))
+    _, results = collect(recipe, engine, resume, progress)
     return Findings(results.findings(search.remedies))
 
 
-def _batch(lab: Lab, search: Search) -> _native.Batch:
-    return _native.Batch.check(lab._core, replace(search, lasting=written(search.lasting)))
+def _batch(lab: Lab, search: Search, first_record: str) -> _native.Batch:
+    wanted = replace(search, lasting=written(search.lasting))
+    return _native.Batch.check(lab._core, wanted, first_record)

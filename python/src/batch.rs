@@ -9,7 +9,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use pyo3::prelude::*;
 use serde_json::json;
-use swarmlab::records::{Journal, set_aside_superseded};
+use swarmlab::records::{Journal, first_record, set_aside_superseded};
 use swarmlab_core::explore::batch::{self, Batch as _, Cursor, Invalid, Shard};
 use swarmlab_core::explore::check::{CaseResult, Search};
 use swarmlab_core::explore::check_batch::CaseBatch;
@@ -24,7 +24,7 @@ use swarmlab_core::scenario::ParsedScenario;
 use crate::error;
 use crate::lab::Lab;
 use crate::questions::Answer;
-use crate::report::{Masked, WIDTH, render};
+use crate::report::{Masked, WIDTH, render_search};
 
 /// A batch with the players that no thread uses at the moment.
 struct Pool<B: batch::Batch> {
@@ -55,8 +55,17 @@ impl<B: batch::Batch> Pool<B> {
 #[derive(Clone)]
 enum Runs {
     Sweep(Arc<Pool<SweepBatch>>),
-    Check(Arc<Pool<CaseBatch>>, (Search, Option<usize>)),
+    Check(Arc<Pool<CaseBatch>>, CheckRequest),
     Sequences(Arc<Pool<SequenceBatch>>, SequenceSearch),
+}
+
+/// What it takes to list the runs of a check again.
+#[derive(Clone)]
+struct CheckRequest {
+    search: Search,
+    random_runs: Option<usize>,
+    /// The first record of the file to resume, which decides how random runs are stored.
+    first_record: String,
 }
 
 /// The values of a parameter: as `--vary` takes them, or one by one.
@@ -150,7 +159,12 @@ impl Batch {
     }
 
     #[staticmethod]
-    fn check(py: Python<'_>, lab: Py<Lab>, search: Wanted) -> PyResult<Self> {
+    fn first_record(resume: Option<PathBuf>) -> String {
+        resume.map(|path| first_record(&path)).unwrap_or_default()
+    }
+
+    #[staticmethod]
+    fn check(py: Python<'_>, lab: Py<Lab>, search: Wanted, first_record: String) -> PyResult<Self> {
         let random_runs = search.random_runs;
         let search = Search {
             kinds: match search.kinds {
@@ -167,13 +181,17 @@ impl Batch {
             seed_count: search.seeds.into(),
             only_expected: search.only_expected,
         };
-        let search = (search, random_runs);
-        let batch = prepare_check(py, lab.get(), &lab.get().scenario, &search)?;
+        let request = CheckRequest {
+            search,
+            random_runs,
+            first_record,
+        };
+        let batch = prepare_check(py, lab.get(), &lab.get().scenario, &request)?;
         Ok(Self {
             lab,
             run_count: batch.run_count(),
-            warning: batch.check().shortfall(&search.0),
-            runs: Runs::Check(Pool::new(batch), search),
+            warning: batch.check().shortfall(&request.search),
+            runs: Runs::Check(Pool::new(batch), request),
         })
     }
 
@@ -231,12 +249,22 @@ fn prepare_check(
     py: Python<'_>,
     lab: &Lab,
     scenario: &ParsedScenario,
-    (search, random_runs): &(Search, Option<usize>),
+    request: &CheckRequest,
 ) -> PyResult<CaseBatch> {
+    let search = &request.search;
     let Lab { name, input, .. } = lab;
     let mut batch = py
-        .detach(|| CaseBatch::begin(input, scenario, (search, *random_runs), "", lab.budget))
+        .detach(|| {
+            CaseBatch::begin(
+                input,
+                scenario,
+                (search, request.random_runs),
+                "",
+                lab.budget,
+            )
+        })
         .map_err(|errors| error::of_scenario(&errors, &input.text, name, &input.settings))?;
+    batch.number_runs_like(&request.first_record);
     if search.run_count_max == Search::default().run_count_max {
         batch.allow_proof();
     }
@@ -488,6 +516,6 @@ impl Findings {
         } else {
             Extent::FULL
         };
-        py.detach(|| render(&document(self.0.get(show_values), "", extent), format))
+        py.detach(|| render_search(&document(self.0.get(show_values), "", extent), format))
     }
 }

@@ -14,13 +14,14 @@ use swarmlab_core::{lab, maintenance, plan, sizing};
 use crate::batch::{Values, variations};
 use crate::error;
 use crate::lab::Lab;
-use crate::report::{Masked, render};
+use crate::report::{Masked, render, render_search};
 
 /// A result as data and as a report.
 #[pyclass(frozen, module = "docker_swarmlab._native")]
 pub(crate) struct Answer {
     json: String,
     document: Masked<Document>,
+    render: fn(&Document, &str) -> PyResult<String>,
     /// For each requirement of a search, the scenario that breaks it.
     scenarios: Vec<Option<String>>,
 }
@@ -38,6 +39,7 @@ impl Answer {
             document: Masked::new(document(result), mask, Clone::clone, || {
                 Ok(document(&again()?))
             })?,
+            render,
             scenarios: Vec::new(),
         })
     }
@@ -62,6 +64,7 @@ impl Answer {
             .iter()
             .map(|it| it.counterexample.as_ref());
         Ok(Self {
+            render: render_search,
             scenarios: stories.map(|story| Some(story?.kept.to_yaml())).collect(),
             ..Self::new(findings, |it| it.document("", Extent::FULL), mask, again)?
         })
@@ -142,7 +145,7 @@ impl Answer {
     }
 
     fn render(&self, format: &str, show_values: bool) -> PyResult<String> {
-        render(self.document.get(show_values), format)
+        (self.render)(self.document.get(show_values), format)
     }
 }
 

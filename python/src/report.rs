@@ -54,3 +54,11 @@ pub(crate) fn render(document: &Document, format: &str) -> PyResult<String> {
         ))),
     }
 }
+
+/// Renders the report of a search, which begins with its verdict in every format.
+pub(crate) fn render_search(document: &Document, format: &str) -> PyResult<String> {
+    match format {
+        "text" => render(&document.with_headline_first(), format),
+        _ => render(document, format),
+    }
+}
