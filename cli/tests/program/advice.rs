@@ -451,7 +451,7 @@ fn each_mistake_gets_its_fix_from_check_and_from_plan() {
 
         check/no-node/s_a: deploy: {placement: {constraints: ["node.platform.arch==x86_64"]}}
 
-        check/shared-data/s_a: volumes: ["data-a:/data"]"#]].assert_eq(&told.join("\n\n"));
+    "#]].assert_eq(&told.join("\n\n"));
 }
 
 #[test]
@@ -549,7 +549,9 @@ services:
           ! s.yml:7: s_db keeps its data in ./rows on the host, and may move to another node. Unless all
             nodes share that path, it is rejected there or starts without its data.
               → Fix, tested in a sample of 1 seed: pin s_db to the node that has its data.
-              First label that node. If no service of this name runs, write the node in place of `$(…)`.
+              First run the command below. This labels the node where the task runs now, the wrong one if it
+                has left its data. The stack name s is a guess. If no such service runs, write the node for
+                $(...).
                   docker node update --label-add s_db_data=true "$(docker service ps -f desired-state=running --format '{{.Node}}' s_db)"
               Under `services.db.deploy.placement.constraints` (s.yml:10), between the brackets, add:
                   "node.labels.s_db_data==true"

@@ -98,11 +98,14 @@ fn the_patch_keeps_the_comments_and_says_what_comes_first() {
     expect![[r#"
         --- a/shop.yml
         +++ b/shop.yml
-        @@ -1,9 +1,15 @@
+        @@ -1,9 +1,18 @@
          services:
            # Sessions may be lost.
-        +  # Label the node with the data before you deploy. If the service is not running under the name below, write the node for $(...).
+        +  # Fix: pin cache to the node that has its data.
+        +  # Before you deploy, run:
         +  # docker node update --label-add shop_cache=true "$(docker service ps -f desired-state=running --format '{{.Node}}' shop_cache)"
+        +  # This labels the node where the task runs now, the wrong one if it has left its data.
+        +  # The stack name shop is a guess. If no such service runs, write the node for $(...).
            cache:
              image: redis:7
              volumes:
@@ -114,7 +117,7 @@ fn the_patch_keeps_the_comments_and_says_what_comes_first() {
            proxy:
              image: nginx:1.27
              ports: [{target: 80, published: 80, mode: host}]
-        @@ -11,6 +17,6 @@
+        @@ -11,6 +20,6 @@
              deploy:
                mode: global
                update_config:
@@ -139,16 +142,24 @@ services:
         deploy: *deploy
     backup:
         image: example/backup:1
-        volumes: [data:/data:ro]
+        volumes: [dumps:/dumps]
         deploy:
             <<: *deploy
     web: {image: 'example/web:1', deploy: *deploy}
-volumes: {data: {}}
+volumes: {data: {}, dumps: {}}
 ";
     expect![[r#"
         --- a/shop.yml
         +++ b/shop.yml
-        @@ -4,11 +4,20 @@
+        @@ -1,14 +1,31 @@
+         x-deploy: &deploy
+             restart_policy: {delay: 1s}
+         services:
+        +    # Fix: pin db to the node that has its data.
+        +    # Before you deploy, run:
+        +    # docker node update --label-add shop_data=true "$(docker service ps -f desired-state=running --format '{{.Node}}' shop_db)"
+        +    # This labels the node where the task runs now, the wrong one if it has left its data.
+        +    # The stack name shop is a guess. If no such service runs, write the node for $(...).
              db:
                  image: redis:7
                  volumes: [data:/data]
@@ -158,18 +169,21 @@ volumes: {data: {}}
         +            placement:
         +                constraints:
         +                    - node.labels.shop_data==true
-        +    # Label the node with the data before you deploy. If the service is not running under the name below, write the node for $(...).
-        +    # docker node update --label-add shop_data=true "$(docker service ps -f desired-state=running --format '{{.Node}}' shop_db)"
+        +    # Fix: pin backup to the node that has its data.
+        +    # Before you deploy, run:
+        +    # docker node update --label-add shop_dumps=true "$(docker service ps -f desired-state=running --format '{{.Node}}' shop_backup)"
+        +    # This labels the node where the task runs now, the wrong one if it has left its data.
+        +    # The stack name shop is a guess. If no such service runs, write the node for $(...).
              backup:
                  image: example/backup:1
-                 volumes: [data:/data:ro]
+                 volumes: [dumps:/dumps]
                  deploy:
                      <<: *deploy
         +            placement:
         +                constraints:
-        +                    - node.labels.shop_data==true
+        +                    - node.labels.shop_dumps==true
              web: {image: 'example/web:1', deploy: *deploy}
-         volumes: {data: {}}
+         volumes: {data: {}, dumps: {}}
         Assumed: the swarm has three managers and several workers → `--nodes 1+2` for one manager, `--nodes 1+0` for one node
         The patch fixes 2 mistakes. Label the nodes before you deploy, as its comments say; until then, the pinned services cannot start.
     "#]].assert_eq(&Project::of(&[("shop.yml", text)]).run("lint --diff").0);
@@ -182,7 +196,7 @@ fn a_patch_has_the_byte_order_mark_of_its_file() {
     let patch = Project::of(&[("my shop.yml", text)]).run("lint --diff").0;
     assert!(
         patch.starts_with(
-            "--- a/my shop.yml\t\n+++ b/my shop.yml\t\n@@ -1,2 +1,2 @@\n \u{feff}services:\n"
+            "--- a/my shop.yml\t\n+++ b/my shop.yml\t\n@@ -1,2 +1,5 @@\n \u{feff}services:\n"
         ),
         "{patch}"
     );
@@ -452,7 +466,7 @@ fn a_label_that_selects_a_proxy_is_on_managers() {
 }
 
 #[test]
-fn a_proxy_with_a_volume_is_pinned_to_a_manager() {
+fn a_proxy_with_a_volume_is_neither_moved_nor_pinned_to_a_worker() {
     let text =
         PROXY.replace("docker.sock']", "docker.sock', 'certs:/certs']") + "volumes: {certs: {}}\n";
     let project = Project::of(&[("s.yml", &text)]);
@@ -461,10 +475,7 @@ fn a_proxy_with_a_volume_is_pinned_to_a_manager() {
         "needs-manager proxy, local-volume proxy"
     );
     let patch = project.run("lint --diff").0;
-    assert!(
-        patch.contains("- node.role==manager\n+          - node.labels.s_certs==true"),
-        "{patch}"
-    );
+    assert!(patch.contains("There is no fix to print."), "{patch}");
     assert!(
         !project
             .words("check s.yml --kind power --runs 20")

@@ -19,6 +19,7 @@ mod lessons;
 #[cfg(target_os = "linux")]
 mod limits;
 mod lint;
+mod lint_fixes;
 mod lint_laws;
 mod maintain;
 mod merge;

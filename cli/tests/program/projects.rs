@@ -497,10 +497,6 @@ fn a_mistake_in_a_file_gets_a_change_that_removes_it() {
             format!("a: {{{redis}, deploy: {{replicas: 2, {pinned}}}}}"),
         ),
         (
-            &every[..1],
-            format!("a: &a {{{redis}, deploy: {{{pinned}}}}}, b: *a"),
-        ),
-        (
             &every[1..3],
             "a: {image: nginx, deploy: {restart_policy: {max_attempts: 9}}}".to_owned(),
         ),
@@ -550,7 +546,6 @@ fn a_mistake_in_a_file_gets_a_change_that_removes_it() {
         check/exits/s_a: healthcheck: {test: "wget -q -O /dev/null localhost"}
         size/shared-data/s_a: deploy: {replicas: 1}
         check/shared-data/s_a: deploy: {replicas: 1}
-        plan/s/shared-data/s_a: volumes: ["data-a:/data"]
         size/no-restart-window/s_a: deploy: {restart_policy: {window: 1m30s}}
         check/no-restart-window/s_a: deploy: {restart_policy: {window: 1m30s}}
         plan/s/short/s_a: deploy: {restart_policy: {condition: on-failure}}

@@ -61,6 +61,13 @@ pub(crate) fn is_local_data(mount: &Mount) -> bool {
     is_local_volume(mount) || !mount.read_only && host_path(mount).is_some()
 }
 
+/// Whether a task writes through a mount to a volume or a path that other tasks can name too.
+pub(crate) fn is_written_storage(mount: &Mount) -> bool {
+    let is_storage =
+        matches!(mount.kind, MountType::Volume | MountType::Cluster) || host_path(mount).is_some();
+    is_storage && !mount.read_only && !mount.source.is_empty() && !mount.source.contains("{{")
+}
+
 /// Whether tasks have a local volume, which stays behind if they move.
 pub(crate) fn has_local_volume(spec: &TaskSpec) -> bool {
     spec.container.mounts.iter().any(is_local_volume)

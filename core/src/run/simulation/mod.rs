@@ -336,6 +336,19 @@ impl Simulation {
         fork
     }
 
+    /// A fork whose docker client has other texts for some files. It must not seek.
+    pub(crate) fn with_files<'f>(
+        &self,
+        files: impl Iterator<Item = (&'f String, &'f String)>,
+    ) -> Self {
+        let mut fork = self.fork();
+        let client = &mut fork.history.world_mut().swarm.kernel.client;
+        for (path, text) in files {
+            client.give(path, text.as_str());
+        }
+        fork
+    }
+
     /// From now on, follows this list instead of the scenario's; `nth` counts from here. With a seed, all other choices
     /// are drawn from it, so that forks of one moment can go different ways.
     pub fn choose(&mut self, list: ChoiceList, seed: Option<u64>) {

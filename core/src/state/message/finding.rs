@@ -122,6 +122,12 @@ messages! {
     /// Two stacks define one router of Traefik.
     router_conflict(service: &str, #[quoted] router: &str, file: &str) =
         "{service} defines the router {router}, as {file} does. The two stacks cannot share a Traefik, so each was checked alone";
+    /// Other runs of a deployment have a problem that the reported run lacks.
+    fails_by_chance(service: &str, count: u64, total: u64, problem: Message) =
+        "the result for {service} depends on chance: in {count} of {total} further runs it goes wrong ({problem})";
+    /// Other runs of a deployment lack a problem that the reported run has.
+    passes_by_chance(service: &str, count: u64, total: u64) =
+        "the result for {service} depends on chance: in {count} of {total} further runs it goes well";
     /// A comment accepts a finding that is not there.
     unused_ignore(kind: &str) = "this comment ignores {kind}, but there is no such finding for its line or its service";
 
@@ -159,6 +165,8 @@ messages! {
     set_variable(variable: &str) = "set {variable} or {variable}_FILE under `environment`";
     /// What helps against databases that share their data.
     own_volume() = "give each database one replica and a volume of its own";
+    /// Advice that can part a running task from its data.
+    copy_data_first(advice: Message) = "{advice}. Copy the data first, because it does not follow a task to another node or volume";
     /// What helps against a volume that is replaced.
     keep_volume() = "mount a named volume and keep its name, or copy the data before you deploy";
     /// What helps against restarts that add up.

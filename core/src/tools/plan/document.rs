@@ -10,6 +10,7 @@ use crate::docker::compose::LABEL_IMAGE;
 use crate::run::report::document::{
     Document, DocumentPart, FileLocation, ListItem, Rating, Table, TestCase, text,
 };
+use crate::run::report::finding::FindingKind;
 use crate::run::report::finding::{FindingSeverity, OUTAGE_MIN_NS, untested};
 use crate::run::report::routes::RouteResult;
 use crate::state::model::TaskName;
@@ -76,10 +77,10 @@ pub fn document(plan: &DeploymentPlan) -> Document {
         section("Risks", risks(&new));
         section("Existing risks", risks(&known));
         parts.extend(RouteResult::section(&plan.routes));
-        parts.extend(
-            plan.verdict
-                .other_findings(|it| !it.kind.is_of_specs(), true),
-        );
+        parts.extend(plan.verdict.other_findings(
+            |it| !it.kind.is_of_specs() && it.kind != FindingKind::ByChance,
+            true,
+        ));
         parts.push(DocumentPart::Picture {
             svg: plan.picture.clone(),
             caption: "The cluster after the deployment".to_owned(),

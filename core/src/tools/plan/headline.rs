@@ -4,7 +4,7 @@ use super::document::{duration, listed};
 use super::judge::UNSEEN;
 use super::{DeploymentPlan, RiskKind, Unplaced, WATCH_NS};
 use crate::run::report::document::Rating;
-use crate::run::report::finding::{FindingKind, OUTAGE_MIN_NS};
+use crate::run::report::finding::{FindingKind, OUTAGE_MIN_NS, RatedFinding};
 use crate::state::model::TaskName;
 
 /// The maximum number of outages that are named with their length.
@@ -44,6 +44,8 @@ pub(super) fn headline(plan: &DeploymentPlan) -> String {
             .any(|it| it.kind == FindingKind::Exits)
         {
             "everything else"
+        } else if left_to_chance(plan).next().is_some() {
+            "with luck, everything"
         } else {
             "everything"
         };
@@ -97,6 +99,12 @@ fn result(plan: &DeploymentPlan) -> String {
             duration(WATCH_NS)
         ),
     }
+}
+
+/// Returns the findings about services for which other runs of the deployment end differently.
+fn left_to_chance(plan: &DeploymentPlan) -> impl Iterator<Item = &RatedFinding> {
+    let findings = plan.verdict.findings.iter();
+    findings.filter(|it| it.kind == FindingKind::ByChance)
 }
 
 fn recovers(plan: &DeploymentPlan, service: &str) -> bool {
@@ -220,6 +228,11 @@ fn other_problem_clauses(plan: &DeploymentPlan) -> Vec<Option<String>> {
         first(FindingKind::SharedData),
         first(FindingKind::TwoWriters),
         (failed > 0).then(|| format!("{failed} of {sent} requests fail")),
+        clause(
+            left_to_chance(plan).map(|it| it.subject.name.as_str()),
+            "ends well or badly by chance",
+            "end well or badly by chance",
+        ),
     ]
 }
 

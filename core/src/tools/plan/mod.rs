@@ -4,11 +4,12 @@
 //! before: created, changed and removed objects ([`changes`](ObjectChange)), the timeline until the swarm settles,
 //! services that are under-replicated meanwhile, tasks that fit on no node and why, and risks (`risks`, `data`,
 //! `networks`, and the loss of each node, `losses`). `judge` turns the results into a verdict. The original simulation
-//! does not change.
+//! does not change. `chance` repeats the deployment with other ties and timings.
 //!
 //! Left out: the loss of several nodes at once.
 
 mod assume_nodes;
+mod chance;
 mod changes;
 mod data;
 mod document;

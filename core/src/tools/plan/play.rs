@@ -5,7 +5,7 @@ use super::losses::PlanLosses;
 use super::mask::HiddenValues;
 use super::{
     Deployment, DeploymentPlan, Interruption, PlanEvent, PlanOptions, SCHEMA_VERSION, Shortfall,
-    Unplaced, WATCH_NS, changes, data, judge, networks, requests, risks, routes,
+    Unplaced, WATCH_NS, chance, changes, data, judge, networks, requests, risks, routes,
 };
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::base::ids::ServiceId;
@@ -191,6 +191,10 @@ fn play(
     judge::judge(&mut plan, &troubles, run.findings(simulation), fork.mask());
     plan.verdict.note_causes(fork.swarm(), run.begun_at, uptime);
     judge::add_spec_findings(&mut plan, fork, scenario, config.as_ref().ok());
+    if plan.refusal.is_none() && !plan.timeline.is_empty() {
+        plan.verdict
+            .add_findings(chance::findings(simulation, &run, stack, &deploy));
+    }
     (plan, run.fork)
 }
 
@@ -215,8 +219,8 @@ fn runs_again(before: &Store, service: &Service) -> bool {
 }
 
 /// A deployment in progress.
-struct DeploymentRun {
-    fork: Simulation,
+pub(super) struct DeploymentRun {
+    pub(super) fork: Simulation,
     begun_at: SimTime,
     /// The number of records from before the deployment.
     first: usize,
@@ -225,7 +229,7 @@ struct DeploymentRun {
 }
 
 impl DeploymentRun {
-    fn new(simulation: &Simulation) -> Self {
+    pub(super) fn new(simulation: &Simulation) -> Self {
         let fork = simulation.fork();
         Self {
             begun_at: fork.moment().time,
@@ -258,7 +262,7 @@ impl DeploymentRun {
     }
 
     /// Returns what is wrong with the services of a stack.
-    fn troubles(&self, stack: &str) -> Vec<ServiceProblem> {
+    pub(super) fn troubles(&self, stack: &str) -> Vec<ServiceProblem> {
         let observer = SwarmObserver::of(&self.fork)
             .since(self.begun_at)
             .after_waiting(true);
@@ -271,7 +275,7 @@ impl DeploymentRun {
     }
 
     /// Returns the findings that did not exist before the deployment.
-    fn findings(&self, before: &Simulation) -> Vec<SwarmFinding> {
+    pub(super) fn findings(&self, before: &Simulation) -> Vec<SwarmFinding> {
         let mut found = SwarmObserver::of(&self.fork)
             .after_waiting(true)
             .new_findings(before);
@@ -285,7 +289,7 @@ impl DeploymentRun {
 
     /// Runs until the swarm settles, apart from services that keep restarting anyway, and returns when that was.
     /// Returns `None` if it has not settled within `WATCH_NS`.
-    fn settle(&mut self, before: &Simulation, stack: &str) -> Option<SimTime> {
+    pub(super) fn settle(&mut self, before: &Simulation, stack: &str) -> Option<SimTime> {
         let halt = self
             .fork
             .run_while(RunLimit::until(self.begun_at + WATCH_NS), |run| {

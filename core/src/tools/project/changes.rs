@@ -44,6 +44,14 @@ impl RemedyInput for StackReview<'_> {
         StackReview::new(self.project, settled.fork()).judge(verdict, scenario);
     }
 
+    fn guessed_stack(&self, service: &str) -> Option<String> {
+        let stack = &self.services.get(service)?.stack.stack;
+        self.project
+            .guessed_names
+            .contains(stack)
+            .then(|| stack.clone())
+    }
+
     fn stack_edits(&self, change: &RemedyChange, shown: &RemedyChange) -> Vec<StackEdit> {
         let pairs = change.spec_edits().into_iter().zip(shown.spec_edits());
         let edits = pairs

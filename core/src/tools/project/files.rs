@@ -247,6 +247,7 @@ impl StackProject {
                 .find(|it| !taken.contains(it))
                 .unwrap_or_default();
             taken.insert(stack.stack.clone());
+            self.guessed_names.insert(stack.stack.clone());
         }
     }
 }

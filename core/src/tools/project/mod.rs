@@ -52,6 +52,8 @@ pub struct StackProject {
     stacks: Vec<Deployment>,
     /// The first files of the stacks that were found in folders.
     found: FlatSet<String>,
+    /// The names of stacks that were made from the name of a file or a folder.
+    guessed_names: FlatSet<String>,
     /// The stack files in folders that are not deployed.
     left_out: Vec<String>,
     /// The files that were found in folders and skipped because they are only meant for Compose.

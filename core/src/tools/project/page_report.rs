@@ -93,6 +93,8 @@ impl StackProject {
             *index == 0 || !path.contains('/') && is_stack_file(text) == Some(true)
         });
         project.add_stack(Some(name), stacks.map(|it| it.1.clone()).collect());
+        // The playground does not ask what the stack is called in the real swarm.
+        project.guessed_names.insert(name.to_owned());
         if files.is_empty() {
             return Err("there is no stack file".to_owned());
         }

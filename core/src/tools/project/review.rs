@@ -238,6 +238,14 @@ impl<'p> StackReview<'p> {
                 {
                     finding.remedy = Some(message::share_volume());
                 }
+                // This advice moves a task or changes its volume, which is why it is no tested fix.
+                if matches!(
+                    finding.kind,
+                    FindingKind::NeedsManager | FindingKind::SharedData
+                ) && has_local_data(&service.spec.task)
+                {
+                    finding.remedy = finding.kind.remedy().map(message::copy_data_first);
+                }
                 // For a possible one-off task, replace the usual advice of a forced update, which would run the task
                 // again.
                 if finding.kind == FindingKind::RestartsUsedUp && may_be_one_off(service) {

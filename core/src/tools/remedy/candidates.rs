@@ -1,5 +1,6 @@
 //! Lists the changes that may remove a finding, by the kind of the finding and its cause.
 
+use super::pin::pin;
 use super::{RemedyChange, TrialCluster, repairs};
 use crate::base::collections::StableSort as _;
 use crate::base::time::{MINUTE, SECOND};
@@ -131,7 +132,7 @@ impl TrialCluster<'_> {
         if is_of_placement && 2 * lost.count() >= managers.len() {
             all.extend(more_managers.take(1));
         }
-        all.retain(|it| self.input.allows(it));
+        all.retain(|it| self.input.allows(it) && !self.endangers_data(it));
         all.order_by_key(RemedyChange::rank);
         all
     }
@@ -202,7 +203,7 @@ impl TrialCluster<'_> {
                 each([SpecEdit::Repair(old)])
             }
             _ if need.needs_node_pin(service) => {
-                return Vec::from_iter(repairs::pin(service, [self.before, swarm]));
+                return Vec::from_iter(pin(service, self.before, swarm));
             }
             // Propose nothing for a minor overlap of old and new tasks. The spec asks for it, and `stop-first` would
             // only trade it for downtime.
@@ -250,9 +251,8 @@ impl TrialCluster<'_> {
                 each([SpecEdit::Repair(SpecRepair::RestartOnFailure)]),
             ]
             .concat(),
-            // Unless the image is a known database, keep its replicas and put them on separate nodes. It may replicate
-            // its data, as Galera does.
-            Kind::SharedData if database_mount(service).is_none() => each([SpecEdit::PerNode(1)]),
+            // An unknown image may need its replicas, as Galera does.
+            Kind::SharedData if database_mount(service).is_none() => Vec::new(),
             Kind::SharedData if count > 1 => each([SpecEdit::Repair(SpecRepair::FewerReplicas(1))]),
             Kind::SharedData => each(repairs::own_volume(service).map(SpecEdit::Repair)),
             Kind::HostPort => {

@@ -1,6 +1,6 @@
 //! A change that may remove a finding: how it is made, and how a report says it.
 
-use super::repairs::volume_users;
+use super::pin::other_volume_users;
 use crate::base::time::SimTime;
 use crate::base::units::{Bytes, Duration};
 use crate::run::report::finding::Advice;
@@ -17,13 +17,11 @@ use crate::tools::rehearse::replicas;
 pub(crate) enum RemedyChange {
     /// Changes the spec of a service.
     Spec(String, Vec<SpecEdit>),
-    /// Constrains a service to a label. `node` gets that label, unless a node has it already.
+    /// Constrains a service to a label. `node`, which runs its task, gets that label.
     Pin {
         service: String,
         label: String,
-        /// The service whose node has the data. It is another one if that writes to a volume that both mount.
-        owner: String,
-        node: Option<String>,
+        node: String,
     },
     /// Runs `docker service update --force` on a service after each node maintenance and outage.
     ForcedUpdate(String),
@@ -92,11 +90,7 @@ impl RemedyChange {
         vec![match self {
             Self::Worker(model) => format!("add-worker={model}"),
             Self::Managers { added, .. } => format!("managers=+{added}"),
-            Self::Pin {
-                label,
-                node: Some(node),
-                ..
-            } => format!("node-label={node}:{label}=true"),
+            Self::Pin { label, node, .. } => format!("node-label={node}:{label}=true"),
             _ => return Vec::new(),
         }]
     }
@@ -154,18 +148,12 @@ impl RemedyChange {
     /// Returns the command that labels the node of a pinned service. The command looks the node up, because the real
     /// swarm may run the task on a different node than the simulation does.
     fn preparation(&self) -> Option<String> {
-        let Self::Pin {
-            owner,
-            label,
-            node: Some(_),
-            ..
-        } = self
-        else {
+        let Self::Pin { service, label, .. } = self else {
             return None;
         };
         let node = format!(
             "docker service ps -f desired-state=running --format '{{{{.Node}}}}' {}",
-            quoted(owner)
+            quoted(service)
         );
         Some(format!(
             "docker node update --label-add {label}=true \"$({node})\""
@@ -288,12 +276,7 @@ fn is_single(swarm: &Swarm, service: &str) -> bool {
 /// Returns a note that the services which share a local volume with `service` must run on its node too, or `None` if no
 /// service shares one.
 fn other_users(swarm: &Swarm, service: &str) -> Option<String> {
-    let users = volume_users(swarm, swarm.kernel.store.service_by_name(service)?);
-    let others: Vec<&str> = users
-        .iter()
-        .map(|it| it.name())
-        .filter(|it| *it != service)
-        .collect();
+    let others = other_volume_users(swarm, swarm.kernel.store.service_by_name(service)?);
     (!others.is_empty()).then(|| {
         format!(
             "the other users of its volume ({}) run on that node too",

@@ -1,21 +1,47 @@
 //! The changes that may remove a finding, for a command that tests them by editing the stack files themselves.
 
 use super::probe::ServiceProbe;
-use super::{RemedyNeed, TrialCluster};
+use super::{RemedyChange, RemedyNeed, TrialCluster};
 use crate::run::report::finding::{Advice, RatedFinding};
 use crate::run::simulation::Simulation;
+
+/// A change of stack files that has not been tested yet.
+pub(crate) struct ProposedFix {
+    pub(crate) advice: Advice,
+    /// Whether deploying the change replaces all tasks of its service.
+    pub(crate) replaces_tasks: bool,
+}
 
 impl TrialCluster<'_> {
     /// Returns the changes of stack files that may remove a finding, the smallest first. Leaves out those that would
     /// write a hidden value into a file.
-    pub(crate) fn proposals(&self, finding: &RatedFinding) -> Vec<Advice> {
-        let changes = self.candidates(&RemedyNeed::of(finding)).into_iter();
-        let changes = changes.filter(|it| it.masked(self.swarm()) == *it);
-        let advice = changes.map(|it| Advice {
-            edits: self.input.stack_edits(&it, &it),
-            ..it.advice(self.swarm())
-        });
-        advice.collect()
+    pub(crate) fn proposals(&self, finding: &RatedFinding) -> Vec<ProposedFix> {
+        self.candidates(&RemedyNeed::of(finding))
+            .iter()
+            .filter(|&change| change.masked(self.swarm()) == *change)
+            .map(|change| self.proposal(change))
+            .collect()
+    }
+
+    fn proposal(&self, change: &RemedyChange) -> ProposedFix {
+        let mut advice = self.describe(change);
+        advice.edits = self.input.stack_edits(change, change);
+
+        let service = change.service().unwrap_or_default();
+        let replaces_tasks = self.replaces_tasks(change);
+        if replaces_tasks {
+            advice
+                .costs
+                .insert(0, format!("deploying it restarts {service}"));
+        } else if self.excludes_nodes(change) {
+            advice.costs.push(format!(
+                "deploying it restarts the tasks of {service} on other nodes"
+            ));
+        }
+        ProposedFix {
+            advice,
+            replaces_tasks,
+        }
     }
 }
 

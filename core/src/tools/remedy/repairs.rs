@@ -1,9 +1,7 @@
 //! Builds the changes that need details of a service: its mounts, its image or its constraints.
 
-use super::RemedyChange;
-use crate::base::collections::StableSort as _;
 use crate::base::diagnostic::nearest;
-use crate::base::time::{SECOND, SimTime};
+use crate::base::time::SECOND;
 use crate::docker::cli::stack::LABEL_NAMESPACE;
 use crate::docker::compose;
 use crate::node::proxy_config::is_traefik_1;
@@ -14,9 +12,8 @@ use crate::state::model::{
     ContainerSpec, Mount, MountType, RestartPolicy, Service, SpecEdit, SpecRepair,
 };
 use crate::state::registry::{image_of, lacked_program};
-use crate::swarm::local_data::is_local_volume;
 use crate::swarm::{ServiceStatus, Swarm};
-use crate::tools::rehearse::{database_mount, is_stateful, may_lack_manager, replicas};
+use crate::tools::rehearse::{database_mount, replicas};
 
 /// The programs with which a health check asks for a page, and their flags for that.
 const FETCHERS: [(&str, &str); 2] = [("curl", "-f"), ("wget", "-q -O /dev/null")];
@@ -103,96 +100,6 @@ pub(super) fn of_image(service: &Service) -> Vec<SpecEdit> {
         .flatten()
         .map(SpecEdit::Repair)
         .collect()
-}
-
-/// Returns a change that pins a single replica to its node. `swarms` has the swarm before and after the deployment, and
-/// the first that runs the task decides the node.
-pub(super) fn pin(service: &Service, swarms: [&Swarm; 2]) -> Option<RemedyChange> {
-    // Propose no pin once a task has moved away from its data. The remedy labels the node that runs the task, which
-    // would be the wrong one.
-    if swarms[0]
-        .kernel
-        .incidents
-        .left_data(SimTime::ZERO)
-        .any(|it| it.service == service.name())
-    {
-        return None;
-    }
-    let swarm = swarms[1];
-    // A proxy has to get onto a manager first, or the label could go to the worker on which it finds no routes.
-    if replicas(service) != Some(1) || may_lack_manager(swarm, service) {
-        return None;
-    }
-    // Services that share a volume have to share a node, so they follow one that is pinned, or get the same label.
-    let users = volume_users(swarm, service);
-    let is_pinned = |it: &&&Service| it.id != service.id && swarm.eligible_nodes(it).count() == 1;
-    let own = &service.spec.task.placement.constraints;
-    let theirs = users
-        .iter()
-        .find(is_pinned)
-        .into_iter()
-        .flat_map(|it| &it.spec.task.placement.constraints);
-    let edits: Vec<SpecEdit> = theirs
-        .filter(|it| !own.contains(it))
-        .cloned()
-        .map(SpecEdit::Constraint)
-        .collect();
-    if !edits.is_empty() {
-        return Some(RemedyChange::Spec(service.name().to_owned(), edits));
-    }
-    let writes =
-        |it: &&Service| replicas(it) == Some(1) && local_volumes(it).any(|it| !it.read_only);
-    let owner = users
-        .iter()
-        .copied()
-        .filter(writes)
-        .min_by_key(|it| !is_stateful(it))
-        .unwrap_or(service);
-    let node = swarms.iter().find_map(|swarm| {
-        let store = &swarm.kernel.store;
-        let mut tasks = store.tasks_of_service(store.service_by_name(owner.name())?.id);
-        store.node(tasks.find(|it| it.is_wanted())?.node_id?)
-    })?;
-    let volume = local_volumes(owner).next();
-    let label = volume.map_or_else(
-        || format!("{}_data", service.name()),
-        |it| it.source.clone(),
-    );
-    let is_given =
-        (swarm.kernel.store.nodes()).any(|it| it.spec.annotations.labels.contains_key(&label));
-    Some(RemedyChange::Pin {
-        service: service.name().to_owned(),
-        owner: owner.name().to_owned(),
-        node: (!is_given).then(|| node.hostname().to_owned()),
-        label,
-    })
-}
-
-fn local_volumes(service: &Service) -> impl Iterator<Item = &Mount> {
-    service
-        .spec
-        .task
-        .container
-        .mounts
-        .iter()
-        .filter(|it| is_local_volume(it))
-}
-
-/// Returns a service and those that share a local volume with it, directly or through one another, in order of name.
-pub(super) fn volume_users<'s>(swarm: &'s Swarm, service: &'s Service) -> Vec<&'s Service> {
-    let (mut users, mut next) = (vec![service], 0);
-    while let Some(&user) = users.get(next) {
-        for other in swarm.kernel.store.services() {
-            let shares =
-                local_volumes(other).any(|a| local_volumes(user).any(|b| a.source == b.source));
-            if shares && users.iter().all(|it| it.id != other.id) {
-                users.push(other);
-            }
-        }
-        next += 1;
-    }
-    users.order_by(|a, b| a.name().cmp(b.name()));
-    users
 }
 
 /// Returns the edit that keeps a service on managers. It replaces a constraint on the role, which asks for workers.

@@ -34,6 +34,11 @@ pub(crate) trait RemedyInput: Sync {
     /// the cluster after all steps.
     fn complete(&self, _verdict: &mut Verdict, _scenario: &ParsedScenario, _settled: &Simulation) {}
 
+    /// Returns the name of a service's stack, if it is only a guess from a file or a folder.
+    fn guessed_stack(&self, _service: &str) -> Option<String> {
+        None
+    }
+
     /// Returns the edits that make a change in the stack files. `shown` is the change with sensitive values masked.
     fn stack_edits(&self, _change: &RemedyChange, _shown: &RemedyChange) -> Vec<StackEdit> {
         Vec::new()
@@ -87,13 +92,21 @@ impl TrialCluster<'_> {
         self.settled.swarm()
     }
 
+    /// Describes a change, with the costs that are known before it is tested.
+    pub(super) fn describe(&self, change: &RemedyChange) -> Advice {
+        let mut advice = change.masked(self.swarm()).advice(self.swarm());
+        advice.costs.extend(self.warning_about_data(change));
+        advice.guessed_stack = change.service().and_then(|it| self.input.guessed_stack(it));
+        advice
+    }
+
     /// Tests the possible fixes for a finding in turn, up to the first that works. Returns that fix, if any, and the
     /// changes that were rejected or not tested to the end.
     pub(crate) fn try_changes(&self, need: &RemedyNeed<'_>, ask: RerunWithChange<'_>) -> Trials {
         let mut trials = Trials::default();
         for change in self.candidates(need) {
             let shown = change.masked(self.swarm());
-            let mut advice = shown.advice(self.swarm());
+            let mut advice = self.describe(&change);
             let mut adds_nodes = false;
             let answer = ask(&change, &mut |settled| {
                 adds_nodes = node_count(settled.swarm()) > node_count(self.swarm());

@@ -720,8 +720,8 @@ export const ko: Wording = {
     `${service}의 태스크는 노드마다 다른 볼륨 ${josa(volume, "을/를")} 쓰고, 옮겨 간 태스크는 데이터를 두고 갑니다`,
   "finding.needs_path": ({ service, path }) =>
     `${josa(service, "은/는")} ${josa(path, "이/가")} 없는 노드에서 시작하지 못합니다`,
-  "finding.for_lack_of": ({ what, variables }) => `${what}. 변수 ${variables}에 값이 없기 때문일 수도 있습니다`,
-  "finding.if_label_is_shared": ({ what }) => `${what}. 그 레이블이 있는 노드가 몇 대인지에 달려 있습니다`,
+  "finding.for_lack_of": ({ what, variables }) => `${say(what)}. 변수 ${list(variables)}에 값이 없기 때문일 수도 있습니다`,
+  "finding.if_label_is_shared": ({ what }) => `${say(what)}. 그 레이블이 있는 노드가 몇 대인지에 달려 있습니다`,
   "finding.refused": ({ error }) => `docker가 스택을 거부합니다: ${error}`,
   "finding.not_checked": ({ error }) => `모의 배포가 실패해서 스택을 검사하지 못했습니다: ${error}`,
   "finding.port_conflict": ({ service, port, file }) =>
@@ -755,6 +755,12 @@ export const ko: Wording = {
   "finding.retry_at_start": () => "프로그램이 기다리거나 재시도하게 하고, 재시작 횟수를 제한하지 마세요",
   "finding.own_volume": () => "데이터베이스마다 레플리카 하나와 전용 볼륨을 주세요",
   "finding.keep_volume": () => "이름 있는 볼륨의 이름을 유지하거나, 배포 전에 데이터를 복사하세요",
+  "finding.copy_data_first": ({ advice }) =>
+    `${say(advice)}. 데이터는 태스크를 따라 다른 노드나 볼륨으로 옮겨지지 않으므로 먼저 복사하세요`,
+  "finding.fails_by_chance": ({ service, count, total, problem }) =>
+    `${service}의 결과는 우연에 좌우됩니다. 추가 실행 ${total}번 중 ${count}번 문제가 생깁니다(${say(problem)})`,
+  "finding.passes_by_chance": ({ service, count, total }) =>
+    `${service}의 결과는 우연에 좌우됩니다. 추가 실행 ${total}번 중 ${count}번은 문제가 없습니다`,
   "finding.add_window": () => `${code("window")}를 추가하거나 ${code("max_attempts")}를 빼세요`,
   "finding.reserve": () => `태스크에 필요한 양을 ${code("deploy.resources.reservations")}에 적으세요`,
   "finding.have_key": () => "매니저를 재부팅할 때마다 잠금 해제 키를 준비해 두세요",

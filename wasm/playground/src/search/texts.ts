@@ -42,7 +42,8 @@ const en = {
   applied: "The fix has changed these lines:",
   testedFix: "Tested fix:",
   applyFix: "Apply the fix",
-  preparation: "On your own cluster, label the node before you deploy this:",
+  preparation:
+    "On your own cluster, label the node before you deploy this. The command guesses the name of the stack, and takes the node where the task runs now, the wrong one if it has left its data:",
   firstDeployment: "On a first deployment, replace `$(…)` with the name of the node that should keep the data.",
   watched: "Finding:",
   showMinor: (count: number) => (count === 1 ? "1 minor finding" : `${count} minor findings`),
@@ -133,7 +134,8 @@ export const ko: typeof en = {
   applied: "해결책이 바꾼 줄:",
   testedFix: "시험한 해결책:",
   applyFix: "해결책 적용",
-  preparation: "실제 클러스터에서는 배포 전에 노드에 레이블을 붙이세요:",
+  preparation:
+    "실제 클러스터에서는 배포 전에 노드에 레이블을 붙이세요. 이 명령은 스택 이름을 추측하고 태스크가 지금 실행 중인 노드를 고르므로, 태스크가 이미 데이터를 떠났다면 잘못된 노드입니다:",
   firstDeployment: "처음 배포할 때는 `$(…)` 대신 데이터를 보관할 노드의 이름을 쓰세요.",
   watched: "발견한 문제:",
   showMinor: (count) => `사소한 문제 ${count}개`,

@@ -38,6 +38,9 @@ pub struct Advice {
     /// Whether the search that tested the change covered all placements and timings, or only a sample.
     #[serde(skip)]
     pub(crate) certainty: Option<Certainty>,
+    /// The name of the stack in the commands, if it is only a guess.
+    #[serde(skip)]
+    pub(crate) guessed_stack: Option<String>,
 }
 
 /// Lines to type at one place of a stack file.
@@ -90,6 +93,19 @@ impl StackEdit {
 }
 
 impl Advice {
+    /// Returns the sentences that have to be read before the command that labels a node is typed.
+    pub(crate) fn label_cautions(&self) -> [String; 2] {
+        let on_node =
+            "This labels the node where the task runs now, the wrong one if it has left its data.";
+        let on_name = match &self.guessed_stack {
+            Some(stack) => format!(
+                "The stack name {stack} is a guess. If no such service runs, write the node for $(...)."
+            ),
+            None => "If the service does not run, write the node for $(...).".to_owned(),
+        };
+        [on_node.to_owned(), on_name]
+    }
+
     /// Returns the report lines for this fix: the change, what to type, its costs and its assumption.
     pub(crate) fn lines(&self) -> Vec<String> {
         let scope = self
@@ -98,6 +114,10 @@ impl Advice {
             .unwrap_or_default();
         let mut lines = vec![format!("→ Fix, tested{scope}: {}.", self.what)];
         if self.edits.is_empty() {
+            if self.preparation.is_some() {
+                let [on_node, _] = self.label_cautions();
+                lines.push(on_node);
+            }
             lines.extend(self.command.iter().map(|it| verbatim(it)));
             lines.extend(
                 self.stack_line
@@ -105,7 +125,10 @@ impl Advice {
                     .map(|it| format!("In a stack file, that is `{it}`.")),
             );
         } else if let Some(command) = &self.preparation {
-            lines.push("First label that node. If no service of this name runs, write the node in place of `$(…)`.".to_owned());
+            lines.push(format!(
+                "First run the command below. {}",
+                self.label_cautions().join(" ")
+            ));
             lines.push(verbatim(command));
         }
         lines.extend(self.edits.iter().flat_map(StackEdit::lines));

@@ -188,6 +188,8 @@ findings! {
     UnusedIgnore "unused-ignore", Swarm, Low..=Low;
     /// Docker drops a published port when it merges stack files.
     PortDropped "port-dropped", Service, Medium..=Medium, risk::define_in_one_file;
+    /// With other ties and timings, the deployment of a plan ends differently for a service.
+    ByChance "by-chance", Service, Low..=Low;
 }
 
 impl FindingKind {

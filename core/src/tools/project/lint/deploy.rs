@@ -62,6 +62,7 @@ impl LoneStack {
         let mut project =
             StackProject::new(&whole.folder, &[&variables[..], &placeholders].concat());
         project.stacks.push(stack.clone());
+        project.guessed_names.clone_from(&whole.guessed_names);
         let named = compose::file_uses(&whole.client, &stack.files);
         for path in stack.files.iter().chain(named.keys()) {
             if let Some(text) = whole.files.get(path) {
@@ -87,6 +88,26 @@ impl LoneStack {
 
     pub(super) fn deployment(&self) -> &Deployment {
         &self.project.stacks[0]
+    }
+
+    /// Returns the command that deploys the stack with its placeholders.
+    pub(super) fn deploy_line(&self, cluster: &ParsedScenario) -> String {
+        let mut words: Vec<String> = self
+            .placeholders
+            .iter()
+            .map(|(name, value)| format!("{name}={}", quoted(value)))
+            .collect();
+        words.push(self.deployment().line(cluster, &PlanOptions::default()));
+        words.join(" ")
+    }
+
+    /// Returns a text in the words of the files: with their variables, and without the stack's name.
+    pub(super) fn as_written(&self, text: &str) -> String {
+        let prefix = compose::scoped(&self.deployment().stack, "");
+        let words = text
+            .split_inclusive([' ', '(', '`'])
+            .map(|it| it.strip_prefix(&prefix).unwrap_or(it));
+        self.with_variables(&words.collect::<String>())
     }
 
     /// Returns a text with `${NAME}` in place of each made-up word, path and port.
@@ -264,22 +285,11 @@ impl LintSwarm {
             ..RunOptions::default()
         };
         let mut simulation = Simulation::start(&cluster, &run).map_err(|it| it.to_string())?;
-        let limit = |run: &Simulation| RunLimit::until(run.moment().time + WATCH_NS);
-        let mut failures = Vec::new();
-        for stack in stacks {
-            let words = stack
-                .placeholders
-                .iter()
-                .map(|(name, value)| format!("{name}={}", quoted(value)));
-            let words: Vec<String> = words
-                .chain([stack.deployment().line(&cluster, &PlanOptions::default())])
-                .collect();
-            let failed_count = simulation.failed_lines().len();
-            let process = simulation.type_line(cluster.first_manager(), &words.join(" "));
-            simulation.run_while(limit(&simulation), |it| it.is_waiting(process));
-            failures.push(simulation.failed_lines().get(failed_count).cloned());
-        }
-        simulation.run_while(limit(&simulation), |it| !it.is_quiet());
+        let failures = stacks
+            .iter()
+            .map(|stack| run_line(&mut simulation, &cluster, &stack.deploy_line(&cluster)))
+            .collect();
+        settle(&mut simulation);
         match simulation.over_budget() {
             Some((_, why)) => Err(why),
             None => Ok(Self {
@@ -289,6 +299,26 @@ impl LintSwarm {
             }),
         }
     }
+}
+
+/// Types a line at the first manager, and waits for its end. Returns it if it has failed.
+pub(super) fn run_line(
+    simulation: &mut Simulation,
+    cluster: &ParsedScenario,
+    line: &str,
+) -> Option<Arc<FailedLine>> {
+    let failed_count = simulation.failed_lines().len();
+    let process = simulation.type_line(cluster.first_manager(), line);
+    simulation.run_while(watch_limit(simulation), |it| it.is_waiting(process));
+    simulation.failed_lines().get(failed_count).cloned()
+}
+
+pub(super) fn settle(simulation: &mut Simulation) {
+    simulation.run_while(watch_limit(simulation), |it| !it.is_quiet());
+}
+
+fn watch_limit(simulation: &Simulation) -> RunLimit {
+    RunLimit::until(simulation.moment().time + WATCH_NS)
 }
 
 /// A stack on a swarm of its own.

@@ -1,17 +1,18 @@
 //! Tests fixes as their user would: it types them into the files, and lints those again.
 //!
-//! A fix is kept if its mistake is gone, no other is new, and the changed service still gets through an update and a
-//! drain. Fixes of different services are tried together, and only apart if that fails.
+//! A fix is kept if its mistake is gone, no other is new, the running stack takes it without harm,
+//! and the changed service still gets through an update and a drain. Fixes of different services
+//! are tried together, and only apart if that fails.
 
-use super::deploy::DeployedStack;
+use super::deploy::{DeployedStack, LoneStack};
 use super::neighbours::CrossStackContext;
-use super::{FixedFile, LintOptions, Weakness, weakness};
-use crate::base::collections::{FlatMap, FlatSet};
+use super::{FixedFile, LintOptions, Weakness, redeploy, weakness};
+use crate::base::collections::FlatMap;
 use crate::docker::compose;
 use crate::run::report::finding::{Advice, FindingKind, RatedFinding, StackEdit};
 use crate::run::report::verdict::Verdict;
 use crate::shell::absolute;
-use crate::tools::remedy::{TrialCluster, updates_and_drains};
+use crate::tools::remedy::{ProposedFix, TrialCluster, updates_and_drains};
 
 /// A change, and the mistake that it is meant to remove.
 type FixAttempt = (Weakness, Advice);
@@ -115,6 +116,35 @@ impl StackVersion<'_> {
         self.mistakes.iter().any(|it| weakness(it) == *meant)
     }
 
+    /// Whether the service of a finding still has a selected mistake by which a new task loses its
+    /// data. A patch is applied as a whole, so it has to mend that before it may restart the service.
+    fn restart_loses_data(
+        &self,
+        finding: &RatedFinding,
+        is_meant: &dyn Fn(&Weakness) -> bool,
+    ) -> bool {
+        self.mistakes
+            .iter()
+            .filter(|other| other.subject == finding.subject && is_meant(&weakness(other)))
+            .any(|other| match other.kind {
+                FindingKind::LocalVolume | FindingKind::HostData => true,
+                // Without a volume, a database that exits has never had any data.
+                FindingKind::NoVolume => finding.kind != FindingKind::Exits,
+                _ => false,
+            })
+    }
+
+    /// Whether this version can be deployed over the files as they were given.
+    fn is_harmless(&self) -> bool {
+        let commands: Vec<&str> = self
+            .fixes
+            .iter()
+            .filter_map(|(_, advice)| advice.preparation.as_deref())
+            .collect();
+        let running = self.given.swarm.as_ref();
+        running.is_ok_and(|it| redeploy::is_harmless(it, &commands, &self.stack().lone))
+    }
+
     /// Returns the next change to try for each service that has one of the selected mistakes.
     fn attempts(
         &self,
@@ -145,10 +175,13 @@ impl StackVersion<'_> {
             {
                 continue;
             }
+            let must_keep_tasks = self.restart_loses_data(finding, is_meant);
+            let is_allowed = |fix: &ProposedFix| !(fix.replaces_tasks && must_keep_tasks);
             let mut all = cluster
                 .proposals(finding)
                 .into_iter()
-                .map(|it| (weakness(finding), it));
+                .filter(is_allowed)
+                .map(|fix| (weakness(finding), fix.advice));
             attempts.extend(all.find(|it| !rejected.contains(it)).map(|it| (key, it)));
         }
         attempts.into_values().collect()
@@ -169,6 +202,11 @@ impl StackVersion<'_> {
                 cause.what = format!("{}, and {}", cause.what, advice.what);
                 cause.preparation = cause.preparation.take().or(advice.preparation);
                 cause.edits.extend(advice.edits);
+                cause.costs.extend(advice.costs);
+                cause.assumes = [cause.assumes.take(), advice.assumes]
+                    .into_iter()
+                    .flatten()
+                    .reduce(|first, second| format!("{first}, and that {second}"));
             }
         }
         let [before, after] =
@@ -179,8 +217,8 @@ impl StackVersion<'_> {
                 && (updates_and_drains(after, service)
                     || *kind != FindingKind::UpdateStuck && !updates_and_drains(before, service))
         };
-        (next.mistakes.iter().all(|it| !is_new(&weakness(it))) && attempts.iter().all(is_cured))
-            .then_some(next)
+        let adds_mistake = next.mistakes.iter().any(|it| is_new(&weakness(it)));
+        (!adds_mistake && attempts.iter().all(is_cured) && next.is_harmless()).then_some(next)
     }
 
     fn edited_by(&self, attempts: &[FixAttempt], options: &LintOptions) -> Option<Self> {
@@ -192,19 +230,16 @@ impl StackVersion<'_> {
                 ..it.clone()
             })
             .collect();
-        let (mut files, mut commands) = (lone.project.edited_files(&edits)?, FlatSet::new());
+        let mut files = lone.project.edited_files(&edits)?;
+
         for (_, advice) in attempts {
-            if let (Some(command), [edit, ..]) = (&advice.preparation, &advice.edits[..])
-                && commands.insert(command)
-            {
-                let lines = [
-                    "Label the node with the data before you deploy. If the service is not running under the name below, write the node for $(...).",
-                    command,
-                ];
-                let text = compose::comment_on(files.get(&edit.file)?, edit.path.get(1)?, &lines)?;
-                files.insert(edit.file.clone(), text);
-            }
+            let edit = advice.edits.first()?;
+            let lines = comment_lines(advice, &lone);
+            let lines: Vec<&str> = lines.iter().map(String::as_str).collect();
+            let text = compose::comment_on(files.get(&edit.file)?, edit.path.get(1)?, &lines)?;
+            files.insert(edit.file.clone(), text);
         }
+
         for (file, text) in files {
             lone.project
                 .give(&absolute(&lone.project.folder, &file), text);
@@ -217,4 +252,31 @@ impl StackVersion<'_> {
             fixes: [&self.fixes, attempts].concat(),
         })
     }
+}
+
+/// Returns what the reader of a patch has to know about a fix: what it costs and assumes, and what
+/// to type before it is deployed.
+fn comment_lines(advice: &Advice, stack: &LoneStack) -> Vec<String> {
+    let costs = advice.costs.iter().map(|it| format!("Cost: {it}."));
+    let assumption = advice
+        .assumes
+        .iter()
+        .map(|it| format!("This assumes that {it}."));
+    let mut lines: Vec<String> = costs.chain(assumption).collect();
+    if lines.is_empty() && advice.preparation.is_none() {
+        return lines;
+    }
+
+    lines.insert(0, format!("Fix: {}.", advice.what));
+    for line in &mut lines {
+        // A line break in a quoted path would end the comment.
+        *line = stack.as_written(line).replace(char::is_whitespace, " ");
+    }
+
+    if let Some(command) = &advice.preparation {
+        lines.push("Before you deploy, run:".to_owned());
+        lines.push(command.clone());
+        lines.extend(advice.label_cautions());
+    }
+    lines
 }

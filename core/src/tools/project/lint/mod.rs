@@ -2,7 +2,8 @@
 //!
 //! Each stack is deployed alone to a swarm that is generated for it (`deploy`), and nothing fails there. `rating` tells
 //! the mistakes among its findings from the warnings, and `ignores` reads the comments that accept one. `neighbours`
-//! finds what only several stacks show. `fixes` edits the files and lints them again. `report` and `explain` write
+//! finds what only several stacks show. `fixes` edits the files and lints them again, and `redeploy`
+//! deploys them over the running stack. `report` and `explain` write
 //! the text, and `view` has the findings for the playground. The rules about specs are in `tools::rehearse::specs`.
 
 mod deploy;
@@ -11,6 +12,7 @@ mod fixes;
 mod ignores;
 mod neighbours;
 mod rating;
+mod redeploy;
 mod report;
 mod view;
 

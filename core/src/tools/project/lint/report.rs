@@ -17,19 +17,9 @@ use crate::tools::plan::Deployment;
 /// Returns a finding in the words of its files. The name of the stack is only a guess from a folder, so texts leave it
 /// out, and IDs have the name of the file instead.
 pub(super) fn published(mut finding: RatedFinding, stack: &LoneStack) -> RatedFinding {
-    let Deployment {
-        stack: name, files, ..
-    } = stack.deployment();
-    let (prefix, public) = (
-        compose::scoped(name, ""),
-        &Deployment::of_files(&files[..1])[0].stack,
-    );
-    let unscoped = |text: &str| {
-        let words = text
-            .split_inclusive([' ', '(', '`'])
-            .map(|it| it.strip_prefix(&prefix).unwrap_or(it));
-        stack.with_variables(&words.collect::<String>())
-    };
+    let files = &stack.deployment().files;
+    let public = &Deployment::of_files(&files[..1])[0].stack;
+    let unscoped = |text: &str| stack.as_written(text);
     for message in finding.remedy.iter_mut().chain([&mut finding.message]) {
         message.edit_texts(&|it| *it = unscoped(it));
     }
@@ -52,7 +42,12 @@ pub(super) fn published(mut finding: RatedFinding, stack: &LoneStack) -> RatedFi
         .clone()
         .map_or((Some(file), None), |it| (Some(it.file), it.line));
     if let Some(advice) = &mut review.change {
-        for text in advice.assumes.iter_mut().chain([&mut advice.what]) {
+        for text in advice
+            .assumes
+            .iter_mut()
+            .chain(&mut advice.costs)
+            .chain([&mut advice.what])
+        {
             *text = unscoped(text);
         }
         for edit in &mut advice.edits {

@@ -1,0 +1,86 @@
+//! Repeats a deployment with other ties and timings, to see whether its result depends on them.
+
+use super::play::DeploymentRun;
+use crate::base::collections::{FlatMap, FlatSet};
+use crate::run::report::finding::{FindingKind, RatedFinding, SwarmFinding};
+use crate::run::simulation::Simulation;
+use crate::state::chance::ChoiceList;
+use crate::state::message::{Message, finding as message};
+
+/// So many runs miss an outcome of one in three in less than 1 % of all plans.
+const RUN_COUNT_MAX: u64 = 12;
+const RUN_COUNT_MIN: u64 = 2;
+/// The runs together have about this many tasks, so that a large cluster gets fewer runs.
+const TASK_BUDGET: u64 = 2_400;
+
+/// The first lasting problem of each service that has one.
+type ProblemsByService = FlatMap<String, Message>;
+
+/// Returns a warning for each service that ends well in some runs and badly in others. `reported`
+/// is the run that the plan shows, and `deploy` has started it from `before`.
+pub(super) fn findings(
+    before: &Simulation,
+    reported: &DeploymentRun,
+    stack: &str,
+    deploy: &dyn Fn(&mut Simulation),
+) -> Vec<RatedFinding> {
+    let task_count = reported.fork.swarm().kernel.store.tasks().count() as u64;
+    let run_count = (TASK_BUDGET / task_count.max(1)).clamp(RUN_COUNT_MIN, RUN_COUNT_MAX);
+
+    let mut outcomes = Vec::new();
+    for seed in 1..=run_count {
+        let mut run = DeploymentRun::new(before);
+        run.fork.choose(ChoiceList::default(), Some(seed));
+        deploy(&mut run.fork);
+        run.settle(before, stack);
+        if !run.fork.is_over_budget() {
+            outcomes.push(lasting_problems(&run, before, stack));
+        }
+    }
+
+    let known = lasting_problems(reported, before, stack);
+    let services: FlatSet<&String> = outcomes
+        .iter()
+        .chain([&known])
+        .flat_map(FlatMap::keys)
+        .collect();
+    services
+        .into_iter()
+        .filter_map(|service| {
+            let message = difference(service, &known, &outcomes)?;
+            Some(SwarmFinding::new(FindingKind::ByChance, service, message).into())
+        })
+        .collect()
+}
+
+fn lasting_problems(run: &DeploymentRun, before: &Simulation, stack: &str) -> ProblemsByService {
+    let mut findings = run.findings(before);
+    findings.retain(|it| it.kind == FindingKind::DataLeftBehind);
+    findings.extend(run.troubles(stack).into_iter().map(|it| it.finding()));
+
+    let mut problems = FlatMap::new();
+    for finding in findings {
+        problems
+            .entry(finding.subject.name)
+            .or_insert(finding.message);
+    }
+    problems
+}
+
+/// Says how the other runs differ from the reported one for a service, if they do.
+fn difference(
+    service: &str,
+    reported: &ProblemsByService,
+    others: &[ProblemsByService],
+) -> Option<Message> {
+    let problems: Vec<&Message> = others.iter().filter_map(|it| it.get(service)).collect();
+    let total = others.len() as u64;
+    let bad_count = problems.len() as u64;
+
+    if reported.contains_key(service) {
+        (bad_count < total).then(|| message::passes_by_chance(service, total - bad_count, total))
+    } else {
+        let example = Message::clone(problems.first()?);
+        Some(message::fails_by_chance(service, bad_count, total, example))
+    }
+}

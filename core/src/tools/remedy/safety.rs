@@ -1,0 +1,127 @@
+//! What a change does to the tasks that run already, and to their data.
+//!
+//! One run cannot tell, because the real swarm may have placed its tasks differently. So these
+//! rules compare specs, and hold for every node on which an old task may be.
+
+use std::sync::Arc;
+
+use super::{RemedyChange, TrialCluster};
+use crate::state::model::{Service, ServiceSpec, SpecEdit, SpecRepair, TaskSpec};
+use crate::swarm::ServiceStatus;
+use crate::swarm::local_data::{has_local_data, is_written_storage};
+
+impl TrialCluster<'_> {
+    /// Whether a change of placement or mounts can take a running task away from its data, or give
+    /// a volume another writer.
+    pub(super) fn endangers_data(&self, change: &RemedyChange) -> bool {
+        match change {
+            RemedyChange::Spec(name, edits) => self.running(name).is_some_and(|running| {
+                edits
+                    .iter()
+                    .any(|edit| self.is_unsafe_edit(running, edit, change))
+            }),
+            RemedyChange::ForcedUpdate(name) => {
+                self.running(name).is_some_and(|it| self.can_leave_data(it))
+            }
+            // A pin labels the node of its own task, and the others change no service.
+            RemedyChange::Pin { .. }
+            | RemedyChange::Worker(_)
+            | RemedyChange::Managers { .. }
+            | RemedyChange::Client { .. } => false,
+        }
+    }
+
+    fn is_unsafe_edit(&self, running: &Service, edit: &SpecEdit, change: &RemedyChange) -> bool {
+        let task = &running.spec.task;
+        let status = ServiceStatus::of(self.swarm(), running);
+
+        match edit {
+            SpecEdit::Repair(SpecRepair::Remount {
+                old_target, new, ..
+            }) => {
+                let mut mounts = task.container.mounts.iter();
+                mounts.any(|old| old.target == *old_target && old.source != new.source)
+            }
+            SpecEdit::Constraint(_)
+            | SpecEdit::Repair(SpecRepair::Constraint { .. } | SpecRepair::OnManagers) => {
+                let leaves_data = has_local_data(task) && self.excludes_nodes(change);
+                let may_start_tasks = self.lacks_tasks(running);
+                leaves_data || may_start_tasks && self.has_other_writer(running)
+            }
+            // The task that goes may be the only one with the data of its node.
+            SpecEdit::Repair(SpecRepair::FewerReplicas(count)) => {
+                *count < status.running && self.can_leave_data(running)
+            }
+            // A spread or a lower limit moves tasks, and a higher limit brings writers together.
+            _ => edit.is_of_placement() && has_local_data(task),
+        }
+    }
+
+    /// Whether a change replaces all tasks of its service. A new placement alone does not.
+    pub(super) fn replaces_tasks(&self, change: &RemedyChange) -> bool {
+        self.versions(change).is_some_and(|(old, new)| {
+            let mut task = TaskSpec::clone(&new.spec.task);
+            task.placement.clone_from(&old.spec.task.placement);
+            task != *old.spec.task
+        })
+    }
+
+    /// Whether a change forbids a node on which a task of its service may run now.
+    pub(super) fn excludes_nodes(&self, change: &RemedyChange) -> bool {
+        let swarm = self.swarm();
+        self.versions(change).is_some_and(|(old, new)| {
+            let mut nodes = swarm.kernel.store.nodes();
+            nodes.any(|node| swarm.is_eligible(node, old) && !swarm.is_eligible(node, &new))
+        })
+    }
+
+    /// Returns a warning if a change replaces tasks that nothing keeps with their data.
+    pub(super) fn warning_about_data(&self, change: &RemedyChange) -> Option<String> {
+        let name = change.service()?;
+        let is_at_risk = self.replaces_tasks(change) && self.can_leave_data(self.running(name)?);
+        is_at_risk.then(|| {
+            format!("unless {name} is pinned first, a new task may start away from its data")
+        })
+    }
+
+    /// Returns a service as it runs when the owner applies a fix.
+    fn running(&self, name: &str) -> Option<&Service> {
+        // A plan on an empty cluster does not know what runs, so the files may be deployed already.
+        let is_known = self.before.kernel.store.services().next().is_some();
+        let swarm = if is_known { self.before } else { self.swarm() };
+        swarm.kernel.store.service_by_name(name).map(|it| &**it)
+    }
+
+    /// Returns the service whose spec a change edits, as it runs and with the change.
+    fn versions(&self, change: &RemedyChange) -> Option<(&Service, Service)> {
+        let RemedyChange::Spec(name, _) = change else {
+            return None;
+        };
+        let mut changed = Service::clone(self.swarm().kernel.store.service_by_name(name)?);
+        let spec: &mut ServiceSpec = Arc::make_mut(&mut changed.spec);
+        SpecEdit::apply_all(&change.spec_edits(), spec);
+        Some((self.running(name)?, changed))
+    }
+
+    fn can_leave_data(&self, service: &Service) -> bool {
+        has_local_data(&service.spec.task)
+            && !service.spec.mode.is_of_nodes()
+            && self.swarm().eligible_nodes(service).nth(1).is_some()
+    }
+
+    /// Whether another service writes to a volume or a path to which this one writes.
+    fn has_other_writer(&self, service: &Service) -> bool {
+        let services = self.swarm().kernel.store.services();
+        services
+            .filter(|other| other.id != service.id)
+            .flat_map(|other| written_sources(other))
+            .any(|source| written_sources(service).any(|it| it == source))
+    }
+}
+
+fn written_sources(service: &Service) -> impl Iterator<Item = &String> {
+    let mounts = service.spec.task.container.mounts.iter();
+    mounts
+        .filter(|it| is_written_storage(it))
+        .map(|it| &it.source)
+}
