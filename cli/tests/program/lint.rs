@@ -674,3 +674,67 @@ fn each_explanation_has_a_stack_with_its_finding_and_a_command_that_plays_the_ha
         assert!(played.contains(shows), "{text}\n{played}");
     }
 }
+
+/// The lines of the report that have a finding of one of these kinds.
+fn lines_about(project: &Project, kinds: &[&str]) -> String {
+    let report = project.run("lint").0;
+    let has_kind = |line: &&str| {
+        kinds
+            .iter()
+            .any(|kind| line.contains(&format!(" {kind}: ")))
+    };
+    report
+        .lines()
+        .filter(has_kind)
+        .collect::<Vec<_>>()
+        .join("\n")
+}
+
+#[test]
+fn what_docker_ignores_is_a_warning_at_its_line() {
+    let base = "\
+services:
+  cache:
+    image: redis:7
+    ports: ['127.0.0.1:6379:6379']
+  radio:
+    image: example/radio:1
+    ports: ['0.0.0.0:81:80']
+    deploy:
+      placement:
+        preferences: [spread: zone, spread: node.labels.rack]
+";
+    let live = "services:\n  radio:\n    devices: ['/dev/a:/dev/a']\n";
+    let project = Project::of(&[("s.yml", base), ("s.prod.yml", live)]);
+
+    expect![[""]].assert_eq(&lines_about(&project, &["open-port", "ignored-key"]));
+    assert_eq!(project.run("lint --fail-on medium").1, Some(0));
+}
+
+#[test]
+fn the_doubts_of_the_run_are_warnings() {
+    let routed = |networks: &str, labels: &str| {
+        format!(
+            "image: app, networks: [{networks}], deploy: {{labels: [{RULE}, {PORT}, {labels}]}}"
+        )
+    };
+    let services = [
+        routed("edge, default", ""),
+        routed("edge, default", "traefik.swarm.network=edge"),
+        routed(
+            "edge",
+            "traefik.swarm.network=edge, traefik.docker.network=edge",
+        ),
+        "image: postgres, volumes: ['/nfs:/var/lib/postgresql/data']".to_owned(),
+    ];
+
+    let reports = services.map(|keys| {
+        let app = format!("networks: {{edge: {{external: true}}}}\nservices: {{web: {{{keys}}}}}");
+        let project = Project::of(&[
+            ("app.yml", &app),
+            ("edge.yml", &format!("{PROXY}{ON_MANAGERS}")),
+        ]);
+        lines_about(&project, &["route-risk", "image-risk"])
+    });
+    expect![[""]].assert_eq(&reports.join("\n"));
+}

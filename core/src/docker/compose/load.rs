@@ -271,13 +271,18 @@ fn one(
         ..StackConfig::default()
     };
     for (entry, unset_in_image) in section(root, "services").iter().zip(unset_in_images) {
+        // The address of a port is all that docker logs about a service.
+        let logged_length = notices.len();
+        let body = service(&entry.value, &context, notices)?;
         config.services.push(ServiceConfig {
             name: entry.key.clone(),
             file: name.to_owned(),
             span: entry.value.span,
-            body: service(&entry.value, &context, notices)?,
+            body,
             unset_in_image,
             dropped_ports: Vec::new(),
+            ignored_keys: ignored_keys(&entry.value),
+            has_port_address: notices.len() > logged_length,
         });
     }
     config.services.order_by(|a, b| a.name.cmp(&b.name));
@@ -436,6 +441,15 @@ fn forbidden(root: &ComposeNode, purpose: Purpose) -> Result<(), ComposeError> {
         "Configuration contains forbidden properties".to_owned()
     };
     Err(ComposeError::at(place, message))
+}
+
+fn ignored_keys(service: &ComposeNode) -> Vec<&'static str> {
+    SERVICE
+        .keys
+        .iter()
+        .filter(|key| !matches!(key.effect, KeyEffect::Used) && service.get(key.name).is_some())
+        .map(|key| key.name)
+        .collect()
 }
 
 /// Docker's warnings about keys without effect.

@@ -39,6 +39,8 @@ pub(super) fn merge(base: &mut StackConfig, over: StackConfig) -> Result<(), Com
                 let written = [ports(&known.body), ports(&service.body)].concat();
                 map(&mut known.body, service.body, &super::tables::SERVICE);
                 note_dropped_ports(known, written);
+                known.ignored_keys.extend(service.ignored_keys);
+                known.has_port_address |= service.has_port_address;
                 known.file = service.file;
                 known.span = service.span;
             }

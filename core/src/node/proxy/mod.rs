@@ -97,6 +97,11 @@ pub(crate) fn needs_manager(spec: &TaskSpec) -> bool {
     Traefik::of(spec).is_some_and(|it| it.uses_socket && it.reads_swarm)
 }
 
+/// Whether a task runs a Traefik that cannot read the services, because Docker's socket is missing.
+pub(crate) fn lacks_socket(spec: &TaskSpec) -> bool {
+    Traefik::of(spec).is_some_and(|it| it.lacks_socket(spec))
+}
+
 impl ProxyView {
     /// Returns it with the routes that it would have on a manager.
     pub(crate) fn on_manager(mut self, context: &Context) -> Self {

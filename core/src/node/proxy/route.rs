@@ -216,6 +216,15 @@ fn is_among(port: Option<u32>, ports: &[u32]) -> bool {
     ports.is_empty() || port.is_none_or(|it| ports.contains(&it))
 }
 
+/// A reason why requests that succeed here may fail with the real Traefik.
+#[derive(Clone, Debug)]
+pub(crate) struct RouteRisk {
+    /// The service whose spec has to change.
+    pub(crate) service: ServiceId,
+    pub(crate) what: Message,
+    pub(crate) remedy: Message,
+}
+
 /// What a proxy knows.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct RouteTable {
@@ -226,6 +235,8 @@ pub(crate) struct RouteTable {
     /// What was not understood, or had to be guessed, and can affect every route.
     pub(super) doubts: Vec<String>,
     pub(crate) routers: Vec<RouterFate>,
+    /// The doubts that come from a likely mistake, and not from a limit of the simulator.
+    pub(crate) risks: Vec<RouteRisk>,
 }
 
 impl RouteTable {

@@ -92,7 +92,7 @@ pub(super) fn table(
         groups: FlatMap::new(),
     };
     for one in exposed.iter().filter(|it| it.skipped.is_none()) {
-        one.add_servers(&mut all.groups, (traefik, own, context));
+        one.add_servers(&mut all.groups, &mut table.risks, (traefik, own, context));
         for (known, own) in [
             (&mut all.routers, &one.labels.routers),
             (&mut all.middlewares, &one.labels.middlewares),

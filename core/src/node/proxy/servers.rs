@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use super::labels::TraefikLabels;
-use super::route::{Handling, ServerCheck, Upstream, UpstreamCall};
+use super::route::{Handling, RouteRisk, ServerCheck, Upstream, UpstreamCall};
 use super::traefik::Traefik;
 use crate::base::collections::FlatMap;
 use crate::base::ids::NetworkId;
@@ -14,7 +14,7 @@ use crate::base::time::SECOND;
 use crate::node::proxy_config::{KeyStanding, TraefikKeys, duration_ns, is_true};
 use crate::state::context::Context;
 use crate::state::engine::WellKnownImage;
-use crate::state::message::{Message, proxy as message, traffic};
+use crate::state::message::{Message, finding, proxy as message, traffic};
 use crate::state::model::{Service, Task, TaskState};
 use crate::state::registry::image_of;
 use crate::state::request_stats::Cause;
@@ -84,6 +84,10 @@ fn merge(known: &mut Handling, other: Handling) -> bool {
     true
 }
 
+fn mixes_providers(labels: &TraefikLabels) -> bool {
+    labels.keys.has_below("docker.") && labels.keys.has_below("swarm.")
+}
+
 impl<'s> Exposed<'s> {
     /// None if the Traefik in the task `own` does not look at the service.
     pub(super) fn of(
@@ -124,7 +128,7 @@ impl<'s> Exposed<'s> {
                 _ => doubts.push(format!("the label {label} of {name}")),
             }
         }
-        if labels.keys.has_below("docker.") && labels.keys.has_below("swarm.") {
+        if mixes_providers(labels) {
             doubts.push(format!(
                 "{name} may have both traefik.docker.* and traefik.swarm.*"
             ));
@@ -152,9 +156,18 @@ impl<'s> Exposed<'s> {
     pub(super) fn add_servers(
         &self,
         groups: &mut FlatMap<&'s str, ServerGroup<'s>>,
+        risks: &mut Vec<RouteRisk>,
         (traefik, own, context): (&Traefik, &Task, &Context),
     ) {
         let (spec, service) = (&self.service.spec.task, self.service.name());
+        if mixes_providers(self.labels) && traefik.options.version.major() > 2 {
+            risks.push(RouteRisk {
+                service: self.service.id,
+                what: finding::mixed_labels(service),
+                remedy: finding::keep_swarm_labels(),
+            });
+        }
+
         for (name, keys) in &self.labels.services {
             let group = groups.entry(name).or_insert_with(|| ServerGroup {
                 keys,
@@ -167,8 +180,14 @@ impl<'s> Exposed<'s> {
             });
             group.doubts.extend_from_slice(&self.doubts);
             let port = keys.get(PORT).and_then(|it| it.parse().ok());
-            let servers = port
-                .map(|port| self.servers(&mut group.doubts, (traefik, own, &context.store), port));
+            let servers = port.map(|port| {
+                self.servers(
+                    &mut group.doubts,
+                    risks,
+                    (traefik, own, &context.store),
+                    port,
+                )
+            });
             if !servers.is_some_and(|it| merge(&mut group.handling, it))
                 || !group.keys.iter().eq(keys.iter())
             {
@@ -205,6 +224,7 @@ impl<'s> Exposed<'s> {
     fn servers(
         &self,
         doubts: &mut Vec<String>,
+        risks: &mut Vec<RouteRisk>,
         (traefik, own, store): (&Traefik, &Task, &Store),
         port: u32,
     ) -> Handling {
@@ -245,6 +265,14 @@ impl<'s> Exposed<'s> {
             doubts.push(format!(
                 "of the networks of {name}, it picks the one that it shares, not a random one"
             ));
+            // A configuration file may name the network.
+            if !traefik.is_opaque() {
+                risks.push(RouteRisk {
+                    service: service.id,
+                    what: finding::random_network(name),
+                    remedy: finding::name_network(),
+                });
+            }
         }
         let Some(&network) = named.or(shared).or(networks.first()) else {
             return Handling::not_found(name, Cause::NoNetwork);

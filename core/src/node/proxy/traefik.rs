@@ -17,6 +17,7 @@ use crate::state::model::{MountType, TaskSpec};
 
 /// The default of `refreshSeconds`.
 const REFRESH_NS: u64 = 15 * SECOND;
+const DEFAULT_ENDPOINT: &str = "unix:///var/run/docker.sock";
 /// The port of the dashboard and of `/ping`.
 const OWN_PORT: u32 = 8080;
 
@@ -45,9 +46,7 @@ impl Traefik {
     pub(super) fn of(spec: &TaskSpec) -> Option<Self> {
         let options = TraefikOptions::of(spec)?;
         let keys = &options.keys;
-        let endpoint = options
-            .of_provider("endpoint")
-            .unwrap_or("unix:///var/run/docker.sock");
+        let endpoint = options.of_provider("endpoint").unwrap_or(DEFAULT_ENDPOINT);
         let socket = endpoint
             .strip_prefix("unix://")
             .map(|it| it.trim_start_matches("/var"));
@@ -99,6 +98,23 @@ impl Traefik {
         }
         traefik.add_own_routes();
         Some(traefik)
+    }
+
+    /// Whether it looks for the swarm at a socket that no mount provides.
+    pub(super) fn lacks_socket(&self, spec: &TaskSpec) -> bool {
+        let endpoint = self
+            .options
+            .of_provider("endpoint")
+            .unwrap_or(DEFAULT_ENDPOINT);
+        let Some(socket) = endpoint.strip_prefix("unix://") else {
+            return false;
+        };
+
+        // /var/run is a link to /run.
+        let socket = socket.trim_start_matches("/var");
+        let mut mounts = spec.container.mounts.iter();
+        let is_mounted = mounts.any(|it| socket.starts_with(it.target.trim_start_matches("/var")));
+        self.reads_swarm && !self.is_opaque() && !is_mounted
     }
 
     /// Whether its entry points and providers are not known.

@@ -128,6 +128,24 @@ messages! {
     /// Other runs of a deployment lack a problem that the reported run has.
     passes_by_chance(service: &str, count: u64, total: u64) =
         "the result for {service} depends on chance: in {count} of {total} further runs it goes well";
+    /// Docker calls a key unsupported or deprecated.
+    ignored_key(service: &str, key: &str) = "docker ignores `{key}` of {service} in a swarm";
+    /// A placement preference names no label.
+    ignored_spread(service: &str, #[quoted] spread: &str) = "Swarm ignores `spread: {spread}` of {service}";
+    /// Docker drops the address of a published port.
+    open_port(service: &str) =
+        "docker ignores the address in a port of {service}, so the port is open on all addresses (0.0.0.0)";
+    /// Nothing tells Traefik on which network to call a service.
+    random_network(service: &str) =
+        "Traefik picks one of the networks of {service} at random, and cannot reach it on all of them";
+    /// A service has the labels of two providers.
+    mixed_labels(service: &str) =
+        "{service} has both `traefik.docker.*` and `traefik.swarm.*` labels, for which recent versions of Traefik skip it";
+    /// A Traefik cannot ask Docker for the services.
+    no_socket(service: &str) = "{service} finds no routes in labels, because Docker's socket is not mounted";
+    /// An image without a version may be too new for its mount.
+    may_be_too_new(service: &str, image: &str, version: u64, path: &str) =
+        "{service} runs {image} without a version, and from version {version} on it exits unless its volume is at {path}";
     /// A comment accepts a finding that is not there.
     unused_ignore(kind: &str) = "this comment ignores {kind}, but there is no such finding for its line or its service";
 
@@ -171,6 +189,21 @@ messages! {
     keep_volume() = "mount a named volume and keep its name, or copy the data before you deploy";
     /// What helps against restarts that add up.
     add_window() = "add a `window`, or leave `max_attempts` out";
+    /// What helps against a key without effect.
+    do_without_key() = "make sure that the service works without it";
+    /// What helps against a spread without effect.
+    spread_over_label() = "write `node.labels.NAME` or `engine.labels.NAME`";
+    /// What helps against a port that is open to all.
+    unpublish_port() = "leave the port out and reach the service through an overlay network, or block the port in front of the nodes";
+    /// What helps against a random network.
+    name_network() =
+        "write the full name of the shared network into the label `traefik.swarm.network`, or `traefik.docker.network` for an older Traefik";
+    /// What helps against the labels of two providers.
+    keep_swarm_labels() = "keep only the `traefik.swarm.*` labels";
+    /// What helps a Traefik without a socket.
+    mount_socket() = "mount /var/run/docker.sock, or give the provider the `endpoint` of a socket proxy";
+    /// What helps against an image that may be too new.
+    write_version() = "write the version that you run into the tag";
     /// What helps against too many tasks on a node.
     reserve() = "say what each task needs under `deploy.resources.reservations`";
     /// What helps against a lost quorum.

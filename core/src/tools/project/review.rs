@@ -452,7 +452,7 @@ impl<'p> StackReview<'p> {
     }
 
     /// Returns the file and line that match the path `keys` under a service most deeply. On a tie, the last file wins.
-    fn place(&self, service: &str, keys: &[&str]) -> Option<FileLocation> {
+    pub(super) fn place(&self, service: &str, keys: &[&str]) -> Option<FileLocation> {
         let WrittenService { name, stack } = self.services.get(service)?;
         let lines = stack.files.iter().filter_map(|file| {
             let path = [name.as_str()].into_iter().chain(keys.iter().copied());
@@ -546,11 +546,16 @@ const fn keys_of(kind: FindingKind) -> &'static [&'static str] {
         Kind::UpdateStuck | Kind::UpdatePaused | Kind::UpdateStopsAll => {
             &["deploy", "update_config"]
         }
-        Kind::HostPort | Kind::PortChange | Kind::PortDropped | Kind::NoHealthCheck => &["ports"],
+        Kind::HostPort
+        | Kind::OpenPort
+        | Kind::PortChange
+        | Kind::PortDropped
+        | Kind::NoHealthCheck => &["ports"],
         Kind::LateHealthCheck => &["healthcheck", "interval"],
         Kind::TwoInSlot => &["stop_grace_period"],
         Kind::NoNode | Kind::NeedsManager => &["deploy", "placement", "constraints"],
-        Kind::Route => &["deploy", "labels"],
+        Kind::Route | Kind::RouteRisk => &["deploy", "labels"],
+        Kind::ImageRisk => &["image"],
         Kind::LargeMachine => &["deploy", "resources", "reservations"],
         Kind::DependsOn => &["depends_on"],
         _ => &[],

@@ -761,6 +761,25 @@ export const ko: Wording = {
     `${service}의 결과는 우연에 좌우됩니다. 추가 실행 ${total}번 중 ${count}번 문제가 생깁니다(${say(problem)})`,
   "finding.passes_by_chance": ({ service, count, total }) =>
     `${service}의 결과는 우연에 좌우됩니다. 추가 실행 ${total}번 중 ${count}번은 문제가 없습니다`,
+  "finding.ignored_key": ({ service, key }) => `스웜에서 docker는 ${service}의 ${code(key)} 키를 무시합니다`,
+  "finding.ignored_spread": ({ service, spread }) => `스웜은 ${service}의 분산 기준(${spread})을 무시합니다`,
+  "finding.open_port": ({ service }) =>
+    `docker는 ${service}의 포트에 적힌 주소를 무시하므로 그 포트는 모든 주소(0.0.0.0)에서 열립니다`,
+  "finding.random_network": ({ service }) =>
+    `Traefik은 ${service}의 네트워크 중 하나를 무작위로 고르는데, 그중에는 Traefik이 닿지 못하는 것이 있습니다`,
+  "finding.mixed_labels": ({ service }) =>
+    `${service}에 ${code("traefik.docker.*")}와 ${code("traefik.swarm.*")} 레이블이 모두 있어 최신 Traefik은 이 서비스를 건너뜁니다`,
+  "finding.no_socket": ({ service }) => `${service}에 Docker 소켓이 없어 레이블에서 경로를 찾지 못합니다`,
+  "finding.may_be_too_new": ({ service, image, version, path }) =>
+    `${service}의 ${image} 이미지에 버전이 없습니다. 버전 ${version}부터는 볼륨이 ${path}에 없으면 종료됩니다`,
+  "finding.do_without_key": () => "그 키 없이도 서비스가 동작하는지 확인하세요",
+  "finding.spread_over_label": () => "`node.labels.NAME` 또는 `engine.labels.NAME` 형식으로 쓰세요",
+  "finding.unpublish_port": () => "포트를 빼고 오버레이 네트워크로 접근하거나, 노드 앞단에서 포트를 차단하세요",
+  "finding.name_network": () =>
+    "공유 네트워크의 전체 이름을 `traefik.swarm.network` 레이블에 쓰세요. 예전 Traefik에서는 `traefik.docker.network`입니다",
+  "finding.keep_swarm_labels": () => "`traefik.swarm.*` 레이블만 남기세요",
+  "finding.mount_socket": () => "/var/run/docker.sock을 마운트하거나 소켓 프록시의 `endpoint`를 지정하세요",
+  "finding.write_version": () => "실행 중인 버전을 태그에 쓰세요",
   "finding.add_window": () => `${code("window")}를 추가하거나 ${code("max_attempts")}를 빼세요`,
   "finding.reserve": () => `태스크에 필요한 양을 ${code("deploy.resources.reservations")}에 적으세요`,
   "finding.have_key": () => "매니저를 재부팅할 때마다 잠금 해제 키를 준비해 두세요",

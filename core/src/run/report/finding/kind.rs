@@ -190,6 +190,14 @@ findings! {
     PortDropped "port-dropped", Service, Medium..=Medium, risk::define_in_one_file;
     /// With other ties and timings, the deployment of a plan ends differently for a service.
     ByChance "by-chance", Service, Low..=Low;
+    /// A key of a stack file has no effect in a swarm, such as `devices` or a spread that names no label.
+    IgnoredKey "ignored-key", Service, Low..=Low, finding::do_without_key;
+    /// A port is published with an address such as 127.0.0.1, and Swarm opens it on all addresses.
+    OpenPort "open-port", Service, Low..=Low, finding::unpublish_port;
+    /// A route works in the simulation, and may not with the real Traefik.
+    RouteRisk "route-risk", Service, Low..=Low;
+    /// A well-known image may not work as the stack file expects, depending on its version or its settings.
+    ImageRisk "image-risk", Service, Low..=Low;
 }
 
 impl FindingKind {

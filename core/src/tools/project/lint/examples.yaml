@@ -234,3 +234,30 @@
       web: {image: "nginx:1.27"}
   command: run shop.yml --set down=manager1
   shows: shop_web is down
+- kind: open-port
+  stack: |
+    services:
+      cache: {image: "redis:7", ports: ["127.0.0.1:6379:6379"]}
+  command: run shop.yml
+  shows: "*:6379->6379/tcp"
+- kind: ignored-key
+  stack: |
+    services:
+      radio: {image: "example/radio:1", devices: ["/dev/ttyUSB0:/dev/ttyUSB0"]}
+  command: plan shop.yml
+  shows: "Ignoring unsupported options: devices"
+- kind: route-risk
+  stack: |
+    services:
+      proxy:
+        image: traefik:v3.6
+        command: [--providers.swarm, "--entrypoints.web.address=:80"]
+        ports: ["80:80"]
+  command: plan shop.yml --all
+  shows: a socket that is not mounted
+- kind: image-risk
+  stack: |
+    services:
+      web: {image: ngnix}
+  command: run shop.yml --set well_known_images=true --until 1m
+  shows: No such image

@@ -5,8 +5,10 @@
 //! finds what only several stacks show. `fixes` edits the files and lints them again, and `redeploy`
 //! deploys them over the running stack. `report` and `explain` write
 //! the text, and `view` has the findings for the playground. The rules about specs are in `tools::rehearse::specs`.
+//! `doubts` turns the warnings of docker and the doubts of the run into findings.
 
 mod deploy;
+mod doubts;
 mod explain;
 mod fixes;
 mod ignores;
@@ -14,6 +16,7 @@ mod neighbours;
 mod rating;
 mod redeploy;
 mod report;
+mod routes;
 mod view;
 
 use serde::Serialize;

@@ -3,7 +3,7 @@
 
 use super::LintOptions;
 use super::deploy::{DeployedStack, LintSwarm, LoneStack};
-use super::rating::{StackRoutes, routes};
+use super::routes::{StackRoutes, SwarmRoutes};
 use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::node::proxy::{ProxyView, named_routers};
 use crate::run::report::finding::{FindingKind, RatedFinding, SwarmFinding};
@@ -123,21 +123,9 @@ pub(super) fn of(stacks: &[DeployedStack], options: &LintOptions) -> Vec<CrossSt
     else {
         return all;
     };
-    let owners: FlatMap<&str, usize> = routed
-        .iter()
-        .flat_map(|&index| services(&stacks[index]).map(move |it| (it.name(), index)))
-        .collect();
-    for &index in &routed {
-        all[index].routes = Some(StackRoutes::default());
-    }
-    let swarm = joint.simulation.swarm();
-    for route in routes(swarm) {
-        if let Some(&index) = owners.get(route.service.name()) {
-            all[index]
-                .routes
-                .get_or_insert_default()
-                .add(&route, swarm, &stacks[index].lone);
-        }
+    let routes = SwarmRoutes::new(joint.simulation.swarm());
+    for index in routed {
+        all[index].routes = Some(routes.of_stack(&stacks[index].lone));
     }
     all
 }

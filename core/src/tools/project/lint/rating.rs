@@ -1,16 +1,17 @@
 //! Decides which findings of a deployed stack are mistakes, which are warnings, and which `lint` leaves out.
 
-use super::deploy::{DeployedStack, LintSwarm, LoneStack};
-use super::ignores;
+use super::deploy::{DeployedStack, LintSwarm};
 use super::neighbours::CrossStackContext;
+use super::routes::SwarmRoutes;
+use super::{doubts, ignores};
 use crate::base::collections::FlatSet;
 use crate::docker::compose::StackText;
 use crate::node::proxy::needs_manager;
 use crate::run::report::document::FileLocation;
 use crate::run::report::finding::{
-    FindingKind, FindingSubject, RatedFinding, ServiceProblem, SubjectKind, SwarmFinding,
-    SwarmObserver,
+    FindingKind, RatedFinding, ServiceProblem, SwarmFinding, SwarmObserver,
 };
+use crate::run::report::routes::route_assumptions;
 use crate::run::report::verdict::{AssumptionKind, Verdict};
 use crate::state::constraint::{Constraint, Operator};
 use crate::state::context::GapKind;
@@ -19,8 +20,7 @@ use crate::state::model::{Service, TaskState};
 use crate::swarm::Swarm;
 use crate::tools::project::{MISSING_FILE_PLACEHOLDER, StackReview};
 use crate::tools::rehearse::{
-    Risk, RiskKind, UnservedRoute, dead_routes, is_database, is_self_contained, may_be_one_off,
-    may_lack_manager, replicas, running_traefiks,
+    Risk, RiskKind, is_database, is_self_contained, may_be_one_off, may_lack_manager, replicas,
 };
 
 /// The kinds that fail, unless [`StackRating::doubt`] finds that the owner may want what they describe.
@@ -45,7 +45,7 @@ pub(super) const MISTAKES: [FindingKind; 15] = {
     ]
 };
 /// The kinds that only warn. All others are about a cluster or a failure, and so belong to other commands.
-pub(super) const WARNINGS: [FindingKind; 15] = {
+pub(super) const WARNINGS: [FindingKind; 19] = {
     use FindingKind as Kind;
     [
         Kind::UpdateGap,
@@ -56,6 +56,10 @@ pub(super) const WARNINGS: [FindingKind; 15] = {
         Kind::NoRestartWindow,
         Kind::BindMount,
         Kind::PortDropped,
+        Kind::OpenPort,
+        Kind::IgnoredKey,
+        Kind::RouteRisk,
+        Kind::ImageRisk,
         Kind::TwoInSlot,
         Kind::DependsOn,
         Kind::LargeMachine,
@@ -82,53 +86,6 @@ fn seems_shared(path: &str) -> bool {
     path.starts_with('/') && path.split(['/', '-', '_']).any(is_shared)
 }
 
-/// Returns the routes of a swarm that fail wherever its proxies run. A proxy that may land on a worker has a finding of
-/// its own.
-pub(super) fn routes(swarm: &Swarm) -> Vec<UnservedRoute<'_>> {
-    let mut traefiks = running_traefiks(swarm);
-    traefiks.dedup_by_key(|it| it.service);
-    let traefiks: Vec<_> = traefiks
-        .into_iter()
-        .map(|it| it.on_manager(&swarm.kernel))
-        .collect();
-    dead_routes(swarm, &traefiks)
-}
-
-/// The routes of a stack's services that no simulated proxy serves.
-#[derive(Default)]
-pub(super) struct StackRoutes {
-    /// Each finding is about the service that has the labels.
-    dead: Vec<RatedFinding>,
-    /// The routes that a proxy outside of the files may serve.
-    unproxied: Vec<String>,
-}
-
-impl StackRoutes {
-    pub(super) fn add(&mut self, route: &UnservedRoute<'_>, swarm: &Swarm, stack: &LoneStack) {
-        // That Traefik lacks an entry point with a made-up name says nothing about the files.
-        if route.why.as_ref().is_some_and(|it| {
-            stack
-                .placeholder_variables_in(&it.to_string())
-                .next()
-                .is_some()
-        }) {
-            return;
-        }
-        match route.finding(swarm) {
-            Some(mut finding) => {
-                finding.subject = FindingSubject {
-                    kind: SubjectKind::Service,
-                    name: route.service.name().to_owned(),
-                };
-                self.dead.push(finding);
-            }
-            None => self
-                .unproxied
-                .push(swarm.kernel.mask.text(&route.name).into_owned()),
-        }
-    }
-}
-
 impl DeployedStack {
     /// Returns the findings of the stack, with `fails` set for the mistakes. Adds what they assume to `verdict`.
     pub(super) fn findings(
@@ -147,21 +104,21 @@ impl DeployedStack {
             stack: self,
             review: self.review(deployed),
         };
-        let StackRoutes { dead, unproxied } = neighbourhood.routes.unwrap_or_else(|| {
-            let mut alone = StackRoutes::default();
-            for route in routes(swarm) {
-                alone.add(&route, swarm, &self.lone);
-            }
-            alone
-        });
+        let routes = neighbourhood
+            .routes
+            .unwrap_or_else(|| SwarmRoutes::new(swarm).of_stack(&self.lone));
         let mut own = Verdict::empty();
         own.findings = [
             rating.review.of_specs(&deployed.cluster),
             rating.of_tasks(),
-            dead,
+            routes.findings,
             neighbourhood.conflicts,
         ]
         .concat();
+        // A doubt about an image that is certain has a finding already.
+        let mut warnings = doubts::warnings(&self.lone, &swarm.kernel);
+        warnings.retain(|warning| own.findings.iter().all(|it| it.message != warning.message));
+        own.findings.extend(warnings);
         own.findings
             .retain(|it| MISTAKES.contains(&it.kind) || WARNINGS.contains(&it.kind));
         rating.review.mark(&mut own);
@@ -181,10 +138,7 @@ impl DeployedStack {
         let mut seen = FlatSet::new();
         found.retain(|it| seen.insert((it.kind, it.subject.name.clone(), it.text.clone())));
 
-        let shown = |it: &String| {
-            self.lone
-                .with_variables(rating.review.services.get(it).map_or(it, |it| &it.name))
-        };
+        let shown = |it: &String| self.lone.as_written(it);
         let one_offs = own
             .assumed
             .iter()
@@ -202,7 +156,11 @@ impl DeployedStack {
                 AssumptionKind::ManagerLabel,
                 proxies.map(|it| it.name().to_owned()).collect(),
             ),
-            (AssumptionKind::Proxy, unproxied),
+            (AssumptionKind::Proxy, routes.unproxied),
+            (
+                AssumptionKind::Route,
+                route_assumptions(swarm).into_iter().collect(),
+            ),
         ] {
             let mut own = Verdict::empty();
             own.assume(kind, subjects.iter().map(shown));
@@ -322,6 +280,14 @@ impl StackRating<'_> {
             && (finding.fails || !is_of_run)
             && !self.doubt(&finding, service);
         self.restate(&mut finding, service);
+        if finding.kind == Kind::IgnoredKey {
+            finding.place = match text_argument(&finding.message, "key") {
+                Some(key) => self.review.place(service.name(), &[&key]),
+                None => self
+                    .review
+                    .place(service.name(), &["deploy", "placement", "preferences"]),
+            };
+        }
         let unset = self.unset_variables(&finding, service);
         let is_of_data = matches!(finding.kind, Kind::LocalVolume | Kind::HostData);
         if finding.fails && !unset.is_empty() {

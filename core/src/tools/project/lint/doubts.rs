@@ -1,0 +1,110 @@
+//! Warnings about what a deployment passes over: the keys that Docker ignores, and the doubts of
+//! the run about an image. Other commands show these as docker's output and as assumptions.
+
+use super::deploy::LoneStack;
+use crate::docker::compose::{self, Purpose};
+use crate::manager::scheduler::tree::SpreadPreference;
+use crate::node::proxy::lacks_socket;
+use crate::run::report::finding::{FindingKind, RatedFinding, SwarmFinding};
+use crate::state::context::Context;
+use crate::state::engine::WellKnownImage;
+use crate::state::message::{Message, finding as message};
+use crate::state::model::Service;
+use crate::state::registry::doubts;
+
+/// Returns the warnings for a stack that runs alone in `context`.
+pub(super) fn warnings(stack: &LoneStack, context: &Context) -> Vec<RatedFinding> {
+    let mut findings = warnings_of_docker(stack);
+    for service in context.store.services() {
+        findings.extend(ignored_spreads(service));
+        findings.extend(image_risks(context, service));
+        if lacks_socket(&service.spec.task) {
+            let what = message::no_socket(service.name());
+            findings.push(advised(
+                FindingKind::RouteRisk,
+                service,
+                what,
+                message::mount_socket(),
+            ));
+        }
+    }
+
+    let masked = findings.into_iter().map(|mut finding| {
+        finding.message = finding.message.masked(&context.mask);
+        finding.into()
+    });
+    masked.collect()
+}
+
+/// Returns a finding with advice of its own.
+pub(super) fn advised(
+    kind: FindingKind,
+    service: &Service,
+    what: Message,
+    remedy: Message,
+) -> SwarmFinding {
+    SwarmFinding {
+        remedy: Some(remedy),
+        ..SwarmFinding::new(kind, service.name(), what)
+    }
+}
+
+fn warnings_of_docker(stack: &LoneStack) -> Vec<SwarmFinding> {
+    let deployment = stack.deployment();
+    let config = compose::load_files(&stack.project.client, &deployment.files, Purpose::Deploy);
+
+    let mut findings = Vec::new();
+    for service in config.iter().flat_map(|it| &it.services) {
+        let name = compose::scoped(&deployment.stack, &service.name);
+        if service.has_port_address {
+            findings.push(SwarmFinding::new(
+                FindingKind::OpenPort,
+                &name,
+                message::open_port(&name),
+            ));
+        }
+        for key in &service.ignored_keys {
+            let what = message::ignored_key(&name, key);
+            findings.push(SwarmFinding::new(FindingKind::IgnoredKey, &name, what));
+        }
+    }
+    findings
+}
+
+fn ignored_spreads(service: &Service) -> impl Iterator<Item = SwarmFinding> {
+    let spreads = service.spec.task.placement.preferences.iter();
+    spreads
+        .filter(|it| SpreadPreference::parse(it).is_none())
+        .map(|spread| {
+            let what = message::ignored_spread(service.name(), spread);
+            advised(
+                FindingKind::IgnoredKey,
+                service,
+                what,
+                message::spread_over_label(),
+            )
+        })
+}
+
+fn image_risks(context: &Context, service: &Service) -> Vec<SwarmFinding> {
+    let name = service.name();
+    let container = &service.spec.task.container;
+    let mut findings: Vec<SwarmFinding> = doubts(context, service)
+        .into_iter()
+        .map(|doubt| SwarmFinding::new(FindingKind::ImageRisk, name, doubt))
+        .collect();
+
+    if let Some(image) = WellKnownImage::of(container.origin())
+        && let Some((moved, is_certain)) = image.stale_mount(container)
+        && !is_certain
+    {
+        let what = message::may_be_too_new(name, image.name, moved.from.into(), &moved.to);
+        findings.push(advised(
+            FindingKind::ImageRisk,
+            service,
+            what,
+            message::write_version(),
+        ));
+    }
+    findings
+}
