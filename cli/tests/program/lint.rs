@@ -738,3 +738,64 @@ fn the_doubts_of_the_run_are_warnings() {
     });
     expect![[""]].assert_eq(&reports.join("\n"));
 }
+
+#[test]
+fn only_the_mount_that_holds_the_data_counts() {
+    let apart = "deploy: {replicas: 2, placement: {max_replicas_per_node: 1}}";
+    for (image, target, keys, mistake, warning) in [
+        ("postgres:16", "/var/lib/postgresql/data/", "", "", ""),
+        ("postgres:16", "/var/lib/postgresql", "", "no-volume a", ""),
+        ("postgres:18", "/var/lib/postgresql", "", "", ""),
+        ("postgres:16", "/pg", "environment: [PGDATA=/pg/16]", "", ""),
+        (
+            "postgres:16",
+            "/pg",
+            "environment: [PGDATA=/other]",
+            "",
+            "image-risk a",
+        ),
+        ("mongo:8", "/backup", "", "no-volume a", ""),
+        (
+            "mongo:8",
+            "/db",
+            "command: --dbpath /db",
+            "",
+            "image-risk a",
+        ),
+        ("mongo:8", "/data/db", apart, "", "shared-data a"),
+        ("bitnami/mysql", "/bitnami/mysql", "", "", ""),
+        (
+            "app",
+            "/var/lib/mysql-files",
+            "deploy: {replicas: 2}",
+            "",
+            "",
+        ),
+        ("elasticsearch:8", "/usr/share/elasticsearch", "", "", ""),
+        (
+            "elasticsearch:8",
+            "/logs",
+            "environment: [node.roles=ingest]",
+            "",
+            "",
+        ),
+        (
+            "grafana/grafana",
+            "/var/lib/grafana",
+            "environment: [GF_DATABASE_TYPE=mysql], deploy: {replicas: 2}",
+            "",
+            "",
+        ),
+    ] {
+        let text = format!(
+            "services: {{a: {{image: '{image}', volumes: ['/nfs/a:{target}'], env_file: a.env, {keys}}}}}"
+        );
+        let project = Project::of(&[("s.yml", &text), ("a.env", "POSTGRES_PASSWORD=k7Qw2zLp")]);
+        let warnings = kinds_of(&project, "lint", |it| {
+            it["kind"] == "image-risk" || it["kind"] == "shared-data"
+        });
+
+        assert_eq!(mistakes(&project, "lint"), mistake, "{text}");
+        assert_eq!(warnings, warning, "{text}");
+    }
+}

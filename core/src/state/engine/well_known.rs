@@ -245,6 +245,11 @@ impl WellKnownImage {
         is_script && (self.executes_options || !word.starts_with('-') && !word.contains('.'))
     }
 
+    /// Returns the variable that names another data directory.
+    pub(crate) fn data_variable(&self) -> Option<&'static str> {
+        self.moved.map(|it| it.variable.as_str())
+    }
+
     /// Where a container keeps its data.
     pub(crate) fn data_path(&self, container: &ContainerSpec) -> Option<&'static str> {
         let moved = self

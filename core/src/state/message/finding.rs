@@ -146,6 +146,10 @@ messages! {
     /// An image without a version may be too new for its mount.
     may_be_too_new(service: &str, image: &str, version: u64, path: &str) =
         "{service} runs {image} without a version, and from version {version} on it exits unless its volume is at {path}";
+    /// A finding that rests on the name of a host's path.
+    if_path_is_shared(what: Message, shared_path: &str) = "{what}, if the nodes share {shared_path}";
+    /// A finding that rests on where an image keeps its data.
+    unless_data_is_moved(what: Message) = "{what}, unless its settings move the data into another mount";
     /// A comment accepts a finding that is not there.
     unused_ignore(kind: &str) = "this comment ignores {kind}, but there is no such finding for its line or its service";
 

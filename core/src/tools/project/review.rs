@@ -382,7 +382,7 @@ impl<'p> StackReview<'p> {
     }
 
     /// Whether a service may get a variable from a file that is missing here.
-    fn lacks_env_file(&self, service: &str) -> bool {
+    pub(super) fn lacks_env_file(&self, service: &str) -> bool {
         self.services
             .get(service)
             .is_some_and(|WrittenService { name, stack }| {

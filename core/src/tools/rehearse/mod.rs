@@ -5,6 +5,7 @@
 //! and `routes`.
 
 mod clients;
+mod data;
 mod domains;
 mod loss;
 mod operator;
@@ -17,6 +18,7 @@ mod specs;
 mod unplaced;
 
 pub(crate) use clients::{ClientProfile, complete_entrances, open_entrances, proxy_wait_ns};
+pub(crate) use data::{database_mount, is_database, seems_shared, unsaved_data};
 pub(crate) use domains::{
     FailureDomain, is_meant, is_zone_key, live_nodes, nodes_named, zone_keys,
 };
@@ -30,9 +32,7 @@ pub(crate) use routes::{
 pub use settle::SettledCluster;
 pub(crate) use settle::without_reads;
 pub(crate) use spec_risks::{depends_on, is_possible_for, possible_nodes, replicas, spec_risks};
-pub(crate) use specs::{
-    database_mount, dropped_ports, is_database, late_check_ns, may_lack_manager, spec_findings,
-};
+pub(crate) use specs::{dropped_ports, late_check_ns, may_lack_manager, spec_findings};
 pub use unplaced::Unplaced;
 pub(crate) use unplaced::{newly_unplaced, remedies, unplaced};
 

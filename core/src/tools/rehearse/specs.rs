@@ -1,6 +1,7 @@
 //! Finds the problems that the specs of services show by themselves, without simulating any failure.
 
-use super::{is_routed, is_stateful, may_run_twice, replicas, spec_risks};
+use super::data::{StorageReach, data_mount, database_mount, unsaved_data};
+use super::{is_routed, may_run_twice, replicas, spec_risks};
 use crate::base::collections::FlatMap;
 use crate::base::time::MINUTE;
 use crate::base::units::Duration;
@@ -11,23 +12,17 @@ use crate::run::report::finding::{FindingKind, RatedFinding, SwarmFinding};
 use crate::run::report::rooms::NodeCapacity;
 use crate::run::scenario::Scenario;
 use crate::state::context::Context;
-use crate::state::engine::{Image, WellKnownImage, image_name};
+use crate::state::engine::{Image, WellKnownImage};
 use crate::state::message::{finding as message, risk, tip};
 use crate::state::model::{
-    Mount, MountType, NodeRole, RestartCondition, Service, ServiceMode, ServiceSpec, UpdateOrder,
+    Mount, NodeRole, RestartCondition, Service, ServiceMode, ServiceSpec, UpdateOrder,
 };
 use crate::state::registry::{declared_image, image_mistakes, lacked_program, uses_well_known};
-use crate::swarm::local_data::{host_path, is_local_volume};
+use crate::swarm::local_data::host_path;
 use crate::swarm::{Entrance, Swarm};
 
 /// If a task waits longer than this for its first health check, that is reported as a finding.
 const FIRST_CHECK_MAX_NS: u64 = MINUTE;
-/// The well-known images of which several containers may share their data.
-const SHARING_IMAGES: [&str; 2] = ["registry", "wordpress"];
-/// The well-known databases that hardly ever serve as a mere cache.
-const DURABLE_IMAGES: [&str; 5] = ["elasticsearch", "mariadb", "mongo", "mysql", "postgres"];
-/// Where databases keep their data, also in images that are built on the well-known ones.
-const DATABASE_PATHS: [&str; 3] = ["/data/db", "/var/lib/mysql", "/var/lib/postgresql"];
 
 /// Returns the findings that the specs of the selected services show. `scenario` is the scenario that `swarm` runs.
 pub(crate) fn spec_findings(
@@ -119,39 +114,15 @@ pub(crate) fn dropped_ports(stack: &str, config: &StackConfig) -> Vec<RatedFindi
     found.collect()
 }
 
-/// Returns the mount with the data of a database, also of one whose image is not known.
-fn data_mount(service: &Service) -> Option<&Mount> {
-    let is_of_data = |it: &&Mount| {
-        !it.read_only
-            && !it.source.is_empty()
-            && !it.source.contains("{{")
-            && DATABASE_PATHS
-                .iter()
-                .any(|path| it.target.starts_with(path))
-    };
-    database_mount(service).or_else(|| service.spec.task.container.mounts.iter().find(is_of_data))
-}
-
-/// Whether a service keeps data that only one process may have open, as far as its image and its mounts show.
-pub(crate) fn is_database(service: &Service) -> bool {
-    let image = WellKnownImage::of(service.spec.task.container.origin());
-    data_mount(service).is_some() || image.is_none() && is_stateful(service)
-}
-
-/// Finds a database whose data is lost with each task.
+/// Finds a database whose data is certain to be lost with each task.
 fn no_volume(service: &Service) -> Option<SwarmFinding> {
-    let (name, container) = (service.name(), &service.spec.task.container);
-    let image = WellKnownImage::of(image_name(container.origin()))
-        .filter(|it| DURABLE_IMAGES.contains(&it.name) && it.starts_server(container))?;
-    let path = image.data_path(container)?;
-    // Report nothing if there is a writable mount that is not for configuration, since the data may be kept there.
-    let has_mount = container.mounts.iter().any(|it| {
-        !it.read_only
-            && !it.target.starts_with("/docker-entrypoint")
-            && !it.target.starts_with("/etc/")
-    });
-    (!has_mount)
-        .then(|| SwarmFinding::new(FindingKind::NoVolume, name, message::no_volume(name, path)))
+    let unsaved = unsaved_data(service).filter(|it| it.is_certain)?;
+    let message = message::no_volume(service.name(), unsaved.path);
+    Some(SwarmFinding::new(
+        FindingKind::NoVolume,
+        service.name(),
+        message,
+    ))
 }
 
 /// Finds a database that keeps its data in a path of the host, and may move to another host.
@@ -261,26 +232,6 @@ fn exits(context: &Context, scenario: &Scenario, service: &Service) -> Option<Ra
     }))
 }
 
-/// Where a service that runs a well-known database keeps its data.
-pub(crate) fn database_mount(service: &Service) -> Option<&Mount> {
-    let container = &service.spec.task.container;
-    let image = WellKnownImage::of(container.origin())?;
-    if SHARING_IMAGES.contains(&image.name) || !image.starts_server(container) {
-        return None;
-    }
-    container.mounts.iter().find(|it| {
-        matches!(
-            it.kind,
-            MountType::Volume | MountType::Bind | MountType::Cluster
-        ) && !it.read_only
-            && !it.source.is_empty()
-            && !it.source.contains("{{")
-            && image
-                .data_path(container)
-                .is_some_and(|path| it.target.starts_with(path))
-    })
-}
-
 /// Finds a database whose files another replica or another database can have open at the same time.
 fn shared_data(
     swarm: &Swarm,
@@ -288,8 +239,7 @@ fn shared_data(
     databases: &[(&Service, &Mount)],
 ) -> Option<SwarmFinding> {
     let (name, mount) = (service.name(), data_mount(service)?);
-    let is_on_node = is_local_volume(mount) || host_path(mount).is_some();
-    let can_meet = |other: &Service| match service.spec.mode {
+    let can_meet = |other: &Service, is_on_node: bool| match service.spec.mode {
         _ if other.id != service.id => {
             !is_on_node
                 || swarm
@@ -309,19 +259,28 @@ fn shared_data(
         .iter()
         .copied()
         .filter(|_| database_mount(service).is_some());
-    let (other, _) = others
+    let writers: Vec<&Service> = others
         .chain([(service, mount)])
-        .find(|(other, its)| its.source == mount.source && can_meet(other))?;
-    let message = if other.id == service.id {
+        .filter(|(_, its)| its.source == mount.source)
+        .map(|(other, _)| other)
+        .collect();
+
+    let reach = StorageReach::of_mount(mount);
+    let rival = |is_on_node| writers.iter().find(|it| can_meet(it, is_on_node));
+    let certain = rival(reach != StorageReach::AllNodes);
+    let other = certain.or_else(|| rival(reach == StorageReach::OneNode))?;
+
+    let mut message = if other.id == service.id {
         message::replicas_share_data(name, &mount.source)
     } else {
         message::services_share_data(name, other.name(), &mount.source)
     };
-    Some(SwarmFinding::new(
-        FindingKind::SharedData,
-        name,
-        message.masked(&swarm.kernel.mask),
-    ))
+    message = message.masked(&swarm.kernel.mask);
+    if certain.is_none() {
+        let path = swarm.kernel.mask.text(host_path(mount)?);
+        message = message::if_path_is_shared(message, &path);
+    }
+    Some(SwarmFinding::new(FindingKind::SharedData, name, message))
 }
 
 /// Finds the nodes whose tasks' memory limits exceed the node's memory, if a selected service contributes to that.

@@ -9,6 +9,7 @@ use super::{RemedyChange, TrialCluster};
 use crate::state::model::{Service, ServiceSpec, SpecEdit, SpecRepair, TaskSpec};
 use crate::swarm::ServiceStatus;
 use crate::swarm::local_data::{has_local_data, is_written_storage};
+use crate::tools::rehearse::unsaved_data;
 
 impl TrialCluster<'_> {
     /// Whether a change of placement or mounts can take a running task away from its data, or give
@@ -78,8 +79,17 @@ impl TrialCluster<'_> {
     /// Returns a warning if a change replaces tasks that nothing keeps with their data.
     pub(super) fn warning_about_data(&self, change: &RemedyChange) -> Option<String> {
         let name = change.service()?;
-        let is_at_risk = self.replaces_tasks(change) && self.can_leave_data(self.running(name)?);
-        is_at_risk.then(|| {
+        let running = self.running(name)?;
+        if !self.replaces_tasks(change) {
+            return None;
+        }
+
+        if unsaved_data(running).is_some_and(|it| it.is_certain) {
+            return Some(format!(
+                "{name} loses any data that it has, since no volume holds it"
+            ));
+        }
+        self.can_leave_data(running).then(|| {
             format!("unless {name} is pinned first, a new task may start away from its data")
         })
     }

@@ -780,6 +780,9 @@ export const ko: Wording = {
   "finding.keep_swarm_labels": () => "`traefik.swarm.*` 레이블만 남기세요",
   "finding.mount_socket": () => "/var/run/docker.sock을 마운트하거나 소켓 프록시의 `endpoint`를 지정하세요",
   "finding.write_version": () => "실행 중인 버전을 태그에 쓰세요",
+  "finding.if_path_is_shared": ({ what, shared_path }) =>
+    `${say(what)}. 노드들이 ${shared_path} 경로를 공유하는 경우에 그렇습니다`,
+  "finding.unless_data_is_moved": ({ what }) => `${say(what)}. 설정으로 데이터를 다른 마운트에 두었다면 괜찮습니다`,
   "finding.add_window": () => `${code("window")}를 추가하거나 ${code("max_attempts")}를 빼세요`,
   "finding.reserve": () => `태스크에 필요한 양을 ${code("deploy.resources.reservations")}에 적으세요`,
   "finding.have_key": () => "매니저를 재부팅할 때마다 잠금 해제 키를 준비해 두세요",

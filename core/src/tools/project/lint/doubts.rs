@@ -11,6 +11,7 @@ use crate::state::engine::WellKnownImage;
 use crate::state::message::{Message, finding as message};
 use crate::state::model::Service;
 use crate::state::registry::doubts;
+use crate::tools::rehearse::unsaved_data;
 
 /// Returns the warnings for a stack that runs alone in `context`.
 pub(super) fn warnings(stack: &LoneStack, context: &Context) -> Vec<RatedFinding> {
@@ -93,6 +94,16 @@ fn image_risks(context: &Context, service: &Service) -> Vec<SwarmFinding> {
         .into_iter()
         .map(|doubt| SwarmFinding::new(FindingKind::ImageRisk, name, doubt))
         .collect();
+
+    if let Some(unsaved) = unsaved_data(service).filter(|it| !it.is_certain) {
+        let what = message::unless_data_is_moved(message::no_volume(name, unsaved.path));
+        findings.push(advised(
+            FindingKind::ImageRisk,
+            service,
+            what,
+            message::add_volume(),
+        ));
+    }
 
     if let Some(image) = WellKnownImage::of(container.origin())
         && let Some((moved, is_certain)) = image.stale_mount(container)

@@ -63,6 +63,7 @@
   command: run shop.yml --set drain=manager1
   shows: left the data
 - kind: no-volume
+  unless: a variable, an argument or a config may move the data into another mount
   stack: |
     services:
       db: {image: "mongo:8"}
@@ -82,6 +83,7 @@
   command: run shop.yml --set update=shop_db
   shows: two tasks of shop_db write
 - kind: shared-data
+  unless: the tasks are on different nodes, and only the name of a path suggests that these share it
   stack: |
     services:
       db:

@@ -18,9 +18,11 @@ use crate::state::context::GapKind;
 use crate::state::message::{Argument, Message, finding as message, risk};
 use crate::state::model::{Service, TaskState};
 use crate::swarm::Swarm;
+use crate::swarm::local_data::has_local_data;
 use crate::tools::project::{MISSING_FILE_PLACEHOLDER, StackReview};
 use crate::tools::rehearse::{
     Risk, RiskKind, is_database, is_self_contained, may_be_one_off, may_lack_manager, replicas,
+    seems_shared,
 };
 
 /// The kinds that fail, unless [`StackRating::doubt`] finds that the owner may want what they describe.
@@ -69,22 +71,9 @@ pub(super) const WARNINGS: [FindingKind; 19] = {
         Kind::UnusedIgnore,
     ]
 };
-/// Words in the path of a host which suggest that all nodes mount it from one server.
-const SHARED_PATH_WORDS: [&str; 8] = [
-    "ceph", "efs", "gluster", "mnt", "nas", "nfs", "share", "storage",
-];
 
 /// The folders of a container whose content an owner may well be willing to lose.
 const SCRATCH_FOLDERS: [&str; 5] = [".cache", "cache", "log", "logs", "tmp"];
-
-fn seems_shared(path: &str) -> bool {
-    let is_shared = |part: &str| {
-        SHARED_PATH_WORDS
-            .iter()
-            .any(|it| part.to_ascii_lowercase().starts_with(it))
-    };
-    path.starts_with('/') && path.split(['/', '-', '_']).any(is_shared)
-}
 
 impl DeployedStack {
     /// Returns the findings of the stack, with `fails` set for the mistakes. Adds what they assume to `verdict`.
@@ -358,6 +347,11 @@ impl StackRating<'_> {
         match finding.kind {
             FindingKind::NeverRestarts => may_be_one_off(service),
             FindingKind::NoNode => names_machine(service),
+            FindingKind::SharedData => finding.message.arg("shared_path").is_some(),
+            // The missing file may have a variable that moves the data into a mount.
+            FindingKind::NoVolume => {
+                has_local_data(&service.spec.task) && self.review.lacks_env_file(service.name())
+            }
             // Two tasks of an application may well share their uploads or their logs.
             FindingKind::TwoWriters => !is_database(service),
             FindingKind::LocalVolume => {
