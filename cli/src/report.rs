@@ -1,5 +1,6 @@
 //! Writes results as documents in the format that the caller asks for.
 
+use std::fs;
 use std::io::{self, Write};
 
 use anstyle::{AnsiColor, Style};
@@ -155,7 +156,7 @@ fn rendered(
         }
         ReportFormat::Markdown => document::markdown(document),
         ReportFormat::Html => document::html(document),
-        ReportFormat::Github => document::annotations(document),
+        ReportFormat::Github => document::annotations(&placed_in_workspace(document)),
         ReportFormat::Junit => {
             let text = junit(suite, document)
                 .to_string()
@@ -163,6 +164,27 @@ fn rendered(
             format!("{}\n", text.trim_end())
         }
     })
+}
+
+/// Returns a document whose paths begin at the workspace of GitHub Actions. The runner takes them
+/// so, also in a step that has a `working-directory`.
+fn placed_in_workspace(document: &Document) -> Document {
+    let mut document = document.clone();
+    let workspace = std::env::var_os("GITHUB_WORKSPACE").and_then(|it| fs::canonicalize(it).ok());
+    let Some(workspace) = workspace else {
+        return document;
+    };
+
+    for place in document.cases.iter_mut().filter_map(|it| it.place.as_mut()) {
+        if let Ok(path) = fs::canonicalize(&place.file)
+            && let Ok(inside) = path.strip_prefix(&workspace)
+        {
+            place.file = inside
+                .to_string_lossy()
+                .replace(std::path::MAIN_SEPARATOR, "/");
+        }
+    }
+    document
 }
 
 /// The width for text: that of the terminal, if there is one.
@@ -204,6 +226,12 @@ fn junit(name: &str, document: &Document) -> quick_junit::Report {
         }
         let mut test = TestCase::new(names.unique(&case.name), status);
         test.set_classname(name);
+        if let Some(place) = case.place.as_ref().filter(|it| !it.file.is_empty()) {
+            test.extra.insert("file".into(), place.file.as_str().into());
+            if let Some(line) = place.line {
+                test.extra.insert("line".into(), line.to_string().into());
+            }
+        }
         if case.verdict == Rating::Warning {
             test.set_system_out(&case.text);
         }

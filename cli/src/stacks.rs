@@ -10,7 +10,7 @@ use swarmlab_core::shell::file_text;
 use crate::args::Inputs;
 use crate::cluster::ClusterText;
 use crate::folders::{DEPTH_MAX, FolderSearch};
-use crate::loader::Loader;
+use crate::loader::{Loader, Refusal};
 use crate::output::complain;
 use crate::{claims, files, input, mask};
 
@@ -29,6 +29,17 @@ struct StackReader {
     project: StackProject,
     loader: Loader,
     yaml_count: usize,
+    /// Whether the other stacks get their answer if a named file or a secret cannot be read.
+    goes_on: bool,
+    /// The errors of the named files that were left out.
+    read_errors: Vec<io::Error>,
+}
+
+/// The stacks of a command that looks at each alone.
+pub(crate) struct SeparateStacks {
+    pub(crate) project: StackProject,
+    /// Whether every file that the arguments name could be read.
+    pub(crate) is_complete: bool,
 }
 
 /// The scenarios among the arguments, and the stacks if there are any. `settings` count as variables.
@@ -51,18 +62,27 @@ pub(crate) fn read(
 }
 
 /// The stacks among the arguments, for a command that takes no scenario and looks at each stack alone.
-pub(crate) fn read_stacks(paths: &[PathBuf]) -> io::Result<StackProject> {
+pub(crate) fn read_stacks(paths: &[PathBuf]) -> io::Result<SeparateStacks> {
     let mut reader = StackReader::new(&[])?;
     reader.project.take_all_versions();
+    reader.goes_on = true;
     if let Some(scenario) = reader.arguments(paths, None, PlainFiles::Stacks)?.first() {
         return Err(io::Error::other(format!(
             "{} is a scenario, not a stack file: `swarmlab run` and `swarmlab check` take it",
             scenario.name().display()
         )));
     }
-    reader
-        .finish()?
-        .ok_or_else(|| io::Error::other("name a stack file or a folder"))
+
+    let first_error = reader.read_errors.drain(..).next();
+    match reader.finish()? {
+        Some(project) => Ok(SeparateStacks {
+            project,
+            is_complete: first_error.is_none(),
+        }),
+        None => {
+            Err(first_error.unwrap_or_else(|| io::Error::other("name a stack file or a folder")))
+        }
+    }
 }
 
 /// The variable that a setting names, if it names one.
@@ -85,12 +105,26 @@ impl StackReader {
             project: StackProject::new(&std::env::current_dir()?.to_string_lossy(), &variables),
             loader: input::loader(),
             yaml_count: 0,
+            goes_on: false,
+            read_errors: Vec::new(),
         })
     }
 
     /// Reads the files that the stack files name, and returns the stacks if there are any.
     fn finish(mut self) -> io::Result<Option<StackProject>> {
-        let read = |name: &str| self.loader.read(name).map_err(|why| why.for_program());
+        let secrets = if self.goes_on {
+            self.project.secret_files()
+        } else {
+            Vec::new()
+        };
+        let is_dispensable = |name: &str| secrets.iter().any(|it| it == name);
+        let read = |name: &str| match self.loader.read(name) {
+            Err(why @ Refusal::Outside { .. }) if is_dispensable(name) => {
+                complain!("note: {}. The secret counts as missing.", why.for_program());
+                Ok(None)
+            }
+            result => result.map_err(|why| why.for_program()),
+        };
         self.project
             .read_further(&read, &|name| Path::new(name).is_file())
             .map_err(io::Error::other)?;
@@ -110,7 +144,9 @@ impl StackReader {
             } else if let Some((name, paths)) = group(path) {
                 self.stack(name, &paths)?;
             } else {
-                let text = files::read(path)?;
+                let Some(text) = self.read_named(path)? else {
+                    continue;
+                };
                 if is_stack_file(&text)
                     .unwrap_or(plain != PlainFiles::Scenario || !loose.is_empty())
                 {
@@ -146,17 +182,34 @@ impl StackReader {
         Ok(scenarios)
     }
 
+    /// Reads a file that the user has named. Returns `None` if the command goes on without it.
+    fn read_named(&mut self, path: &Path) -> io::Result<Option<String>> {
+        match files::read(path) {
+            Err(error) if self.goes_on => {
+                mask::show_path(path);
+                self.project
+                    .add_unreadable(&path.to_string_lossy(), &error.to_string());
+                self.read_errors.push(error);
+                Ok(None)
+            }
+            result => result.map(Some),
+        }
+    }
+
     fn trusted(&mut self, path: &Path, text: String) -> ProjectFile {
         self.loader.trust(path);
         (path.to_string_lossy().into_owned(), text)
     }
 
     fn stack(&mut self, name: Option<&str>, paths: &[PathBuf]) -> io::Result<()> {
-        let all = paths
-            .iter()
-            .map(|it| Ok(self.trusted(it, files::read(it)?)));
-        let all = all.collect::<io::Result<_>>()?;
-        self.project.add_stack(name, all);
+        let mut files = Vec::new();
+        for path in paths {
+            let Some(text) = self.read_named(path)? else {
+                return Ok(());
+            };
+            files.push(self.trusted(path, text));
+        }
+        self.project.add_stack(name, files);
         Ok(())
     }
 

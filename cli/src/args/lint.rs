@@ -16,7 +16,7 @@ and the comment `# swarmlab: ignore KIND` on a line of a service accepts it for 
 Examples:
   swarmlab lint
       the stack files in this folder and below it
-  swarmlab lint --diff | git apply
+  swarmlab lint --diff | git apply --allow-empty
       applies the tested fixes
   swarmlab lint shop.yml --nodes 1+0
       for a swarm of one node, where no task can move

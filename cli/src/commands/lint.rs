@@ -14,7 +14,10 @@ use crate::output::{self, complain};
 use crate::{files, mask, report, stacks};
 
 pub(crate) fn run(arguments: &args::Lint, color: Color) -> io::Result<ExitCode> {
-    let project = stacks::read_stacks(&arguments.files)?;
+    let stacks::SeparateStacks {
+        project,
+        is_complete,
+    } = stacks::read_stacks(&arguments.files)?;
     mask::learn(|values| project.add_values_to(values));
     let mut options = LintOptions::default();
     (options.nodes, options.fail_on, options.mask) =
@@ -29,7 +32,9 @@ pub(crate) fn run(arguments: &args::Lint, color: Color) -> io::Result<ExitCode> 
         format => report::print(&mut out, &document, &lint, format)?,
     }
     out.flush()?;
-    Ok(if lint.verdict.passes {
+    Ok(if !is_complete {
+        ExitCode::Input
+    } else if lint.verdict.passes {
         ExitCode::Ok
     } else {
         ExitCode::Failed

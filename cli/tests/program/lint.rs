@@ -290,6 +290,18 @@ fn only_what_no_owner_wants_is_a_mistake() {
             "",
         ),
         ("image: app, labels: ['a=${OPEN']", "refused -"),
+        (
+            "image: 'postgres:9.6.2', volumes: ['/nfs:/var/lib/postgresql/data']",
+            "",
+        ),
+        (
+            "image: 'postgres:9.6', volumes: ['/nfs:/var/lib/postgresql/data']",
+            "exits a",
+        ),
+        (
+            "image: mariadb, volumes: ['/nfs:/var/lib/mysql', './backup:/docker-entrypoint-initdb.d']",
+            "",
+        ),
         ("image: app, mem_limit: 1g", "refused -"),
     ] {
         let text = format!(
@@ -430,6 +442,14 @@ fn the_traefik_of_one_stack_serves_the_routes_of_another() {
             format!("{RULE}, 'traefik.http.middlewares.a.basicauth.users=${{USERS}}'"),
             "route web",
         ),
+        (
+            "default",
+            format!(
+                "{RULE}, {PORT}, traefik.http.routers.web.middlewares=away, \
+                 traefik.http.middlewares.away.redirectregex.regex=.*"
+            ),
+            "",
+        ),
         ("default", entry_point("web"), "route web"),
     ] {
         let project = Project::of(&[
@@ -556,13 +576,15 @@ fn a_missing_config_hides_no_other_finding_and_can_be_accepted() {
     let web = format!(
         "  web: {{image: nginx, configs: [{{source: own, target: /etc/nginx/nginx.conf}}], networks: [edge], deploy: {{labels: [{RULE}, {PORT}]}}}}\n"
     );
-    let text = format!("{proxy}{web}configs:\n  own: {{file: written.conf}}");
+    let cache = "  cache: {image: redis, volumes: ['/srv/cache:/data']}\n";
+    let text = format!("{proxy}{web}{cache}configs:\n  own: {{file: written.conf}}");
     assert_eq!(
         mistakes(&Project::of(&[("s.yml", &text)]), "lint"),
-        "needs-manager proxy, refused -"
+        "host-data cache, refused -"
     );
     let accepted = Project::of(&[("s.yml", &format!("{text} # swarmlab: ignore refused"))]);
-    assert_eq!(mistakes(&accepted, "lint"), "needs-manager proxy");
+    assert_eq!(mistakes(&accepted, "lint"), "host-data cache");
+    assert!(accepted.words("lint").contains("warning: needs-manager"));
 }
 
 #[test]
@@ -798,4 +820,68 @@ fn only_the_mount_that_holds_the_data_counts() {
         assert_eq!(mistakes(&project, "lint"), mistake, "{text}");
         assert_eq!(warnings, warning, "{text}");
     }
+}
+
+#[test]
+fn a_route_is_dead_if_none_of_the_alternative_proxies_serves_it() {
+    let live = format!("{PROXY}{ON_MANAGERS}");
+    let staging = live.replace("entrypoints.web", "entrypoints.test");
+
+    for (entry_point, expected) in [("web", ""), ("test", ""), ("other", "route web, route web")] {
+        let labels = format!("{RULE}, {PORT}, traefik.http.routers.web.entrypoints={entry_point}");
+        let app = format!(
+            "networks: {{edge: {{external: true}}}}\n\
+             services: {{web: {{image: app, networks: [edge], deploy: {{labels: [{labels}]}}}}}}"
+        );
+        let project = Project::of(&[
+            ("app.yml", &app),
+            ("copy.yml", &app),
+            ("live.yml", &live),
+            ("staging.yml", &staging),
+        ]);
+        assert_eq!(mistakes(&project, "lint"), expected, "{entry_point}");
+    }
+}
+
+#[test]
+fn a_file_that_is_not_read_hides_no_other_stack() {
+    let site = "services: {web: {image: app, secrets: [tls]}}\nsecrets: {tls: {file: ../tls.key}}";
+    let project = Project::of(&[
+        ("tls.key", "k7Qw2zLp"),
+        ("work/site.yml", site),
+        ("work/shop.yml", SHOP),
+    ]);
+    let folder = project.0.path().join("work");
+
+    let (report, notes, code) = run_in(&folder, &["lint"], &[]);
+    assert!(report.contains("local-volume"), "{report}");
+    assert!(notes.contains("tls.key is not read"), "{notes}");
+    assert_eq!(code, Some(1));
+
+    let (report, _, code) = run_in(&folder, &["lint", "gone.yml", "shop.yml"], &[]);
+    assert!(
+        report.contains("gone.yml is left out") && report.contains("local-volume"),
+        "{report}"
+    );
+    assert_eq!(code, Some(2));
+}
+
+#[test]
+fn the_formats_for_ci_have_the_place_that_their_server_expects() {
+    let project = Project::of(&[("deploy/shop.yml", SHOP)]);
+    let junit = project.run("lint --format junit").0;
+    assert!(
+        junit.contains(r#"file="deploy/shop.yml" line="6""#),
+        "{junit}"
+    );
+
+    let top = project.0.path();
+    let workspace = [("GITHUB_WORKSPACE", top.to_str().expect("a path"))];
+    let github = run_in(
+        &top.join("deploy"),
+        &["lint", "--format=github"],
+        &workspace,
+    )
+    .0;
+    assert!(github.contains("file=deploy/shop.yml,line=6,"), "{github}");
 }

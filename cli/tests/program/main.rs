@@ -76,6 +76,7 @@ fn program(arguments: &[&str]) -> Command {
     program.env("XDG_STATE_HOME", env!("CARGO_TARGET_TMPDIR"));
     for variable in [
         "SWARMLAB_SEED",
+        "GITHUB_WORKSPACE",
         "NO_COLOR",
         "CLICOLOR",
         "CLICOLOR_FORCE",

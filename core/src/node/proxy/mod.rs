@@ -102,6 +102,11 @@ pub(crate) fn lacks_socket(spec: &TaskSpec) -> bool {
     Traefik::of(spec).is_some_and(|it| it.lacks_socket(spec))
 }
 
+/// Whether a Traefik has its providers in a file, so that it may not read the swarm at all.
+pub(crate) fn has_unread_providers(spec: &TaskSpec) -> bool {
+    TraefikOptions::of(spec).is_some_and(|it| it.is_unread)
+}
+
 impl ProxyView {
     /// Returns it with the routes that it would have on a manager.
     pub(crate) fn on_manager(mut self, context: &Context) -> Self {

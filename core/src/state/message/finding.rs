@@ -118,10 +118,10 @@ messages! {
     not_checked(error: &str) = "the stack was not checked, because its simulated deployment failed: {error}";
     /// Two stacks publish one port.
     port_conflict(service: &str, port: u64, file: &str) =
-        "{service} publishes port {port}, as {file} does. The two stacks cannot run in one swarm, so each was checked alone";
+        "{service} publishes port {port}, as {file} does. The two stacks cannot run in one swarm, so they were checked apart";
     /// Two stacks define one router of Traefik.
     router_conflict(service: &str, #[quoted] router: &str, file: &str) =
-        "{service} defines the router {router}, as {file} does. The two stacks cannot share a Traefik, so each was checked alone";
+        "{service} defines the router {router}, as {file} does. The two stacks cannot share a Traefik, so they were checked apart";
     /// Other runs of a deployment have a problem that the reported run lacks.
     fails_by_chance(service: &str, count: u64, total: u64, problem: Message) =
         "the result for {service} depends on chance: in {count} of {total} further runs it goes wrong ({problem})";

@@ -143,6 +143,16 @@ impl StackProject {
         self.files.insert(path.to_owned(), text);
     }
 
+    /// Returns the paths of the files that the stacks use as secrets.
+    pub fn secret_files(&self) -> Vec<String> {
+        self.stacks
+            .iter()
+            .flat_map(|stack| compose::file_uses(&self.client, &stack.files))
+            .filter(|(_, usage)| *usage == FileUse::Secret)
+            .map(|(path, _)| path)
+            .collect()
+    }
+
     /// Adds the files that the stack files refer to, and names the stacks that have no name yet. `read` returns the
     /// text of a file, if it exists.
     pub fn read_further(

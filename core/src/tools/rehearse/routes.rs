@@ -143,15 +143,20 @@ pub(crate) fn dead_routes<'s>(swarm: &'s Swarm, traefiks: &[ProxyView]) -> Vec<U
         let Some(((_, request), (proxy, _))) = first.filter(|_| reaches().all(|it| !it.1)) else {
             continue;
         };
+        // An external network may be one of the proxy's stack, under a name that could only be guessed.
+        let knows_networks = store
+            .service(proxy.service)
+            .is_some_and(|it| stack_of(it) == stack_of(service))
+            || is_self_contained(swarm, service, None);
+        // A router that only redirects never calls its service.
+        let mut labels = service.spec.annotations.labels.keys();
+        let may_redirect = labels.any(|it| it.to_ascii_lowercase().contains(".redirectregex."));
+
         found.push(UnservedRoute {
             name: request.name_in(service.name()),
             service,
             why: Some(message::other_network(service.name())),
-            // An external network may be one of the proxy's stack, under a name that could only be guessed.
-            is_certain: store
-                .service(proxy.service)
-                .is_some_and(|it| stack_of(it) == stack_of(service))
-                || is_self_contained(swarm, service, None),
+            is_certain: knows_networks && !may_redirect,
         });
     }
     found.extend(swarm.entrances(true).into_iter().filter_map(|it| {

@@ -32,6 +32,7 @@
   command: run shop.yml --until 1m
   shows: exits every
 - kind: exits
+  unless: the password is missing for a postgres from before 2020, or for a mariadb that may restore a backup
   stack: |
     services:
       db: {image: "postgres:17"}
@@ -103,7 +104,7 @@
   command: run shop.yml --set update=shop_proxy
   shows: host-mode port already in use
 - kind: route
-  unless: the files have no Traefik, or the service joins an external network that may be Traefik's under another name
+  unless: the files have no Traefik, the router may only redirect, or the service joins an external network that may be Traefik's under another name
   stack: |
     services:
       proxy:
@@ -119,6 +120,7 @@
   command: plan shop.yml --all
   shows: "404"
 - kind: needs-manager
+  unless: Traefik has a configuration file, which is not read
   stack: |
     services:
       proxy:

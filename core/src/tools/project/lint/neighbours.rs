@@ -53,6 +53,20 @@ fn services(stack: &DeployedStack) -> impl Iterator<Item = &Service> {
     stores.flat_map(Store::services).map(|it| &**it)
 }
 
+/// Returns the exclusive names of a stack, each with the service that has it.
+fn claims(stack: &DeployedStack) -> impl Iterator<Item = (&str, ExclusiveName)> {
+    let names = services(stack).flat_map(|service| {
+        exclusive_names(service)
+            .into_iter()
+            .map(|name| (service.name(), name))
+    });
+    names.filter(|(_, name)| match name {
+        // Each stack may get another value for a variable.
+        ExclusiveName::Router(it) => stack.lone.placeholder_variables_in(it).next().is_none(),
+        ExclusiveName::Port(..) => true,
+    })
+}
+
 /// Returns the neighbourhood of each stack.
 pub(super) fn of(stacks: &[DeployedStack], options: &LintOptions) -> Vec<CrossStackContext> {
     let mut all: Vec<CrossStackContext> = stacks
@@ -61,16 +75,7 @@ pub(super) fn of(stacks: &[DeployedStack], options: &LintOptions) -> Vec<CrossSt
         .collect();
     let (mut owners, mut pairs) = (FlatMap::new(), FlatSet::new());
     for (index, stack) in stacks.iter().enumerate() {
-        for (service, name) in services(stack).flat_map(|it| {
-            exclusive_names(it)
-                .into_iter()
-                .map(move |name| (it.name(), name))
-        }) {
-            // Each stack may get another value for a variable.
-            if matches!(&name, ExclusiveName::Router(it) if stack.lone.placeholder_variables_in(it).next().is_some())
-            {
-                continue;
-            }
+        for (service, name) in claims(stack) {
             let owner = *owners.entry(name.clone()).or_insert(index);
             if owner == index || !pairs.insert((owner, index)) {
                 continue;
@@ -88,44 +93,92 @@ pub(super) fn of(stacks: &[DeployedStack], options: &LintOptions) -> Vec<CrossSt
                 .push(SwarmFinding::new(FindingKind::Conflict, service, message).into());
         }
     }
-    let apart: FlatSet<usize> = pairs.into_iter().flat_map(<[usize; 2]>::from).collect();
-    let has = |index: usize, is_meant: fn(&Service) -> bool| services(&stacks[index]).any(is_meant);
-    let routed = (0..stacks.len()).filter(|it| {
-        !apart.contains(it) && (has(*it, is_routed) || has(*it, ProxyView::runs_traefik))
-    });
-    let mut routed: Vec<usize> = routed.collect();
-    if routed.len() < 2 || !routed.iter().any(|it| has(*it, ProxyView::runs_traefik)) {
-        return all;
-    }
-    // A stack that creates a network has to come before those that join it.
-    let networks: FlatMap<usize, _> = (routed.iter())
-        .map(|&it| {
-            (
-                it,
-                stacks[it]
-                    .lone
-                    .deployment()
-                    .networks(&stacks[it].lone.project.client),
-            )
-        })
-        .collect();
-    let joined: FlatSet<&String> = networks.values().flat_map(|it| &it.1).collect();
-    routed.order_by_key(|index| {
-        networks
-            .get(index)
-            .is_some_and(|it| !it.0.iter().any(|it| joined.contains(&it)))
-    });
-    let members: Vec<&LoneStack> = routed.iter().map(|&it| &stacks[it].lone).collect();
-    // If docker refuses one of them here, the others may lack its routers and middlewares.
-    let Some(joint) = LintSwarm::of(&members, options)
-        .ok()
-        .filter(|it| it.failures.iter().all(Option::is_none))
-    else {
-        return all;
-    };
-    let routes = SwarmRoutes::new(joint.simulation.swarm());
-    for index in routed {
-        all[index].routes = Some(routes.of_stack(&stacks[index].lone));
+
+    for group in proxy_groups(stacks) {
+        for (index, routes) in routes_together(stacks, group, options) {
+            match &mut all[index].routes {
+                Some(known) => known.keep_common(&routes),
+                unknown => *unknown = Some(routes),
+            }
+        }
     }
     all
+}
+
+/// Returns groups of stacks that can run in one swarm, by their indexes. Each stack with routes
+/// shares a group with each Traefik that it does not conflict with.
+fn proxy_groups(stacks: &[DeployedStack]) -> Vec<Vec<usize>> {
+    let names: Vec<FlatSet<ExclusiveName>> = stacks
+        .iter()
+        .map(|stack| claims(stack).map(|(_, name)| name).collect())
+        .collect();
+    let can_join = |group: &[usize], new: usize| {
+        let mut taken = group.iter().flat_map(|&member| names[member].iter());
+        !group.contains(&new) && !taken.any(|it| names[new].contains(it))
+    };
+    let having = |is_wanted: fn(&Service) -> bool| -> Vec<usize> {
+        (0..stacks.len())
+            .filter(|&it| services(&stacks[it]).any(is_wanted))
+            .collect()
+    };
+    let proxies = having(ProxyView::runs_traefik);
+    let routed = having(is_routed);
+
+    let mut groups: Vec<Vec<usize>> = Vec::new();
+    for &proxy in &proxies {
+        let mut unmet = routed.clone();
+        unmet.retain(|&it| can_join(&[proxy], it));
+        loop {
+            for group in groups.iter().filter(|it| it.contains(&proxy)) {
+                unmet.retain(|it| !group.contains(it));
+            }
+            if unmet.is_empty() {
+                break;
+            }
+
+            // Every stack that fits joins, since it may define a middleware for the others.
+            let mut group = vec![proxy];
+            for &candidate in unmet.iter().chain(&proxies).chain(&routed) {
+                if can_join(&group, candidate) {
+                    group.push(candidate);
+                }
+            }
+            groups.push(group);
+        }
+    }
+    groups
+}
+
+/// Deploys a group of stacks to one swarm, and returns the routes of each with its index.
+fn routes_together(
+    stacks: &[DeployedStack],
+    mut group: Vec<usize>,
+    options: &LintOptions,
+) -> Vec<(usize, StackRoutes)> {
+    // A stack that creates a network has to come before those that join it.
+    let mut created = FlatMap::new();
+    let mut joined = FlatSet::new();
+    for &index in &group {
+        let stack = &stacks[index].lone;
+        let (internal, external) = stack.deployment().networks(&stack.project.client);
+        created.insert(index, internal);
+        joined.extend(external);
+    }
+    group.order_by_key(|index| {
+        let mut networks = created.get(index).into_iter().flatten();
+        (!networks.any(|it| joined.contains(it)), *index)
+    });
+
+    // If docker refuses one of them here, the others may lack its routers and middlewares.
+    let members: Vec<&LoneStack> = group.iter().map(|&it| &stacks[it].lone).collect();
+    let joint = LintSwarm::of(&members, options).ok();
+    let Some(joint) = joint.filter(|it| it.failures.iter().all(Option::is_none)) else {
+        return Vec::new();
+    };
+
+    let routes = SwarmRoutes::new(joint.simulation.swarm());
+    group
+        .into_iter()
+        .map(|index| (index, routes.of_stack(&stacks[index].lone)))
+        .collect()
 }

@@ -6,7 +6,7 @@ use super::routes::SwarmRoutes;
 use super::{doubts, ignores};
 use crate::base::collections::FlatSet;
 use crate::docker::compose::StackText;
-use crate::node::proxy::needs_manager;
+use crate::node::proxy::{has_unread_providers, needs_manager};
 use crate::run::report::document::FileLocation;
 use crate::run::report::finding::{
     FindingKind, RatedFinding, ServiceProblem, SwarmFinding, SwarmObserver,
@@ -352,6 +352,8 @@ impl StackRating<'_> {
             FindingKind::NoVolume => {
                 has_local_data(&service.spec.task) && self.review.lacks_env_file(service.name())
             }
+            FindingKind::Exits => doubts::may_need_no_password(service),
+            FindingKind::NeedsManager => has_unread_providers(&service.spec.task),
             // Two tasks of an application may well share their uploads or their logs.
             FindingKind::TwoWriters => !is_database(service),
             FindingKind::LocalVolume => {

@@ -67,6 +67,16 @@ impl<'s> SwarmRoutes<'s> {
 }
 
 impl StackRoutes {
+    /// Keeps only what is also wrong beside another proxy, since the owner may deploy either.
+    pub(super) fn keep_common(&mut self, other: &Self) {
+        self.findings.retain_mut(|finding| {
+            let twin = other.findings.iter().find(|it| it.id == finding.id);
+            finding.fails &= twin.is_some_and(|it| it.fails);
+            twin.is_some()
+        });
+        self.unproxied.extend_from_slice(&other.unproxied);
+    }
+
     fn add(&mut self, route: &UnservedRoute<'_>, swarm: &Swarm, stack: &LoneStack) {
         // That Traefik lacks an entry point with a made-up name says nothing about the files.
         let why = route
