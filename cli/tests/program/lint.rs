@@ -885,3 +885,41 @@ fn the_formats_for_ci_have_the_place_that_their_server_expects() {
     .0;
     assert!(github.contains("file=deploy/shop.yml,line=6,"), "{github}");
 }
+
+#[test]
+fn many_warnings_of_one_kind_share_an_entry() {
+    let text = "\
+services:
+  a: {image: app, restart: always}
+  b: {image: app, restart: always}
+  c: {image: app, restart: always, privileged: true}
+  d: {image: app, restart: always}
+";
+    let project = Project::of(&[("s.yml", text)]);
+
+    expect![[""]].assert_eq(&project.run("lint --nodes 1+0").0);
+    assert_eq!(
+        project
+            .run("lint --format github")
+            .0
+            .matches("::warning file")
+            .count(),
+        5
+    );
+}
+
+#[test]
+fn advice_names_only_options_that_lint_has() {
+    let text = format!(
+        "networks: {{edge: {{external: true}}}}\nservices: {{web: {{image: app, networks: [edge], \
+         deploy: {{labels: [{RULE}, {PORT}], resources: {{reservations: {{memory: 900G}}}}}}}}}}"
+    );
+    let report = Project::of(&[("s.yml", &text), ("shop.yml", SHOP)])
+        .run("lint")
+        .0;
+    let help = run(&["lint", "--help"], "").0;
+
+    for option in report.split(['`', ' ']).filter(|it| it.starts_with("--")) {
+        assert!(help.contains(option), "{report}");
+    }
+}

@@ -166,7 +166,7 @@ messages! {
     /// What helps against constraints that no node meets.
     compare_constraints() = "compare the constraints with the output of `docker node inspect $(docker node ls -q)`";
     /// What helps against a reservation that is too large.
-    check_reservation() = "check the unit of the reservation, or name your cluster with `--against`";
+    check_reservation() = "check the unit of the reservation, and that one of your nodes is that large";
     /// What helps against a path that a node lacks.
     create_path() = "create the path on each of these nodes, or put a file that is only read into `configs`";
     /// What helps replicas with a local volume.
@@ -192,7 +192,7 @@ messages! {
     /// What helps against a volume that is replaced.
     keep_volume() = "mount a named volume and keep its name, or copy the data before you deploy";
     /// What helps against restarts that add up.
-    add_window() = "add a `window`, or leave `max_attempts` out";
+    add_window() = "leave `max_attempts` out. A `window` only helps while failures are rare";
     /// What helps against a key without effect.
     do_without_key() = "make sure that the service works without it";
     /// What helps against a spread without effect.

@@ -212,9 +212,10 @@ impl TrialCluster<'_> {
             Kind::TwoWriters | Kind::RunsTwice | Kind::UpdateStuck => each(stop_first),
             Kind::RestartsUsedUp => [of_image(), each(self.restarts(service))].concat(),
             Kind::NeverRestarts | Kind::EndsIfUnhealthy => each(restart_always),
-            Kind::NoRestartWindow | Kind::RestartWindow if !may_be_one_off(service) => each(
-                repairs::restart_window(&service.spec.task.restart.unwrap_or_default()),
-            ),
+            Kind::NoRestartWindow => each(self.restarts(service)),
+            Kind::RestartWindow if !may_be_one_off(service) => each(repairs::restart_window(
+                &service.spec.task.restart.unwrap_or_default(),
+            )),
             Kind::Short if self.lacks_tasks(service) => [
                 each(early_check),
                 of_image(),
@@ -330,8 +331,9 @@ impl TrialCluster<'_> {
             return Vec::new();
         }
         let all = [
-            repairs::restart_window(&restart).filter(|_| restart.window_ns == 0),
             (restart.max_attempts > 0).then_some(SpecEdit::UnlimitedRestarts),
+            // A window comes second, because a burst of failures still uses up the attempts.
+            repairs::restart_window(&restart).filter(|_| restart.window_ns == 0),
             (restart.condition != RestartCondition::Any).then_some(SpecEdit::RestartAlways),
         ];
         all.into_iter().flatten().collect()

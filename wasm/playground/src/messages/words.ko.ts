@@ -674,7 +674,7 @@ export const ko: Wording = {
   "finding.restart_always": () => "끝나야 하는 태스크가 아니라면 재시작 조건을 `any`로 하세요",
   "finding.start_first": () => "태스크 둘이 동시에 실행되어도 된다면 `order: start-first`로 업데이트하세요",
   "finding.compare_constraints": () => "제약 조건을 `docker node inspect $(docker node ls -q)`의 출력과 비교하세요",
-  "finding.check_reservation": () => "예약의 단위를 확인하거나 `--against`로 클러스터를 지정하세요",
+  "finding.check_reservation": () => "예약의 단위와, 그만큼 큰 노드가 있는지 확인하세요",
   "finding.create_path": () => "각 노드에 그 경로를 만들거나, 읽기만 하는 파일은 `configs`에 넣으세요",
   "finding.add_health_check": () =>
     "이미지에 있는 프로그램으로, 서버가 자기 포트에서 응답할 때까지 실패하는 헬스 체크를 작성하세요",
@@ -783,7 +783,7 @@ export const ko: Wording = {
   "finding.if_path_is_shared": ({ what, shared_path }) =>
     `${say(what)}. 노드들이 ${shared_path} 경로를 공유하는 경우에 그렇습니다`,
   "finding.unless_data_is_moved": ({ what }) => `${say(what)}. 설정으로 데이터를 다른 마운트에 두었다면 괜찮습니다`,
-  "finding.add_window": () => `${code("window")}를 추가하거나 ${code("max_attempts")}를 빼세요`,
+  "finding.add_window": () => `${code("max_attempts")}를 빼세요. ${code("window")}는 실패가 드물 때만 돕습니다`,
   "finding.reserve": () => `태스크에 필요한 양을 ${code("deploy.resources.reservations")}에 적으세요`,
   "finding.have_key": () => "매니저를 재부팅할 때마다 잠금 해제 키를 준비해 두세요",
   "finding.see_failed_tasks": () =>

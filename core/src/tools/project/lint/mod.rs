@@ -133,6 +133,7 @@ impl StackProject {
                     && finding.severity >= least;
             }
         }
+        advise_without_scenario(&mut verdict);
         verdict.fail(self.refusals().map(str::to_owned));
         verdict.count_findings();
         let files = self
@@ -162,6 +163,22 @@ impl StackProject {
                 .clone_into(&mut unset.what);
         }
         verdict
+    }
+}
+
+/// Replaces the advice that needs a cluster or a scenario, since `lint` takes neither.
+fn advise_without_scenario(verdict: &mut Verdict) {
+    let replacements = [
+        (
+            AssumptionKind::Proxy,
+            "if it is Traefik, lint its stack file together with these",
+        ),
+        (AssumptionKind::Route, "try these routes on your swarm"),
+    ];
+    for (kind, remedy) in replacements {
+        for assumption in verdict.assumed.iter_mut().filter(|it| it.is(kind)) {
+            remedy.clone_into(&mut assumption.remedy);
+        }
     }
 }
 

@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use super::LintReport;
 use super::deploy::LoneStack;
-use crate::base::collections::{FlatSet, StableSort as _};
+use crate::base::collections::{FlatMap, FlatSet, StableSort as _};
 use crate::docker::compose;
 use crate::run::report::document::{
     Document, DocumentPart, FileLocation, ListItem, Rating, TestCase,
@@ -13,6 +13,9 @@ use crate::run::report::finding::{FindingKind, RatedFinding, SubjectKind};
 use crate::run::report::verdict::AssumptionKind;
 use crate::state::message::listed;
 use crate::tools::plan::Deployment;
+
+/// From this many on, warnings of one kind share an entry of the text.
+const FOLDED_COUNT_MIN: usize = 4;
 
 /// Returns a finding in the words of its files. The name of the stack is only a guess from a folder, so texts leave it
 /// out, and IDs have the name of the file instead.
@@ -78,6 +81,46 @@ fn advice(finding: &RatedFinding) -> Option<String> {
     }
 }
 
+/// Returns what warnings have in common if one can stand for the others. An ignored `restart` must
+/// not hide an ignored `devices`.
+fn topic(finding: &RatedFinding) -> (FindingKind, String, Option<String>) {
+    let message = &finding.message;
+    let key = message.arg("key").map(ToString::to_string);
+    (finding.kind, message.code().to_owned(), key)
+}
+
+fn file_and_line(finding: &RatedFinding) -> Option<String> {
+    let place = finding.place.as_ref()?;
+    Some(format!("{}:{}", place.file, place.line.unwrap_or(1)))
+}
+
+fn item(finding: &RatedFinding) -> ListItem {
+    let place = file_and_line(finding)
+        .map(|it| it + ": ")
+        .unwrap_or_default();
+    let what = format!("{}: {}", finding.kind.as_str(), sentence(&finding.text));
+    if finding.fails {
+        ListItem::judged(Rating::Bad, format!("{place}{what}"))
+    } else {
+        ListItem::judged(Rating::Warning, format!("{place}warning: {what}"))
+    }
+}
+
+fn further_places(findings: &[&RatedFinding]) -> String {
+    let places = findings.iter().map(|finding| {
+        let place = file_and_line(finding).unwrap_or_default();
+        match finding.review.as_ref().and_then(|it| it.service.as_ref()) {
+            Some(service) => format!("{place} ({service})"),
+            None => place,
+        }
+    });
+    format!(
+        "{} more of this kind: {}.",
+        findings.len(),
+        places.collect::<Vec<_>>().join(", ")
+    )
+}
+
 fn sentence(text: &str) -> String {
     format!(
         "{text}{}",
@@ -95,36 +138,43 @@ impl LintReport {
         })
     }
 
-    /// Returns an item for each error and finding, those that fail first. Advice that an earlier item has is not repeated.
+    /// Returns an item for each error and finding, those that fail first. Many warnings of one kind
+    /// share an item, and advice that an earlier item has is not repeated.
     pub fn items(&self) -> Vec<ListItem> {
-        let mut given = FlatSet::new();
         let mut findings: Vec<&RatedFinding> = self.listed_findings().collect();
         findings.order_by_key(|it| !it.fails);
-        let findings = findings.into_iter().map(|it| {
-            let place = it
-                .place
-                .as_ref()
-                .map(|it| format!("{}:{}: ", it.file, it.line.unwrap_or(1)));
-            let (rating, warning) = if it.fails {
-                (Rating::Bad, "")
+
+        let mut warnings: FlatMap<_, Vec<&RatedFinding>> = FlatMap::new();
+        for &finding in findings.iter().filter(|it| !it.fails) {
+            warnings.entry(topic(finding)).or_default().push(finding);
+        }
+
+        let mut items = self.verdict.error_items();
+        let mut folded_topics = FlatSet::new();
+        let mut given_advice = FlatSet::new();
+        for finding in findings {
+            let mut item = item(finding);
+            if !finding.fails
+                && let Some(alike) = warnings.get(&topic(finding))
+                && alike.len() >= FOLDED_COUNT_MIN
+            {
+                if !folded_topics.insert(topic(finding)) {
+                    continue;
+                }
+                item.details.push(further_places(&alike[1..]));
+            }
+
+            // Each file repeats the advice for its mistakes.
+            let file = if finding.fails {
+                finding.place.as_ref().map(|it| &it.file)
             } else {
-                (Rating::Warning, "warning: ")
+                None
             };
-            let file = it.place.as_ref().filter(|_| it.fails).map(|it| &it.file);
-            let text = format!(
-                "{}{warning}{}: {}",
-                place.unwrap_or_default(),
-                it.kind.as_str(),
-                sentence(&it.text)
-            );
-            ListItem::judged(rating, text)
-                .with(advice(it).filter(|it| given.insert((file, it.clone()))))
-        });
-        self.verdict
-            .error_items()
-            .into_iter()
-            .chain(findings)
-            .collect()
+            item.details
+                .extend(advice(finding).filter(|it| given_advice.insert((file, it.clone()))));
+            items.push(item);
+        }
+        items
     }
 
     /// Returns the sentences that follow the findings: on single replicas, on `depends_on`, and on what was assumed.
