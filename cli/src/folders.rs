@@ -30,12 +30,21 @@ pub(crate) struct FolderSearch {
     links: Vec<PathBuf>,
     /// The regular YAML files.
     seen: Vec<PathBuf>,
+    /// The files and folders that the owner leaves out.
+    excluded: Vec<PathBuf>,
 }
 
 impl FolderSearch {
     /// `yaml_count` counts the YAML files of all folders of a command.
-    pub(crate) fn run(folder: &Path, yaml_count: &mut usize) -> io::Result<Self> {
-        let mut search = Self::default();
+    pub(crate) fn run(
+        folder: &Path,
+        excluded: Vec<PathBuf>,
+        yaml_count: &mut usize,
+    ) -> io::Result<Self> {
+        let mut search = Self {
+            excluded,
+            ..Self::default()
+        };
         search.enter(folder, 0, yaml_count)?;
         let seen: Vec<PathBuf> = search.seen.iter().flat_map(fs::canonicalize).collect();
         // No link is read, since it may lead out of the project.
@@ -61,7 +70,7 @@ impl FolderSearch {
                 return Ok(());
             }
         };
-        entries.retain(is_own);
+        entries.retain(|it| is_own(it) && !self.excluded.contains(&it.path()));
         entries.sort_by_key(DirEntry::file_name);
         let mut found = Vec::new();
         for entry in entries {

@@ -15,6 +15,7 @@ mod complete;
 mod docker;
 mod examples;
 mod exit_code;
+mod facts;
 mod files;
 mod folders;
 mod gate;

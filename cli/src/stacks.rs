@@ -3,12 +3,13 @@
 use std::io;
 use std::path::{Path, PathBuf};
 
-use swarmlab_core::project::{ProjectFile, StackProject, is_stack_file};
+use swarmlab_core::project::{ProjectFacts, ProjectFile, StackProject, is_stack_file};
 use swarmlab_core::scenario::Setting;
 use swarmlab_core::shell::file_text;
 
 use crate::args::Inputs;
 use crate::cluster::ClusterText;
+use crate::facts::FactsFile;
 use crate::folders::{DEPTH_MAX, FolderSearch};
 use crate::loader::{Loader, Refusal};
 use crate::output::complain;
@@ -29,6 +30,8 @@ struct StackReader {
     project: StackProject,
     loader: Loader,
     yaml_count: usize,
+    /// The folder whose `.swarmlab.yaml` the project has.
+    facts_folder: Option<PathBuf>,
     /// Whether the other stacks get their answer if a named file or a secret cannot be read.
     goes_on: bool,
     /// The errors of the named files that were left out.
@@ -105,6 +108,7 @@ impl StackReader {
             project: StackProject::new(&std::env::current_dir()?.to_string_lossy(), &variables),
             loader: input::loader(),
             yaml_count: 0,
+            facts_folder: None,
             goes_on: false,
             read_errors: Vec::new(),
         })
@@ -213,11 +217,39 @@ impl StackReader {
         Ok(())
     }
 
+    /// Adds the stacks that the owner has stated for a folder, or else those that a search finds.
     fn folder(&mut self, path: &Path) -> io::Result<()> {
+        let Some(file) = FactsFile::find(path)? else {
+            return self.search(path, Vec::new());
+        };
+        if let Some(other) = self.facts_folder.replace(file.top.clone())
+            && other != file.top
+        {
+            return Err(io::Error::other(format!(
+                "{} and {} each have a {}: run the command for one of them at a time",
+                other.display(),
+                file.top.display(),
+                ProjectFacts::FILE_NAME
+            )));
+        }
+        self.project.set_facts(file.facts.clone());
+
+        let stacks = file.stacks()?;
+        if stacks.is_empty() {
+            return self.search(path, file.excluded(path));
+        }
+        self.loader.add_own(path);
+        for (name, paths) in stacks {
+            self.stack(Some(name), &paths)?;
+        }
+        Ok(())
+    }
+
+    fn search(&mut self, path: &Path, excluded: Vec<PathBuf>) -> io::Result<()> {
         let count = self.project.all_stacks().count();
         let refusal_count = self.project.refusals().count();
         self.loader.add_own(path);
-        let found = FolderSearch::run(path, &mut self.yaml_count)?;
+        let found = FolderSearch::run(path, excluded, &mut self.yaml_count)?;
         for files in found.folders {
             let files = files.into_iter().map(|(path, text)| {
                 claims::input(&path)?;

@@ -11,7 +11,8 @@ use super::{Reports, nodes};
 pub(super) const HELP: &str = "\
 Mistakes fail: docker refuses the file, a service never runs or is never restarted, data is lost or has two writers, \
 an update never ends, or a route is dead. Everything else is a warning. `swarmlab diagnostic KIND` explains a finding, \
-and the comment `# swarmlab: ignore KIND` on a line of a service accepts it for that service.
+and the comment `# swarmlab: ignore KIND` on a line of a service accepts it for that service. A file .swarmlab.yaml \
+can state the nodes, the stacks, paths to exclude and kinds to ignore for a folder.
 
 Examples:
   swarmlab lint

@@ -47,4 +47,6 @@ pub(crate) enum SchemaOf {
     Compare,
     /// Output of `swarmlab mark --format json`.
     Mark,
+    /// The file `.swarmlab.yaml`.
+    Project,
 }

@@ -67,6 +67,9 @@ fn write_text(out: &mut impl io::Write, lint: &LintReport, is_quiet: bool) -> io
     notes
         .iter()
         .try_for_each(|it| writeln!(out, "{DIM}{it}{DIM:#}"))?;
+    if !is_quiet && let Some((sentence, lines)) = lint.guesses() {
+        writeln!(out, "{DIM}{sentence}\n  {}{DIM:#}", lines.join("\n  "))?;
+    }
     writeln!(out, "{}", lint.summary())
 }
 

@@ -23,6 +23,7 @@ pub(crate) fn run(arguments: &Schema) -> io::Result<ExitCode> {
         SchemaOf::Explain => include_str!("../../schemas/explain.json"),
         SchemaOf::Compare => include_str!("../../schemas/compare.json"),
         SchemaOf::Mark => include_str!("../../schemas/mark.json"),
+        SchemaOf::Project => include_str!("../../schemas/project.json"),
     };
     io::stdout().write_all(schema.as_bytes())?;
     Ok(ExitCode::Ok)
@@ -35,6 +36,7 @@ pub fn derive_schemas() -> Vec<(&'static str, serde_json::Value)> {
     use swarmlab_core::explore::findings::Findings;
     use swarmlab_core::explore::sequences::SequenceFindings;
     use swarmlab_core::maintenance::Maintenance;
+    use swarmlab_core::project::ProjectFacts;
     use swarmlab_core::project::lint::LintReport;
     use swarmlab_core::report::schema;
     use swarmlab_core::report::why::WhyWithCauses;
@@ -66,5 +68,6 @@ pub fn derive_schemas() -> Vec<(&'static str, serde_json::Value)> {
             schema::of::<compare::Record<'_>>("swarmlab compare"),
         ),
         ("mark", schema::of::<Vec<MarkedSession>>("swarmlab mark")),
+        ("project", ProjectFacts::json_schema()),
     ]
 }

@@ -76,7 +76,8 @@ pub(crate) fn run(arguments: &args::Size, color: Color) -> io::Result<ExitCode> 
 
 /// The managers and one worker.
 fn new_cluster(arguments: &args::Size, project: &mut StackProject) -> io::Result<ParsedScenario> {
-    let managers = arguments.managers.unwrap_or(3);
+    let stated = project.stated_nodes().map(|(managers, _)| managers);
+    let managers = arguments.managers.or(stated).unwrap_or(3);
     let cpus = arguments.cpus.map_or("4".to_owned(), |it| it.to_string());
     let memory = arguments
         .memory

@@ -64,7 +64,7 @@ fn mistakes(project: &Project, line: &str) -> String {
 #[test]
 fn each_finding_is_a_line_and_the_last_line_counts_them() {
     let project = Project::of(&[("docker-stack.yml", SHOP)]);
-    let (text, code) = project.run("lint");
+    let (text, code) = project.run("lint docker-stack.yml");
     expect![[r#"
         docker-stack.yml:6: local-volume: cache starts with an empty volume cache if it moves to another node.
           Fix: pin cache to the node that has its data.

@@ -10,6 +10,7 @@ mod check;
 mod compare;
 mod docker;
 mod experiments;
+mod facts;
 mod files;
 mod folders;
 mod gating;

@@ -28,10 +28,35 @@ const USUAL_CPU_NANO: i64 = 32_000_000_000;
 /// Few swarms have a machine with more memory, so a task that reserves more gets a finding.
 const USUAL_MEMORY_BYTES: i64 = 64 << 30;
 
+/// What generated nodes can run.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) enum NodeSizing {
+    /// They have the room and the plugins that the services ask for.
+    #[default]
+    Fitted,
+    /// They have the default size, as `--nodes` asks.
+    Plain,
+}
+
+impl NodeSizing {
+    /// The owner's facts only count the nodes, so the option alone decides their size.
+    pub(super) const fn for_option(nodes: Option<(u32, u32)>) -> Self {
+        if nodes.is_some() {
+            Self::Plain
+        } else {
+            Self::Fitted
+        }
+    }
+}
+
 impl StackProject {
     /// Generates a cluster that has the project's files. `nodes` gives the numbers of managers and workers, which then
-    /// have the default size. Without it, the cluster is sized to fit the stacks with a worker to spare.
+    /// have the default size. Without it, the cluster is sized to fit the stacks with a worker to spare,
+    /// or has as many nodes as the owner has stated.
     pub fn make_up(&mut self, nodes: Option<(u32, u32)>) -> Result<ParsedScenario, Diagnostics> {
+        self.node_size = Some(NodeSizing::for_option(nodes));
+        let nodes = nodes.or(self.stated_nodes());
+
         let mut cluster = plain(nodes.unwrap_or((MANAGER_COUNT, 0)))?;
         cluster.join_order = Some(JoinOrder::Unknown);
         self.place_on_new(&mut cluster);
@@ -49,6 +74,10 @@ impl StackProject {
         Ok(cluster)
     }
 
+    pub(super) fn has_fitted_nodes(&self) -> bool {
+        self.node_size == Some(NodeSizing::Fitted)
+    }
+
     /// Generates nodes for the project's services with `edits` applied. Also returns what is assumed of the nodes.
     fn generate_nodes(
         &self,
@@ -63,7 +92,8 @@ impl StackProject {
         for spec in &mut specs {
             SpecEdit::apply_all(edits, spec);
         }
-        cluster_for(&specs, counts).map(|(cluster, assumed)| (cluster.scenario.nodes, assumed))
+        cluster_for(&specs, counts, self.node_size.unwrap_or_default())
+            .map(|(cluster, assumed)| (cluster.scenario.nodes, assumed))
     }
 
     /// Generates the nodes again for the services with `edits` applied. None unless `scenario` still has the generated
@@ -95,11 +125,12 @@ impl StackProject {
 pub(super) fn cluster_for(
     specs: &[ServiceSpec],
     counts: Option<(u32, u32)>,
+    size: NodeSizing,
 ) -> Result<(ParsedScenario, Vec<String>), Diagnostics> {
     let required_attributes = RequiredNodeAttributes::of(specs);
     let mut cluster =
         plain(counts.unwrap_or((MANAGER_COUNT, worker_count(specs, &required_attributes))))?;
-    let mut assumed = if counts.is_none() {
+    let mut assumed = if size == NodeSizing::Fitted {
         provision_nodes(&mut cluster.nodes, specs)
     } else {
         Vec::new()

@@ -4,11 +4,12 @@
 //! swarm. `review` relates each finding to the files, `changes` repeats a command with a remedy, and `stack_edits`
 //! writes the remedy as YAML. `plans` plans several stacks. `conclusion` has [`conclude_reviewed`], which gives a
 //! library's search the same review. `page_report` has the report of a check for the playground. [`lint`] looks for
-//! mistakes in the files alone.
+//! mistakes in the files alone. `facts` reads what the owner has stated in `.swarmlab.yaml`.
 
 mod changes;
 mod cluster;
 mod conclusion;
+mod facts;
 mod files;
 pub mod lint;
 mod page_report;
@@ -18,6 +19,7 @@ mod review;
 mod stack_edits;
 
 pub use conclusion::conclude_reviewed;
+pub use facts::ProjectFacts;
 pub use files::{ProjectFile, is_stack_candidate, is_stack_file};
 pub use page_report::{CheckedInput, FindingRun, FindingView, ReportView, StackMistake};
 pub use plans::ProjectPlans;
@@ -50,6 +52,7 @@ pub struct StackProject {
     client: HostShells,
     files: BTreeMap<String, String>,
     stacks: Vec<Deployment>,
+    facts: Option<ProjectFacts>,
     /// The first files of the stacks that were found in folders.
     found: FlatSet<String>,
     /// The names of stacks that were made from the name of a file or a folder.
@@ -78,6 +81,8 @@ pub struct StackProject {
     set_elsewhere: FlatSet<String>,
     /// A one-line description of the cluster, if it was generated.
     made_up: Option<String>,
+    /// The size of the nodes, if they were generated.
+    node_size: Option<cluster::NodeSizing>,
     /// The nodes of the generated cluster.
     generated_nodes: Vec<NodeSetup>,
     /// Whether the cluster was generated to fit the stacks, without node counts from the user.

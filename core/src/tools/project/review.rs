@@ -187,7 +187,7 @@ impl<'p> StackReview<'p> {
         let own = self
             .services
             .iter()
-            .filter(|(_, it)| self.project.is_sound && is_meant(&it.stack.stack));
+            .filter(|(_, it)| self.project.has_fitted_nodes() && is_meant(&it.stack.stack));
         let own =
             own.filter_map(|(name, _)| self.simulation.swarm().kernel.store.service_by_name(name));
         own.filter_map(|it| large_machine(it))

@@ -63,6 +63,7 @@ impl LoneStack {
             StackProject::new(&whole.folder, &[&variables[..], &placeholders].concat());
         project.stacks.push(stack.clone());
         project.guessed_names.clone_from(&whole.guessed_names);
+        project.facts.clone_from(&whole.facts);
         let named = compose::file_uses(&whole.client, &stack.files);
         for path in stack.files.iter().chain(named.keys()) {
             if let Some(text) = whole.files.get(path) {
@@ -267,7 +268,8 @@ impl LintSwarm {
         let specs: Vec<_> = parts()
             .flat_map(|(client, it)| plan::specs_of(client, &it.stack, &it.files))
             .collect();
-        let (mut cluster, _) = cluster_for(&specs, options.nodes).map_err(|it| it.to_string())?;
+        let (mut cluster, _) =
+            cluster_for(&specs, options.nodes, options.node_size).map_err(|it| it.to_string())?;
         cluster.set_mask(options.mask.clone());
         let mut created = Vec::new();
         for stack in stacks {
@@ -332,6 +334,7 @@ impl DeployedStack {
     /// Deploys a stack with placeholders for its unset variables. If docker refuses those, the variables stay empty.
     pub(super) fn of(mut lone: LoneStack, options: &LintOptions) -> Self {
         lone.project.is_sound = options.nodes.is_none();
+        lone.project.node_size = Some(options.node_size);
         let swarm = match LintSwarm::of(&[&lone], options) {
             Ok(swarm) => match &swarm.failures[0] {
                 Some(line) => Err(lone.refusal(line, options)),

@@ -7,6 +7,7 @@ use crate::docker::compose::{self, StackOutline};
 use crate::run::report::document::FileLocation;
 use crate::run::report::finding::{FindingKind, RatedFinding, SwarmFinding};
 use crate::state::message::finding as message;
+use crate::tools::project::ProjectFacts;
 
 const MARKER: &str = "swarmlab:";
 
@@ -100,8 +101,15 @@ pub(super) fn refuse_unknown_kinds(stack: &LoneStack) -> Result<(), String> {
     ))
 }
 
-/// Returns the findings, with a reason on each that a comment accepts.
+/// Returns the findings, with a reason on each that a comment or the owner's facts accept.
 pub(super) fn accepted(stack: &LoneStack, mut findings: Vec<RatedFinding>) -> Vec<RatedFinding> {
+    for kind in stack.project.facts.iter().flat_map(|it| &it.ignore) {
+        for finding in findings.iter_mut().filter(|it| it.kind == *kind) {
+            finding.accepted = Some(format!("{} ignores it", ProjectFacts::FILE_NAME));
+            finding.fails = false;
+        }
+    }
+
     for ignored in read(stack) {
         for finding in findings.iter_mut().filter(|it| ignored.accepts(it)) {
             let reason = Some(ignored.reason).filter(|it| !it.is_empty());

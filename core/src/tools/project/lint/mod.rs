@@ -5,12 +5,14 @@
 //! finds what only several stacks show. `fixes` edits the files and lints them again, and `redeploy`
 //! deploys them over the running stack. `report` and `explain` write
 //! the text, and `view` has the findings for the playground. The rules about specs are in `tools::rehearse::specs`.
-//! `doubts` turns the warnings of docker and the doubts of the run into findings.
+//! `doubts` turns the warnings of docker and the doubts of the run into findings, and `guesses`
+//! says what the owner could state.
 
 mod deploy;
 mod doubts;
 mod explain;
 mod fixes;
+mod guesses;
 mod ignores;
 mod neighbours;
 mod rating;
@@ -25,7 +27,7 @@ pub use explain::{explanation, reported_kinds};
 pub use view::LintView;
 
 use super::StackProject;
-use super::cluster::cluster_for;
+use super::cluster::{NodeSizing, cluster_for};
 use crate::base::collections::StableSort as _;
 use crate::base::mask::ValueMask;
 use crate::docker::compose::FileUse;
@@ -47,6 +49,7 @@ pub struct LintOptions {
     pub fail_on: Option<FindingSeverity>,
     /// The values that the report hides.
     pub mask: ValueMask,
+    node_size: NodeSizing,
 }
 
 /// The mistakes and warnings in stack files.
@@ -66,6 +69,9 @@ pub struct LintReport {
     /// The number of stacks that pass although they could not be deployed.
     #[serde(skip)]
     unchecked_count: usize,
+    /// The lines of a `.swarmlab.yaml` that would state what was guessed about a folder.
+    #[serde(skip)]
+    guessed_facts: Vec<String>,
     #[serde(skip)]
     options: LintOptions,
 }
@@ -86,15 +92,22 @@ impl StackProject {
     /// Looks for mistakes in the stack files, and tests a fix for each. Fails if the options ask for an impossible
     /// cluster, or if a comment ignores an unknown kind of finding.
     pub fn lint(self, options: LintOptions) -> Result<LintReport, String> {
-        self.lint_with(options, &mut fixes::test)
+        let mut report = self.lint_with(options, &mut fixes::test)?;
+        if report.options.nodes.is_none() {
+            report.verdict.assumed.insert(0, guesses::assumed_nodes());
+        }
+        Ok(report)
     }
 
     fn lint_with(
         mut self,
-        options: LintOptions,
+        mut options: LintOptions,
         test_fixes: FixTest<'_>,
     ) -> Result<LintReport, String> {
-        cluster_for(&[], options.nodes).map_err(|it| format!("--nodes: {it}"))?;
+        options.node_size = NodeSizing::for_option(options.nodes);
+        options.nodes = options.nodes.or(self.stated_nodes());
+        cluster_for(&[], options.nodes, options.node_size)
+            .map_err(|it| format!("--nodes: {it}"))?;
         self.add_placeholder_files(&ParsedScenario::default(), &deploy::FILE_USES);
         self.skip_files_for_compose();
         self.stacks.order_by(|a, b| a.files.cmp(&b.files));
@@ -118,7 +131,10 @@ impl StackProject {
             }
             unchecked_count +=
                 usize::from(stack.swarm.is_err() && !found.iter().any(|it| it.fails));
-            found.extend(ignores::unused(stack, &found));
+            found.extend(ignores::accepted(
+                &stack.lone,
+                ignores::unused(stack, &found),
+            ));
             found.order_by_key(|it| it.place.as_ref().map(|it| (it.file.clone(), it.line)));
             verdict.findings.extend(
                 found
@@ -146,6 +162,7 @@ impl StackProject {
             verdict,
             fixed_files,
             unchecked_count,
+            guessed_facts: guesses::as_facts(&self, &options),
             options,
         })
     }

@@ -222,23 +222,10 @@ impl LintReport {
             self.verdict
                 .assumed
                 .iter()
+                .filter(|it| !it.is(AssumptionKind::Cluster))
                 .map(|it| format!("Assumed: {it} → {}", it.remedy)),
         );
         notes
-    }
-
-    /// Returns what was assumed about the nodes, if a mistake would be none with fewer of them.
-    pub fn note_on_nodes(&self) -> Option<String> {
-        use FindingKind as Kind;
-        let mut failing = self.verdict.findings.iter().filter(|it| it.fails);
-        let matters = failing.any(|it| {
-            matches!(
-                it.kind,
-                Kind::LocalVolume | Kind::HostData | Kind::NeedsManager
-            )
-        });
-        let text = "Assumed: the swarm has three managers and several workers → `--nodes 1+2` for one manager, `--nodes 1+0` for one node";
-        (matters && self.options.nodes.is_none()).then(|| text.to_owned())
     }
 
     /// Returns the last line, which counts the findings and the fixes.
@@ -275,7 +262,7 @@ impl LintReport {
             .filter(|it| it.accepted.is_some())
             .count()
         {
-            let _ = write!(text, " Comments ignore {}.", counted(ignored, "finding"));
+            let _ = write!(text, " You ignore {}.", counted(ignored, "finding"));
         }
         match count(&|it| it.review.as_ref().is_some_and(|it| it.change.is_some())) {
             0 if failing > 0 => text + " `swarmlab diagnostic KIND` explains a finding.",
@@ -336,7 +323,11 @@ impl LintReport {
             .into_iter()
             .map(|it| case("Files", Rating::Bad, it.text, None));
         let findings = self.listed_findings().map(|it| {
-            let lines: Vec<String> = [sentence(&it.text)].into_iter().chain(advice(it)).collect();
+            let lines: Vec<String> = [sentence(&it.text)]
+                .into_iter()
+                .chain(advice(it))
+                .chain(self.note_on_nodes_for(it))
+                .collect();
             case(
                 &it.id,
                 if it.fails {
@@ -367,6 +358,12 @@ impl LintReport {
                     }),
                 )
             });
+        let guesses = self.guesses().into_iter().flat_map(|(sentence, lines)| {
+            [
+                DocumentPart::Paragraph(sentence.to_owned()),
+                DocumentPart::Commands(lines.to_vec()),
+            ]
+        });
         Document {
             title: "Mistakes in stack files".to_owned(),
             headline: self.summary(),
@@ -381,6 +378,7 @@ impl LintReport {
                 .map(DocumentPart::List)
                 .into_iter())
             .chain(self.notes().into_iter().map(DocumentPart::Paragraph))
+            .chain(guesses)
             .collect(),
         }
     }

@@ -1,0 +1,93 @@
+//! Finds and reads the `.swarmlab.yaml` that applies to a folder.
+
+use std::io;
+use std::path::{Path, PathBuf};
+
+use swarmlab_core::project::ProjectFacts;
+
+use crate::files;
+
+/// The owner's facts, as they apply to one folder of the command line.
+pub(crate) struct FactsFile {
+    pub(crate) facts: ProjectFacts,
+    /// The folder that has the file, without links.
+    pub(crate) top: PathBuf,
+    /// The folder of the command line, without links.
+    folder: PathBuf,
+}
+
+impl FactsFile {
+    /// Looks in a folder and above it, as far as the top of its git work tree. Outside of one, it
+    /// looks as far as the current directory.
+    pub(crate) fn find(folder: &Path) -> io::Result<Option<Self>> {
+        let folder = folder
+            .canonicalize()
+            .map_err(|it| files::explained(folder, &it))?;
+        let current = Path::new(".").canonicalize()?;
+        let work_tree = folder.ancestors().find(|it| it.join(".git").exists());
+        let limit = work_tree.unwrap_or(&current);
+
+        let top = folder
+            .ancestors()
+            .take_while(|it| *it == folder || it.starts_with(limit))
+            .find(|it| it.join(ProjectFacts::FILE_NAME).symlink_metadata().is_ok());
+        let Some(top) = top.map(Path::to_owned) else {
+            return Ok(None);
+        };
+
+        let path = file_below(&top, ProjectFacts::FILE_NAME)?;
+        let facts = ProjectFacts::parse(&files::read(&path)?)
+            .map_err(|why| io::Error::other(format!("{}: {why}", path.display())))?;
+        Ok(Some(Self { facts, top, folder }))
+    }
+
+    /// Returns the names and files of the stated stacks that have a file in the folder.
+    pub(crate) fn stacks(&self) -> io::Result<Vec<(&str, Vec<PathBuf>)>> {
+        let mut stacks = Vec::new();
+        for (name, files) in &self.facts.stacks {
+            if files
+                .iter()
+                .any(|it| self.top.join(it).starts_with(&self.folder))
+            {
+                let paths = files.iter().map(|it| file_below(&self.top, it));
+                stacks.push((name.as_str(), paths.collect::<io::Result<_>>()?));
+            }
+        }
+        Ok(stacks)
+    }
+
+    /// Returns the excluded paths below the folder, which the command line calls `typed`.
+    pub(crate) fn excluded(&self, typed: &Path) -> Vec<PathBuf> {
+        let paths = self.facts.exclude.iter().map(|it| self.top.join(it));
+        paths
+            .filter_map(|it| Some(typed.join(it.strip_prefix(&self.folder).ok()?)))
+            .collect()
+    }
+}
+
+/// Returns the path of a file, from the current directory if possible. The repository is untrusted
+/// input, so no link may lead out of it, or into `.git`, where CI servers keep their tokens.
+fn file_below(top: &Path, name: &str) -> io::Result<PathBuf> {
+    let whole = top.join(name);
+    let current = Path::new(".").canonicalize()?;
+    let path = match whole.strip_prefix(current) {
+        // That name would stand for standard input.
+        Ok(relative) if relative != Path::new("-") => relative,
+        _ => &whole,
+    };
+
+    // Whoever reads a missing file reports it.
+    if let Ok(target) = whole.canonicalize() {
+        let inside = target.strip_prefix(top);
+        let is_inside =
+            inside.is_ok_and(|rest| !rest.iter().any(|it| it.eq_ignore_ascii_case(".git")));
+        if !is_inside || !target.is_file() {
+            return Err(io::Error::other(format!(
+                "{} is not read: {} and its stacks have to be regular files inside the project",
+                path.display(),
+                ProjectFacts::FILE_NAME
+            )));
+        }
+    }
+    Ok(path.to_owned())
+}

@@ -1,0 +1,125 @@
+//! `.swarmlab.yaml`, in which the owner states the nodes and the stacks.
+
+use expect_test::expect;
+
+use super::projects::{COMMANDS, DB, Project, WEB};
+
+const FILE: &str = ".swarmlab.yaml";
+const REFUSED: &str = "services: {web: {image: app, mem_limit: 1g}}";
+
+#[test]
+fn every_command_takes_the_stated_stacks_and_no_others() {
+    let project = Project::of(&[
+        (FILE, "stacks: {live: [deploy/a.yml, ./deploy/b.yml]}"),
+        ("deploy/a.yml", WEB),
+        ("deploy/b.yml", DB),
+        ("deploy/sketch.yml", REFUSED),
+    ]);
+
+    for command in COMMANDS.into_iter().chain(["run", "lint --diff"]) {
+        for folder in [".", "deploy"] {
+            let report = project.words(&format!("{command} {folder}"));
+            assert!(report.contains("live"), "{command}: {report}");
+            assert!(
+                !report.contains("sketch") && !report.contains("is a guess"),
+                "{report}"
+            );
+        }
+    }
+}
+
+#[test]
+fn the_stated_nodes_fit_the_stacks_and_an_option_wins() {
+    let large = "services: {a: {image: app, deploy: {resources: {reservations: {memory: 30G}}}}}";
+    let project = Project::of(&[
+        (FILE, "nodes: {managers: 1}"),
+        ("db.yml", DB),
+        ("large.yml", large),
+    ]);
+
+    assert_eq!(project.run("lint").1, Some(0));
+    assert!(project.words("lint --nodes 1+1").contains("local-volume"));
+    assert!(project.words("plan .").contains("1 manager and 0 workers"));
+    assert!(
+        project
+            .words("plan . --nodes 3+1")
+            .contains("3 managers and 1 worker")
+    );
+    assert!(project.words("size .").contains("1 manager"));
+}
+
+#[test]
+fn excluded_paths_and_ignored_kinds_do_not_fail() {
+    let project = Project::of(&[
+        (
+            FILE,
+            "exclude: [old/, ./new/sketch.yml]\nignore: [local-volume, one-task]",
+        ),
+        ("old/web.yml", REFUSED),
+        ("new/sketch.yml", REFUSED),
+        ("new/db.yml", DB),
+    ]);
+
+    expect![[""]].assert_eq(&project.run("lint").0);
+    assert_eq!(project.run("lint new").1, Some(0));
+    assert_eq!(project.run("lint old").1, Some(1));
+}
+
+#[test]
+fn a_failing_report_shows_its_guesses_as_a_file_that_can_be_read() {
+    let project = Project::of(&[("my shop/stack.yml", DB)]);
+    for format in ["text", "markdown", "html", "github", "junit", "json"] {
+        let report = project.words(&format!("lint --format {format}"));
+        assert!(report.contains("three managers"), "{report}");
+    }
+
+    let report = project.run("lint").0;
+    let (_, rest) = report.split_once(".swarmlab.yaml:\n").expect(&report);
+    let lines: Vec<&str> = rest.lines().map_while(|it| it.strip_prefix("  ")).collect();
+    std::fs::write(project.0.path().join(FILE), lines.join("\n")).expect("a file");
+
+    assert_eq!(project.run("lint").1, Some(1));
+    assert!(!project.words("lint").contains("guess"));
+    assert!(
+        !project
+            .words("lint --format json")
+            .contains("three managers")
+    );
+}
+
+#[test]
+fn a_mistake_in_the_file_is_an_error() {
+    let errors = [
+        "node: {managers: 1}",
+        "nodes: 1+2",
+        "nodes: {managers: 0}",
+        "ignore: [local-volumes]",
+        "exclude: ['*.yml']",
+        "stacks: {a: []}",
+        "stacks: {'a b': [web.yml]}",
+        "stacks: {a: [../web.yml]}",
+        "stacks: {a: [.git/config]}",
+        "stacks: {a: [gone.yml]}",
+    ]
+    .map(|text| {
+        let project = Project::of(&[(FILE, text), ("web.yml", WEB), (".git/config", WEB)]);
+        let (error, code) = project.run("lint");
+        assert_eq!(code, Some(2), "{error}");
+        error
+    });
+    expect![[""]].assert_eq(&errors.concat());
+
+    let empty = Project::of(&[(FILE, "# Nothing yet.\n"), ("web.yml", WEB)]);
+    assert_eq!(empty.run("lint").1, Some(0));
+}
+
+#[cfg(unix)]
+#[test]
+fn no_link_leads_out_of_the_project() {
+    let outside = Project::of(&[("web.yml", WEB)]);
+    let project = Project::of(&[(FILE, "stacks: {a: [link/web.yml]}")]);
+    std::os::unix::fs::symlink(outside.0.path(), project.0.path().join("link")).expect("a link");
+
+    let (error, code) = project.run("lint");
+    assert!(code == Some(2) && error.contains("is not read"), "{error}");
+}
