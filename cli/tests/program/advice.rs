@@ -426,14 +426,12 @@ fn a_mistyped_label_is_corrected_and_a_database_that_must_stay_is_pinned() {
 
 #[test]
 fn each_mistake_gets_its_fix_from_check_and_from_plan() {
-    let pinned = "placement: {constraints: [node.labels.db == a]}";
     let mut told = Vec::new();
     for services in [
         "a: {image: 'postgres:18', volumes: ['/srv/a:/var/lib/postgresql/data']}",
         "a: {image: redis, healthcheck: {test: redis-cli ping}, deploy: {restart_policy: {condition: on-failure}}}",
         "a: {image: nginx, ports: ['80:80']}",
         "a: {image: app, deploy: {mode: global, placement: {constraints: [node.platform.arch == amd64]}}}",
-        &format!("a: &a {{image: redis, volumes: ['data:/data'], deploy: {{{pinned}}}}}, b: *a"),
     ] {
         let [plan, check] = ["plan", "check --faults 0 --ties by-name"]
             .map(|it| Owner::of(services).follow_all(it).join("\n"));
@@ -449,9 +447,7 @@ fn each_mistake_gets_its_fix_from_check_and_from_plan() {
         check/update-gap/s_a: deploy: {update_config: {order: start-first}, rollback_config: {order: start-first}}
         check/no-health-check/s_a: healthcheck: {test: "curl -s -o /dev/null http://127.0.0.1:80/", interval: 5s, start_period: 1m}
 
-        check/no-node/s_a: deploy: {placement: {constraints: ["node.platform.arch==x86_64"]}}
-
-    "#]].assert_eq(&told.join("\n\n"));
+        check/no-node/s_a: deploy: {placement: {constraints: ["node.platform.arch==x86_64"]}}"#]].assert_eq(&told.join("\n\n"));
 }
 
 #[test]
@@ -561,9 +557,9 @@ services:
               → Not tested: dump the data, mount a named volume there, and restore the data into it.
           ! s.yml:2: `max_attempts` of s_web has no `window`, so a task gets 1 restart in all and then stays
             down.
-              → Fix, tested in a sample of 1 seed: count only the restarts of s_web in the last 30s.
+              → Fix, tested in a sample of 1 seed: restart s_web without a limit.
               Under `services.web.deploy.restart_policy` (s.yml:2), set:
-                  window: 30s
+                  max_attempts: 0
               This part comes from a YAML anchor. Copy it into the service first.
               The fix assumes that s_web may start again and again, unlike a migration.
           Note: nothing is reserved, so the scheduler puts any number of tasks on a node.

@@ -11,7 +11,7 @@ const REFUSED: &str = "services: {web: {image: app, mem_limit: 1g}}";
 fn every_command_takes_the_stated_stacks_and_no_others() {
     let project = Project::of(&[
         (FILE, "stacks: {live: [deploy/a.yml, ./deploy/b.yml]}"),
-        ("deploy/a.yml", WEB),
+        ("deploy/a.yml", "services: {rows: {image: mongo}}"),
         ("deploy/b.yml", DB),
         ("deploy/sketch.yml", REFUSED),
     ]);
@@ -45,7 +45,7 @@ fn the_stated_nodes_fit_the_stacks_and_an_option_wins() {
             .words("plan . --nodes 3+1")
             .contains("3 managers and 1 worker")
     );
-    assert!(project.words("size .").contains("1 manager"));
+    assert!(project.words("size . --memory 64GB").contains("1 manager"));
 }
 
 #[test]
@@ -60,7 +60,10 @@ fn excluded_paths_and_ignored_kinds_do_not_fail() {
         ("new/db.yml", DB),
     ]);
 
-    expect![[""]].assert_eq(&project.run("lint").0);
+    expect![[r#"
+        No mistakes in 1 stack. You ignore 2 findings.
+    "#]]
+    .assert_eq(&project.run("lint").0);
     assert_eq!(project.run("lint new").1, Some(0));
     assert_eq!(project.run("lint old").1, Some(1));
 }
@@ -90,6 +93,7 @@ fn a_failing_report_shows_its_guesses_as_a_file_that_can_be_read() {
 #[test]
 fn a_mistake_in_the_file_is_an_error() {
     let errors = [
+        "# Nothing yet.",
         "node: {managers: 1}",
         "nodes: 1+2",
         "nodes: {managers: 0}",
@@ -107,10 +111,19 @@ fn a_mistake_in_the_file_is_an_error() {
         assert_eq!(code, Some(2), "{error}");
         error
     });
-    expect![[""]].assert_eq(&errors.concat());
-
-    let empty = Project::of(&[(FILE, "# Nothing yet.\n"), ("web.yml", WEB)]);
-    assert_eq!(empty.run("lint").1, Some(0));
+    expect![[r#"
+        swarmlab: .swarmlab.yaml: line 1: the file is empty
+        swarmlab: .swarmlab.yaml: line 1: unknown key `node`; did you mean `nodes`?
+        swarmlab: .swarmlab.yaml: line 1: `nodes`: expected a mapping, found the text `1+2`
+        swarmlab: .swarmlab.yaml: nodes: expected at least 1 manager, and at most 10000 nodes
+        swarmlab: .swarmlab.yaml: line 1: `ignore[0]`: `local-volumes` is no kind of finding: expected one such as `outage`
+        swarmlab: .swarmlab.yaml: exclude: "*.yml" is a pattern; expected a plain path
+        swarmlab: .swarmlab.yaml: stacks.a: expected at least one stack file
+        swarmlab: .swarmlab.yaml: stacks: "a b" cannot name a stack; expected letters and digits, with `-` or `_` between them
+        swarmlab: .swarmlab.yaml: stacks.a: "../web.yml" is not below the folder of this file; expected a relative path without `..`
+        swarmlab: .git/config is not read: .swarmlab.yaml and its stacks have to be regular files inside the project
+        swarmlab: gone.yml: No such file or directory
+    "#]].assert_eq(&errors.concat());
 }
 
 #[cfg(unix)]

@@ -26,7 +26,7 @@ volumes: {cache: {}}
 ";
 
 /// A Traefik on the network `edge`. Its `deploy` key is left to the test.
-const PROXY: &str = "\
+pub(super) const PROXY: &str = "\
 networks: {edge: {external: true}}
 services:
   proxy:
@@ -36,12 +36,13 @@ services:
     networks: [edge]
     volumes: ['/var/run/docker.sock:/var/run/docker.sock']
 ";
-const ON_MANAGERS: &str = "    deploy: {placement: {constraints: [node.role==manager]}}\n";
-const RULE: &str = "'traefik.http.routers.web.rule=Host(`shop.example`)'";
-const PORT: &str = "traefik.http.services.web.loadbalancer.server.port=80";
+pub(super) const ON_MANAGERS: &str =
+    "    deploy: {placement: {constraints: [node.role==manager]}}\n";
+pub(super) const RULE: &str = "'traefik.http.routers.web.rule=Host(`shop.example`)'";
+pub(super) const PORT: &str = "traefik.http.services.web.loadbalancer.server.port=80";
 
 /// The kinds of the findings that `is_meant` selects, each with its service.
-fn kinds_of(project: &Project, line: &str, is_meant: fn(&Value) -> bool) -> String {
+pub(super) fn kinds_of(project: &Project, line: &str, is_meant: fn(&Value) -> bool) -> String {
     let (out, _) = project.run(&format!("{line} --format json"));
     let report: Value = serde_json::from_str(&out).expect(&out);
     let findings = report["verdict"]["findings"]
@@ -57,7 +58,7 @@ fn kinds_of(project: &Project, line: &str, is_meant: fn(&Value) -> bool) -> Stri
     names.collect::<Vec<_>>().join(", ")
 }
 
-fn mistakes(project: &Project, line: &str) -> String {
+pub(super) fn mistakes(project: &Project, line: &str) -> String {
     kinds_of(project, line, |it| it["fails"] == true)
 }
 
@@ -83,7 +84,7 @@ fn each_finding_is_a_line_and_the_last_line_counts_them() {
     assert_eq!(code, Some(1));
     expect![[r#"
         ::error title=Mistakes in stack files::2 mistakes and 2 warnings in 1 stack. `--diff` prints the fixes, which were tested in a simulated swarm.
-        ::error file=docker-stack.yml,line=6,title=lint/docker-stack.yml/local-volume/docker-stack_cache::cache starts with an empty volume cache if it moves to another node.%0AFix: pin cache to the node that has its data.
+        ::error file=docker-stack.yml,line=6,title=lint/docker-stack.yml/local-volume/docker-stack_cache::cache starts with an empty volume cache if it moves to another node.%0AFix: pin cache to the node that has its data.%0AAssumed: the swarm has three managers and several workers → `--nodes 1+2` for one manager, `--nodes 1+0` for one node
         ::error file=docker-stack.yml,line=13,title=lint/docker-stack.yml/update-stuck/docker-stack_proxy::in proxy, with `order: start-first` a new task waits for host port 80, which the old task still holds, so an update never ends.%0AFix: update proxy in the order stop-first.
         ::warning file=docker-stack.yml,line=15,title=lint/docker-stack.yml/update-gap/docker-stack_result::each update of result drops requests, because its only task stops before the new one starts.%0AHint: update it with `order: start-first`, if two of its tasks may run at once.
         ::warning file=docker-stack.yml,line=15,title=lint/docker-stack.yml/no-health-check/docker-stack_result::result publishes a port without a health check in the stack file, so a task gets requests as soon as its process has started.%0AHint: write a health check that fails until the server answers on its own port, with a program that the image has.
@@ -207,115 +208,6 @@ fn a_patch_has_the_byte_order_mark_of_its_file() {
 }
 
 #[test]
-fn only_what_no_owner_wants_is_a_mistake() {
-    let start_first = "update_config: {order: start-first}";
-    let pinned = "placement: {constraints: [node.hostname==a]}";
-    let on_three =
-        "replicas: 4, placement: {max_replicas_per_node: 1, constraints: [node.role==manager]}";
-    for (keys, expected) in [
-        ("image: 'example/app:1'", ""),
-        ("image: redis, volumes: ['data:/data']", "local-volume a"),
-        (
-            "image: redis, volumes: ['data:/a', 'more:/b']",
-            "local-volume a, local-volume a",
-        ),
-        (
-            "image: redis, volumes: ['data:/data'], deploy: {placement: {constraints: [node.id==abc]}}",
-            "",
-        ),
-        (
-            "image: etcd, volumes: ['data:/data'], deploy: {replicas: 3, placement: {max_replicas_per_node: 1}}",
-            "",
-        ),
-        ("image: nginx, volumes: ['data:/var/log/nginx']", ""),
-        (
-            "image: alpine, command: [sh, -c, ': $${A:?}; sleep infinity'], environment: {A: '${A:-}'}",
-            "",
-        ),
-        ("image: redis, volumes: ['./data:/data']", "host-data a"),
-        ("image: redis, volumes: ['/mnt/nfs/redis:/data']", ""),
-        ("image: redis, volumes: ['${DATA}/redis:/data']", ""),
-        (
-            &format!("image: redis, volumes: ['data:/data'], deploy: {{{start_first}, {pinned}}}"),
-            "two-writers a",
-        ),
-        (
-            &format!("image: app, volumes: ['data:/uploads'], deploy: {{{start_first}, {pinned}}}"),
-            "",
-        ),
-        (
-            "image: nginx, deploy: {restart_policy: {condition: none}}",
-            "never-restarts a",
-        ),
-        (
-            "image: app, command: migrate, deploy: {restart_policy: {condition: none}}",
-            "",
-        ),
-        (
-            "image: alpine, command: sleep 2, deploy: {restart_policy: {condition: on-failure}}",
-            "",
-        ),
-        ("image: alpine, command: echo done", "loop a"),
-        (
-            "image: alpine, command: sh /run.sh, configs: [{source: script, target: /run.sh}]",
-            "",
-        ),
-        (
-            "image: app, deploy: {placement: {constraints: [node.platform.arch==amd64]}}",
-            "short a",
-        ),
-        (
-            "image: app, deploy: {placement: {constraints: ['node.role==${ROLE}']}}",
-            "",
-        ),
-        (&format!("image: app, deploy: {{{on_three}}}"), ""),
-        (
-            "image: postgres, volumes: ['/nfs:/var/lib/postgresql']",
-            "exits a",
-        ),
-        (
-            "image: postgres, volumes: ['/nfs:/var/lib/postgresql'], environment: [POSTGRES_PASSWORD]",
-            "",
-        ),
-        (
-            "image: postgres, volumes: ['/nfs:/var/lib/postgresql'], environment: {POSTGRES_PASSWORD: '${KEY:?}'}",
-            "",
-        ),
-        (
-            "image: '${IMAGE}', ports: ['${ADDRESS}:${PORT}:80'], stop_grace_period: '${GRACE}'",
-            "",
-        ),
-        (
-            "image: app, deploy: {update_config: {order: '${ORDER}'}}",
-            "",
-        ),
-        ("image: app, labels: ['a=${OPEN']", "refused -"),
-        (
-            "image: 'postgres:9.6.2', volumes: ['/nfs:/var/lib/postgresql/data']",
-            "",
-        ),
-        (
-            "image: 'postgres:9.6', volumes: ['/nfs:/var/lib/postgresql/data']",
-            "exits a",
-        ),
-        (
-            "image: mariadb, volumes: ['/nfs:/var/lib/mysql', './backup:/docker-entrypoint-initdb.d']",
-            "",
-        ),
-        ("image: app, mem_limit: 1g", "refused -"),
-    ] {
-        let text = format!(
-            "services:\n  a: {{{keys}}}\nvolumes: {{data: {{}}, more: {{}}}}\nconfigs: {{script: {{external: true}}}}\n"
-        );
-        assert_eq!(
-            mistakes(&Project::of(&[("s.yml", &text)]), "lint"),
-            expected,
-            "{keys}"
-        );
-    }
-}
-
-#[test]
 fn nodes_and_fail_on_work_as_elsewhere() {
     let project = Project::of(&[("s.yml", SHOP)]);
     assert_eq!(mistakes(&project, "lint --nodes 1+0"), "update-stuck proxy");
@@ -359,6 +251,13 @@ fn a_refusal_has_its_line_and_an_unset_variable_is_named() {
 
         2 services have one replica each, so they are down while their node is.
         Assumed: these unset variables have ordinary values when you deploy: CAP, MODE, ROLE → export them
+        If these guesses are wrong, correct them in a file .swarmlab.yaml:
+          nodes: {managers: 3, workers: 2}
+          stacks:
+            a: ["a.yml"]
+            b: ["b.yml"]
+            c: ["c.yml"]
+            d: ["d.yml"]
         2 mistakes and 2 warnings in 4 stacks, of which 1 could not be checked. `swarmlab diagnostic KIND` explains a finding.
     "#]].assert_eq(&project.run("lint").0);
 }
@@ -697,152 +596,6 @@ fn each_explanation_has_a_stack_with_its_finding_and_a_command_that_plays_the_ha
     }
 }
 
-/// The lines of the report that have a finding of one of these kinds.
-fn lines_about(project: &Project, kinds: &[&str]) -> String {
-    let report = project.run("lint").0;
-    let has_kind = |line: &&str| {
-        kinds
-            .iter()
-            .any(|kind| line.contains(&format!(" {kind}: ")))
-    };
-    report
-        .lines()
-        .filter(has_kind)
-        .collect::<Vec<_>>()
-        .join("\n")
-}
-
-#[test]
-fn what_docker_ignores_is_a_warning_at_its_line() {
-    let base = "\
-services:
-  cache:
-    image: redis:7
-    ports: ['127.0.0.1:6379:6379']
-  radio:
-    image: example/radio:1
-    ports: ['0.0.0.0:81:80']
-    deploy:
-      placement:
-        preferences: [spread: zone, spread: node.labels.rack]
-";
-    let live = "services:\n  radio:\n    devices: ['/dev/a:/dev/a']\n";
-    let project = Project::of(&[("s.yml", base), ("s.prod.yml", live)]);
-
-    expect![[""]].assert_eq(&lines_about(&project, &["open-port", "ignored-key"]));
-    assert_eq!(project.run("lint --fail-on medium").1, Some(0));
-}
-
-#[test]
-fn the_doubts_of_the_run_are_warnings() {
-    let routed = |networks: &str, labels: &str| {
-        format!(
-            "image: app, networks: [{networks}], deploy: {{labels: [{RULE}, {PORT}, {labels}]}}"
-        )
-    };
-    let services = [
-        routed("edge, default", ""),
-        routed("edge, default", "traefik.swarm.network=edge"),
-        routed(
-            "edge",
-            "traefik.swarm.network=edge, traefik.docker.network=edge",
-        ),
-        "image: postgres, volumes: ['/nfs:/var/lib/postgresql/data']".to_owned(),
-    ];
-
-    let reports = services.map(|keys| {
-        let app = format!("networks: {{edge: {{external: true}}}}\nservices: {{web: {{{keys}}}}}");
-        let project = Project::of(&[
-            ("app.yml", &app),
-            ("edge.yml", &format!("{PROXY}{ON_MANAGERS}")),
-        ]);
-        lines_about(&project, &["route-risk", "image-risk"])
-    });
-    expect![[""]].assert_eq(&reports.join("\n"));
-}
-
-#[test]
-fn only_the_mount_that_holds_the_data_counts() {
-    let apart = "deploy: {replicas: 2, placement: {max_replicas_per_node: 1}}";
-    for (image, target, keys, mistake, warning) in [
-        ("postgres:16", "/var/lib/postgresql/data/", "", "", ""),
-        ("postgres:16", "/var/lib/postgresql", "", "no-volume a", ""),
-        ("postgres:18", "/var/lib/postgresql", "", "", ""),
-        ("postgres:16", "/pg", "environment: [PGDATA=/pg/16]", "", ""),
-        (
-            "postgres:16",
-            "/pg",
-            "environment: [PGDATA=/other]",
-            "",
-            "image-risk a",
-        ),
-        ("mongo:8", "/backup", "", "no-volume a", ""),
-        (
-            "mongo:8",
-            "/db",
-            "command: --dbpath /db",
-            "",
-            "image-risk a",
-        ),
-        ("mongo:8", "/data/db", apart, "", "shared-data a"),
-        ("bitnami/mysql", "/bitnami/mysql", "", "", ""),
-        (
-            "app",
-            "/var/lib/mysql-files",
-            "deploy: {replicas: 2}",
-            "",
-            "",
-        ),
-        ("elasticsearch:8", "/usr/share/elasticsearch", "", "", ""),
-        (
-            "elasticsearch:8",
-            "/logs",
-            "environment: [node.roles=ingest]",
-            "",
-            "",
-        ),
-        (
-            "grafana/grafana",
-            "/var/lib/grafana",
-            "environment: [GF_DATABASE_TYPE=mysql], deploy: {replicas: 2}",
-            "",
-            "",
-        ),
-    ] {
-        let text = format!(
-            "services: {{a: {{image: '{image}', volumes: ['/nfs/a:{target}'], env_file: a.env, {keys}}}}}"
-        );
-        let project = Project::of(&[("s.yml", &text), ("a.env", "POSTGRES_PASSWORD=k7Qw2zLp")]);
-        let warnings = kinds_of(&project, "lint", |it| {
-            it["kind"] == "image-risk" || it["kind"] == "shared-data"
-        });
-
-        assert_eq!(mistakes(&project, "lint"), mistake, "{text}");
-        assert_eq!(warnings, warning, "{text}");
-    }
-}
-
-#[test]
-fn a_route_is_dead_if_none_of_the_alternative_proxies_serves_it() {
-    let live = format!("{PROXY}{ON_MANAGERS}");
-    let staging = live.replace("entrypoints.web", "entrypoints.test");
-
-    for (entry_point, expected) in [("web", ""), ("test", ""), ("other", "route web, route web")] {
-        let labels = format!("{RULE}, {PORT}, traefik.http.routers.web.entrypoints={entry_point}");
-        let app = format!(
-            "networks: {{edge: {{external: true}}}}\n\
-             services: {{web: {{image: app, networks: [edge], deploy: {{labels: [{labels}]}}}}}}"
-        );
-        let project = Project::of(&[
-            ("app.yml", &app),
-            ("copy.yml", &app),
-            ("live.yml", &live),
-            ("staging.yml", &staging),
-        ]);
-        assert_eq!(mistakes(&project, "lint"), expected, "{entry_point}");
-    }
-}
-
 #[test]
 fn a_file_that_is_not_read_hides_no_other_stack() {
     let site = "services: {web: {image: app, secrets: [tls]}}\nsecrets: {tls: {file: ../tls.key}}";
@@ -897,7 +650,15 @@ services:
 ";
     let project = Project::of(&[("s.yml", text)]);
 
-    expect![[""]].assert_eq(&project.run("lint --nodes 1+0").0);
+    expect![[r#"
+        s.yml:2: warning: ignored-key: docker ignores `restart` of a in a swarm.
+          3 more of this kind: s.yml:3 (b), s.yml:4 (c), s.yml:5 (d).
+          Hint: make sure that the service works without it.
+        s.yml:4: warning: ignored-key: docker ignores `privileged` of c in a swarm.
+
+        No mistakes and 5 warnings in 1 stack.
+    "#]]
+    .assert_eq(&project.run("lint --nodes 1+0").0);
     assert_eq!(
         project
             .run("lint --format github")

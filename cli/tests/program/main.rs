@@ -22,6 +22,7 @@ mod limits;
 mod lint;
 mod lint_fixes;
 mod lint_laws;
+mod lint_rules;
 mod maintain;
 mod merge;
 mod outputs;

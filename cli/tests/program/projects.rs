@@ -546,8 +546,8 @@ fn a_mistake_in_a_file_gets_a_change_that_removes_it() {
         check/exits/s_a: healthcheck: {test: "wget -q -O /dev/null localhost"}
         size/shared-data/s_a: deploy: {replicas: 1}
         check/shared-data/s_a: deploy: {replicas: 1}
-        size/no-restart-window/s_a: deploy: {restart_policy: {window: 1m30s}}
-        check/no-restart-window/s_a: deploy: {restart_policy: {window: 1m30s}}
+        size/no-restart-window/s_a: deploy: {restart_policy: {max_attempts: 0}}
+        check/no-restart-window/s_a: deploy: {restart_policy: {max_attempts: 0}}
         plan/s/short/s_a: deploy: {restart_policy: {condition: on-failure}}
         plan/s/unplaced/s_a: deploy: {resources: {reservations: {memory: 6144M}}}
         plan/s/unplaced/s_a: deploy: {placement: {constraints: []}}

@@ -319,8 +319,6 @@ steps: [{{at: 1s, run: 'docker service create -d --name db --mount src=rows,dst=
               during step 1: no task serves for 550ms
               db was down for 550ms because worker1 was drained at 3s.
               550ms until db.1 had started on worker2
-              → No fix was found. Tried: update db after each maintenance and outage (`maintain worker1`
-                still breaks it, or that update does).
           ✗ db leaves its data behind
               at first db on worker1
               1. maintain worker1, then db on worker2
@@ -328,6 +326,7 @@ steps: [{{at: 1s, run: 'docker service create -d --name db --mount src=rows,dst=
               db.1 started on worker2 and left the data in "rows" on worker1 because worker1 was drained at
                 3s.
               → Fix, tested with every placement and 60 random runs: pin db to the node that has its data.
+              This labels the node where the task runs now, the wrong one if it has left its data.
                   docker node update --label-add rows=true "$(docker service ps -f desired-state=running --format '{{.Node}}' db)" && docker service update --detach --constraint-add node.labels.rows==true db
               In a stack file, that is `deploy: {placement: {constraints: ["node.labels.rows==true"]}}`.
               To try it in the simulator, add:

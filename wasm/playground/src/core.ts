@@ -523,7 +523,7 @@ export type FactTopic = "data" | "quorum" | "outage" | "requests" | "command" | 
 export type Fate = "ok" | "refused" | "reset" | "open";
 
 /** A kind of thing that is wrong with a swarm. */
-export type FindingKind = "data-left-behind" | "short" | "restarts-used-up" | "loop" | "outage" | "quorum" | "two-writers" | "runs-twice" | "update-stuck" | "update-paused" | "rolled-back" | "requests" | "locked" | "pitfall" | "expected" | "not-back" | "route" | "too-small" | "loss" | "data-pruned" | "name-taken" | "port-change" | "network-kept" | "volume-kept" | "node-loss" | "never-restarts" | "same-node" | "local-volume" | "update" | "two-in-slot" | "host-port" | "quorum-at-risk" | "restart-window" | "bind-mount" | "depends-on" | "single-manager" | "one-task" | "no-health-check" | "busy-managers" | "exits" | "shared-data" | "late-health-check" | "no-restart-window" | "overcommitted" | "nothing-reserved" | "host-data" | "no-volume" | "ends-if-unhealthy" | "update-gap" | "no-node" | "large-machine" | "needs-manager" | "refused" | "not-checked" | "conflict" | "unused-ignore" | "port-dropped";
+export type FindingKind = "data-left-behind" | "short" | "restarts-used-up" | "loop" | "outage" | "quorum" | "two-writers" | "runs-twice" | "update-stuck" | "update-paused" | "rolled-back" | "requests" | "locked" | "pitfall" | "expected" | "not-back" | "route" | "too-small" | "loss" | "data-pruned" | "name-taken" | "port-change" | "network-kept" | "volume-kept" | "node-loss" | "never-restarts" | "same-node" | "local-volume" | "update" | "two-in-slot" | "host-port" | "quorum-at-risk" | "restart-window" | "bind-mount" | "depends-on" | "single-manager" | "one-task" | "no-health-check" | "busy-managers" | "exits" | "shared-data" | "late-health-check" | "no-restart-window" | "overcommitted" | "nothing-reserved" | "host-data" | "no-volume" | "ends-if-unhealthy" | "update-gap" | "no-node" | "large-machine" | "needs-manager" | "refused" | "not-checked" | "conflict" | "unused-ignore" | "port-dropped" | "by-chance" | "ignored-key" | "open-port" | "route-risk" | "image-risk";
 
 /** Details that help to act on a finding: its place in the stack files, whether it is obvious, intended or old, how often it occurs, and the fixes that were tested. */
 export interface FindingReview {
@@ -1975,11 +1975,44 @@ export interface MessageArgs {
    * @example the stack was not checked, because its simulated deployment failed: {error} */
   "finding.not_checked": { error: string };
   /** Two stacks publish one port.
-   * @example {service} publishes port {port}, as {file} does. The two stacks cannot run in one swarm, so each was checked alone */
+   * @example {service} publishes port {port}, as {file} does. The two stacks cannot run in one swarm, so they were checked apart */
   "finding.port_conflict": { service: string; port: number; file: string };
   /** Two stacks define one router of Traefik.
-   * @example {service} defines the router {router}, as {file} does. The two stacks cannot share a Traefik, so each was checked alone */
+   * @example {service} defines the router {router}, as {file} does. The two stacks cannot share a Traefik, so they were checked apart */
   "finding.router_conflict": { service: string; router: string; file: string };
+  /** Other runs of a deployment have a problem that the reported run lacks.
+   * @example the result for {service} depends on chance: in {count} of {total} further runs it goes wrong ({problem}) */
+  "finding.fails_by_chance": { service: string; count: number; total: number; problem: Message };
+  /** Other runs of a deployment lack a problem that the reported run has.
+   * @example the result for {service} depends on chance: in {count} of {total} further runs it goes well */
+  "finding.passes_by_chance": { service: string; count: number; total: number };
+  /** Docker calls a key unsupported or deprecated.
+   * @example docker ignores `{key}` of {service} in a swarm */
+  "finding.ignored_key": { service: string; key: string };
+  /** A placement preference names no label.
+   * @example Swarm ignores `spread: {spread}` of {service} */
+  "finding.ignored_spread": { service: string; spread: string };
+  /** Docker drops the address of a published port.
+   * @example docker ignores the address in a port of {service}, so the port is open on all addresses (0.0.0.0) */
+  "finding.open_port": { service: string };
+  /** Nothing tells Traefik on which network to call a service.
+   * @example Traefik picks one of the networks of {service} at random, and cannot reach it on all of them */
+  "finding.random_network": { service: string };
+  /** A service has the labels of two providers.
+   * @example {service} has both `traefik.docker.*` and `traefik.swarm.*` labels, for which recent versions of Traefik skip it */
+  "finding.mixed_labels": { service: string };
+  /** A Traefik cannot ask Docker for the services.
+   * @example {service} finds no routes in labels, because Docker's socket is not mounted */
+  "finding.no_socket": { service: string };
+  /** An image without a version may be too new for its mount.
+   * @example {service} runs {image} without a version, and from version {version} on it exits unless its volume is at {path} */
+  "finding.may_be_too_new": { service: string; image: string; version: number; path: string };
+  /** A finding that rests on the name of a host's path.
+   * @example {what}, if the nodes share {shared_path} */
+  "finding.if_path_is_shared": { what: Message; shared_path: string };
+  /** A finding that rests on where an image keeps its data.
+   * @example {what}, unless its settings move the data into another mount */
+  "finding.unless_data_is_moved": { what: Message };
   /** A comment accepts a finding that is not there.
    * @example this comment ignores {kind}, but there is no such finding for its line or its service */
   "finding.unused_ignore": { kind: string };
@@ -2002,7 +2035,7 @@ export interface MessageArgs {
    * @example compare the constraints with the output of `docker node inspect $(docker node ls -q)` */
   "finding.compare_constraints": Record<never, never>;
   /** What helps against a reservation that is too large.
-   * @example check the unit of the reservation, or name your cluster with `--against` */
+   * @example check the unit of the reservation, and that one of your nodes is that large */
   "finding.check_reservation": Record<never, never>;
   /** What helps against a path that a node lacks.
    * @example create the path on each of these nodes, or put a file that is only read into `configs` */
@@ -2031,12 +2064,36 @@ export interface MessageArgs {
   /** What helps against databases that share their data.
    * @example give each database one replica and a volume of its own */
   "finding.own_volume": Record<never, never>;
+  /** Advice that can part a running task from its data.
+   * @example {advice}. Copy the data first, because it does not follow a task to another node or volume */
+  "finding.copy_data_first": { advice: Message };
   /** What helps against a volume that is replaced.
    * @example mount a named volume and keep its name, or copy the data before you deploy */
   "finding.keep_volume": Record<never, never>;
   /** What helps against restarts that add up.
-   * @example add a `window`, or leave `max_attempts` out */
+   * @example leave `max_attempts` out. A `window` only helps while failures are rare */
   "finding.add_window": Record<never, never>;
+  /** What helps against a key without effect.
+   * @example make sure that the service works without it */
+  "finding.do_without_key": Record<never, never>;
+  /** What helps against a spread without effect.
+   * @example write `node.labels.NAME` or `engine.labels.NAME` */
+  "finding.spread_over_label": Record<never, never>;
+  /** What helps against a port that is open to all.
+   * @example leave the port out and reach the service through an overlay network, or block the port in front of the nodes */
+  "finding.unpublish_port": Record<never, never>;
+  /** What helps against a random network.
+   * @example write the full name of the shared network into the label `traefik.swarm.network`, or `traefik.docker.network` for an older Traefik */
+  "finding.name_network": Record<never, never>;
+  /** What helps against the labels of two providers.
+   * @example keep only the `traefik.swarm.*` labels */
+  "finding.keep_swarm_labels": Record<never, never>;
+  /** What helps a Traefik without a socket.
+   * @example mount /var/run/docker.sock, or give the provider the `endpoint` of a socket proxy */
+  "finding.mount_socket": Record<never, never>;
+  /** What helps against an image that may be too new.
+   * @example write the version that you run into the tag */
+  "finding.write_version": Record<never, never>;
   /** What helps against too many tasks on a node.
    * @example say what each task needs under `deploy.resources.reservations` */
   "finding.reserve": Record<never, never>;
