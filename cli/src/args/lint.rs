@@ -11,12 +11,13 @@ use super::{Reports, nodes};
 pub(super) const HELP: &str = "\
 Mistakes fail: docker refuses the file, a service never runs or is never restarted, data is lost or has two writers, \
 an update never ends, or a route is dead. Everything else is a warning. `swarmlab diagnostic KIND` explains a finding, \
-and the comment `# swarmlab: ignore KIND` on a line of a service accepts it for that service.
+and the comment `# swarmlab: ignore KIND` on a line of a service accepts it for that service. A file .swarmlab.yaml \
+can state the nodes, the stacks, paths to exclude and kinds to ignore for a folder.
 
 Examples:
   swarmlab lint
       the stack files in this folder and below it
-  swarmlab lint --diff | git apply
+  swarmlab lint --diff | git apply --allow-empty
       applies the tested fixes
   swarmlab lint shop.yml --nodes 1+0
       for a swarm of one node, where no task can move

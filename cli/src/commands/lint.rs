@@ -14,7 +14,10 @@ use crate::output::{self, complain};
 use crate::{files, mask, report, stacks};
 
 pub(crate) fn run(arguments: &args::Lint, color: Color) -> io::Result<ExitCode> {
-    let project = stacks::read_stacks(&arguments.files)?;
+    let stacks::SeparateStacks {
+        project,
+        is_complete,
+    } = stacks::read_stacks(&arguments.files)?;
     mask::learn(|values| project.add_values_to(values));
     let mut options = LintOptions::default();
     (options.nodes, options.fail_on, options.mask) =
@@ -29,7 +32,9 @@ pub(crate) fn run(arguments: &args::Lint, color: Color) -> io::Result<ExitCode> 
         format => report::print(&mut out, &document, &lint, format)?,
     }
     out.flush()?;
-    Ok(if lint.verdict.passes {
+    Ok(if !is_complete {
+        ExitCode::Input
+    } else if lint.verdict.passes {
         ExitCode::Ok
     } else {
         ExitCode::Failed
@@ -62,6 +67,9 @@ fn write_text(out: &mut impl io::Write, lint: &LintReport, is_quiet: bool) -> io
     notes
         .iter()
         .try_for_each(|it| writeln!(out, "{DIM}{it}{DIM:#}"))?;
+    if !is_quiet && let Some((sentence, lines)) = lint.guesses() {
+        writeln!(out, "{DIM}{sentence}\n  {}{DIM:#}", lines.join("\n  "))?;
+    }
     writeln!(out, "{}", lint.summary())
 }
 

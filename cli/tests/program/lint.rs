@@ -26,7 +26,7 @@ volumes: {cache: {}}
 ";
 
 /// A Traefik on the network `edge`. Its `deploy` key is left to the test.
-const PROXY: &str = "\
+pub(super) const PROXY: &str = "\
 networks: {edge: {external: true}}
 services:
   proxy:
@@ -36,12 +36,13 @@ services:
     networks: [edge]
     volumes: ['/var/run/docker.sock:/var/run/docker.sock']
 ";
-const ON_MANAGERS: &str = "    deploy: {placement: {constraints: [node.role==manager]}}\n";
-const RULE: &str = "'traefik.http.routers.web.rule=Host(`shop.example`)'";
-const PORT: &str = "traefik.http.services.web.loadbalancer.server.port=80";
+pub(super) const ON_MANAGERS: &str =
+    "    deploy: {placement: {constraints: [node.role==manager]}}\n";
+pub(super) const RULE: &str = "'traefik.http.routers.web.rule=Host(`shop.example`)'";
+pub(super) const PORT: &str = "traefik.http.services.web.loadbalancer.server.port=80";
 
 /// The kinds of the findings that `is_meant` selects, each with its service.
-fn kinds_of(project: &Project, line: &str, is_meant: fn(&Value) -> bool) -> String {
+pub(super) fn kinds_of(project: &Project, line: &str, is_meant: fn(&Value) -> bool) -> String {
     let (out, _) = project.run(&format!("{line} --format json"));
     let report: Value = serde_json::from_str(&out).expect(&out);
     let findings = report["verdict"]["findings"]
@@ -57,14 +58,14 @@ fn kinds_of(project: &Project, line: &str, is_meant: fn(&Value) -> bool) -> Stri
     names.collect::<Vec<_>>().join(", ")
 }
 
-fn mistakes(project: &Project, line: &str) -> String {
+pub(super) fn mistakes(project: &Project, line: &str) -> String {
     kinds_of(project, line, |it| it["fails"] == true)
 }
 
 #[test]
 fn each_finding_is_a_line_and_the_last_line_counts_them() {
     let project = Project::of(&[("docker-stack.yml", SHOP)]);
-    let (text, code) = project.run("lint");
+    let (text, code) = project.run("lint docker-stack.yml");
     expect![[r#"
         docker-stack.yml:6: local-volume: cache starts with an empty volume cache if it moves to another node.
           Fix: pin cache to the node that has its data.
@@ -83,7 +84,7 @@ fn each_finding_is_a_line_and_the_last_line_counts_them() {
     assert_eq!(code, Some(1));
     expect![[r#"
         ::error title=Mistakes in stack files::2 mistakes and 2 warnings in 1 stack. `--diff` prints the fixes, which were tested in a simulated swarm.
-        ::error file=docker-stack.yml,line=6,title=lint/docker-stack.yml/local-volume/docker-stack_cache::cache starts with an empty volume cache if it moves to another node.%0AFix: pin cache to the node that has its data.
+        ::error file=docker-stack.yml,line=6,title=lint/docker-stack.yml/local-volume/docker-stack_cache::cache starts with an empty volume cache if it moves to another node.%0AFix: pin cache to the node that has its data.%0AAssumed: the swarm has three managers and several workers → `--nodes 1+2` for one manager, `--nodes 1+0` for one node
         ::error file=docker-stack.yml,line=13,title=lint/docker-stack.yml/update-stuck/docker-stack_proxy::in proxy, with `order: start-first` a new task waits for host port 80, which the old task still holds, so an update never ends.%0AFix: update proxy in the order stop-first.
         ::warning file=docker-stack.yml,line=15,title=lint/docker-stack.yml/update-gap/docker-stack_result::each update of result drops requests, because its only task stops before the new one starts.%0AHint: update it with `order: start-first`, if two of its tasks may run at once.
         ::warning file=docker-stack.yml,line=15,title=lint/docker-stack.yml/no-health-check/docker-stack_result::result publishes a port without a health check in the stack file, so a task gets requests as soon as its process has started.%0AHint: write a health check that fails until the server answers on its own port, with a program that the image has.
@@ -98,11 +99,14 @@ fn the_patch_keeps_the_comments_and_says_what_comes_first() {
     expect![[r#"
         --- a/shop.yml
         +++ b/shop.yml
-        @@ -1,9 +1,15 @@
+        @@ -1,9 +1,18 @@
          services:
            # Sessions may be lost.
-        +  # Label the node with the data before you deploy. If the service is not running under the name below, write the node for $(...).
+        +  # Fix: pin cache to the node that has its data.
+        +  # Before you deploy, run:
         +  # docker node update --label-add shop_cache=true "$(docker service ps -f desired-state=running --format '{{.Node}}' shop_cache)"
+        +  # This labels the node where the task runs now, the wrong one if it has left its data.
+        +  # The stack name shop is a guess. If no such service runs, write the node for $(...).
            cache:
              image: redis:7
              volumes:
@@ -114,7 +118,7 @@ fn the_patch_keeps_the_comments_and_says_what_comes_first() {
            proxy:
              image: nginx:1.27
              ports: [{target: 80, published: 80, mode: host}]
-        @@ -11,6 +17,6 @@
+        @@ -11,6 +20,6 @@
              deploy:
                mode: global
                update_config:
@@ -139,16 +143,24 @@ services:
         deploy: *deploy
     backup:
         image: example/backup:1
-        volumes: [data:/data:ro]
+        volumes: [dumps:/dumps]
         deploy:
             <<: *deploy
     web: {image: 'example/web:1', deploy: *deploy}
-volumes: {data: {}}
+volumes: {data: {}, dumps: {}}
 ";
     expect![[r#"
         --- a/shop.yml
         +++ b/shop.yml
-        @@ -4,11 +4,20 @@
+        @@ -1,14 +1,31 @@
+         x-deploy: &deploy
+             restart_policy: {delay: 1s}
+         services:
+        +    # Fix: pin db to the node that has its data.
+        +    # Before you deploy, run:
+        +    # docker node update --label-add shop_data=true "$(docker service ps -f desired-state=running --format '{{.Node}}' shop_db)"
+        +    # This labels the node where the task runs now, the wrong one if it has left its data.
+        +    # The stack name shop is a guess. If no such service runs, write the node for $(...).
              db:
                  image: redis:7
                  volumes: [data:/data]
@@ -158,18 +170,21 @@ volumes: {data: {}}
         +            placement:
         +                constraints:
         +                    - node.labels.shop_data==true
-        +    # Label the node with the data before you deploy. If the service is not running under the name below, write the node for $(...).
-        +    # docker node update --label-add shop_data=true "$(docker service ps -f desired-state=running --format '{{.Node}}' shop_db)"
+        +    # Fix: pin backup to the node that has its data.
+        +    # Before you deploy, run:
+        +    # docker node update --label-add shop_dumps=true "$(docker service ps -f desired-state=running --format '{{.Node}}' shop_backup)"
+        +    # This labels the node where the task runs now, the wrong one if it has left its data.
+        +    # The stack name shop is a guess. If no such service runs, write the node for $(...).
              backup:
                  image: example/backup:1
-                 volumes: [data:/data:ro]
+                 volumes: [dumps:/dumps]
                  deploy:
                      <<: *deploy
         +            placement:
         +                constraints:
-        +                    - node.labels.shop_data==true
+        +                    - node.labels.shop_dumps==true
              web: {image: 'example/web:1', deploy: *deploy}
-         volumes: {data: {}}
+         volumes: {data: {}, dumps: {}}
         Assumed: the swarm has three managers and several workers → `--nodes 1+2` for one manager, `--nodes 1+0` for one node
         The patch fixes 2 mistakes. Label the nodes before you deploy, as its comments say; until then, the pinned services cannot start.
     "#]].assert_eq(&Project::of(&[("shop.yml", text)]).run("lint --diff").0);
@@ -182,7 +197,7 @@ fn a_patch_has_the_byte_order_mark_of_its_file() {
     let patch = Project::of(&[("my shop.yml", text)]).run("lint --diff").0;
     assert!(
         patch.starts_with(
-            "--- a/my shop.yml\t\n+++ b/my shop.yml\t\n@@ -1,2 +1,2 @@\n \u{feff}services:\n"
+            "--- a/my shop.yml\t\n+++ b/my shop.yml\t\n@@ -1,2 +1,5 @@\n \u{feff}services:\n"
         ),
         "{patch}"
     );
@@ -190,103 +205,6 @@ fn a_patch_has_the_byte_order_mark_of_its_file() {
         patch.contains("condition: any}}}\n\\ No newline at end of file\n"),
         "{patch}"
     );
-}
-
-#[test]
-fn only_what_no_owner_wants_is_a_mistake() {
-    let start_first = "update_config: {order: start-first}";
-    let pinned = "placement: {constraints: [node.hostname==a]}";
-    let on_three =
-        "replicas: 4, placement: {max_replicas_per_node: 1, constraints: [node.role==manager]}";
-    for (keys, expected) in [
-        ("image: 'example/app:1'", ""),
-        ("image: redis, volumes: ['data:/data']", "local-volume a"),
-        (
-            "image: redis, volumes: ['data:/a', 'more:/b']",
-            "local-volume a, local-volume a",
-        ),
-        (
-            "image: redis, volumes: ['data:/data'], deploy: {placement: {constraints: [node.id==abc]}}",
-            "",
-        ),
-        (
-            "image: etcd, volumes: ['data:/data'], deploy: {replicas: 3, placement: {max_replicas_per_node: 1}}",
-            "",
-        ),
-        ("image: nginx, volumes: ['data:/var/log/nginx']", ""),
-        (
-            "image: alpine, command: [sh, -c, ': $${A:?}; sleep infinity'], environment: {A: '${A:-}'}",
-            "",
-        ),
-        ("image: redis, volumes: ['./data:/data']", "host-data a"),
-        ("image: redis, volumes: ['/mnt/nfs/redis:/data']", ""),
-        ("image: redis, volumes: ['${DATA}/redis:/data']", ""),
-        (
-            &format!("image: redis, volumes: ['data:/data'], deploy: {{{start_first}, {pinned}}}"),
-            "two-writers a",
-        ),
-        (
-            &format!("image: app, volumes: ['data:/uploads'], deploy: {{{start_first}, {pinned}}}"),
-            "",
-        ),
-        (
-            "image: nginx, deploy: {restart_policy: {condition: none}}",
-            "never-restarts a",
-        ),
-        (
-            "image: app, command: migrate, deploy: {restart_policy: {condition: none}}",
-            "",
-        ),
-        (
-            "image: alpine, command: sleep 2, deploy: {restart_policy: {condition: on-failure}}",
-            "",
-        ),
-        ("image: alpine, command: echo done", "loop a"),
-        (
-            "image: alpine, command: sh /run.sh, configs: [{source: script, target: /run.sh}]",
-            "",
-        ),
-        (
-            "image: app, deploy: {placement: {constraints: [node.platform.arch==amd64]}}",
-            "short a",
-        ),
-        (
-            "image: app, deploy: {placement: {constraints: ['node.role==${ROLE}']}}",
-            "",
-        ),
-        (&format!("image: app, deploy: {{{on_three}}}"), ""),
-        (
-            "image: postgres, volumes: ['/nfs:/var/lib/postgresql']",
-            "exits a",
-        ),
-        (
-            "image: postgres, volumes: ['/nfs:/var/lib/postgresql'], environment: [POSTGRES_PASSWORD]",
-            "",
-        ),
-        (
-            "image: postgres, volumes: ['/nfs:/var/lib/postgresql'], environment: {POSTGRES_PASSWORD: '${KEY:?}'}",
-            "",
-        ),
-        (
-            "image: '${IMAGE}', ports: ['${ADDRESS}:${PORT}:80'], stop_grace_period: '${GRACE}'",
-            "",
-        ),
-        (
-            "image: app, deploy: {update_config: {order: '${ORDER}'}}",
-            "",
-        ),
-        ("image: app, labels: ['a=${OPEN']", "refused -"),
-        ("image: app, mem_limit: 1g", "refused -"),
-    ] {
-        let text = format!(
-            "services:\n  a: {{{keys}}}\nvolumes: {{data: {{}}, more: {{}}}}\nconfigs: {{script: {{external: true}}}}\n"
-        );
-        assert_eq!(
-            mistakes(&Project::of(&[("s.yml", &text)]), "lint"),
-            expected,
-            "{keys}"
-        );
-    }
 }
 
 #[test]
@@ -333,6 +251,13 @@ fn a_refusal_has_its_line_and_an_unset_variable_is_named() {
 
         2 services have one replica each, so they are down while their node is.
         Assumed: these unset variables have ordinary values when you deploy: CAP, MODE, ROLE → export them
+        If these guesses are wrong, correct them in a file .swarmlab.yaml:
+          nodes: {managers: 3, workers: 2}
+          stacks:
+            a: ["a.yml"]
+            b: ["b.yml"]
+            c: ["c.yml"]
+            d: ["d.yml"]
         2 mistakes and 2 warnings in 4 stacks, of which 1 could not be checked. `swarmlab diagnostic KIND` explains a finding.
     "#]].assert_eq(&project.run("lint").0);
 }
@@ -416,6 +341,14 @@ fn the_traefik_of_one_stack_serves_the_routes_of_another() {
             format!("{RULE}, 'traefik.http.middlewares.a.basicauth.users=${{USERS}}'"),
             "route web",
         ),
+        (
+            "default",
+            format!(
+                "{RULE}, {PORT}, traefik.http.routers.web.middlewares=away, \
+                 traefik.http.middlewares.away.redirectregex.regex=.*"
+            ),
+            "",
+        ),
         ("default", entry_point("web"), "route web"),
     ] {
         let project = Project::of(&[
@@ -452,7 +385,7 @@ fn a_label_that_selects_a_proxy_is_on_managers() {
 }
 
 #[test]
-fn a_proxy_with_a_volume_is_pinned_to_a_manager() {
+fn a_proxy_with_a_volume_is_neither_moved_nor_pinned_to_a_worker() {
     let text =
         PROXY.replace("docker.sock']", "docker.sock', 'certs:/certs']") + "volumes: {certs: {}}\n";
     let project = Project::of(&[("s.yml", &text)]);
@@ -461,10 +394,7 @@ fn a_proxy_with_a_volume_is_pinned_to_a_manager() {
         "needs-manager proxy, local-volume proxy"
     );
     let patch = project.run("lint --diff").0;
-    assert!(
-        patch.contains("- node.role==manager\n+          - node.labels.s_certs==true"),
-        "{patch}"
-    );
+    assert!(patch.contains("There is no fix to print."), "{patch}");
     assert!(
         !project
             .words("check s.yml --kind power --runs 20")
@@ -545,13 +475,15 @@ fn a_missing_config_hides_no_other_finding_and_can_be_accepted() {
     let web = format!(
         "  web: {{image: nginx, configs: [{{source: own, target: /etc/nginx/nginx.conf}}], networks: [edge], deploy: {{labels: [{RULE}, {PORT}]}}}}\n"
     );
-    let text = format!("{proxy}{web}configs:\n  own: {{file: written.conf}}");
+    let cache = "  cache: {image: redis, volumes: ['/srv/cache:/data']}\n";
+    let text = format!("{proxy}{web}{cache}configs:\n  own: {{file: written.conf}}");
     assert_eq!(
         mistakes(&Project::of(&[("s.yml", &text)]), "lint"),
-        "needs-manager proxy, refused -"
+        "host-data cache, refused -"
     );
     let accepted = Project::of(&[("s.yml", &format!("{text} # swarmlab: ignore refused"))]);
-    assert_eq!(mistakes(&accepted, "lint"), "needs-manager proxy");
+    assert_eq!(mistakes(&accepted, "lint"), "host-data cache");
+    assert!(accepted.words("lint").contains("warning: needs-manager"));
 }
 
 #[test]
@@ -661,5 +593,94 @@ fn each_explanation_has_a_stack_with_its_finding_and_a_command_that_plays_the_ha
         let (shows, command) = play.split_once("\":\n\n    swarmlab ").expect(&text);
         let played = project.words(command.trim_end());
         assert!(played.contains(shows), "{text}\n{played}");
+    }
+}
+
+#[test]
+fn a_file_that_is_not_read_hides_no_other_stack() {
+    let site = "services: {web: {image: app, secrets: [tls]}}\nsecrets: {tls: {file: ../tls.key}}";
+    let project = Project::of(&[
+        ("tls.key", "k7Qw2zLp"),
+        ("work/site.yml", site),
+        ("work/shop.yml", SHOP),
+    ]);
+    let folder = project.0.path().join("work");
+
+    let (report, notes, code) = run_in(&folder, &["lint"], &[]);
+    assert!(report.contains("local-volume"), "{report}");
+    assert!(notes.contains("tls.key is not read"), "{notes}");
+    assert_eq!(code, Some(1));
+
+    let (report, _, code) = run_in(&folder, &["lint", "gone.yml", "shop.yml"], &[]);
+    assert!(
+        report.contains("gone.yml is left out") && report.contains("local-volume"),
+        "{report}"
+    );
+    assert_eq!(code, Some(2));
+}
+
+#[test]
+fn the_formats_for_ci_have_the_place_that_their_server_expects() {
+    let project = Project::of(&[("deploy/shop.yml", SHOP)]);
+    let junit = project.run("lint --format junit").0;
+    assert!(
+        junit.contains(r#"file="deploy/shop.yml" line="6""#),
+        "{junit}"
+    );
+
+    let top = project.0.path();
+    let workspace = [("GITHUB_WORKSPACE", top.to_str().expect("a path"))];
+    let github = run_in(
+        &top.join("deploy"),
+        &["lint", "--format=github"],
+        &workspace,
+    )
+    .0;
+    assert!(github.contains("file=deploy/shop.yml,line=6,"), "{github}");
+}
+
+#[test]
+fn many_warnings_of_one_kind_share_an_entry() {
+    let text = "\
+services:
+  a: {image: app, restart: always}
+  b: {image: app, restart: always}
+  c: {image: app, restart: always, privileged: true}
+  d: {image: app, restart: always}
+";
+    let project = Project::of(&[("s.yml", text)]);
+
+    expect![[r#"
+        s.yml:2: warning: ignored-key: docker ignores `restart` of a in a swarm.
+          3 more of this kind: s.yml:3 (b), s.yml:4 (c), s.yml:5 (d).
+          Hint: make sure that the service works without it.
+        s.yml:4: warning: ignored-key: docker ignores `privileged` of c in a swarm.
+
+        No mistakes and 5 warnings in 1 stack.
+    "#]]
+    .assert_eq(&project.run("lint --nodes 1+0").0);
+    assert_eq!(
+        project
+            .run("lint --format github")
+            .0
+            .matches("::warning file")
+            .count(),
+        5
+    );
+}
+
+#[test]
+fn advice_names_only_options_that_lint_has() {
+    let text = format!(
+        "networks: {{edge: {{external: true}}}}\nservices: {{web: {{image: app, networks: [edge], \
+         deploy: {{labels: [{RULE}, {PORT}], resources: {{reservations: {{memory: 900G}}}}}}}}}}"
+    );
+    let report = Project::of(&[("s.yml", &text), ("shop.yml", SHOP)])
+        .run("lint")
+        .0;
+    let help = run(&["lint", "--help"], "").0;
+
+    for option in report.split(['`', ' ']).filter(|it| it.starts_with("--")) {
+        assert!(help.contains(option), "{report}");
     }
 }

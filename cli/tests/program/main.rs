@@ -11,6 +11,7 @@ mod compare;
 mod counterexamples;
 mod docker;
 mod experiments;
+mod facts;
 mod files;
 mod folders;
 mod gating;
@@ -20,7 +21,9 @@ mod lessons;
 #[cfg(target_os = "linux")]
 mod limits;
 mod lint;
+mod lint_fixes;
 mod lint_laws;
+mod lint_rules;
 mod maintain;
 mod merge;
 mod outputs;
@@ -76,6 +79,7 @@ fn program(arguments: &[&str]) -> Command {
     program.env("XDG_STATE_HOME", env!("CARGO_TARGET_TMPDIR"));
     for variable in [
         "SWARMLAB_SEED",
+        "GITHUB_WORKSPACE",
         "NO_COLOR",
         "CLICOLOR",
         "CLICOLOR_FORCE",

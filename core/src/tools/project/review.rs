@@ -187,7 +187,7 @@ impl<'p> StackReview<'p> {
         let own = self
             .services
             .iter()
-            .filter(|(_, it)| self.project.is_sound && is_meant(&it.stack.stack));
+            .filter(|(_, it)| self.project.has_fitted_nodes() && is_meant(&it.stack.stack));
         let own =
             own.filter_map(|(name, _)| self.simulation.swarm().kernel.store.service_by_name(name));
         own.filter_map(|it| large_machine(it))
@@ -237,6 +237,14 @@ impl<'p> StackReview<'p> {
                 if finding.remedy == Some(message::keep_with_data()) && replicas(service) > Some(1)
                 {
                     finding.remedy = Some(message::share_volume());
+                }
+                // This advice moves a task or changes its volume, which is why it is no tested fix.
+                if matches!(
+                    finding.kind,
+                    FindingKind::NeedsManager | FindingKind::SharedData
+                ) && has_local_data(&service.spec.task)
+                {
+                    finding.remedy = finding.kind.remedy().map(message::copy_data_first);
                 }
                 // For a possible one-off task, replace the usual advice of a forced update, which would run the task
                 // again.
@@ -374,7 +382,7 @@ impl<'p> StackReview<'p> {
     }
 
     /// Whether a service may get a variable from a file that is missing here.
-    fn lacks_env_file(&self, service: &str) -> bool {
+    pub(super) fn lacks_env_file(&self, service: &str) -> bool {
         self.services
             .get(service)
             .is_some_and(|WrittenService { name, stack }| {
@@ -444,7 +452,7 @@ impl<'p> StackReview<'p> {
     }
 
     /// Returns the file and line that match the path `keys` under a service most deeply. On a tie, the last file wins.
-    fn place(&self, service: &str, keys: &[&str]) -> Option<FileLocation> {
+    pub(super) fn place(&self, service: &str, keys: &[&str]) -> Option<FileLocation> {
         let WrittenService { name, stack } = self.services.get(service)?;
         let lines = stack.files.iter().filter_map(|file| {
             let path = [name.as_str()].into_iter().chain(keys.iter().copied());
@@ -538,11 +546,16 @@ const fn keys_of(kind: FindingKind) -> &'static [&'static str] {
         Kind::UpdateStuck | Kind::UpdatePaused | Kind::UpdateStopsAll => {
             &["deploy", "update_config"]
         }
-        Kind::HostPort | Kind::PortChange | Kind::PortDropped | Kind::NoHealthCheck => &["ports"],
+        Kind::HostPort
+        | Kind::OpenPort
+        | Kind::PortChange
+        | Kind::PortDropped
+        | Kind::NoHealthCheck => &["ports"],
         Kind::LateHealthCheck => &["healthcheck", "interval"],
         Kind::TwoInSlot => &["stop_grace_period"],
         Kind::NoNode | Kind::NeedsManager => &["deploy", "placement", "constraints"],
-        Kind::Route => &["deploy", "labels"],
+        Kind::Route | Kind::RouteRisk => &["deploy", "labels"],
+        Kind::ImageRisk => &["image"],
         Kind::LargeMachine => &["deploy", "resources", "reservations"],
         Kind::DependsOn => &["depends_on"],
         _ => &[],

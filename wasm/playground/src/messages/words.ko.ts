@@ -674,7 +674,7 @@ export const ko: Wording = {
   "finding.restart_always": () => "끝나야 하는 태스크가 아니라면 재시작 조건을 `any`로 하세요",
   "finding.start_first": () => "태스크 둘이 동시에 실행되어도 된다면 `order: start-first`로 업데이트하세요",
   "finding.compare_constraints": () => "제약 조건을 `docker node inspect $(docker node ls -q)`의 출력과 비교하세요",
-  "finding.check_reservation": () => "예약의 단위를 확인하거나 `--against`로 클러스터를 지정하세요",
+  "finding.check_reservation": () => "예약의 단위와, 그만큼 큰 노드가 있는지 확인하세요",
   "finding.create_path": () => "각 노드에 그 경로를 만들거나, 읽기만 하는 파일은 `configs`에 넣으세요",
   "finding.add_health_check": () =>
     "이미지에 있는 프로그램으로, 서버가 자기 포트에서 응답할 때까지 실패하는 헬스 체크를 작성하세요",
@@ -722,8 +722,8 @@ export const ko: Wording = {
     `${service}의 태스크는 노드마다 다른 볼륨 ${josa(volume, "을/를")} 쓰고, 옮겨 간 태스크는 데이터를 두고 갑니다`,
   "finding.needs_path": ({ service, path }) =>
     `${josa(service, "은/는")} ${josa(path, "이/가")} 없는 노드에서 시작하지 못합니다`,
-  "finding.for_lack_of": ({ what, variables }) => `${what}. 변수 ${variables}에 값이 없기 때문일 수도 있습니다`,
-  "finding.if_label_is_shared": ({ what }) => `${what}. 그 레이블이 있는 노드가 몇 대인지에 달려 있습니다`,
+  "finding.for_lack_of": ({ what, variables }) => `${say(what)}. 변수 ${list(variables)}에 값이 없기 때문일 수도 있습니다`,
+  "finding.if_label_is_shared": ({ what }) => `${say(what)}. 그 레이블이 있는 노드가 몇 대인지에 달려 있습니다`,
   "finding.refused": ({ error }) => `docker가 스택을 거부합니다: ${error}`,
   "finding.not_checked": ({ error }) => `모의 배포가 실패해서 스택을 검사하지 못했습니다: ${error}`,
   "finding.port_conflict": ({ service, port, file }) =>
@@ -757,7 +757,35 @@ export const ko: Wording = {
   "finding.retry_at_start": () => "프로그램이 기다리거나 재시도하게 하고, 재시작 횟수를 제한하지 마세요",
   "finding.own_volume": () => "데이터베이스마다 레플리카 하나와 전용 볼륨을 주세요",
   "finding.keep_volume": () => "이름 있는 볼륨의 이름을 유지하거나, 배포 전에 데이터를 복사하세요",
-  "finding.add_window": () => `${code("window")}를 추가하거나 ${code("max_attempts")}를 빼세요`,
+  "finding.copy_data_first": ({ advice }) =>
+    `${say(advice)}. 데이터는 태스크를 따라 다른 노드나 볼륨으로 옮겨지지 않으므로 먼저 복사하세요`,
+  "finding.fails_by_chance": ({ service, count, total, problem }) =>
+    `${service}의 결과는 우연에 좌우됩니다. 추가 실행 ${total}번 중 ${count}번 문제가 생깁니다(${say(problem)})`,
+  "finding.passes_by_chance": ({ service, count, total }) =>
+    `${service}의 결과는 우연에 좌우됩니다. 추가 실행 ${total}번 중 ${count}번은 문제가 없습니다`,
+  "finding.ignored_key": ({ service, key }) => `스웜에서 docker는 ${service}의 ${code(key)} 키를 무시합니다`,
+  "finding.ignored_spread": ({ service, spread }) => `스웜은 ${service}의 분산 기준(${spread})을 무시합니다`,
+  "finding.open_port": ({ service }) =>
+    `docker는 ${service}의 포트에 적힌 주소를 무시하므로 그 포트는 모든 주소(0.0.0.0)에서 열립니다`,
+  "finding.random_network": ({ service }) =>
+    `Traefik은 ${service}의 네트워크 중 하나를 무작위로 고르는데, 그중에는 Traefik이 닿지 못하는 것이 있습니다`,
+  "finding.mixed_labels": ({ service }) =>
+    `${service}에 ${code("traefik.docker.*")}와 ${code("traefik.swarm.*")} 레이블이 모두 있어 최신 Traefik은 이 서비스를 건너뜁니다`,
+  "finding.no_socket": ({ service }) => `${service}에 Docker 소켓이 없어 레이블에서 경로를 찾지 못합니다`,
+  "finding.may_be_too_new": ({ service, image, version, path }) =>
+    `${service}의 ${image} 이미지에 버전이 없습니다. 버전 ${version}부터는 볼륨이 ${path}에 없으면 종료됩니다`,
+  "finding.do_without_key": () => "그 키 없이도 서비스가 동작하는지 확인하세요",
+  "finding.spread_over_label": () => "`node.labels.NAME` 또는 `engine.labels.NAME` 형식으로 쓰세요",
+  "finding.unpublish_port": () => "포트를 빼고 오버레이 네트워크로 접근하거나, 노드 앞단에서 포트를 차단하세요",
+  "finding.name_network": () =>
+    "공유 네트워크의 전체 이름을 `traefik.swarm.network` 레이블에 쓰세요. 예전 Traefik에서는 `traefik.docker.network`입니다",
+  "finding.keep_swarm_labels": () => "`traefik.swarm.*` 레이블만 남기세요",
+  "finding.mount_socket": () => "/var/run/docker.sock을 마운트하거나 소켓 프록시의 `endpoint`를 지정하세요",
+  "finding.write_version": () => "실행 중인 버전을 태그에 쓰세요",
+  "finding.if_path_is_shared": ({ what, shared_path }) =>
+    `${say(what)}. 노드들이 ${shared_path} 경로를 공유하는 경우에 그렇습니다`,
+  "finding.unless_data_is_moved": ({ what }) => `${say(what)}. 설정으로 데이터를 다른 마운트에 두었다면 괜찮습니다`,
+  "finding.add_window": () => `${code("max_attempts")}를 빼세요. ${code("window")}는 실패가 드물 때만 돕습니다`,
   "finding.reserve": () => `태스크에 필요한 양을 ${code("deploy.resources.reservations")}에 적으세요`,
   "finding.have_key": () => "매니저를 재부팅할 때마다 잠금 해제 키를 준비해 두세요",
   "finding.see_failed_tasks": () =>

@@ -32,6 +32,7 @@
   command: run shop.yml --until 1m
   shows: exits every
 - kind: exits
+  unless: the password is missing for a postgres from before 2020, or for a mariadb that may restore a backup
   stack: |
     services:
       db: {image: "postgres:17"}
@@ -63,6 +64,7 @@
   command: run shop.yml --set drain=manager1
   shows: left the data
 - kind: no-volume
+  unless: a variable, an argument or a config may move the data into another mount
   stack: |
     services:
       db: {image: "mongo:8"}
@@ -82,6 +84,7 @@
   command: run shop.yml --set update=shop_db
   shows: two tasks of shop_db write
 - kind: shared-data
+  unless: the tasks are on different nodes, and only the name of a path suggests that these share it
   stack: |
     services:
       db:
@@ -101,7 +104,7 @@
   command: run shop.yml --set update=shop_proxy
   shows: host-mode port already in use
 - kind: route
-  unless: the files have no Traefik, or the service joins an external network that may be Traefik's under another name
+  unless: the files have no Traefik, the router may only redirect, or the service joins an external network that may be Traefik's under another name
   stack: |
     services:
       proxy:
@@ -117,6 +120,7 @@
   command: plan shop.yml --all
   shows: "404"
 - kind: needs-manager
+  unless: Traefik has a configuration file, which is not read
   stack: |
     services:
       proxy:
@@ -234,3 +238,30 @@
       web: {image: "nginx:1.27"}
   command: run shop.yml --set down=manager1
   shows: shop_web is down
+- kind: open-port
+  stack: |
+    services:
+      cache: {image: "redis:7", ports: ["127.0.0.1:6379:6379"]}
+  command: run shop.yml
+  shows: "*:6379->6379/tcp"
+- kind: ignored-key
+  stack: |
+    services:
+      radio: {image: "example/radio:1", devices: ["/dev/ttyUSB0:/dev/ttyUSB0"]}
+  command: plan shop.yml
+  shows: "Ignoring unsupported options: devices"
+- kind: route-risk
+  stack: |
+    services:
+      proxy:
+        image: traefik:v3.6
+        command: [--providers.swarm, "--entrypoints.web.address=:80"]
+        ports: ["80:80"]
+  command: plan shop.yml --all
+  shows: a socket that is not mounted
+- kind: image-risk
+  stack: |
+    services:
+      web: {image: ngnix}
+  command: run shop.yml --set well_known_images=true --until 1m
+  shows: No such image
