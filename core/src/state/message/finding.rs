@@ -22,10 +22,6 @@ messages! {
     after(what: Message, failure: Message) = "if {failure}, {what}";
     /// A finding of a search for sequences, with the operations of its worst run.
     after_operations(what: Message, operations: &str) = "after {operations}, {what}";
-    /// An update that is stuck, paused or rolled back in a run of a search.
-    update_fails(subject: &str, what: Message) = "{subject} does not finish its update, because {what}";
-    /// Another lasting problem of a service in a run of a search.
-    needs_attention(subject: &str, what: Message) = "{subject} needs attention, because {what}";
     /// A finding that a search has had only after a healthy node was marked down by a new leader.
     with_slow_node(what: Message) = "{what}, but only when a healthy worker reaches the new leader too late and is marked down";
     /// A service had no task that serves.
@@ -82,7 +78,7 @@ messages! {
     /// A subject, and the rest of its sentence.
     sentence(subject: &str, what: Message) = "{subject} {what}";
     /// A sentence about a part of a service.
-    within(subject: &str, what: Message) = "in {subject}, {what}";
+    within(subject: &str, what: Message) = "{subject} needs attention, because {what}";
     /// A database may move away from a path of its host.
     host_data(service: &str, #[quoted] path: &str) =
         "{service} keeps its data in {path} on the host, and may move to another node. Unless all nodes share that path, it is \

@@ -10,7 +10,7 @@ use crate::run::report::routes::RouteResult;
 use crate::run::report::traffic;
 use crate::run::report::verdict::Verdict;
 use crate::run::simulation::Simulation;
-use crate::state::message::{Argument, Message, finding};
+use crate::state::message::{Message, finding};
 use crate::tools::explore::requirements::rating;
 use crate::tools::explore::requirements::requirement::Requirement;
 use crate::tools::explore::scheduler::recipe::{RecipeRunner, RunRecipe};
@@ -56,7 +56,7 @@ impl FindingOrigin {
             let all = runs.iter().enumerate();
             let all = all.filter_map(|(run, seen)| Some((run, seen.iter().find(is_as_bad)?)));
             let (run, observed) = all.min_by_key(|&(run, it)| rank(run, it))?;
-            let mut message = main_clause(observed);
+            let mut message = observed.message.clone();
             if observed.needs_slow_node {
                 message = finding::with_slow_node(message);
             }
@@ -70,23 +70,6 @@ impl FindingOrigin {
             })
         });
         origins.collect()
-    }
-}
-
-/// Returns the message of a finding so that it can follow a condition such as "if w1 loses power".
-/// The problems of a service otherwise begin with a second preamble, "in web".
-fn main_clause(observed: &SwarmFinding) -> Message {
-    let service = &observed.subject.name;
-    let Some(Argument::Message(reason)) = observed.message.arg("what") else {
-        return observed.message.clone();
-    };
-
-    match observed.kind {
-        FindingKind::UpdateStuck | FindingKind::UpdatePaused | FindingKind::RolledBack => {
-            finding::update_fails(service, Message::clone(reason))
-        }
-        FindingKind::Pitfall => finding::needs_attention(service, Message::clone(reason)),
-        _ => observed.message.clone(),
     }
 }
 
