@@ -1,5 +1,7 @@
 //! A property test does not pass in silence because of a typo, or because its cases lack a feature.
 
+use std::time::Duration;
+
 use expect_test::expect;
 use proptest::prelude::*;
 use proptest::strategy::ValueTree as _;
@@ -279,5 +281,19 @@ fn updates_that_finish_pass_also_if_one_is_under_way() -> Result<(), Error> {
         "rollback web".parse().expect("an operation"),
     ])?;
     swarm.docker("docker service update -d --force web")?;
+    swarm.check_updates()
+}
+
+#[test]
+fn an_update_that_outlasts_the_wait_does_not_pass() -> Result<(), Error> {
+    let slow = web().replicas(2).update_delay(Duration::from_hours(2));
+    let mut swarm = Lab::cluster(1, 1)
+        .service(&slow)
+        .play(&[Operation::update("web")])?;
+
+    let error = swarm.check_updates().expect_err("one task is still old");
+    assert!(error.to_string().contains("still in progress"), "{error}");
+
+    swarm.advance(Duration::from_hours(6));
     swarm.check_updates()
 }

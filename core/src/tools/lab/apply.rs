@@ -182,7 +182,7 @@ impl Session {
         Ok(())
     }
 
-    fn judge(&mut self) -> Result<(), Error> {
+    pub(super) fn judge(&mut self) -> Result<(), Error> {
         self.note_unfinished_update();
 
         let (mut end, expectations) = (self.simulation().fork(), &self.script().expectations);

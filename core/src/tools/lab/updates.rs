@@ -7,8 +7,9 @@ use crate::run::scenario::{Expectation, When};
 use crate::run::simulation::Simulation;
 use crate::state::model::UpdateState;
 use crate::tools::explore::requirements::requirement::{update_ends, updates_finish};
+use crate::tools::rehearse::{PATIENCE_NS, SwarmOperator as _};
 
-/// An update that was stuck, paused or rolled back by the swarm when the cluster had settled.
+/// An update that is stuck, is paused, was rolled back by the swarm, or has outlasted the wait.
 #[derive(Clone, Debug)]
 pub(super) struct UnfinishedUpdate {
     service: String,
@@ -38,6 +39,17 @@ impl UnfinishedUpdate {
         })
     }
 
+    fn in_progress(run: &Simulation) -> Option<Self> {
+        let service = updating_service(run)?;
+        Some(Self {
+            service: service.to_owned(),
+            at: run.moment().time,
+            finding: format!(
+                "the update of {service} is still in progress; call `advance` first if it is meant to take longer"
+            ),
+        })
+    }
+
     /// Returns an expectation with which the scenario file of the run fails too.
     fn expectation(&self) -> Option<Expectation> {
         let mut expectation = update_ends(&self.service, UpdateState::Completed).expectation?;
@@ -46,13 +58,38 @@ impl UnfinishedUpdate {
     }
 }
 
+/// Returns the name of a service whose update or rollback has begun and not ended.
+fn updating_service(run: &Simulation) -> Option<&str> {
+    let mut services = run.swarm().kernel.store.services();
+    let service = services.find(|service| {
+        let state = service.update_status.as_ref().map(|status| status.state);
+        matches!(
+            state,
+            Some(UpdateState::Updating | UpdateState::RollbackStarted)
+        )
+    })?;
+    Some(service.name())
+}
+
 impl Session {
     /// [Settles](Self::settle), and fails if an update is stuck, is paused or was rolled back by the
     /// swarm, now or after an earlier operation. [`Lab::search`](super::Lab::search) requires the
     /// same by itself; a property test writes `story.play()?.check_updates()?`.
+    ///
+    /// An update that is still in progress gets 15 more simulated minutes, and then fails too.
     pub fn check_updates(&mut self) -> Result<(), Error> {
         self.settle()?;
-        let Some(update) = &self.unfinished_update else {
+
+        // Beside a service in a restart loop, a cluster counts as settled in the middle of an update.
+        if self.unfinished_update.is_none() && updating_service(self.simulation()).is_some() {
+            let limit = self.simulation().moment().time + PATIENCE_NS;
+            self.wait(limit, &|run| updating_service(run).is_none());
+            self.judge()?;
+        }
+
+        let failed = self.unfinished_update.clone();
+        let Some(update) = failed.or_else(|| UnfinishedUpdate::in_progress(self.simulation()))
+        else {
             return Ok(());
         };
 
