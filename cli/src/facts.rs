@@ -76,7 +76,7 @@ fn file_below(top: &Path, name: &str) -> io::Result<PathBuf> {
         _ => &whole,
     };
 
-    // Whoever reads a missing file reports it.
+    // A missing file passes this check, and `files::read` then reports it.
     if let Ok(target) = whole.canonicalize() {
         let inside = target.strip_prefix(top);
         let is_inside =

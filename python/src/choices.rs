@@ -47,7 +47,9 @@ impl Entry {
     /// The entry as in a scenario file. An order keeps its first `name_count` names, or all.
     fn text(&self, name_count: Option<usize>) -> String {
         let mut entry = self.0.clone();
-        if let (ChoiceValue::Order(names), Some(count)) = (&mut entry.is, name_count) {
+        if let Some(count) = name_count
+            && let ChoiceValue::Order(names) = &mut entry.is
+        {
             names.truncate(count);
         }
         entry.to_string()

@@ -41,9 +41,9 @@ pub struct ServiceConfig {
     pub(super) unset_in_image: Option<(String, Span)>,
     /// The ports that the files publish, and that merging the files has dropped.
     pub(crate) dropped_ports: Vec<WrittenPort>,
-    /// Its keys that docker calls unsupported or deprecated.
+    /// The service's keys that docker calls unsupported or deprecated.
     pub(crate) ignored_keys: Vec<&'static str>,
-    /// Whether one of its ports has an address, which docker ignores.
+    /// Whether a port of the service has an address, which docker ignores.
     pub(crate) has_port_address: bool,
 }
 

@@ -100,7 +100,7 @@ impl Traefik {
         Some(traefik)
     }
 
-    /// Whether it looks for the swarm at a socket that no mount provides.
+    /// Whether Traefik looks for the swarm at a socket that no mount provides.
     pub(super) fn lacks_socket(&self, spec: &TaskSpec) -> bool {
         let endpoint = self
             .options

@@ -31,10 +31,10 @@ const USUAL_MEMORY_BYTES: i64 = 64 << 30;
 /// What generated nodes can run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) enum NodeSizing {
-    /// They have the room and the plugins that the services ask for.
+    /// The nodes have the room and the plugins that the services ask for.
     #[default]
     Fitted,
-    /// They have the default size, as `--nodes` asks.
+    /// The nodes have the default size, as `--nodes` asks.
     Plain,
 }
 

@@ -330,13 +330,19 @@ impl TrialCluster<'_> {
         {
             return Vec::new();
         }
-        let all = [
-            (restart.max_attempts > 0).then_some(SpecEdit::UnlimitedRestarts),
-            // A window comes second, because a burst of failures still uses up the attempts.
-            repairs::restart_window(&restart).filter(|_| restart.window_ns == 0),
-            (restart.condition != RestartCondition::Any).then_some(SpecEdit::RestartAlways),
-        ];
-        all.into_iter().flatten().collect()
+
+        let mut edits = Vec::new();
+        if restart.max_attempts > 0 {
+            edits.push(SpecEdit::UnlimitedRestarts);
+        }
+        // A window comes second, because a burst of failures still uses up the attempts.
+        if restart.window_ns == 0 {
+            edits.extend(repairs::restart_window(&restart));
+        }
+        if restart.condition != RestartCondition::Any {
+            edits.push(SpecEdit::RestartAlways);
+        }
+        edits
     }
 
     /// Returns the values of `--replicas-max-per-node` to try for `count` replicas. A limit that leaves room for all

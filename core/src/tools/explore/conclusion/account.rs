@@ -61,7 +61,11 @@ impl<'r> Breach<'r> {
             (&expectation.claim, expectation.when)
         {
             // A tolerance is exceeded one nanosecond after it is used up.
-            breach.from = SimTime(broken_at.0.saturating_sub(tolerant.tolerance_ns + 1));
+            breach.from = SimTime(
+                broken_at
+                    .0
+                    .saturating_sub(tolerant.tolerance_ns.saturating_add(1)),
+            );
         }
         if let Claim::Traffic(traffic) = expectation.claim.strict() {
             breach.client = Some(&traffic.client);
@@ -115,7 +119,6 @@ impl RunAccount {
         let chains = find_chains(run, breach);
         Self {
             steps: describe_steps(run, scenario, other_steps, breach),
-
             request_causes: breach
                 .client
                 .map(|client| request_causes(run, client))

@@ -191,7 +191,10 @@ impl CaseResult {
     /// Adds the result of a later [`RandomBlock`] of the same case, as if all runs had been played
     /// together. Returns whether the block has a new or a worse finding.
     pub(crate) fn add_block(&mut self, block: &Self) -> bool {
-        let (Some(draws), Some(block_draws)) = (&mut self.draws, &block.draws) else {
+        let Some(draws) = &mut self.draws else {
+            return false;
+        };
+        let Some(block_draws) = &block.draws else {
             return false;
         };
         draws.random_count += block_draws.random_count;

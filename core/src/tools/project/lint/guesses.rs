@@ -7,7 +7,8 @@ use crate::run::report::finding::{FindingKind, RatedFinding};
 use crate::run::report::verdict::{Assumption, AssumptionKind};
 use crate::tools::project::StackProject;
 
-/// More stacks are not listed. A part of the list would hide the others from whoever copies it.
+/// With more stacks than this, the suggested file lists none. `stacks` turns off the search for
+/// stack files, so a shortened list would leave the other stacks unchecked.
 const STACKS_SHOWN: usize = 5;
 
 pub(super) fn assumed_nodes() -> Assumption {
