@@ -170,6 +170,15 @@ impl From<Violations> for CaseResult {
     }
 }
 
+/// Returns how long the failures of one run can last, with the recovery from them.
+fn failure_period_ns(search: &Search) -> u64 {
+    let rounds = search.fault_count_max.clamp(1, 2) as u64;
+    search
+        .lasting_ns
+        .saturating_add(RECOVERY_NS)
+        .saturating_mul(rounds)
+}
+
 impl Check {
     /// Runs a scenario without faults and lists the cases.
     pub fn prepare(
@@ -240,13 +249,8 @@ impl Check {
         };
         let mut run = baseline::BaselineRun::play(&scenario, options, limits, &periods)?;
         run.dropped_moments.retain(|_| search.fault_count_max > 0);
-        let rounds = search.fault_count_max.clamp(1, 2) as u64;
-        let longest = run.settled_at.map(|last| {
-            last + search
-                .lasting_ns
-                .saturating_add(RECOVERY_NS)
-                .saturating_mul(rounds)
-        });
+
+        let longest = run.settled_at.map(|last| last + failure_period_ns(search));
         let requirements = requirements(&scenario, &run, longest, options, search.only_expected)?;
         let mut problems = problems(&run, search.only_expected);
         scenario.expectations = expectations(&requirements);
@@ -255,6 +259,7 @@ impl Check {
         let (run_count, listed_count) = counts(&single_faults, search);
         let run_count = run_count.saturating_add(random_run_count.unwrap_or(0) as u64);
         listing::admit(run_count, listed_count, options.budget)?;
+
         let mut baseline_verdict = run.outcome.verdict.without_failures();
         baseline_verdict
             .cut_short
@@ -263,6 +268,7 @@ impl Check {
         baseline_verdict.note_engine_bugs(written);
         let unplaced = never_placed::services(&run.ended, &written.expectations);
         baseline_verdict.note_never_placed(&run.ended, &unplaced);
+
         let seed_count = usize::try_from(search.seed_count.max(1)).unwrap_or(usize::MAX);
         let single_count = single_faults.len().saturating_mul(seed_count);
         let seeds = (0..seed_count.min(search.run_count_max))
