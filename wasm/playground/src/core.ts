@@ -1863,12 +1863,6 @@ export interface MessageArgs {
   /** A finding of a search for sequences, with the operations of its worst run.
    * @example after {operations}, {what} */
   "finding.after_operations": { what: Message; operations: string };
-  /** An update that is stuck, paused or rolled back in a run of a search.
-   * @example {subject} does not finish its update, because {what} */
-  "finding.update_fails": { subject: string; what: Message };
-  /** Another lasting problem of a service in a run of a search.
-   * @example {subject} needs attention, because {what} */
-  "finding.needs_attention": { subject: string; what: Message };
   /** A finding that a search has had only after a healthy node was marked down by a new leader.
    * @example {what}, but only when a healthy worker reaches the new leader too late and is marked down */
   "finding.with_slow_node": { what: Message };
@@ -1942,7 +1936,7 @@ export interface MessageArgs {
    * @example {subject} {what} */
   "finding.sentence": { subject: string; what: Message };
   /** A sentence about a part of a service.
-   * @example in {subject}, {what} */
+   * @example {subject} needs attention, because {what} */
   "finding.within": { subject: string; what: Message };
   /** A database may move away from a path of its host.
    * @example {service} keeps its data in {path} on the host, and may move to another node. Unless all nodes share that path, it is rejected there or starts without its data */

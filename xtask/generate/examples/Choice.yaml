@@ -7,3 +7,4 @@ choices:
 - {choice: node, of: web.1, nth: 1, is: worker2}
 - {choice: slot-order, of: web, order: [web.2, web.1]}
 - {choice: loss-noticed, is: latest}
+- {choice: node-order, of: web, seed: 7}

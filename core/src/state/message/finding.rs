@@ -78,7 +78,7 @@ messages! {
     /// A subject, and the rest of its sentence.
     sentence(subject: &str, what: Message) = "{subject} {what}";
     /// A sentence about a part of a service.
-    within(subject: &str, what: Message) = "{subject} needs attention, because {what}";
+    within(subject: &str, what: Message) = "{subject} has a problem: {what}";
     /// A database may move away from a path of its host.
     host_data(service: &str, #[quoted] path: &str) =
         "{service} keeps its data in {path} on the host, and may move to another node. Unless all nodes share that path, it is \

@@ -720,7 +720,8 @@ export const ko: Wording = {
     `${service}의 태스크는 노드마다 다른 볼륨 ${josa(volume, "을/를")} 쓰고, 옮겨 간 태스크는 데이터를 두고 갑니다`,
   "finding.needs_path": ({ service, path }) =>
     `${josa(service, "은/는")} ${josa(path, "이/가")} 없는 노드에서 시작하지 못합니다`,
-  "finding.for_lack_of": ({ what, variables }) => `${say(what)}. 변수 ${list(variables)}에 값이 없기 때문일 수도 있습니다`,
+  "finding.for_lack_of": ({ what, variables }) =>
+    `${say(what)}. 변수 ${list(variables)}에 값이 없기 때문일 수도 있습니다`,
   "finding.if_label_is_shared": ({ what }) => `${say(what)}. 그 레이블이 있는 노드가 몇 대인지에 달려 있습니다`,
   "finding.refused": ({ error }) => `docker가 스택을 거부합니다: ${error}`,
   "finding.not_checked": ({ error }) => `모의 배포가 실패해서 스택을 검사하지 못했습니다: ${error}`,

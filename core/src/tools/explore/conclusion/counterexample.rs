@@ -386,7 +386,7 @@ impl Counterexample {
                 0 if !what.is_empty() => format!("before any operation {what}, then {placement}"),
                 0 if lines.is_empty() => format!("at first {placement}"),
                 0 => format!("then {placement}"),
-                _ if is_placed_later => format!("{number}. {what}"),
+                _ if is_placed_later || placement.is_empty() => format!("{number}. {what}"),
                 _ => format!("{number}. {what}, then {placement}"),
             });
         }
