@@ -123,9 +123,9 @@ steps: [{at: 1s, run: docker service create -d --name web --update-order start-f
         ✗ 1 finding fails the check. The search played 4 directed runs (every placement, earliest and latest
         timings) and 40 random runs.
 
-          ✗ after `docker service update -d --reserve-memory 1t web`, web needs attention, because its
-            update waits for web.1: no suitable node (insufficient resources on 2 nodes; 1 node not
-            available for new tasks).
+          ✗ after `docker service update -d --reserve-memory 1t web`, web has a problem: its update waits
+            for web.1: no suitable node (insufficient resources on 2 nodes; 1 node not available for new
+            tasks).
               The shortest counterexample:
               at first web on w1
               1. run docker service update -d --reserve-memory 1t web, then web on w1, 1 pending

@@ -253,19 +253,19 @@ fn an_update_that_does_not_finish_fails_the_test_and_its_file() -> Result<(), Er
         a property is broken:
           at first web on manager1
           1. update web, then web on manager1, 1 pending
-          at 2.250s: web needs attention, because its update waits for web.1: no suitable node (insufficient resources on 1 node)
+          at 2.250s: web has a problem: its update waits for web.1: no suitable node (insufficient resources on 1 node)
           the update of web is stuck because the scheduler answered "no suitable node (insufficient resources on 1 node)" for web.1 at 2s.
           web stays stuck until an operator acts.
         a property is broken:
           at 0s, `service create … nginx` runs
           then web on manager1
           1. update web, then web on manager1, 1 pending
-          2. run docker service rm web, then 
-          at 2.250s: web needs attention, because its update waits for web.1: no suitable node (insufficient resources on 1 node)
+          2. run docker service rm web
+          at 2.250s: web has a problem: its update waits for web.1: no suitable node (insufficient resources on 1 node)
         a property is broken:
           at first web on manager1
           1. run docker service update -d --entrypoint false web, then web on manager1
-          at 900.150s: web needs attention, because a task failed with "task: non-zero exit (1)"; its update is paused, though no old task is left
+          at 900.150s: web has a problem: a task failed with "task: non-zero exit (1)"; its update is paused, though no old task is left
           web has been down for 14m57.7s because web was updated at 2s and web.1 failed with "task: non-zero exit (1)" at 4.2s.
           14m55.7s  while web.1 failed to start again and again, last with "task: non-zero exit (1)"
                 2s  so far, and the new container of web.1 has not started
@@ -274,7 +274,7 @@ fn an_update_that_does_not_finish_fails_the_test_and_its_file() -> Result<(), Er
         a property is broken:
           at first web on manager1
           1. run docker service update -d --entrypoint false web, then web on manager1
-          at 11.450s: web needs attention, because a task failed with "task: non-zero exit (1)"; the new version fails, so the update is rolled back
+          at 11.450s: web has a problem: a task failed with "task: non-zero exit (1)"; the new version fails, so the update is rolled back
           the update of web was rolled back because web.1 failed with "task: non-zero exit (1)" at 4.2s."#]].assert_eq(&texts.join("\n"));
     Ok(())
 }

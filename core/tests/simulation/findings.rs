@@ -130,9 +130,9 @@ fn what_does_not_end_by_itself_has_its_kind() {
         run/restarts-used-up/tired (critical): tired has 0 of 1 task running; a task failed with "task: non-zero exit (1)"; tired.1 is not replaced, because the restart condition is any, with at most 1 attempt
         run/short/big (critical): big has 0 of 1 task running; big.1 waits for a node: no suitable node (3 nodes not available for new tasks; insufficient resources on 2 nodes)
         run/outage/tired (high): tired is down, with no task available
-        run/rolled-back/back (high): back needs attention, because a task failed with "task: non-zero exit (1)"; the new version fails, so the update is rolled back
-        run/update-paused/paused (high): paused needs attention, because a task failed with "task: non-zero exit (1)"; its update is paused, though no old task is left
-        run/update-stuck/stuck (high): stuck needs attention, because its update waits for stuck.1: no suitable node (3 nodes not available for new tasks; max replicas per node limit exceed)
+        run/rolled-back/back (high): back has a problem: a task failed with "task: non-zero exit (1)"; the new version fails, so the update is rolled back
+        run/update-paused/paused (high): paused has a problem: a task failed with "task: non-zero exit (1)"; its update is paused, though no old task is left
+        run/update-stuck/stuck (high): stuck has a problem: its update waits for stuck.1: no suitable node (3 nodes not available for new tasks; max replicas per node limit exceed)
         run/requests/people (medium): 6 of 45 requests fail for people
         run/outage/back (low): back is down for 2.8s
     "#]].assert_eq(&of_run(&format!(

@@ -1936,7 +1936,7 @@ export interface MessageArgs {
    * @example {subject} {what} */
   "finding.sentence": { subject: string; what: Message };
   /** A sentence about a part of a service.
-   * @example {subject} needs attention, because {what} */
+   * @example {subject} has a problem: {what} */
   "finding.within": { subject: string; what: Message };
   /** A database may move away from a path of its host.
    * @example {service} keeps its data in {path} on the host, and may move to another node. Unless all nodes share that path, it is rejected there or starts without its data */
