@@ -231,6 +231,8 @@ proptest! {
         let (mut observed, expected) = (plan.verdict.clone(), beyond(&calm, found([&played.verdict])));
         // So are the remarks about the specs.
         observed.findings.retain(|it| !["nothing-reserved", "no-restart-window"].contains(&it.kind.as_str()));
+        // This warning is about runs with other ties.
+        observed.findings.retain(|it| it.kind.as_str() != "by-chance");
         observed.findings.retain(|it| {
             it.id.split('/').nth(2) != Some("one-node") && (!is_risk(&it.message) || expected.contains_key(&(it.kind, it.subject.name.clone())))
         });
