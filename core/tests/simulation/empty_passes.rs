@@ -130,6 +130,17 @@ fn a_placement_and_a_property_form_the_same_groups() -> Result<(), Error> {
 }
 
 #[test]
+fn equal_placements_stay_equal_although_a_seed_changes_the_ids() -> Result<(), Error> {
+    let lab = Lab::cluster(1, 0).service(&web());
+    let first = lab.clone().seed(1).play(&[])?;
+    let second = lab.seed(2).play(&[])?;
+
+    assert_ne!(first.nodes()[0].id, second.nodes()[0].id);
+    assert_eq!(first.placement(), second.placement());
+    Ok(())
+}
+
+#[test]
 fn only_the_checked_forms_refuse_an_unknown_label() -> Result<(), Error> {
     let mut swarm = Lab::new(MIXED_CLUSTER).service(&web()).play(&[])?;
     swarm.docker("docker node update --label-rm rack --label-add tier=1 w")?;

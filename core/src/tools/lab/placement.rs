@@ -17,7 +17,7 @@ use crate::state::model::{Availability, Node, NodeState, Service, TaskState};
 use crate::state::store::Store;
 
 /// A service with its spec and the node of each of its tasks. It prints as `web on w1×2 w2`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Eq, Serialize)]
 #[non_exhaustive]
 pub struct ServicePlacement {
     /// The name of the service.
@@ -32,6 +32,17 @@ pub struct ServicePlacement {
     pub eligible_nodes: Vec<Arc<NodeSnapshot>>,
     /// The labels that a node has now or had at the start, or that the cluster's strategy draws.
     known_labels: Arc<[String]>,
+}
+
+/// Ignores which labels a strategy draws, so that a case equals the run of its scenario file.
+impl PartialEq for ServicePlacement {
+    fn eq(&self, other: &Self) -> bool {
+        self.name == other.name
+            && self.spec == other.spec
+            && self.tasks == other.tasks
+            && self.matching_nodes == other.matching_nodes
+            && self.eligible_nodes == other.eligible_nodes
+    }
 }
 
 /// A task with its node, or with the reason why it has none.

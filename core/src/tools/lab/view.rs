@@ -19,7 +19,7 @@ pub struct ClusterSnapshot<'s> {
 }
 
 /// A node with its free resources and the services that it serves.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, Eq, Serialize)]
 #[non_exhaustive]
 pub struct NodeSnapshot {
     /// The hostname of the node.
@@ -40,10 +40,25 @@ pub struct NodeSnapshot {
     pub serving: Vec<String>,
     /// The service of each task on the node that could answer a new connection.
     pub available: Vec<String>,
-    /// The ID of the node, as `docker node ls` shows it.
+    /// The ID of the node, as `docker node ls` shows it. It depends on the seed, so `==` ignores it.
     pub id: String,
     /// The labels of the node's engine.
     pub engine_labels: Labels,
+}
+
+impl PartialEq for NodeSnapshot {
+    fn eq(&self, other: &Self) -> bool {
+        self.name == other.name
+            && self.role == other.role
+            && self.state == other.state
+            && self.availability == other.availability
+            && self.labels == other.labels
+            && self.engine_labels == other.engine_labels
+            && self.cpu_free_nano == other.cpu_free_nano
+            && self.memory_free_bytes == other.memory_free_bytes
+            && self.serving == other.serving
+            && self.available == other.available
+    }
 }
 
 impl NodeSnapshot {
