@@ -8,6 +8,7 @@ mod commands_page;
 mod diagnostics_page;
 mod engine_bugs_page;
 mod findings_page;
+mod message_codes;
 mod programs_page;
 mod proxy_keys_page;
 mod scenario_page;
@@ -62,6 +63,8 @@ impl Page {
 pub fn pages() -> Vec<Page> {
     let schema = swarmlab_core::scenario::json_schema();
     let types = swarmlab_core::playground_schema::json_schema();
+    let codes = std::fs::read_to_string(root().join(message_codes::PATH)).unwrap_or_default();
+
     let mut pages = vec![
         Page::new("scenario.schema.json", format!("{schema:#}\n")),
         Page::new(
@@ -77,6 +80,7 @@ pub fn pages() -> Vec<Page> {
         Page::new("docs/reference/proxy-keys.md", proxy_keys_page::text()),
         Page::new("docs/reference/programs.md", programs_page::text()),
         Page::new("wasm/playground/src/core.ts", typescript::text(&types)),
+        Page::new(message_codes::PATH, message_codes::text(&codes)),
     ];
     for (name, schema) in swarmlab::derive_schemas() {
         pages.push(Page::new(

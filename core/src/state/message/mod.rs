@@ -8,6 +8,7 @@
 //! lacks a message does not compile. The Korean is in `wasm/playground/src/messages`.
 //!
 //! A code is never reused for another meaning. To change what a message says, add a new one.
+//! A released message that is no longer written moves to `retired`.
 
 pub(crate) mod answer;
 mod argument;
@@ -27,6 +28,7 @@ pub mod placement;
 pub mod problem;
 pub(crate) mod proxy;
 mod read;
+mod retired;
 pub mod risk;
 pub mod service;
 pub mod task;
@@ -239,8 +241,27 @@ mod tests {
     }
 
     #[test]
+    fn a_message_with_a_retired_code_opens_whole() {
+        let stored = serde_json::json!({
+            "code": "experiment.by_chance",
+            "args": {
+                "answer": {"code": "experiment.nothing_wrong", "args": {}, "text": "nothing goes wrong"},
+                "count": 3,
+                "runs": 20,
+            },
+            "text": "nothing goes wrong (in 3 of 20 runs)",
+        });
+
+        let message: Message = serde_json::from_value(stored.clone()).expect("a known code");
+        assert_eq!(serde_json::to_value(message).ok(), Some(stored));
+    }
+
+    #[test]
     fn codes_are_unique() {
-        let mut codes: Vec<&str> = catalog().map(|entry| entry.code).collect();
+        let mut codes: Vec<&str> = catalog()
+            .chain(retired::CATALOG)
+            .map(|entry| entry.code)
+            .collect();
         let count = codes.len();
         codes.sort_unstable();
         codes.dedup();

@@ -4,7 +4,7 @@ use serde::de::Error as _;
 use serde::{Deserialize, Deserializer};
 use serde_json::{Map, Value};
 
-use super::{Argument, Message, catalog};
+use super::{Argument, Message, catalog, retired};
 
 /// The variant of [`Argument`] that a parameter has. Its JSON alone does not tell.
 #[derive(Clone, Copy, Debug)]
@@ -51,8 +51,11 @@ struct StoredMessage {
 impl<'de> Deserialize<'de> for Message {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let StoredMessage { code, args } = StoredMessage::deserialize(deserializer)?;
-        let entry = catalog().find(|entry| entry.code == code);
-        let entry = entry.ok_or_else(|| D::Error::custom(format!("unknown message `{code}`")))?;
+        let entry = catalog()
+            .chain(retired::CATALOG)
+            .find(|entry| entry.code == code)
+            .ok_or_else(|| D::Error::custom(format!("unknown message `{code}`")))?;
+
         let parameters = entry.wording.names.iter().zip(entry.shapes);
         let args = parameters.map(|(&name, shape)| {
             let value = args
