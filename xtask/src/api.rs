@@ -44,26 +44,35 @@ pub fn main(arguments: &Arguments) -> anyhow::Result<ExitCode> {
         "{} exists, and the listing of a release never changes",
         path.display()
     );
+
+    let (_, earlier) = read_releases()?;
     let listing = rustdoc::listing(&document_core()?, &Listing::default())?;
-    std::fs::write(path, listing.documented().to_string())?;
+    std::fs::write(path, listing.documented(&earlier).to_string())?;
     Ok(ExitCode::SUCCESS)
+}
+
+/// Returns the files of the listings, and the listings in the same order.
+fn read_releases() -> anyhow::Result<(Vec<PathBuf>, Vec<Listing>)> {
+    let mut files: Vec<PathBuf> = std::fs::read_dir(process::root().join(RELEASES))?
+        .map(|file| Ok(file?.path()))
+        .collect::<std::io::Result<_>>()?;
+    files.retain(|file| file.extension().is_some_and(|it| it == "txt"));
+    files.sort();
+    anyhow::ensure!(!files.is_empty(), "{RELEASES} has no listing");
+
+    let releases = files
+        .iter()
+        .map(|file| Listing::parse(&std::fs::read_to_string(file)?))
+        .collect::<anyhow::Result<_>>()?;
+    Ok((files, releases))
 }
 
 /// Fails if the core breaks a program that was written for a release, or documents too many items.
 pub fn check() -> anyhow::Result<String> {
     let core = document_core()?;
+    let (files, releases) = read_releases()?;
 
-    let files = std::fs::read_dir(process::root().join(RELEASES))?;
-    let mut files: Vec<PathBuf> = files
-        .map(|file| Ok(file?.path()))
-        .collect::<std::io::Result<_>>()?;
-    files.sort();
-    anyhow::ensure!(!files.is_empty(), "{RELEASES} has no listing");
     let mut notes = Vec::new();
-    let releases = files
-        .iter()
-        .map(|file| Listing::parse(&std::fs::read_to_string(file)?));
-    let releases = releases.collect::<anyhow::Result<Vec<_>>>()?;
     for (file, released) in files.iter().zip(&releases) {
         let release = file.file_stem().unwrap_or_default().display();
         let current = rustdoc::listing(&core, released)?;

@@ -71,6 +71,15 @@ fn changes(path: &str, before: &Item, after: &Item, releases: &[Listing]) -> Vec
     if now == names || released.any(|it| it.exhaustive.as_ref() == Some(now)) {
         return found;
     }
+
+    // Other types have a fact for each member, and the loss of those is reported above.
+    if before.is_named_by_signature() {
+        found.extend(
+            names
+                .difference(now)
+                .map(|name| format!("no longer has `{name}`")),
+        );
+    }
     for name in now.difference(names) {
         // The fields of a new variant need no entry of their own.
         if name
@@ -82,7 +91,10 @@ fn changes(path: &str, before: &Item, after: &Item, releases: &[Listing]) -> Vec
 
         if is(before, "trait") {
             found.push(format!("requires `{name}`, which implementations lack"));
-        } else if !before.is_hidden || BUILT_BY_CALLERS.contains(&path) {
+        } else if !before.is_hidden
+            || before.is_named_by_signature()
+            || BUILT_BY_CALLERS.contains(&path)
+        {
             found.push(format!("has grown, so literals and matches lack `{name}`"));
         }
     }

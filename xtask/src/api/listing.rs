@@ -26,6 +26,13 @@ pub(super) struct Item {
     pub(super) exhaustive: Option<BTreeSet<String>>,
 }
 
+impl Item {
+    /// Whether this is a hidden type that is only listed because a documented signature names it.
+    pub(super) fn is_named_by_signature(&self) -> bool {
+        self.is_hidden && self.facts.is_empty()
+    }
+}
+
 const HIDDEN: &str = " (hidden)";
 const TRAITS: &str = "  implements ";
 const EXHAUSTIVE: &str = "  exhaustive:";
@@ -33,25 +40,41 @@ const EXHAUSTIVE: &str = "  exhaustive:";
 impl Listing {
     /// What a release promises: its documented items under their documented paths.
     ///
-    /// A hidden type that one of their signatures names keeps that name and nothing else. Without it, the
-    /// signature would read differently once the type has a second path.
-    pub(super) fn documented(mut self) -> Self {
-        let mut named = BTreeSet::new();
+    /// A hidden type that a signature of this release or an `earlier` one names keeps that name,
+    /// since the signature would read differently once the type has a second path. It also keeps
+    /// the members that a `match` or a literal has to list.
+    pub(super) fn documented(mut self, earlier: &[Self]) -> Self {
         for item in self.items.values_mut().filter(|it| !it.is_hidden) {
             item.facts = &item.facts - &item.hidden_paths;
-            let texts = item.facts.iter().chain(&item.traits);
-            let words = texts.flat_map(|it| it.split(|c: char| !is_of_path(c)));
-            named.extend(words.map(|word| word.trim_end_matches(':').to_owned()));
         }
-        self.items
-            .retain(|path, item| !item.is_hidden || named.contains(path));
+
+        let mut named = self.hidden_types_in_signatures();
+        named.extend(earlier.iter().flat_map(Self::hidden_types_in_signatures));
+        self.items.retain(|path, item| {
+            let mut aliases = item.facts.iter().filter_map(|it| it.strip_prefix("path "));
+            !item.is_hidden || named.contains(path) || aliases.any(|it| named.contains(it))
+        });
+
         for item in self.items.values_mut().filter(|it| it.is_hidden) {
             *item = Item {
                 is_hidden: true,
+                exhaustive: item.exhaustive.take(),
                 ..Item::default()
             };
         }
         self
+    }
+
+    fn hidden_types_in_signatures(&self) -> BTreeSet<String> {
+        self.items
+            .values()
+            .filter(|item| !item.is_hidden)
+            .flat_map(|item| item.facts.iter().chain(&item.traits))
+            .flat_map(|text| text.split(|letter| !is_of_path(letter)))
+            .map(|word| word.trim_end_matches(':'))
+            .filter(|&path| self.items.get(path).is_some_and(|item| item.is_hidden))
+            .map(str::to_owned)
+            .collect()
     }
 
     pub(super) fn parse(text: &str) -> anyhow::Result<Self> {

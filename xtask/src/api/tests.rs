@@ -88,7 +88,7 @@ fn compatible_changes_pass() {
 
 #[test]
 fn a_released_item_stays_guarded_once_it_is_hidden() {
-    let released = listing(RELEASED, &Listing::default()).documented();
+    let released = listing(RELEASED, &Listing::default()).documented(&[]);
     let hidden = format!("#[doc(hidden)] {RELEASED}");
     let breaks = |source: &str| compare::breaks(&released, &listing(source, &released), &[]);
     assert_eq!(breaks(&hidden), [""; 0]);
@@ -107,9 +107,9 @@ fn a_later_release_freezes_only_what_is_documented() {
         pub mod run { pub fn start(_: crate::agent::Log) {} }";
     assert_eq!(
         listing(source, &Listing::default())
-            .documented()
+            .documented(&[])
             .to_string(),
-        "agent::Log (hidden)\nrun\n  mod\nrun::start\n  fn(agent::Log)\n"
+        "agent::Log (hidden)\n  exhaustive: lines\nrun\n  mod\nrun::start\n  fn(agent::Log)\n"
     );
 }
 
@@ -129,4 +129,25 @@ fn a_type_keeps_what_a_later_release_has_added_and_gets_no_more() {
             ),
         ],
     );
+}
+
+#[test]
+fn a_hidden_type_that_a_released_signature_names_keeps_its_members() {
+    let source = "
+        #[doc(hidden)] pub mod stats { pub enum Cause { Reset, Timeout } }
+        pub fn cause() -> stats::Cause { loop {} }";
+    let first = [listing(source, &Listing::default()).documented(&[])];
+    let undocumented = source.replace("pub fn", "#[doc(hidden)] pub fn");
+    let second = listing(&undocumented, &Listing::default()).documented(&first);
+
+    for released in [&first[0], &second] {
+        let current = listing(&source.replace("Timeout", "NoPort"), released);
+        assert_eq!(
+            compare::breaks(released, &current, &[]),
+            [
+                "`stats::Cause` no longer has `Timeout`",
+                "`stats::Cause` has grown, so literals and matches lack `NoPort`"
+            ]
+        );
+    }
 }
