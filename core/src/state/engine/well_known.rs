@@ -261,6 +261,11 @@ impl WellKnownImage {
             .map(String::as_str)
     }
 
+    /// Where earlier versions kept their data, if it has moved since.
+    pub(crate) fn earlier_data_path(&self) -> Option<&'static str> {
+        self.moved.and(self.volumes.first()).map(String::as_str)
+    }
+
     /// If a container has a mount where earlier versions kept their data: the new place, and whether its tag proves a
     /// later version.
     pub(crate) fn stale_mount(

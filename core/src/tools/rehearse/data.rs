@@ -1,7 +1,7 @@
 //! Where a service keeps its data: which mount holds it, and whether the nodes share that mount.
 
 use super::is_stateful;
-use crate::state::engine::{WellKnownImage, image_name};
+use crate::state::engine::{WellKnownImage, image_name, tag_version};
 use crate::state::model::{ContainerSpec, Mount, MountType, Service};
 use crate::swarm::local_data::{host_path, is_local_volume, is_written_storage};
 
@@ -110,6 +110,20 @@ pub(crate) fn unsaved_data(service: &Service) -> Option<UnsavedData> {
         path,
         is_certain: !may_be_moved,
     })
+}
+
+/// Whether the tag of a database hides its version, and an older one would keep its data in an
+/// anonymous volume below the mount.
+pub(crate) fn mount_fits_only_new_versions(service: &Service) -> bool {
+    let container = &service.spec.task.container;
+    let old_path =
+        WellKnownImage::of(container.origin()).and_then(WellKnownImage::earlier_data_path);
+    let Some((old_path, mount)) = old_path.zip(database_mount(service)) else {
+        return false;
+    };
+
+    let is_above = is_within(old_path, &mount.target) && !is_within(&mount.target, old_path);
+    is_above && tag_version(container.origin()).is_none()
 }
 
 /// Whether a container runs the image's server, and its variables leave the data with that server.

@@ -18,7 +18,10 @@ mod specs;
 mod unplaced;
 
 pub(crate) use clients::{ClientProfile, complete_entrances, open_entrances, proxy_wait_ns};
-pub(crate) use data::{database_mount, is_database, seems_shared, unsaved_data};
+pub(crate) use data::{
+    StorageReach, database_mount, is_database, mount_fits_only_new_versions, seems_shared,
+    unsaved_data,
+};
 pub(crate) use domains::{
     FailureDomain, is_meant, is_zone_key, live_nodes, nodes_named, zone_keys,
 };

@@ -18,4 +18,5 @@ mod trial;
 pub(crate) use candidates::RemedyNeed;
 pub(crate) use change::RemedyChange;
 pub(crate) use proposal::{ProposedFix, updates_and_drains};
+pub(crate) use safety::RestartRisk;
 pub(crate) use trial::{RemedyInput, ScenarioInput, TrialCluster, TrialFailure, Trials};

@@ -1,15 +1,14 @@
 //! The changes that may remove a finding, for a command that tests them by editing the stack files themselves.
 
 use super::probe::ServiceProbe;
-use super::{RemedyChange, RemedyNeed, TrialCluster};
+use super::{RemedyChange, RemedyNeed, RestartRisk, TrialCluster};
 use crate::run::report::finding::{Advice, RatedFinding};
 use crate::run::simulation::Simulation;
 
 /// A change of stack files that has not been tested yet.
 pub(crate) struct ProposedFix {
     pub(crate) advice: Advice,
-    /// Whether deploying the change replaces all tasks of its service.
-    pub(crate) replaces_tasks: bool,
+    pub(crate) restart_risk: Option<RestartRisk>,
 }
 
 impl TrialCluster<'_> {
@@ -28,8 +27,7 @@ impl TrialCluster<'_> {
         advice.edits = self.input.stack_edits(change, change);
 
         let service = change.service().unwrap_or_default();
-        let replaces_tasks = self.replaces_tasks(change);
-        if replaces_tasks {
+        if self.replaces_tasks(change) {
             advice
                 .costs
                 .insert(0, format!("deploying it restarts {service}"));
@@ -40,7 +38,7 @@ impl TrialCluster<'_> {
         }
         ProposedFix {
             advice,
-            replaces_tasks,
+            restart_risk: self.restart_risk(change),
         }
     }
 }

@@ -8,8 +8,33 @@ use std::sync::Arc;
 use super::{RemedyChange, TrialCluster};
 use crate::state::model::{Service, ServiceSpec, SpecEdit, SpecRepair, TaskSpec};
 use crate::swarm::ServiceStatus;
-use crate::swarm::local_data::{has_local_data, is_written_storage};
-use crate::tools::rehearse::unsaved_data;
+use crate::swarm::local_data::{has_local_data, is_local_data, is_written_storage};
+use crate::tools::rehearse::{StorageReach, mount_fits_only_new_versions, unsaved_data};
+
+/// Why the new task of a service may lack the data of the old one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum RestartRisk {
+    NoVolume,
+    /// The spec does not show whether a mount holds the data.
+    DoubtfulVolume,
+    Unpinned,
+}
+
+impl RestartRisk {
+    pub(super) fn warning(self, service: &str) -> String {
+        match self {
+            Self::NoVolume => {
+                format!("{service} loses any data that it has, since no volume holds it")
+            }
+            Self::DoubtfulVolume => {
+                format!("{service} loses its data, unless its mount really holds it")
+            }
+            Self::Unpinned => {
+                format!("unless {service} is pinned first, a new task may start away from its data")
+            }
+        }
+    }
+}
 
 impl TrialCluster<'_> {
     /// Whether a change of placement or mounts can take a running task away from its data, or give
@@ -76,22 +101,25 @@ impl TrialCluster<'_> {
         })
     }
 
-    /// Returns a warning if a change replaces tasks that nothing keeps with their data.
-    pub(super) fn warning_about_data(&self, change: &RemedyChange) -> Option<String> {
-        let name = change.service()?;
-        let running = self.running(name)?;
+    /// Returns how a change can lose data by replacing the tasks of its service.
+    pub(super) fn restart_risk(&self, change: &RemedyChange) -> Option<RestartRisk> {
+        let running = self.running(change.service()?)?;
         if !self.replaces_tasks(change) {
             return None;
         }
 
-        if unsaved_data(running).is_some_and(|it| it.is_certain) {
-            return Some(format!(
-                "{name} loses any data that it has, since no volume holds it"
-            ));
+        let mut mounts = running.spec.task.container.mounts.iter();
+        let has_data_on_one_node = mounts
+            .any(|it| is_local_data(it) && StorageReach::of_mount(it) == StorageReach::OneNode);
+
+        match unsaved_data(running) {
+            Some(unsaved) if unsaved.is_certain => Some(RestartRisk::NoVolume),
+            _ if has_data_on_one_node && self.can_leave_data(running) => {
+                Some(RestartRisk::Unpinned)
+            }
+            Some(_) => Some(RestartRisk::DoubtfulVolume),
+            None => mount_fits_only_new_versions(running).then_some(RestartRisk::DoubtfulVolume),
         }
-        self.can_leave_data(running).then(|| {
-            format!("unless {name} is pinned first, a new task may start away from its data")
-        })
     }
 
     /// Returns a service as it runs when the owner applies a fix.

@@ -95,7 +95,11 @@ impl TrialCluster<'_> {
     /// Describes a change, with the costs that are known before it is tested.
     pub(super) fn describe(&self, change: &RemedyChange) -> Advice {
         let mut advice = change.masked(self.swarm()).advice(self.swarm());
-        advice.costs.extend(self.warning_about_data(change));
+        if let Some(service) = change.service()
+            && let Some(risk) = self.restart_risk(change)
+        {
+            advice.costs.push(risk.warning(service));
+        }
         advice.guessed_stack = change.service().and_then(|it| self.input.guessed_stack(it));
         advice
     }

@@ -12,7 +12,7 @@ use crate::docker::compose;
 use crate::run::report::finding::{Advice, FindingKind, RatedFinding, StackEdit};
 use crate::run::report::verdict::Verdict;
 use crate::shell::absolute;
-use crate::tools::remedy::{ProposedFix, TrialCluster, updates_and_drains};
+use crate::tools::remedy::{ProposedFix, RestartRisk, TrialCluster, updates_and_drains};
 
 /// A change, and the mistake that it is meant to remove.
 type FixAttempt = (Weakness, Advice);
@@ -25,6 +25,8 @@ struct StackVersion<'s> {
     mistakes: Vec<RatedFinding>,
     /// The changes that have led to it.
     fixes: Vec<FixAttempt>,
+    /// Whether the fixes are applied together, and not chosen one by one.
+    is_for_patch: bool,
 }
 
 /// Tests fixes for the mistakes among `findings`, and notes each on the findings that it removes. Returns the files
@@ -34,24 +36,27 @@ pub(super) fn test(
     findings: &mut [RatedFinding],
     options: &LintOptions,
 ) -> Vec<FixedFile> {
-    test_selected(stack, findings, options, &|_| true)
+    test_selected(stack, findings, options, None)
 }
 
-/// Like [`test()`], but only looks for fixes of the selected mistakes.
+/// Like [`test()`], but looks for the fix of `only` one mistake, if that is given.
 pub(super) fn test_selected(
     stack: &DeployedStack,
     findings: &mut [RatedFinding],
     options: &LintOptions,
-    is_meant: &dyn Fn(&Weakness) -> bool,
+    only: Option<&Weakness>,
 ) -> Vec<FixedFile> {
     if !findings.iter().any(|it| it.fails) {
         return Vec::new();
     }
+
+    let is_meant = &|mistake: &Weakness| only.is_none_or(|it| it == mistake);
     let mut version = StackVersion {
         edited: None,
         given: stack,
         mistakes: mistakes(stack),
         fixes: Vec::new(),
+        is_for_patch: only.is_none(),
     };
     let (mut rejected, mut has_changed) = (Vec::new(), false);
     loop {
@@ -116,22 +121,15 @@ impl StackVersion<'_> {
         self.mistakes.iter().any(|it| weakness(it) == *meant)
     }
 
-    /// Whether the service of a finding still has a selected mistake by which a new task loses its
-    /// data. A patch is applied as a whole, so it has to mend that before it may restart the service.
-    fn restart_loses_data(
-        &self,
-        finding: &RatedFinding,
-        is_meant: &dyn Fn(&Weakness) -> bool,
-    ) -> bool {
-        self.mistakes
-            .iter()
-            .filter(|other| other.subject == finding.subject && is_meant(&weakness(other)))
-            .any(|other| match other.kind {
-                FindingKind::LocalVolume | FindingKind::HostData => true,
-                // Without a volume, a database that exits has never had any data.
-                FindingKind::NoVolume => finding.kind != FindingKind::Exits,
-                _ => false,
-            })
+    /// Whether a fix may be offered. A patch is piped into git unread, so it must risk no data. A
+    /// single fix is shown with its costs.
+    fn may_offer(&self, fix: &ProposedFix, finding: &RatedFinding) -> bool {
+        match fix.restart_risk {
+            None => true,
+            // Without a volume, a database that exits has never had any data.
+            Some(RestartRisk::NoVolume) if finding.kind == FindingKind::Exits => true,
+            Some(_) => !self.is_for_patch,
+        }
     }
 
     /// Whether this version can be deployed over the files as they were given.
@@ -175,12 +173,10 @@ impl StackVersion<'_> {
             {
                 continue;
             }
-            let must_keep_tasks = self.restart_loses_data(finding, is_meant);
-            let is_allowed = |fix: &ProposedFix| !(fix.replaces_tasks && must_keep_tasks);
             let mut all = cluster
                 .proposals(finding)
                 .into_iter()
-                .filter(is_allowed)
+                .filter(|fix| self.may_offer(fix, finding))
                 .map(|fix| (weakness(finding), fix.advice));
             attempts.extend(all.find(|it| !rejected.contains(it)).map(|it| (key, it)));
         }
@@ -250,6 +246,7 @@ impl StackVersion<'_> {
             edited: Some(edited),
             given: self.given,
             fixes: [&self.fixes, attempts].concat(),
+            is_for_patch: self.is_for_patch,
         })
     }
 }

@@ -29,9 +29,7 @@ impl LintView {
             for finding in found.iter_mut().filter(|it| tests_fixes && it.fails) {
                 let own = weakness(finding);
                 let files =
-                    fixes::test_selected(stack, std::slice::from_mut(finding), options, &|it| {
-                        *it == own
-                    });
+                    fixes::test_selected(stack, std::slice::from_mut(finding), options, Some(&own));
                 fixed.insert(report::published(finding.clone(), &stack.lone).id, files);
             }
             Vec::new()
