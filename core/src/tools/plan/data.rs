@@ -9,6 +9,7 @@ use crate::state::message::risk as message;
 use crate::state::model::{Mount, MountType, Service, Task, TaskState};
 use crate::state::store::Store;
 use crate::swarm::local_data::is_local_volume;
+use crate::tools::rehearse::unsaved_data;
 
 /// Returns the risk that a moved task finds its volume empty or outdated, because the data is on the previous node.
 pub(super) fn left_behind(left: &LeftData) -> Risk {
@@ -39,7 +40,13 @@ pub(super) fn of_specs(
             .any(|it| it.name == old.name() && it.replaced_tasks > 0);
         match after.store.service(old.id) {
             None => risks.extend(pruned(&before.store, &after.store, old)),
-            Some(new) if is_replaced => risks.extend(unmounted(old, new)),
+            Some(new) if is_replaced => {
+                let lost_volumes = unmounted(old, new);
+                if lost_volumes.is_empty() {
+                    risks.extend(never_mounted(&before.store, old));
+                }
+                risks.extend(lost_volumes);
+            }
             Some(_) => {}
         }
     }
@@ -98,6 +105,22 @@ fn pruned(before: &Store, after: &Store, old: &Service) -> Vec<Risk> {
         }
     }
     risks
+}
+
+/// Returns the risk of replacing a running database whose data no mount holds.
+fn never_mounted(before: &Store, old: &Service) -> Option<Risk> {
+    let unsaved = unsaved_data(old).filter(|it| it.is_certain)?;
+    let mut tasks = before.tasks_of_service(old.id);
+    if !tasks.any(|task| task.status.state == TaskState::Running) {
+        return None;
+    }
+
+    let message = message::anonymous_volume(unsaved.path);
+    Some(Risk::with_full_message(
+        RiskKind::DataLeftBehind,
+        old.name(),
+        message,
+    ))
 }
 
 fn unmounted(old: &Service, new: &Service) -> Vec<Risk> {
