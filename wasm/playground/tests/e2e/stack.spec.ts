@@ -99,7 +99,8 @@ test("a finding without a fix says what was tried, and does not advise it", asyn
   await paste(
     page,
     "services:\n  db:\n    image: postgres:16\n    environment: {POSTGRES_PASSWORD: abc}\n" +
-      "    volumes: [./data:/var/lib/postgresql/data]\n    deploy:\n      replicas: 2\n",
+      "    volumes: [./data:/var/lib/postgresql/data]\n    deploy:\n      replicas: 2\n" +
+      "      update_config: {order: start-first}\n      placement: {constraints: [node.hostname==db1]}\n",
   );
   await breakIt(page);
   const finding = page.locator(".findings .told", { hasText: "is a database" });
