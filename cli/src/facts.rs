@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use swarmlab_core::project::ProjectFacts;
 
 use crate::files;
+use crate::output::complain;
 
 /// The owner's facts, as they apply to one folder of the command line.
 pub(crate) struct FactsFile {
@@ -27,11 +28,16 @@ impl FactsFile {
         let work_tree = folder.ancestors().find(|it| it.join(".git").exists());
         let limit = work_tree.unwrap_or(&current);
 
-        let top = folder
-            .ancestors()
-            .take_while(|it| *it == folder || it.starts_with(limit))
-            .find(|it| it.join(ProjectFacts::FILE_NAME).symlink_metadata().is_ok());
-        let Some(top) = top.map(Path::to_owned) else {
+        let folder_with = |name: &str| {
+            folder
+                .ancestors()
+                .take_while(|it| *it == folder || it.starts_with(limit))
+                .find(|it| it.join(name).symlink_metadata().is_ok())
+        };
+        let Some(top) = folder_with(ProjectFacts::FILE_NAME).map(Path::to_owned) else {
+            if folder_with(".swarmlab.yml").is_some() {
+                complain!("note: .swarmlab.yml is not read; name it .swarmlab.yaml");
+            }
             return Ok(None);
         };
 

@@ -169,7 +169,7 @@ impl Loader {
 }
 
 /// The folder of a file. What comes through standard input or a pipe has none.
-fn folder_of(file: &Path) -> Option<&Path> {
+pub(crate) fn folder_of(file: &Path) -> Option<&Path> {
     let folder = file.parent()?;
     (file != Path::new("-") && file.is_file() && !claims::is_stream(file)).then_some(folder)
 }

@@ -11,7 +11,7 @@ use crate::args::Inputs;
 use crate::cluster::ClusterText;
 use crate::facts::FactsFile;
 use crate::folders::{DEPTH_MAX, FolderSearch};
-use crate::loader::{Loader, Refusal};
+use crate::loader::{Loader, Refusal, folder_of};
 use crate::output::complain;
 use crate::{claims, files, input, mask};
 
@@ -54,7 +54,11 @@ pub(crate) fn read(
     let mut reader = StackReader::new(settings)?;
     let scenarios = match (&inputs.compose_file[..], &inputs.files[..]) {
         ([], files) => reader.arguments(files, inputs.name.as_deref(), plain)?,
-        (paths, [name]) => reader.stack(name.to_str(), paths).map(|()| Vec::new())?,
+        (paths, [name]) => {
+            reader.take_facts_for(paths)?;
+            reader.stack(name.to_str(), paths)?;
+            Vec::new()
+        }
         _ => {
             return Err(io::Error::other(
                 "with -c, the only other argument is the name of the stack",
@@ -146,6 +150,7 @@ impl StackReader {
             if path.is_dir() {
                 self.folder(path)?;
             } else if let Some((name, paths)) = group(path) {
+                self.take_facts_for(&paths)?;
                 self.stack(name, &paths)?;
             } else {
                 let Some(text) = self.read_named(path)? else {
@@ -154,6 +159,7 @@ impl StackReader {
                 if is_stack_file(&text)
                     .unwrap_or(plain != PlainFiles::Scenario || !loose.is_empty())
                 {
+                    self.take_facts_for(std::slice::from_ref(path))?;
                     loose.push(self.trusted(path, text));
                 } else {
                     scenarios.push(ClusterText {
@@ -217,10 +223,18 @@ impl StackReader {
         Ok(())
     }
 
-    /// Adds the stacks that the owner has stated for a folder, or else those that a search finds.
-    fn folder(&mut self, path: &Path) -> io::Result<()> {
-        let Some(file) = FactsFile::find(path)? else {
-            return self.search(path, Vec::new());
+    /// Takes the stated nodes and ignored kinds for stack files that the user has named.
+    fn take_facts_for(&mut self, files: &[PathBuf]) -> io::Result<()> {
+        if let Some(folder) = files.first().and_then(|it| folder_of(it)) {
+            self.take_facts(&Path::new(".").join(folder))?;
+        }
+        Ok(())
+    }
+
+    /// Gives the project the `.swarmlab.yaml` that applies to a folder, and returns it.
+    fn take_facts(&mut self, folder: &Path) -> io::Result<Option<FactsFile>> {
+        let Some(file) = FactsFile::find(folder)? else {
+            return Ok(None);
         };
         if let Some(other) = self.facts_folder.replace(file.top.clone())
             && other != file.top
@@ -233,6 +247,14 @@ impl StackReader {
             )));
         }
         self.project.set_facts(file.facts.clone());
+        Ok(Some(file))
+    }
+
+    /// Adds the stacks that the owner has stated for a folder, or else those that a search finds.
+    fn folder(&mut self, path: &Path) -> io::Result<()> {
+        let Some(file) = self.take_facts(path)? else {
+            return self.search(path, Vec::new());
+        };
 
         let stacks = file.stacks()?;
         if stacks.is_empty() {
@@ -241,6 +263,18 @@ impl StackReader {
         self.loader.add_own(path);
         for (name, paths) in stacks {
             self.stack(Some(name), &paths)?;
+        }
+
+        // A new stack that the owner has not stated yet must not go unchecked in silence.
+        match FolderSearch::run(path, file.excluded(path), &mut self.yaml_count) {
+            Ok(found) => {
+                for (stack_file, _) in found.folders.iter().flatten() {
+                    claims::input(stack_file)?;
+                    self.project
+                        .note_beside_stated(&stack_file.to_string_lossy());
+                }
+            }
+            Err(_) => self.project.add_unsearched(&path.to_string_lossy()),
         }
         Ok(())
     }

@@ -21,7 +21,7 @@ fn every_command_takes_the_stated_stacks_and_no_others() {
             let report = project.words(&format!("{command} {folder}"));
             assert!(report.contains("live"), "{command}: {report}");
             assert!(
-                !report.contains("sketch") && !report.contains("is a guess"),
+                !report.contains("mem_limit") && !report.contains("is a guess"),
                 "{report}"
             );
         }
@@ -135,4 +135,39 @@ fn no_link_leads_out_of_the_project() {
 
     let (error, code) = project.run("lint");
     assert!(code == Some(2) && error.contains("is not read"), "{error}");
+}
+
+#[test]
+fn a_stack_file_that_is_not_stated_is_named() {
+    let project = Project::of(&[
+        (
+            FILE,
+            "nodes: {managers: 1}\nstacks: {a: [db.yml]}\nexclude: [old]",
+        ),
+        ("db.yml", DB),
+        ("new/web.yml", REFUSED),
+        ("old/web.yml", REFUSED),
+    ]);
+
+    expect![[""]].assert_eq(&project.run("lint").0);
+    assert!(project.words("plan .").contains("new/web.yml"));
+}
+
+#[test]
+fn the_stated_nodes_hold_for_named_files() {
+    let project = Project::of(&[(FILE, "nodes: {managers: 1}"), ("a/db.yml", DB)]);
+
+    assert_eq!(project.run("lint a/db.yml").1, Some(0));
+    assert_eq!(project.run("lint live=a/db.yml").1, Some(0));
+    assert!(
+        project
+            .words("plan -c a/db.yml live")
+            .contains("1 manager and 0 workers")
+    );
+}
+
+#[test]
+fn a_file_with_the_short_extension_is_pointed_out() {
+    let project = Project::of(&[(".swarmlab.yml", "nodes: {managers: 1}"), ("db.yml", DB)]);
+    assert!(project.words("lint").contains("name it .swarmlab.yaml"));
 }

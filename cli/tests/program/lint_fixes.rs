@@ -235,3 +235,87 @@ fn a_plan_warns_if_its_update_can_get_stuck_by_chance() {
     let report = project.words("plan site=fixed.yml --against healthy.yaml");
     assert!(!report.contains("chance"), "{report}");
 }
+
+#[test]
+fn no_fix_edits_a_service_with_volumes_in_the_file_of_two_stacks() {
+    let stack = "x-data: &data {volumes: ['data:/data']}
+services: {db: {<<: *data, image: redis}}
+volumes: {data: {}}";
+    let project = Project::of(&[("s.yml", stack)]);
+
+    for command in ["lint", "check --kind power --runs 10"] {
+        let alone = project.words(&format!("{command} live=s.yml"));
+        assert!(alone.contains("Fix"), "{alone}");
+
+        let shared = project.words(&format!("{command} live=s.yml test=s.yml"));
+        assert!(!shared.contains("Fix"), "{shared}");
+    }
+    assert!(
+        project
+            .words("lint live=s.yml test=s.yml")
+            .contains("1 mistake in 2 stacks")
+    );
+}
+
+#[test]
+fn a_patch_restarts_no_service_whose_data_is_in_doubt() {
+    let password = "environment: {POSTGRES_PASSWORD: abc}";
+    let parent = "volumes: ['OWN:/var/lib/postgresql']";
+    let is_restarted = |program: &str| {
+        let stack = stack_of(&[(program, "restart_policy: {condition: none}")]);
+        let ignoring = stack.replace("  s0", "  # swarmlab: ignore no-volume\n  s0");
+        !patched(&ignoring).contains("condition: none")
+    };
+
+    for program in [
+        format!("image: 'postgres:16', env_file: absent.env, {parent}"),
+        format!("image: 'postgres:16', {password}, {parent}"),
+        format!("image: 'postgres:${{UNSET_TAG}}', {password}, {parent}"),
+        "image: nginx, volumes: ['/srv/uploads:/uploads']".to_owned(),
+    ] {
+        assert!(!is_restarted(&program), "{program}");
+    }
+    assert!(is_restarted(&format!(
+        "image: 'postgres:18', {password}, {parent}"
+    )));
+    assert!(is_restarted(
+        "image: nginx, volumes: ['/mnt/nfs/uploads:/uploads']"
+    ));
+}
+
+#[test]
+fn a_plan_says_that_a_database_without_a_volume_loses_its_data() {
+    let project = Project::of(&[
+        ("old.yml", "services: {db: {image: 'mongo:7.0.1'}}"),
+        ("new.yml", "services: {db: {image: 'mongo:7.0.2'}}"),
+        (
+            "c.yaml",
+            "cluster: {managers: 1}\nsteps: [run: docker stack deploy -d -c old.yml shop]",
+        ),
+    ]);
+
+    for (file, is_lost) in [("new.yml", true), ("old.yml", false)] {
+        let report = project.words(&format!("plan shop={file} --against c.yaml"));
+        assert_eq!(
+            report.contains("shop_db starts without its data"),
+            is_lost,
+            "{report}"
+        );
+    }
+}
+
+#[test]
+fn a_pass_says_that_it_takes_a_label_for_a_pin() {
+    let stack = stack_of(&[(
+        "image: redis, volumes: ['OWN:/data']",
+        "placement: {constraints: [node.labels.type==worker]}",
+    )]);
+    let project = Project::of(&[("shop.yml", &stack)]);
+
+    assert!(
+        project
+            .words("lint")
+            .contains("only one node has the labels")
+    );
+    assert!(!project.words("lint --nodes 1+0").contains("Assumed"));
+}

@@ -148,7 +148,7 @@ pub(super) fn of_type(data: &ComposeValue, expected: &[Type]) -> Option<String> 
             }
             "write `key: value`, without a dash before it"
         }
-        ComposeValue::Null => "nothing is written there",
+        ComposeValue::Null => "nothing is written there; give the key a value, or remove it",
         _ => return None,
     };
     Some(help.to_owned())

@@ -8,6 +8,9 @@ use crate::base::diagnostic::Diagnostics;
 use crate::base::yaml::YamlDocument;
 use crate::run::report::finding::FindingKind;
 use crate::run::scenario::NODE_COUNT_MAX;
+use crate::shell::absolute;
+
+const EXAMPLE: &str = "{nodes: {managers: 1, workers: 2}, stacks: {shop: [shop.yml]}}";
 
 /// How the stack files of a repository are deployed. Paths begin at the folder of this file.
 #[derive(Clone, Debug, Default, Deserialize)]
@@ -17,7 +20,7 @@ use crate::run::scenario::NODE_COUNT_MAX;
 pub struct ProjectFacts {
     /// The nodes of the swarm.
     nodes: Option<StatedNodes>,
-    /// The files of each stack by its name, in the order of docker's `-c`. No others are looked for.
+    /// The files of each stack by its name, in the order of docker's `-c`. No others are deployed.
     pub stacks: BTreeMap<String, Vec<String>>,
     /// The files and folders in which no stacks are looked for.
     pub exclude: Vec<String>,
@@ -47,7 +50,10 @@ impl ProjectFacts {
         let mut diagnostics = Diagnostics::new();
         let decoded = document.decode::<Option<Self>>(&mut diagnostics);
         if diagnostics.has_errors() {
-            return Err(described(&diagnostics));
+            return Err(format!(
+                "{}\n  A valid file is `{EXAMPLE}`.",
+                described(&diagnostics)
+            ));
         }
 
         let facts = decoded.flatten().unwrap_or_default();
@@ -130,6 +136,18 @@ impl StackProject {
     /// Takes the nodes and the ignored kinds from the owner's facts. The caller adds their stacks.
     pub fn set_facts(&mut self, facts: ProjectFacts) {
         self.facts = Some(facts);
+    }
+
+    /// Notes a stack file in a folder whose stacks are stated. Reports name it if no stack has it.
+    pub fn note_beside_stated(&mut self, path: &str) {
+        self.beside_stated.push(absolute(&self.folder, path));
+    }
+
+    pub(super) fn unstated_files(&self) -> impl Iterator<Item = String> {
+        self.beside_stated
+            .iter()
+            .filter(|path| !self.files.contains_key(*path))
+            .map(|path| self.relative(path))
     }
 
     /// Returns the numbers of managers and workers that the owner has stated.

@@ -16,6 +16,7 @@ mod page_report;
 mod plans;
 mod refusals;
 mod review;
+mod shared_files;
 mod stack_edits;
 
 pub use conclusion::conclude_reviewed;
@@ -53,12 +54,15 @@ pub struct StackProject {
     files: BTreeMap<String, String>,
     stacks: Vec<Deployment>,
     facts: Option<ProjectFacts>,
+    shared_files: shared_files::SharedFiles,
     /// The first files of the stacks that were found in folders.
     found: FlatSet<String>,
     /// The names of stacks that were made from the name of a file or a folder.
     guessed_names: FlatSet<String>,
     /// The stack files in folders that are not deployed.
     left_out: Vec<String>,
+    /// The stack files in folders whose stacks the owner has stated.
+    beside_stated: Vec<String>,
     /// The files that were found in folders and skipped because they are only meant for Compose.
     for_compose: Vec<String>,
     /// The stacks that were found in folders and that docker refuses, each with the reason.
@@ -181,6 +185,7 @@ impl StackProject {
             }
         }
         self.name_stacks();
+        self.shared_files = shared_files::SharedFiles::new(self);
         Ok(())
     }
 
@@ -348,6 +353,7 @@ impl StackProject {
             AssumptionKind::OtherFiles,
             self.left_out.iter().map(|it| self.relative(it)),
         );
+        verdict.assume(AssumptionKind::Unstated, self.unstated_files());
         verdict.assume(
             AssumptionKind::ComposeFiles,
             self.for_compose.iter().map(|it| self.relative(it)),

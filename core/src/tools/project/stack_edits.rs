@@ -39,7 +39,8 @@ impl StackProject {
 
 impl StackReview<'_> {
     /// Returns the stack file edits for a change to a service. `shown` is `edit` with sensitive values masked. None if
-    /// the files lack the service, or the item that has to be replaced.
+    /// the files lack the service or the item that has to be replaced, or if the edit would reach
+    /// the data of another stack.
     pub(super) fn write_edit(
         &self,
         service: &str,
@@ -77,6 +78,14 @@ impl StackReview<'_> {
             it.line_of(path[1..].iter().copied())
                 .map(|(depth, _)| depth)
         })?;
+        if self
+            .project
+            .shared_files
+            .endangers_data(file, &written.name)
+        {
+            return None;
+        }
+
         let mut writer = self.writer(file)?;
         let position = |path: &[&str], is_meant: &dyn Fn(&str) -> bool| {
             outline.key(path)?.items.iter().position(|it| is_meant(it))

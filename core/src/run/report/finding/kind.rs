@@ -3,6 +3,7 @@
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use super::FindingSeverity::{self, Critical, High, Low, Medium};
+use crate::base::diagnostic::nearest;
 use crate::state::message::{Message, check, finding, risk};
 
 /// What a finding is about.
@@ -303,7 +304,10 @@ impl<'de> Deserialize<'de> for FindingKind {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let name = String::deserialize(deserializer)?;
         Self::named(&name).ok_or_else(|| {
-            let message = format!("`{name}` is no kind of finding: expected one such as `outage`");
+            let example =
+                nearest(&name, Self::ALL.iter().map(|it| it.as_str())).unwrap_or("outage");
+            let message =
+                format!("`{name}` is no kind of finding: expected one such as `{example}`");
             serde::de::Error::custom(message)
         })
     }

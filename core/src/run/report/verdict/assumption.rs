@@ -169,6 +169,12 @@ assumptions! {
     NeverPlaced "never-placed",
         "these services are meant to have no task on any node, so what is required of their tasks was not tested",
         "correct their constraints, reservations or replicas; `swarmlab explain` says why a task is pending";
+    Unstated "unstated",
+        "these stack files are not deployed, since .swarmlab.yaml does not list them",
+        "add them to its `stacks` or `exclude`";
+    PinLabel "pin-label",
+        "only one node has the labels that these services ask for, so they stay with their data",
+        "see `docker node ls -f node.label=KEY=VALUE`";
 }
 
 impl AssumptionKind {
@@ -227,6 +233,7 @@ impl std::fmt::Display for Assumption {
         // each file.
         let is_of_files = self.is(AssumptionKind::OtherFiles)
             || self.is(AssumptionKind::ComposeFiles)
+            || self.is(AssumptionKind::Unstated)
             || self.is(AssumptionKind::Unsearched);
         let count = if self.is_of_variables() || is_of_files {
             usize::MAX

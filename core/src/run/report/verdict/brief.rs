@@ -30,6 +30,7 @@ const NEVER_FOLDED: &[AssumptionKind] = &[
     AssumptionKind::OtherFiles,
     AssumptionKind::ComposeFiles,
     AssumptionKind::Unsearched,
+    AssumptionKind::Unstated,
     AssumptionKind::Route,
     AssumptionKind::OneOff,
     AssumptionKind::LeftOut,

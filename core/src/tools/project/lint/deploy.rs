@@ -64,6 +64,7 @@ impl LoneStack {
         project.stacks.push(stack.clone());
         project.guessed_names.clone_from(&whole.guessed_names);
         project.facts.clone_from(&whole.facts);
+        project.shared_files.clone_from(&whole.shared_files);
         let named = compose::file_uses(&whole.client, &stack.files);
         for path in stack.files.iter().chain(named.keys()) {
             if let Some(text) = whole.files.get(path) {

@@ -35,6 +35,9 @@ pub(super) fn as_facts(project: &StackProject, options: &LintOptions) -> Vec<Str
     )];
     if project.stacks.len() > STACKS_SHOWN {
         lines.push("exclude: []  # the files and folders that you do not deploy".to_owned());
+        lines.push(
+            "stacks: {}  # if files are deployed together: {NAME: [FILE, FILE], ...}".to_owned(),
+        );
         return lines;
     }
 
@@ -47,7 +50,7 @@ pub(super) fn as_facts(project: &StackProject, options: &LintOptions) -> Vec<Str
 }
 
 impl LintReport {
-    /// Returns what was assumed about the nodes, if a mistake would be none with fewer of them.
+    /// Returns what was assumed about the nodes, if a mistake was found on them.
     pub fn note_on_nodes(&self) -> Option<String> {
         self.verdict
             .findings
@@ -56,12 +59,8 @@ impl LintReport {
     }
 
     pub(super) fn note_on_nodes_for(&self, finding: &RatedFinding) -> Option<String> {
-        use FindingKind as Kind;
-        let needs_several = matches!(
-            finding.kind,
-            Kind::LocalVolume | Kind::HostData | Kind::NeedsManager
-        );
-        (finding.fails && needs_several && self.options.nodes.is_none()).then(|| {
+        let may_depend_on_nodes = finding.fails && finding.kind != FindingKind::Refused;
+        (may_depend_on_nodes && self.options.nodes.is_none()).then(|| {
             let assumption = assumed_nodes();
             format!("Assumed: {assumption} → {}", assumption.remedy)
         })
@@ -69,7 +68,8 @@ impl LintReport {
 
     /// For a report that fails, returns a sentence and the lines that would state its guesses.
     pub fn guesses(&self) -> Option<(&'static str, &[String])> {
-        let sentence = "If these guesses are wrong, correct them in a file .swarmlab.yaml:";
+        let sentence =
+            "The following was guessed. If it is wrong, correct it in a file .swarmlab.yaml:";
         let is_useful = !self.verdict.passes && !self.guessed_facts.is_empty();
         is_useful.then_some((sentence, &self.guessed_facts))
     }

@@ -28,7 +28,7 @@ pub use view::LintView;
 
 use super::StackProject;
 use super::cluster::{NodeSizing, cluster_for};
-use crate::base::collections::StableSort as _;
+use crate::base::collections::{FlatSet, StableSort as _};
 use crate::base::mask::ValueMask;
 use crate::docker::compose::FileUse;
 use crate::run::report::finding::{FindingKind, FindingSeverity, RatedFinding};
@@ -142,6 +142,19 @@ impl StackProject {
                     .map(|it| report::published(it, &stack.lone)),
             );
         }
+
+        // Stacks that are deployed from one file have the same findings in it.
+        let mut seen = FlatSet::new();
+        verdict.findings.retain(|finding| {
+            let place = finding.place.clone().map(|it| (it.file, it.line));
+            seen.insert((
+                finding.id.clone(),
+                finding.text.clone(),
+                place,
+                finding.fails,
+            ))
+        });
+
         if let Some(least) = options.fail_on {
             for finding in &mut verdict.findings {
                 finding.fails = finding.accepted.is_none()

@@ -145,6 +145,7 @@ impl DeployedStack {
                 AssumptionKind::ManagerLabel,
                 proxies.map(|it| it.name().to_owned()).collect(),
             ),
+            (AssumptionKind::PinLabel, pinned_by_label(swarm)),
             (AssumptionKind::Proxy, routes.unproxied),
             (
                 AssumptionKind::Route,
@@ -436,6 +437,24 @@ fn selects(service: &Service, keys: &[&str]) -> bool {
                 .iter()
                 .any(|key| it.key().to_ascii_lowercase().starts_with(key))
     })
+}
+
+/// Returns the services that keep their data only because one generated node has got their label.
+fn pinned_by_label(swarm: &Swarm) -> Vec<String> {
+    let store = &swarm.kernel.store;
+    if store.nodes().count() == 1 {
+        return Vec::new();
+    }
+
+    store
+        .services()
+        .filter(|service| has_local_data(&service.spec.task) && replicas(service).is_some())
+        .filter(|service| {
+            selects(service, &["node.labels."]) && !selects(service, &["node.hostname"])
+        })
+        .filter(|service| swarm.eligible_nodes(service).count() == 1)
+        .map(|service| service.name().to_owned())
+        .collect()
 }
 
 /// Whether a service asks for an ID or an address, which no generated node has.

@@ -247,10 +247,11 @@ impl LintReport {
         if let unchecked @ 1.. = self.unchecked_count {
             let _ = write!(text, ", of which {unchecked} could not be checked");
         }
-        let left_out =
-            self.verdict.assumed.iter().filter(|it| {
-                it.is(AssumptionKind::OtherFiles) || it.is(AssumptionKind::ComposeFiles)
-            });
+        let left_out = self.verdict.assumed.iter().filter(|it| {
+            it.is(AssumptionKind::OtherFiles)
+                || it.is(AssumptionKind::ComposeFiles)
+                || it.is(AssumptionKind::Unstated)
+        });
         if let count @ 1.. = left_out.map(|it| it.subjects.len()).sum() {
             let _ = write!(text, ", without {}", counted(count, "other file"));
         }
