@@ -114,9 +114,12 @@ fn a_mistake_in_the_file_is_an_error() {
     expect![[r#"
         swarmlab: .swarmlab.yaml: line 1: the file is empty
         swarmlab: .swarmlab.yaml: line 1: unknown key `node`; did you mean `nodes`?
+          A valid file is `{nodes: {managers: 1, workers: 2}, stacks: {shop: [shop.yml]}}`.
         swarmlab: .swarmlab.yaml: line 1: `nodes`: expected a mapping, found the text `1+2`
+          A valid file is `{nodes: {managers: 1, workers: 2}, stacks: {shop: [shop.yml]}}`.
         swarmlab: .swarmlab.yaml: nodes: expected at least 1 manager, and at most 10000 nodes
-        swarmlab: .swarmlab.yaml: line 1: `ignore[0]`: `local-volumes` is no kind of finding: expected one such as `outage`
+        swarmlab: .swarmlab.yaml: line 1: `ignore[0]`: `local-volumes` is no kind of finding: expected one such as `local-volume`
+          A valid file is `{nodes: {managers: 1, workers: 2}, stacks: {shop: [shop.yml]}}`.
         swarmlab: .swarmlab.yaml: exclude: "*.yml" is a pattern; expected a plain path
         swarmlab: .swarmlab.yaml: stacks.a: expected at least one stack file
         swarmlab: .swarmlab.yaml: stacks: "a b" cannot name a stack; expected letters and digits, with `-` or `_` between them
@@ -149,7 +152,10 @@ fn a_stack_file_that_is_not_stated_is_named() {
         ("old/web.yml", REFUSED),
     ]);
 
-    expect![[""]].assert_eq(&project.run("lint").0);
+    expect![[r#"
+        Assumed: these stack files are not deployed, since .swarmlab.yaml does not list them: new/web.yml → add them to its `stacks` or `exclude`
+        No mistakes in 1 stack, without 1 other file.
+    "#]].assert_eq(&project.run("lint").0);
     assert!(project.words("plan .").contains("new/web.yml"));
 }
 

@@ -85,7 +85,7 @@ fn each_finding_is_a_line_and_the_last_line_counts_them() {
     expect![[r#"
         ::error title=Mistakes in stack files::2 mistakes and 2 warnings in 1 stack. `--diff` prints the fixes, which were tested in a simulated swarm.
         ::error file=docker-stack.yml,line=6,title=lint/docker-stack.yml/local-volume/docker-stack_cache::cache starts with an empty volume cache if it moves to another node.%0AFix: pin cache to the node that has its data.%0AAssumed: the swarm has three managers and several workers → `--nodes 1+2` for one manager, `--nodes 1+0` for one node
-        ::error file=docker-stack.yml,line=13,title=lint/docker-stack.yml/update-stuck/docker-stack_proxy::proxy has a problem: with `order: start-first` a new task waits for host port 80, which the old task still holds, so an update never ends.%0AFix: update proxy in the order stop-first.
+        ::error file=docker-stack.yml,line=13,title=lint/docker-stack.yml/update-stuck/docker-stack_proxy::proxy has a problem: with `order: start-first` a new task waits for host port 80, which the old task still holds, so an update never ends.%0AFix: update proxy in the order stop-first.%0AAssumed: the swarm has three managers and several workers → `--nodes 1+2` for one manager, `--nodes 1+0` for one node
         ::warning file=docker-stack.yml,line=15,title=lint/docker-stack.yml/update-gap/docker-stack_result::each update of result drops requests, because its only task stops before the new one starts.%0AHint: update it with `order: start-first`, if two of its tasks may run at once.
         ::warning file=docker-stack.yml,line=15,title=lint/docker-stack.yml/no-health-check/docker-stack_result::result publishes a port without a health check in the stack file, so a task gets requests as soon as its process has started.%0AHint: write a health check that fails until the server answers on its own port, with a program that the image has.
     "#]].assert_eq(&project.run("lint --format github").0);
@@ -251,7 +251,7 @@ fn a_refusal_has_its_line_and_an_unset_variable_is_named() {
 
         2 services have one replica each, so they are down while their node is.
         Assumed: these unset variables have ordinary values when you deploy: CAP, MODE, ROLE → export them
-        If these guesses are wrong, correct them in a file .swarmlab.yaml:
+        The following was guessed. If it is wrong, correct it in a file .swarmlab.yaml:
           nodes: {managers: 3, workers: 2}
           stacks:
             a: ["a.yml"]
