@@ -7,8 +7,8 @@ use proptest::prelude::*;
 use proptest::strategy::ValueTree as _;
 use proptest::test_runner::TestRunner;
 use swarmlab_core::lab::{
-    ClusterBuilder, DeployMode, Error, FailureAction, Lab, Operation, Property, Search,
-    SequenceSearch, ServiceBuilder, UpdateOrder, Verdict, node,
+    Choice, ClusterBuilder, DeployMode, Error, FailureAction, Fault, Lab, Operation, Property,
+    Search, SequenceSearch, ServiceBuilder, UpdateOrder, Verdict, node,
 };
 use swarmlab_core::strategies::{
     PlacementCases, ServiceFeature, any_clusters, placements, placements_on,
@@ -315,4 +315,81 @@ fn an_update_that_outlasts_the_wait_does_not_pass() -> Result<(), Error> {
 
     swarm.advance(Duration::from_hours(6));
     swarm.check_updates()
+}
+
+#[test]
+fn the_file_of_a_stuck_update_passes_once_it_is_mended() -> Result<(), Error> {
+    let too_large = web()
+        .memory_reserved_mib(5_000)
+        .update_order(UpdateOrder::StartFirst);
+    let operations = [
+        Operation::update("web"),
+        Operation::run("docker service rm web"),
+    ];
+    let mut swarm = Lab::cluster(1, 0).service(&too_large).play(&operations)?;
+
+    let error = swarm.check_updates().expect_err("the update is stuck");
+    let file = error.replay().expect("a scenario");
+    assert!(Lab::new(file.as_str()).run().is_err());
+    Lab::new(file.replace("start-first", "stop-first")).run()?;
+    Ok(())
+}
+
+#[test]
+fn a_story_names_a_restart_loop_whose_tasks_happen_to_run() {
+    let lab = Lab::new(
+        "cluster: {managers: 1, workers: 2}
+images: {'app:2': {exits: {after: 10s, code: 1}}}
+steps: [run: docker service create -d --name web --replicas 2 --update-failure-action rollback app:1]
+expect: [{at: end, service: web, image: 'app:1'}]",
+    );
+
+    let update = Operation::run("docker service update -d --image app:2 web");
+    let error = lab.play(&[update]).expect_err("nothing is rolled back");
+    assert!(
+        error.to_string().contains("web.1, web.2 fail every"),
+        "{error}"
+    );
+}
+
+#[test]
+fn a_printed_choice_can_be_pasted_and_its_service_is_shown() -> Result<(), Error> {
+    let lab = Lab::cluster(1, 1)
+        .service(&ServiceBuilder::new("a"))
+        .service(&ServiceBuilder::new("b"))
+        .at_end(Property::running("a", 1..).on("manager1"));
+    lab.play(&[])?;
+
+    let printed = "{choice: service-order, nth: 1, order: [b]}";
+    let choice: Choice = printed.parse().expect("a choice");
+    assert_eq!(choice.to_string(), printed);
+
+    let error = lab.choose([choice]).play(&[]).expect_err("b comes first");
+    assert!(
+        error.to_string().contains("a on worker1; b on manager1"),
+        "{error}"
+    );
+
+    for wrong in [
+        "[",
+        "{choice: luck}",
+        "{choice: node-order}",
+        "{choice: node, seed: 1}",
+    ] {
+        assert!(wrong.parse::<Choice>().is_err(), "{wrong}");
+    }
+    Ok(())
+}
+
+#[test]
+fn a_partition_that_a_test_adds_to_its_story_runs_a_singleton_twice() -> Result<(), Error> {
+    let lab = Lab::cluster(1, 2)
+        .service(&web().constraint("node.role==worker"))
+        .always(Property::serving("web", ..=1));
+
+    let mut swarm = lab.play(&[])?;
+    swarm.inject(Fault::partition(["worker1"]))?;
+    let error = swarm.settle().expect_err("the old task goes on");
+    assert!(error.to_string().contains("seen serving 2"), "{error}");
+    Ok(())
 }

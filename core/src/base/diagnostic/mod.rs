@@ -227,13 +227,14 @@ impl Deref for Diagnostics {
 impl fmt::Display for Diagnostics {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         for (index, one) in self.list.iter().enumerate() {
-            let separator = if index == 0 { "" } else { "; " };
-            let (line, column) = (one.span.line, one.span.column);
-            write!(
-                f,
-                "{separator}line {line}, column {column}: {}",
-                one.message
-            )?;
+            if index > 0 {
+                f.write_str("; ")?;
+            }
+            // What a builder has added is on no line.
+            if one.span.line > 0 {
+                write!(f, "line {}, column {}: ", one.span.line, one.span.column)?;
+            }
+            f.write_str(&one.message)?;
         }
         if self.omitted > 0 {
             write!(f, "; and {} more", self.omitted)?;

@@ -1,15 +1,18 @@
 //! The key `choices`: what a real swarm leaves to chance, decided in advance.
 
+use std::str::FromStr;
+
 use serde::{Deserialize, Serialize};
 
 use super::check::{Checker, DefinedNames};
-use crate::base::diagnostic::Code;
+use crate::base::diagnostic::{Code, Span};
 use crate::base::time::{format_duration, parse_duration};
 use crate::base::yaml::NodeRef;
 use crate::state::chance::{Choice, ChoiceForm, ChoiceKind, ChoiceList, ChoiceScope, ChoiceValue};
 
 const EARLIEST: &str = "earliest";
 const LATEST: &str = "latest";
+const NTH_IS_ZERO: &str = "`nth` counts from 1";
 
 /// A tie, a delay or a race that is decided in advance. `docs/reference/choices.md` lists them.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
@@ -34,6 +37,33 @@ pub(super) struct ChoiceFile {
     /// In place of `is` or `order`: a number from which the option is drawn, anew each time.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     seed: Option<u64>,
+}
+
+/// Reads a choice as a failed test prints it, such as `{choice: node-order, order: [worker1]}`.
+impl FromStr for Choice {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        let file: ChoiceFile = serde_yaml::from_str(text).map_err(|why| why.to_string())?;
+        let name = &file.choice;
+        let kind = ChoiceKind::parse(name).ok_or_else(|| format!("there is no choice `{name}`"))?;
+        if let Some(message) = misplaced_seed(&file, kind) {
+            return Err(message.to_owned());
+        }
+        if file.nth == Some(0) {
+            return Err(NTH_IS_ZERO.to_owned());
+        }
+
+        let is =
+            value(&file, kind).ok_or_else(|| format!("`{name}` needs {}", kind.options_text()))?;
+        Ok(Self {
+            kind,
+            of: file.of,
+            nth: file.nth,
+            is,
+            span: Span::default(),
+        })
+    }
 }
 
 pub(super) fn from_file(
@@ -69,11 +99,7 @@ fn entry_from_file(
         _ => {}
     }
     if file.nth == Some(0) {
-        checker.error(
-            Code::InvalidValue,
-            tree.value_span("nth"),
-            "`nth` counts from 1",
-        );
+        checker.error(Code::InvalidValue, tree.value_span("nth"), NTH_IS_ZERO);
     }
     if let Some(message) = misplaced_seed(file, kind) {
         checker.error(Code::InvalidValue, tree.key_span("seed"), message);

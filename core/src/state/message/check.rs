@@ -50,9 +50,9 @@ messages! {
     /// What was seen instead, and for how long.
     seen_for(seen: Message, lasting_ns: Duration) = "{seen} for {lasting_ns}";
     /// What was seen instead, if it had not ended when the run did.
-    seen_to_end(seen: Message, lasting_ns: Duration) = "{seen} to the end of the run, so for at least {lasting_ns}";
+    seen_to_end(seen: Message, lasting_ns: Duration) = "{seen}, for at least {lasting_ns} (until the run ended)";
     /// No task served, and none did when the run ended.
-    nobody_serves_to_end(lasting_ns: Duration) = "no task serves to the end of the run, so for at least {lasting_ns}";
+    nobody_serves_to_end(lasting_ns: Duration) = "no task serves for at least {lasting_ns} (until the run ended)";
     /// The state of an update that has not completed.
     update_state(state: &str) = "{state}";
     /// How many requests failed.

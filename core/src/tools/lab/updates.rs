@@ -3,7 +3,7 @@
 use super::{Error, Session};
 use crate::base::time::SimTime;
 use crate::run::report::finding::{ServiceProblem, SwarmObserver};
-use crate::run::scenario::{Expectation, When};
+use crate::run::scenario::{ParsedScenario, When};
 use crate::run::simulation::Simulation;
 use crate::state::model::UpdateState;
 use crate::tools::explore::requirements::requirement::{update_ends, updates_finish};
@@ -16,10 +16,13 @@ pub(super) struct UnfinishedUpdate {
     at: SimTime,
     /// What has become of the update, and why.
     finding: String,
+    /// The scenario up to this update, which fails unless the update completes.
+    replay: ParsedScenario,
 }
 
 impl UnfinishedUpdate {
-    fn find(run: &Simulation) -> Option<Self> {
+    fn find(session: &Session) -> Option<Self> {
+        let run = session.simulation();
         let services = run.swarm().kernel.store.services();
         let mut updated = services.filter(|service| service.update_status.is_some());
 
@@ -35,11 +38,14 @@ impl UnfinishedUpdate {
                 service: service.name().to_owned(),
                 at: run.moment().time,
                 finding: finding.message.to_string(),
+                // A stuck update is noticed at once, while a mended one needs its time.
+                replay: expecting_completion(session, service.name(), PATIENCE_NS),
             })
         })
     }
 
-    fn in_progress(run: &Simulation) -> Option<Self> {
+    fn in_progress(session: &Session) -> Option<Self> {
+        let run = session.simulation();
         let service = updating_service(run)?;
         Some(Self {
             service: service.to_owned(),
@@ -47,15 +53,22 @@ impl UnfinishedUpdate {
             finding: format!(
                 "the update of {service} is still in progress; call `advance` first if it is meant to take longer"
             ),
+            replay: expecting_completion(session, service, 0),
         })
     }
+}
 
-    /// Returns an expectation with which the scenario file of the run fails too.
-    fn expectation(&self) -> Option<Expectation> {
-        let mut expectation = update_ends(&self.service, UpdateState::Completed).expectation?;
-        expectation.when = When::At(self.at);
-        Some(expectation)
+/// Returns the scenario of a session, with the expectation that an update completes in `wait_ns`.
+fn expecting_completion(session: &Session, service: &str, wait_ns: u64) -> ParsedScenario {
+    let deadline = session.simulation().moment().time + wait_ns;
+    let mut scenario = session.saved();
+    scenario.until = Some(deadline);
+
+    if let Some(mut expectation) = update_ends(service, UpdateState::Completed).expectation {
+        expectation.when = When::At(deadline);
+        scenario.expectations.push(expectation);
     }
+    scenario
 }
 
 /// Returns the name of a service whose update or rollback has begun and not ended.
@@ -88,18 +101,15 @@ impl Session {
         }
 
         let failed = self.unfinished_update.clone();
-        let Some(update) = failed.or_else(|| UnfinishedUpdate::in_progress(self.simulation()))
-        else {
+        let Some(update) = failed.or_else(|| UnfinishedUpdate::in_progress(self)) else {
             return Ok(());
         };
 
         let effect = format!("at {}: {}", update.at, update.finding);
         let mut error = self.violation(&[effect], &[&update.service]);
         if let Error::Violated(counterexample) = &mut error {
-            counterexample
-                .kept
-                .expectations
-                .extend(update.expectation());
+            counterexample.kept = update.replay;
+            counterexample.kept.description = Some(counterexample.effect.clone());
         }
         Err(error)
     }
@@ -107,7 +117,7 @@ impl Session {
     /// Remembers the first update that has not finished, because a later operation may hide it.
     pub(super) fn note_unfinished_update(&mut self) {
         if self.unfinished_update.is_none() {
-            self.unfinished_update = UnfinishedUpdate::find(self.simulation());
+            self.unfinished_update = UnfinishedUpdate::find(self);
         }
     }
 }

@@ -6,6 +6,7 @@ use crate::base::mask::ValueMask;
 use crate::run::scenario::{ParsedScenario, Step};
 use crate::run::simulation::{ExpectationOutcome, Simulation};
 use crate::tools::explore::conclusion::account::{Breach, RunAccount};
+use crate::tools::explore::conclusion::counterexample::with_tied_services;
 use crate::tools::rehearse::without_reads;
 
 impl Session {
@@ -29,6 +30,7 @@ impl Session {
         );
 
         let shown = [services, &rivals::of(end.swarm(), services)].concat();
+        let shown = with_tied_services(shown, self.script().choices.entries(), end.swarm());
         let mut counterexample = Counterexample::new(self.story.clone(), &shown, effect, kept);
         counterexample.explain_session(&end, account, services);
         Error::Violated(Box::new(counterexample))

@@ -167,7 +167,7 @@ assumptions! {
         "these proxies need a manager's socket, so only managers have the labels and names that they ask for",
         "the constraint `node.role==manager`";
     NeverPlaced "never-placed",
-        "these services are meant to have no task on any node, so what is required of their tasks was not tested",
+        "it is intended that these services never had a task on a node, so that their requirements held without a test",
         "correct their constraints, reservations or replicas; `swarmlab explain` says why a task is pending";
     Unstated "unstated",
         "these stack files are not deployed, since .swarmlab.yaml does not list them",

@@ -6,6 +6,7 @@ use crate::base::collections::StableSort as _;
 use crate::base::time::{SimTime, briefly, format_duration};
 use crate::run::cause::{CauseChain, EffectKind};
 use crate::run::report::finding::causes;
+use crate::run::report::problems::{self, Problem};
 use crate::run::report::stalls::{self, StallKind};
 use crate::run::report::steps::{event, sets_up};
 use crate::run::scenario::{Claim, Expectation, ParsedScenario, Step, When};
@@ -104,6 +105,7 @@ pub(crate) struct RunAccount {
     /// The chains of causes, those about services first.
     pub(super) chains: Vec<CauseChain>,
     request_causes: Vec<String>,
+    /// What does not end by itself: stalls and restart loops.
     stalls: Vec<String>,
 }
 
@@ -123,7 +125,11 @@ impl RunAccount {
                 .client
                 .map(|client| request_causes(run, client))
                 .unwrap_or_default(),
-            stalls: describe_stalls(run, &chains, breach),
+            stalls: [
+                describe_stalls(run, &chains, breach),
+                describe_loops(run, breach),
+            ]
+            .concat(),
             chains,
         }
     }
@@ -194,6 +200,16 @@ fn describe_stalls(run: &Simulation, chains: &[CauseChain], breach: &Breach<'_>)
 
     lines.dedup();
     lines
+}
+
+/// Names the restart loops, which no chain shows if their tasks happen to run at the breach.
+fn describe_loops(run: &Simulation, breach: &Breach<'_>) -> Vec<String> {
+    let services = run.swarm().kernel.store.services();
+    services
+        .filter(|service| breach.concerns(service.name()))
+        .flat_map(|service| problems::loops_of(run, service))
+        .map(|restarts| format!("{}.", Problem::Loop(restarts).message()))
+        .collect()
 }
 
 /// Describes the steps between the set-up and the end of the breach.

@@ -13,7 +13,7 @@ use crate::run::cause::{CauseChain, EffectKind};
 use crate::run::report::verdict::{Odds, Verdict};
 use crate::run::scenario::{Expectation, Operation, ParsedScenario, Scenario, Step, When};
 use crate::run::simulation::{Budget, RunLimit, RunOptions, Simulation};
-use crate::state::chance::Choice;
+use crate::state::chance::{Choice, ChoiceValue};
 use crate::state::message::{Message, listed};
 use crate::state::model::TaskName;
 use crate::swarm::Swarm;
@@ -285,7 +285,7 @@ impl Counterexample {
         let Some((run, pending)) = replay(&scenario, monitored, budget) else {
             return Self::new(steps, &[], LOST.to_owned(), scenario);
         };
-        let named = shown_services(monitored, choices, run.swarm());
+        let named = with_tied_services(monitored.main_services(run.swarm()), choices, run.swarm());
 
         // Without an operation or a failure, the only placement would be the one at the end, after
         // the tasks were replaced.
@@ -384,6 +384,7 @@ impl Counterexample {
                 .is_some_and(|(at, _)| *at < step.placed_at);
             lines.push(match number {
                 0 if !what.is_empty() => format!("before any operation {what}, then {placement}"),
+                0 if placement.is_empty() => continue,
                 0 if lines.is_empty() => format!("at first {placement}"),
                 0 => format!("then {placement}"),
                 _ if is_placed_later || placement.is_empty() => format!("{number}. {what}"),
@@ -403,25 +404,29 @@ impl Counterexample {
 
 /// Returns the services that a requirement names, and a few whose tasks must be placed or timed in
 /// a certain way for it to break. Empty if it names none.
-fn shown_services<'s>(
-    monitored: &'s MonitoredRequirement,
+pub(crate) fn with_tied_services<'s>(
+    mut services: Vec<&'s str>,
     choices: &'s [Choice],
-    swarm: &'s Swarm,
+    swarm: &Swarm,
 ) -> Vec<&'s str> {
-    let mut services = monitored.main_services(swarm);
     if services.is_empty() {
         return services;
     }
 
-    let tied: Vec<&str> = choices
-        .iter()
-        .filter_map(|choice| choice.of.as_deref())
-        .map(|task| TaskName::parse(task).service)
-        .filter(|name| swarm.kernel.store.service_by_name(name).is_some())
-        .filter(|name| !services.contains(name))
-        .take(OTHERS_SHOWN)
-        .collect();
-    services.extend(tied);
+    let count_max = services.len() + OTHERS_SHOWN;
+    for choice in choices {
+        let ordered = match &choice.is {
+            ChoiceValue::Order(names) => names.as_slice(),
+            _ => &[],
+        };
+        for subject in choice.of.iter().chain(ordered) {
+            let name = TaskName::parse(subject).service;
+            if !services.contains(&name) && swarm.kernel.store.service_by_name(name).is_some() {
+                services.push(name);
+            }
+        }
+    }
+    services.truncate(count_max);
     services
 }
 
