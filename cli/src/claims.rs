@@ -1,7 +1,8 @@
 //! The files that a command reads and writes, so that no output replaces an input or another output.
 //!
 //! Outputs are claimed before anything is read. A clash, or a path that cannot be written, then ends the command before
-//! it has run anything or written a file.
+//! it has run anything or written a file. A command may go on after an input was refused, as a page
+//! does after a failed block, so each output is checked again when it is written.
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -47,18 +48,43 @@ pub(crate) fn within<T>(
     result
 }
 
-/// Notes a file that is read, or standard input for `-`.
+/// Notes a file that is read, or standard input for `-`. Fails if it is also an output.
 pub(crate) fn input(path: &Path) -> io::Result<()> {
-    let mut claims = claims();
-    let Some(Claims { inputs, outputs }) = claims.as_mut() else {
-        return Ok(());
-    };
-    if let Some(output) = outputs.iter().find(|output| is_read_from(path, output)) {
-        return Err(clash(output, "reads"));
-    }
-    if !inputs.iter().any(|known| known == path) {
+    if protect(path) {
         mask::show_path(path);
+    }
+
+    let claims = claims();
+    let mut outputs = claims.iter().flat_map(|claims| &claims.outputs);
+    match outputs.find(|output| is_read_from(path, output)) {
+        Some(output) => Err(clash(output, "reads")),
+        None => Ok(()),
+    }
+}
+
+/// Keeps outputs from replacing an input, even one that cannot be read. Returns whether it is new.
+pub(crate) fn protect(path: &Path) -> bool {
+    let mut claims = claims();
+    let Some(Claims { inputs, .. }) = claims.as_mut() else {
+        return false;
+    };
+
+    let is_new = !inputs.iter().any(|known| known == path);
+    if is_new {
         inputs.push(path.to_owned());
+    }
+    is_new
+}
+
+/// Refuses to write an output that has turned out to be an input since it was claimed. The files of
+/// `--write-accepted` and `save!` are not claimed, because they are meant to be replaced.
+pub(crate) fn check_write(path: &Path) -> io::Result<()> {
+    let claims = claims();
+    if let Some(Claims { inputs, outputs }) = claims.as_ref()
+        && outputs.iter().any(|output| output == path)
+        && inputs.iter().any(|input| is_read_from(input, path))
+    {
+        return Err(clash(path, "reads"));
     }
     Ok(())
 }

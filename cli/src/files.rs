@@ -40,6 +40,12 @@ pub(crate) fn read_at_most(path: &Path, bytes_max: u64) -> io::Result<Option<Str
     text.map_err(|error| explained(path, &error))
 }
 
+/// Reads a file without decoding it.
+pub(crate) fn read_bytes(path: &Path) -> io::Result<Vec<u8>> {
+    claims::input(path)?;
+    std::fs::read(path).map_err(|error| explained(path, &error))
+}
+
 /// The lines of a text that may still be growing, such as standard input.
 pub(crate) fn lines(mut input: impl BufRead) -> impl Iterator<Item = io::Result<String>> {
     let start = input.fill_buf().unwrap_or_default();
@@ -209,6 +215,7 @@ pub(crate) fn write(path: &Path, text: &str) -> io::Result<()> {
 
 /// The same for certain readers.
 pub(crate) fn write_for(readers: Readers, path: &Path, text: &str) -> io::Result<()> {
+    claims::check_write(path)?;
     replace(path, text.as_bytes(), readers).map_err(|error| explained(path, &error))
 }
 

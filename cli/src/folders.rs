@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 
 use swarmlab_core::project::is_stack_candidate;
 
+use crate::claims;
 use crate::files::{self, Encoding};
 
 /// How far below a folder stack files are looked for, and among how many YAML files of what size.
@@ -55,6 +56,10 @@ impl FolderSearch {
                 let why = "links in a folder are not followed; name the stack files instead";
                 search.unreadable.push((link, why.to_owned()));
             }
+        }
+
+        for (path, _) in &search.unreadable {
+            claims::protect(path);
         }
         Ok(search)
     }

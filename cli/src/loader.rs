@@ -153,6 +153,7 @@ impl Loader {
             rest.is_ok_and(|rest| !rest.iter().any(|part| part.eq_ignore_ascii_case(".git")))
         };
         if !self.roots.iter().any(is_in) && !self.allowed.iter().any(|it| path.starts_with(it)) {
+            claims::protect(&path);
             let name = name.to_owned();
             return Err(Refusal::Outside { name, path });
         }
@@ -178,6 +179,10 @@ fn content(name: &str, path: &Path) -> Result<Option<String>, Refusal> {
     if name.ends_with('/') {
         return Ok(path.is_dir().then(String::new));
     }
+    if path.exists() {
+        claims::input(path).map_err(|error| Refusal::Output(error.to_string()))?;
+    }
+
     let read = || -> io::Result<Vec<u8>> {
         let mut bytes = Vec::new();
         let mut file = std::fs::File::open(path)?.take(FILE_BYTES_MAX + 1);
@@ -185,10 +190,7 @@ fn content(name: &str, path: &Path) -> Result<Option<String>, Refusal> {
     };
     match read() {
         Ok(bytes) if bytes.len() as u64 > FILE_BYTES_MAX => Err(Refusal::Large(name.to_owned())),
-        Ok(bytes) => {
-            claims::input(path).map_err(|error| Refusal::Output(error.to_string()))?;
-            Ok(Some(file_text(&bytes)))
-        }
+        Ok(bytes) => Ok(Some(file_text(&bytes))),
         Err(_) => Ok(None),
     }
 }

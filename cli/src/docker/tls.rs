@@ -67,7 +67,7 @@ fn identity(certificate: &Path, key: &Path, provider: &CryptoProvider) -> io::Re
         let why = format!("it has {kind}, which swarmlab cannot use: {USABLE_KEYS}");
         return Err(bad(certificate, &why));
     }
-    let text = std::fs::read(key).map_err(|error| files::explained(key, &error))?;
+    let text = files::read_bytes(key)?;
     if String::from_utf8_lossy(&text).contains("ENCRYPTED") {
         return Err(bad(
             key,
@@ -95,7 +95,7 @@ fn identity(certificate: &Path, key: &Path, provider: &CryptoProvider) -> io::Re
 }
 
 pub(super) fn certificates(path: &Path) -> io::Result<Vec<CertificateDer<'static>>> {
-    let read = std::fs::read(path).map_err(|error| files::explained(path, &error))?;
+    let read = files::read_bytes(path)?;
     let all: Result<Vec<_>, _> = CertificateDer::pem_slice_iter(&read).collect();
     match all {
         Ok(all) if all.is_empty() => Err(bad(path, &"it has no certificate")),

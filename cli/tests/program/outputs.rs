@@ -98,3 +98,145 @@ fn the_tests_of_a_report_have_different_names() {
         manager1: tasks 0 (2)"#]]
     .assert_eq(&names.join("\n"));
 }
+
+/// Inputs that name further inputs. Those end in `.txt`, so that they could be reports too.
+const INPUTS: [(&str, &str); 8] = [
+    (
+        "s.yaml",
+        "cluster: {managers: 3, workers: 1}\nsteps: [{run: docker stack deploy -d -c app/stack.yml app}]\n",
+    ),
+    (
+        "page.md",
+        "```sh\ndocker stack deploy -d -c app/stack.yml app\n```\n",
+    ),
+    (
+        "app/stack.yml",
+        "services: {web: {image: nginx, env_file: env.txt, configs: [site]}}\nconfigs: {site: {file: site.txt}}\n",
+    ),
+    ("app/env.txt", "A=b\n"),
+    ("app/site.txt", "server {}\n"),
+    ("app/outside.md", "```sh\ncat ../nodes.json\n```\n"),
+    ("nodes.json", NODES),
+    ("kept.txt", ""),
+];
+
+/// Runs a line in a folder below fresh inputs, and checks that it refuses to replace any of them.
+#[track_caller]
+fn assert_keeps_inputs(below: &str, line: &str) {
+    let folder = tempfile::tempdir().expect("a folder");
+    for (name, text) in INPUTS {
+        let path = folder.path().join(name);
+        std::fs::create_dir_all(path.parent().expect("a parent")).expect("a folder");
+        std::fs::write(path, text).expect("a file");
+    }
+
+    let words: Vec<&str> = line.split(' ').collect();
+    let (out, error, code) = run_in(&folder.path().join(below), &words, &[]);
+    for (name, text) in INPUTS {
+        let kept = std::fs::read_to_string(folder.path().join(name)).expect("the file");
+        assert_eq!(kept, text, "{line}");
+    }
+    assert_eq!(code, Some(2), "{line}: {out}{error}");
+    assert!(error.contains("cannot replace it"), "{line}: {out}{error}");
+}
+
+#[test]
+fn no_option_replaces_a_file_that_another_input_names() {
+    let mut beginnings = vec![
+        "run page.md --write-marked ".to_owned(),
+        "run page.md --repair --write-marked ".to_owned(),
+        "sweep s.yaml --seeds 1 --resume ".to_owned(),
+    ];
+    for input in ["app", "app/stack.yml"] {
+        beginnings.push(format!("lint {input} --report "));
+        beginnings.push(format!("plan {input} --report "));
+        beginnings.push(format!("plan {input} --force --save "));
+    }
+    for input in ["app", "app/stack.yml", "s.yaml"] {
+        for command in ["run", "check", "size", "maintain"] {
+            beginnings.push(format!("{command} {input} --report "));
+        }
+        beginnings.push(format!("run {input} --picture 1s="));
+        beginnings.push(format!("check {input} --resume "));
+        beginnings.push(format!("maintain {input} --script "));
+    }
+
+    for beginning in beginnings {
+        for file in ["app/env.txt", "./app/site.txt"] {
+            assert_keeps_inputs("", &format!("{beginning}{file}"));
+        }
+    }
+}
+
+#[test]
+fn no_option_replaces_a_file_that_the_command_names() {
+    for line in [
+        "run page.md --write-marked page.md",
+        "run s.yaml --picture 1s=s.yaml",
+        "check s.yaml --accepted kept.txt --report kept.txt",
+        "check s.yaml --accepted kept.txt --resume kept.txt",
+        "plan app --force --save app/stack.yml",
+        "maintain s.yaml --script s.yaml",
+        "import nodes.json --force -o nodes.json",
+    ] {
+        assert_keeps_inputs("", line);
+    }
+}
+
+#[test]
+fn an_input_that_may_not_be_read_is_not_replaced_either() {
+    assert_keeps_inputs("app", "run outside.md --write-marked ../nodes.json");
+}
+
+#[test]
+fn a_kept_counterexample_does_not_replace_the_scenario() {
+    let scenario = "cluster: {managers: 1, workers: 1}\nsteps: [{run: docker service create -d --name web nginx}]\n";
+    let folder = directory("keep-input", &[("s.yaml", scenario)]);
+    let keep = |input: &str| {
+        run_in(
+            &folder,
+            &["check", input, "--runs", "20", "--keep", "kept", "--force"],
+            &[],
+        )
+        .1
+    };
+
+    let said = keep("s.yaml");
+    let name = said
+        .lines()
+        .find_map(|line| line.strip_prefix("written: "))
+        .expect(&said);
+    std::fs::write(folder.join(name), scenario).expect("a file");
+
+    assert!(keep(name).contains(".2.yaml"));
+    assert_eq!(
+        std::fs::read_to_string(folder.join(name)).expect("the file"),
+        scenario
+    );
+    std::fs::remove_dir_all(&folder).expect("the folder");
+}
+
+#[test]
+fn an_import_does_not_replace_a_certificate() {
+    let folder = directory("import-certificate", &[("ca.pem", "mine")]);
+    let engine = std::net::TcpListener::bind("127.0.0.1:0").expect("a port");
+    let host = format!("tcp://{}", engine.local_addr().expect("an address"));
+
+    let line = [
+        "import",
+        "--from-docker",
+        "-H",
+        &host,
+        "--force",
+        "-o",
+        "ca.pem",
+    ];
+    let variables = [
+        ("DOCKER_CONFIG", "."),
+        ("DOCKER_CERT_PATH", "."),
+        ("DOCKER_TLS_VERIFY", "1"),
+    ];
+    let (_, error, _) = run_in(&folder, &line, &variables);
+    assert!(error.contains("cannot replace it"), "{error}");
+    std::fs::remove_dir_all(&folder).expect("the folder");
+}
