@@ -1,6 +1,7 @@
 //! `$((...))`: integer arithmetic as in C (POSIX.1 2.6.4).
 
 use super::state::Shell;
+use crate::base::classified::Classified;
 
 /// Operators with their precedence, longer ones first.
 const OPERATORS: [(&str, u8); 18] = [
@@ -25,11 +26,13 @@ const OPERATORS: [(&str, u8); 18] = [
 ];
 /// The maximum nesting of parentheses.
 const DEPTH_MAX: u32 = 32;
-/// The error beyond that.
-pub(super) const TOO_DEEP: &str = "arithmetic expression: nested too deeply";
+/// What bash accepts after an operand, beyond the operators that are simulated.
+const UNSUPPORTED: [&str; 11] = [
+    "**", ",", "#", "[", "/=", "%=", "<<=", ">>=", "&=", "|=", "^=",
+];
 
 /// The value of an expression. Assignments change the variables.
-pub(super) fn value(text: &str, shell: &mut Shell) -> Result<i64, String> {
+pub(super) fn value(text: &str, shell: &mut Shell) -> Result<i64, Classified> {
     let mut reader = ArithmeticParser {
         rest: text,
         shell,
@@ -38,7 +41,7 @@ pub(super) fn value(text: &str, shell: &mut Shell) -> Result<i64, String> {
     let value = reader.expression(0)?;
     match reader.rest.trim_start() {
         "" => Ok(value),
-        rest => Err(format!("arithmetic syntax error near `{rest}'")),
+        rest => Err(format!("arithmetic syntax error near `{rest}'").into()),
     }
 }
 
@@ -56,14 +59,22 @@ impl ArithmeticParser<'_> {
         after.is_some()
     }
 
-    fn expression(&mut self, least: u8) -> Result<i64, String> {
+    fn expression(&mut self, least: u8) -> Result<i64, Classified> {
         self.depth += 1;
         if self.depth > DEPTH_MAX {
-            return Err(TOO_DEEP.to_owned());
+            return Err(Classified::unsupported(
+                "arithmetic expression: nested too deeply".to_owned(),
+            ));
         }
         let mut left = self.operand()?;
         loop {
             let rest = self.rest.trim_start();
+            if let Some(sign) = UNSUPPORTED.iter().find(|sign| rest.starts_with(**sign)) {
+                return Err(Classified::unsupported(format!(
+                    "`{sign}` in arithmetic is not simulated"
+                )));
+            }
+
             let found = OPERATORS.iter().find(|(sign, _)| rest.starts_with(sign));
             let Some(&(sign, strength)) = found.filter(|(_, strength)| *strength > least) else {
                 break;
@@ -87,7 +98,7 @@ impl ArithmeticParser<'_> {
                 "+" => left.wrapping_add(right),
                 "-" => left.wrapping_sub(right),
                 "*" => left.wrapping_mul(right),
-                _ if right == 0 => return Err("division by zero".to_owned()),
+                _ if right == 0 => return Err("division by zero".to_owned().into()),
                 "/" => left.wrapping_div(right),
                 _ => left.wrapping_rem(right),
             };
@@ -95,7 +106,9 @@ impl ArithmeticParser<'_> {
         if least == 0 && self.eat("?") {
             let yes = self.expression(0)?;
             if !self.eat(":") {
-                return Err("arithmetic syntax error: `?` without its `:`".to_owned());
+                return Err("arithmetic syntax error: `?` without its `:`"
+                    .to_owned()
+                    .into());
             }
             let no = self.expression(0)?;
             left = if left != 0 { yes } else { no };
@@ -104,13 +117,15 @@ impl ArithmeticParser<'_> {
         Ok(left)
     }
 
-    fn operand(&mut self) -> Result<i64, String> {
+    fn operand(&mut self) -> Result<i64, Classified> {
         if self.eat("(") {
             let value = self.expression(0)?;
             if self.eat(")") {
                 return Ok(value);
             }
-            return Err("arithmetic syntax error: `(` without its `)`".to_owned());
+            return Err("arithmetic syntax error: `(` without its `)`"
+                .to_owned()
+                .into());
         }
         for (sign, apply) in [
             ("-", i64::wrapping_neg as fn(i64) -> i64),
@@ -129,7 +144,7 @@ impl ArithmeticParser<'_> {
         if word.starts_with(|letter: char| letter.is_ascii_digit()) || word.is_empty() {
             return number(word).ok_or_else(|| {
                 let near = if word.is_empty() { rest } else { word };
-                format!("arithmetic syntax error near `{near}'")
+                format!("arithmetic syntax error near `{near}'").into()
             });
         }
         let text = self.shell.value(word).unwrap_or_default().trim();

@@ -12,6 +12,7 @@ use super::pattern::matches;
 use super::state::Shell;
 use super::syntax::{Expansion, Part, PartKind, Script, Word};
 use crate::base::budget::{Allowance, Expense, NESTING_MAX};
+use crate::base::classified::Classified;
 
 /// The maximum total length of the words of a command.
 pub(crate) const COMMAND_BYTES_MAX: usize = 1 << 20;
@@ -30,22 +31,22 @@ pub(super) enum Stop {
     Needs(Arc<Script>),
     /// The expansion fails, and so does the command.
     Fails(String),
-    /// The same at a limit that a real shell does not have.
-    OverLimit(String),
+    /// The expansion is not simulated, or is over a limit that a real shell does not have.
+    Unsupported(String),
     /// This variable is not set, under `set -u`.
     Unset(String),
 }
 
 impl Stop {
     fn too_long() -> Self {
-        Self::OverLimit("argument list too long".to_owned())
+        Self::Unsupported("argument list too long".to_owned())
     }
 
-    fn of_arithmetic(why: String) -> Self {
-        if why == arithmetic::TOO_DEEP {
-            Self::OverLimit(why)
+    fn of_arithmetic(why: Classified) -> Self {
+        if why.is_unsupported {
+            Self::Unsupported(why.error)
         } else {
-            Self::Fails(why)
+            Self::Fails(why.error)
         }
     }
 }
@@ -373,7 +374,7 @@ impl<'e> Expander<'e> {
                 let value = value.unwrap_or_default();
                 if value.len() > CUT_LENGTH_MAX {
                     let why = format!("{name}: too long for `#` and `%`");
-                    return Err(Stop::OverLimit(why));
+                    return Err(Stop::Unsupported(why));
                 }
                 let pattern = self.pattern(operand)?;
                 let is_start = matches!(operation, Expansion::CutStart(_));

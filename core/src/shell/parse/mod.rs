@@ -1,8 +1,9 @@
 //! The parser: from text to a syntax tree in one pass.
 //!
-//! Upstream: POSIX.1 2.2 to 2.10, and `&>`, `<<<` and `|&` of bash. Functions, `select`, `[[`, `((` and
+//! Upstream: POSIX.1 2.2 to 2.10, and `&>`, `<<<` and `|&` of bash. Other syntax of `bash` and
 //! descriptors above 2 are not supported, and the error names them.
 
+mod bash;
 mod words;
 
 use std::fmt;
@@ -94,6 +95,7 @@ struct Parser<'t> {
     depth: u32,
     /// Whether the outermost list ends with its line.
     is_line: bool,
+    is_in_case: bool,
     /// The end of the here-documents of this line, which follow the line.
     documents_end: Option<usize>,
 }
@@ -105,6 +107,7 @@ impl<'t> Parser<'t> {
             at: 0,
             depth: 0,
             is_line: false,
+            is_in_case: false,
             documents_end: None,
         }
     }
@@ -307,6 +310,9 @@ impl<'t> Parser<'t> {
     }
 
     fn command(&mut self) -> ParseResult<Command> {
+        self.refuse_bash_command()?;
+        self.refuse_fallthrough()?;
+
         let word = self.reserved();
         let kind = match word {
             "{" => {
@@ -326,15 +332,8 @@ impl<'t> Parser<'t> {
             }
             "for" => self.for_loop()?,
             "case" => self.case()?,
-            "[[" | "function" | "select" => {
-                return self
-                    .unsupported(format!("`{word}` is not simulated: a POSIX shell has none"));
-            }
             "do" | "done" | "then" | "elif" | "else" | "fi" | "esac" | "}" => {
                 return Err(self.unexpected());
-            }
-            _ if self.rest().starts_with("((") => {
-                return self.unsupported("`((` is not simulated: write `$((...))` or `[ ... ]`");
             }
             _ if self.eat("(") => {
                 let body = self.body(&[])?;
@@ -426,10 +425,12 @@ impl<'t> Parser<'t> {
         self.blanks();
         let word = self.word()?;
         self.expect("in")?;
+        let was_in_case = std::mem::replace(&mut self.is_in_case, true);
         let mut arms = Vec::new();
         loop {
             self.gaps();
             if self.keyword("esac") {
+                self.is_in_case = was_in_case;
                 return Ok(CommandKind::Case { word, arms });
             }
             self.eat("(");
@@ -447,6 +448,7 @@ impl<'t> Parser<'t> {
             }
             arms.push((patterns, Arc::new(self.list(&["esac"])?)));
             self.eat(";;");
+            self.refuse_fallthrough()?;
         }
     }
 
@@ -467,9 +469,7 @@ impl<'t> Parser<'t> {
                 None => words.push(word),
             }
         }
-        if words.len() == 1 && self.rest().starts_with('(') {
-            return self.unsupported("functions are not simulated: type the commands themselves");
-        }
+        self.refuse_definition(&words)?;
         if assignments.is_empty() && words.is_empty() && redirections.is_empty() {
             return Err(self.unexpected());
         }
@@ -488,6 +488,7 @@ impl<'t> Parser<'t> {
         } else if !rest[digits..].starts_with(['<', '>']) {
             return Ok(false);
         }
+        self.refuse_bash_redirection()?;
         let takes_both = rest.starts_with('&');
         let descriptor = match &rest[..digits] {
             "" => u8::from(takes_both || rest.starts_with('>')),
@@ -549,6 +550,7 @@ impl<'t> Parser<'t> {
     /// Parses the word after an operator.
     fn operand(&mut self) -> ParseResult<Word> {
         self.blanks();
+        self.refuse_bash_redirection()?;
         if self.peek().is_none_or(is_operator) {
             return match self.peek() {
                 None => self.error("syntax error near unexpected token `newline'"),
@@ -644,7 +646,7 @@ mod tests {
             "a)" 1: syntax error near unexpected token `)'
             "f() { a; }" 1: functions are not simulated: type the commands themselves
             "[[ a == b ]]" 0: `[[` is not simulated: a POSIX shell has none
-            "echo ${a/b/c}" 7: ${a/b/c}: bad substitution
+            "echo ${a/b/c}" 7: `${a/b/c}` is not simulated: a POSIX shell has none
             "a 5> b" 2: descriptor 5 is not simulated: 0, 1 and 2 are
             "if; then a; fi" 2: syntax error near unexpected token `;'
         "#]]

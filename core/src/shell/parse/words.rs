@@ -242,6 +242,7 @@ impl<'t> Parser<'t> {
             Some(_) => {
                 self.at = start;
                 let inside = self.rest().split(['}', '\n']).next().unwrap_or_default();
+                self.refuse_bash_expansion(inside)?;
                 return self.error(format!("${{{inside}}}: bad substitution"));
             }
         };

@@ -571,7 +571,7 @@ impl Process {
                 self.exit();
                 return None;
             }
-            Err(Stop::OverLimit(why)) => {
+            Err(Stop::Unsupported(why)) => {
                 self.exit_at_limit(files, why);
                 return None;
             }
