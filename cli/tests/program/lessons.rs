@@ -453,3 +453,19 @@ fn a_teacher_learns_of_steps_in_another_order_and_of_a_start_on_a_machine_that_i
         assert!(text.contains(expected), "{text}");
     }
 }
+
+#[test]
+fn a_missed_goal_is_told_again_after_each_change_of_its_subject() {
+    for (line, count) in [
+        ("docker service update -d --label-add replicas=2 web", 2),
+        ("docker service update -d --env-add REPLICAS=2 web", 2),
+        ("docker service update -d --force web", 2),
+        ("docker network create -d overlay other", 1),
+        ("docker service ps web", 1),
+    ] {
+        // While the swarm is busy, the goal has other words, and would be told for that reason.
+        let typed = format!("docker service create --name web nginx\n{line}; tick 30s\n");
+        let (text, _, _) = run(&["learn", "first-service", "--language", "en"], &typed);
+        assert_eq!(text.matches("the goal is 2.").count(), count, "{text}");
+    }
+}

@@ -3,7 +3,9 @@
 use std::fmt::Write as _;
 
 use swarmlab_core::console::Console;
-use swarmlab_core::course::{Error, Exercise, Goal, GoalState, LessonVerdict, LessonView};
+use swarmlab_core::course::{
+    Error, Exercise, Goal, GoalState, GoalSubject, LessonVerdict, LessonView,
+};
 use swarmlab_core::report::finding::{self, FindingKind, FindingSeverity, FindingSubject};
 use swarmlab_core::simulation::Budget;
 use swarmlab_core::time::{HOUR, SECOND};
@@ -37,8 +39,8 @@ struct OpenLesson {
     hint_count: u32,
     /// The goals whose reason the learner has read.
     explained: Vec<usize>,
-    /// The missed goal that the learner was told last. It is not repeated while it stays the same.
-    missed: Option<Goal>,
+    /// The missed goal that the learner was told last. It is repeated when its subject changes.
+    missed: Option<(Goal, GoalSubject)>,
     /// Whether its question waits for an answer.
     is_asking: bool,
     is_solved: bool,
@@ -225,7 +227,7 @@ impl Teacher {
         let harm = self.harm(console);
         let told = self.open.missed.take();
         if let LessonVerdict::Open(goal) | LessonVerdict::Lost(goal) = &verdict {
-            self.open.missed = Some(goal.clone());
+            self.open.missed = Some((goal.clone(), self.exercise().subject_of(goal, console)));
         }
         let text = match verdict {
             LessonVerdict::Solved => self.congratulate(console),

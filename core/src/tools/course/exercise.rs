@@ -1,6 +1,6 @@
 //! Starts a lesson and evaluates a learner's session in it.
 
-use super::inventory::{ForbiddenChange, LessonInventory};
+use super::inventory::{ForbiddenChange, GoalSubject, LessonInventory};
 use super::judge::{LearnerWork, LessonGrader, Rules};
 use super::{AccountEntry, Error, Goal, GoalState, account, type_lines};
 use crate::run::console::Console;
@@ -87,6 +87,13 @@ impl Exercise {
                 differences: Vec::new(),
             }]
         })
+    }
+
+    /// Returns the present state of the objects that a goal is about.
+    pub fn subject_of(&self, goal: &Goal, console: &Console) -> GoalSubject {
+        let expectation = self.scenario.expectations.get(goal.index);
+        let inventory = LessonInventory::of(console.simulation(), &self.scenario);
+        inventory.into_subject(expectation.map(|it| &it.claim), console.simulation())
     }
 
     /// Lists the events of a session from the start of the lesson to its end, or the latest ones if there are many. The

@@ -5,12 +5,13 @@
 
 use super::properties::{self, Properties, PropertyChange, ROLLOUT, changes, fields};
 use super::words::{quotes, say, term, thing};
-use crate::run::scenario::{AllowedChange, EXISTS, LessonObjectKind, Scenario};
+use crate::run::scenario::{AllowedChange, Claim, EXISTS, LessonObjectKind, Scenario};
 use crate::run::simulation::Simulation;
 use crate::shell::{WORKING_DIRECTORY, absolute, file_text};
 use crate::state::api::mountpoint;
 use crate::state::context::Context;
 use crate::state::engine::WellKnownImage;
+use crate::state::model::ServiceSpec;
 use crate::state::registry::familiar;
 
 const CONTENT: &str = "content";
@@ -31,7 +32,15 @@ const COPIED_LENGTH_MIN: usize = 5;
 #[derive(Clone, Debug, Default)]
 pub(super) struct LessonInventory(Vec<InventoryObject>);
 
-#[derive(Clone, Debug)]
+/// The state of the objects that a goal is about. Two differ if one of those objects has changed.
+#[derive(Clone, Debug, PartialEq)]
+pub struct GoalSubject {
+    objects: Vec<InventoryObject>,
+    /// The specs of the services among them, because properties omit changes such as `--force`.
+    specs: Vec<ServiceSpec>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
 struct InventoryObject {
     kind: LessonObjectKind,
     name: String,
@@ -142,6 +151,35 @@ impl LessonInventory {
         }
         inventory.add_volumes(context);
         inventory
+    }
+
+    /// Keeps the services and the node that a claim names. A goal that names none, such as one
+    /// about the output of a command, may depend on any object.
+    pub(super) fn into_subject(mut self, claim: Option<&Claim>, run: &Simulation) -> GoalSubject {
+        let services = claim.map(Claim::services).unwrap_or_default();
+        let node = match claim.map(Claim::strict) {
+            Some(Claim::Node(claim)) => Some(&claim.node),
+            Some(Claim::Service(claim)) => claim.node.as_ref(),
+            _ => None,
+        };
+
+        if !services.is_empty() || node.is_some() {
+            self.0.retain(|object| match object.kind {
+                LessonObjectKind::Service => services.contains(&object.name.as_str()),
+                LessonObjectKind::Node => node == Some(&object.name),
+                _ => false,
+            });
+        }
+
+        let present = run.swarm().kernel.store.services();
+        let specs = present
+            .filter(|service| self.service(service.name()).is_some())
+            .map(|service| ServiceSpec::clone(&service.spec))
+            .collect();
+        GoalSubject {
+            objects: self.0,
+            specs,
+        }
     }
 
     /// Adds the volumes that contain data.

@@ -32,6 +32,7 @@ use serde::Serialize;
 
 pub use account::AccountEntry;
 pub use exercise::Exercise;
+pub use inventory::GoalSubject;
 pub use proof::{LANGUAGES, LessonReport};
 pub use view::{GoalView, LessonView, Prediction, WantedTasks};
 
