@@ -437,6 +437,13 @@ impl Simulation {
             .is_some_and(|it| stage.has_engine(it))
     }
 
+    /// Returns the machine whose engine answers a docker command that is typed at `client`.
+    pub(crate) fn engine_for(&self, client: &str, call: &crate::shell::Call) -> Option<&str> {
+        let stage = self.history.world();
+        let engine = stage.engine_for(stage.machines.find(client)?, call).ok()?;
+        Some(&stage.machines.setup(engine).name)
+    }
+
     /// The node of a machine, if it is part of a swarm.
     pub(crate) fn node_of(&self, machine: &str) -> Option<NodeId> {
         self.history.world().machines.node_by_name(machine)

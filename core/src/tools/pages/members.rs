@@ -1,6 +1,7 @@
 //! Which machines of a running page are managers, workers, or outside of the swarm.
 
 use crate::run::console::Console;
+use crate::shell::Call;
 use crate::state::model::{Node, NodeRole};
 
 /// Returns the swarm's node object for a machine, if there is one.
@@ -33,4 +34,16 @@ pub(super) fn with_role(
 /// The first manager that is up.
 pub(super) fn manager(console: &Console) -> Option<&str> {
     with_role(console, Some(NodeRole::Manager)).next()
+}
+
+/// Returns the machine whose engine answers `docker` at `machine`, where `DOCKER_HOST` or
+/// `DOCKER_CONTEXT` may name another. Returns `None` if that engine cannot be reached.
+pub(super) fn engine<'c>(console: &'c Console, machine: &str) -> Option<&'c str> {
+    let call = Call {
+        program: None,
+        words: vec!["docker".to_owned()],
+        input: None,
+        shell: console.shell_at(machine),
+    };
+    console.simulation().engine_for(machine, &call)
 }

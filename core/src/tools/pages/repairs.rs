@@ -66,9 +66,9 @@ impl PageRepair {
     /// Returns a repair that joins the swarm for each running machine outside of it, if the swarm has working managers.
     pub fn joins(console: &Console) -> Vec<Self> {
         let swarm = console.simulation().swarm();
-        let Some(manager) = members::manager(console)
+        let Some(docker) = members::manager(console)
             .filter(|_| swarm.can_act())
-            .map(quoted)
+            .map(|manager| docker_at(console, manager))
         else {
             return Vec::new();
         };
@@ -83,16 +83,16 @@ impl PageRepair {
             {
                 let id = swarm.kernel.ids.text(old.id);
                 if old.role == NodeRole::Manager {
-                    lines.push(format!("@{manager} docker node demote {id} && sleep 1"));
+                    lines.push(format!("{docker} node demote {id} && sleep 1"));
                 }
-                lines.push(format!("@{manager} docker node rm --force {id}"));
+                lines.push(format!("{docker} node rm --force {id}"));
             }
             // A machine whose node was removed by force still considers itself a member, so it has to leave first.
             lines.extend(
                 console
                     .simulation()
                     .node_of(machine)
-                    .map(|_| leaving(machine)),
+                    .map(|_| leaving(console, machine)),
             );
             // Discard the output of `join`, which lists events of the simulator.
             lines.push(format!("join {} >/dev/null", quoted(machine)));
@@ -104,12 +104,14 @@ impl PageRepair {
     /// Returns the steps that are missing for the docker command `line` to succeed on `machine`.
     pub fn of_line(console: &Console, machine: &str, line: &str) -> Vec<Self> {
         let (call, simulation) = (WrittenCall::of(line), console.simulation());
-        if call.word(0) != "docker"
-            || line.contains("||")
-            || console.host().shell().value("DOCKER_HOST").is_some()
-        {
+        if call.word(0) != "docker" || line.contains("||") {
             return Vec::new();
         }
+        // The swarm is that of the engine, while files are read where the command is typed.
+        let Some(engine) = members::engine(console, machine) else {
+            return Vec::new();
+        };
+
         let mut repairs = Vec::new();
         let machines = console
             .source()
@@ -122,12 +124,12 @@ impl PageRepair {
             .any(|it| members::role(console, it) == Some(NodeRole::Manager));
         let inside =
             machines.filter(|it| simulation.node_of(it).is_some() && simulation.has_engine(it));
-        let mut lines: Vec<String> = inside.map(leaving).collect();
-        if call.creates_swarm() && simulation.node_of(machine).is_some() {
-            repairs.push(Self::new(PageRepairKind::Dissolve, machine, lines));
+        let mut lines: Vec<String> = inside.map(|it| leaving(console, it)).collect();
+        if call.creates_swarm() && simulation.node_of(engine).is_some() {
+            repairs.push(Self::new(PageRepairKind::Dissolve, engine, lines));
         } else if call.needs_manager() && !has_manager {
             lines.push("docker swarm init".to_owned());
-            repairs.push(Self::new(PageRepairKind::Init, machine, lines));
+            repairs.push(Self::new(PageRepairKind::Init, engine, lines));
         }
         let (kind, file, text) = match call.path[..] {
             ["secret" | "config", "create"] => {
@@ -201,8 +203,19 @@ impl PageRepair {
     }
 }
 
-fn leaving(machine: &str) -> String {
-    format!("@{} docker swarm leave --force", quoted(machine))
+/// Returns the beginning of a docker command for the engine of `machine`, even if the variables of
+/// its shell name another.
+fn docker_at(console: &Console, machine: &str) -> String {
+    let name = quoted(machine);
+    if members::engine(console, machine) == Some(machine) {
+        format!("@{name} docker")
+    } else {
+        format!("@{name} docker --context {name}")
+    }
+}
+
+fn leaving(console: &Console, machine: &str) -> String {
+    format!("{} swarm leave --force", docker_at(console, machine))
 }
 
 impl fmt::Display for PageRepair {

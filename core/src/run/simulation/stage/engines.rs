@@ -82,7 +82,7 @@ impl Stage {
 
     /// The machine that `--host`, `--context` or their variables name. Every machine has a context with its
     /// name, and takes connections on any port.
-    pub(super) fn engine_for(
+    pub(in crate::run::simulation) fn engine_for(
         &self,
         client: Machine,
         call: &Call,
