@@ -97,6 +97,8 @@ struct PageReader {
     section_start: usize,
     /// The byte at which the last code block has begun, and whether it has a fence.
     code_start: (usize, bool),
+    /// The byte at which the last outermost element has begun, or the marks before it.
+    outer_start: usize,
     /// The line in which the last element has begun.
     line: u32,
     element_count: usize,
@@ -125,6 +127,9 @@ pub(super) fn read(
     for (event, range) in Parser::new_ext(rest, options).into_offset_iter() {
         let line = breaks.partition_point(|&at| at < matter.len() + range.start) + 1;
         reader.line = u32::try_from(line).unwrap_or(u32::MAX);
+        if reader.open.is_empty() && reader.marks.line.is_none() {
+            reader.outer_start = matter.len() + range.start;
+        }
         if let Event::Start(Tag::CodeBlock(kind)) = &event {
             reader.code_start = (matter.len() + range.start, kind.is_fenced());
         }
@@ -345,6 +350,7 @@ impl PageReader {
             prose: std::mem::take(&mut self.prose),
             section_start: std::mem::take(&mut self.section_start),
             start,
+            outer_start: self.outer_start,
             is_fenced,
             ..DraftBlock::default()
         });

@@ -19,17 +19,28 @@ impl MarkdownPage {
             return Ok(text.to_owned());
         }
         let body = text.trim_start_matches('\u{feff}');
-        let (page, drafts, has_cluster) =
+        let (_, drafts, has_cluster) =
             Self::read_with_drafts(body, Some(self.scenario.clone()), false)?;
         let newline = if body.contains("\r\n") { "\r\n" } else { "\n" };
-        let mut at = content::front_matter_length(body);
+        let line_start = |at: usize| body[..at].rfind('\n').map_or(0, |it| it + 1);
+
+        // Front matter has many forms, and counts only at the top of a file. So the marks for the
+        // whole page go before the first block.
+        let first = drafts
+            .iter()
+            .find(|it| it.is_active() || !of_text(it).is_empty());
+        let mut at = first.map_or_else(
+            || content::front_matter_length(body),
+            |it| line_start(it.outer_start),
+        );
         let mut copy = text[..text.len() - body.len() + at].to_owned();
         let mut head = "<!-- swarmlab exact -->\n".to_owned();
         if !has_cluster {
             head = format!("{head}<!-- swarmlab cluster\n{}-->\n", self.scenario);
         }
         copy += &(head + "\n").replace('\n', newline);
-        let mut played = page.blocks.iter().zip(runs);
+
+        let mut played = self.blocks.iter().zip(runs);
         for draft in &drafts {
             let marks = match draft.is_active().then(|| played.next()).flatten() {
                 Some((block, run)) => of_block(draft, block, run),
@@ -38,10 +49,7 @@ impl MarkdownPage {
             if marks.is_empty() {
                 continue;
             }
-            let start = body[..draft.start]
-                .rfind('\n')
-                .map_or(0, |it| it + 1)
-                .max(at);
+            let start = line_start(draft.start).max(at);
             copy += &body[at..start];
             let mut prefix = body[start..draft.start].to_owned();
             for mark in marks {
@@ -53,6 +61,7 @@ impl MarkdownPage {
             at = draft.start;
         }
         copy += &body[at..];
+
         let marked = Self::parse(&copy)
             .map_err(|why| mistake(1, format!("its copy would be invalid: {}", why.message)))?;
         if marked.content != self.content {

@@ -26,6 +26,8 @@ pub(super) struct DraftBlock {
     pub(super) section_start: usize,
     /// The byte of the page at which the block begins.
     pub(super) start: usize,
+    /// The byte at which the block begins together with its marks, and any list or quote around it.
+    pub(super) outer_start: usize,
     pub(super) is_fenced: bool,
     pub(super) entries: Vec<TranscriptEntry>,
     /// Whether the block is the output of the command before it.
